@@ -57,26 +57,27 @@ class BenchGroup:
 
     def _insert_members(self, tx: UnitOfWork) -> None:
         stakeholders = [row[0] for row in list(tx.exec(sa.select(get_table(StakeholderGroup).c.id)))]
+        participants = []
         memberships = []
         for number in range(self.size):
             name = format_voter_name(number)
             person = tx.save(Person(name=name, language="", timezone="", created_at=START)).id
             tx.add(Account(ref=str(make_console_account(name)), person_id=person))
+            participants.append(
+                {"group_id": 1, "number": number + 2, "name": name, "normalized_name": name, "name_skeleton": name}
+            )
             memberships.append(
                 {
                     **_MEMBERSHIP_DEFAULTS,
                     "group_id": 1,
                     "person_id": person,
                     "number": number + 2,
-                    "name": name,
-                    "normalized_name": name,
                     "joined_at": START,
                     "held_since": START,
                     "stakeholder_id": stakeholders[number % len(stakeholders)],
                 }
             )
         if memberships:
-            participants = [{key: row[key] for key in ("group_id", "number", "name")} for row in memberships]
             tx.exec(sa.insert(Participant).execution_options(is_recorded=True), params=participants)
             tx.exec(sa.insert(Membership).execution_options(is_recorded=True), params=memberships)
 

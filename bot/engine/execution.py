@@ -241,7 +241,9 @@ def may_change_membership(ctx: CommandContext[T]) -> bool:
         return has_membership_status_changed(ctx)
     if membership is None or status is None:
         return membership is None
-    return group.role_sync_mode is RoleSyncMode.ALL_ROLES or status.has_role(membership.platform_role_id) is not True
+    if group.role_sync_mode is RoleSyncMode.ALL_ROLES or membership.platform_role_id is None:
+        return True
+    return status.has_role(membership.platform_role_id) is not True
 
 
 def has_membership_status_changed(ctx: CommandContext[T]) -> bool:
@@ -254,6 +256,6 @@ def has_membership_status_changed(ctx: CommandContext[T]) -> bool:
         return status.is_present is True
     return (
         membership is not None
-        and bool(membership.platform_role_id)
+        and membership.platform_role_id is not None
         and status.has_role(membership.platform_role_id) is False
     )

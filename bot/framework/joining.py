@@ -124,7 +124,7 @@ def is_first_change_in_group(ctx: CommandContext[T], command: type[Command]) -> 
     """Return whether a non-member, or a member who was added by others, is making their first change."""
     if command.read_only or ctx.group_or_none is None or not isinstance(ctx.request.actor, AccountRef):
         return False
-    return ctx.membership_or_none is None or ctx.membership.added_by_participant_number != 0
+    return ctx.membership_or_none is None or ctx.membership.added_by_participant_number is not None
 
 
 def _resume_draft(ctx: CommandContext[T], request: Request, draft: Draft, key: str) -> Reply:

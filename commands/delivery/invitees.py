@@ -164,7 +164,7 @@ def add_email_part(
     if not invitations.get_allowance(invitee.emails, group_id).can_send(has_new_poll=has_new_poll):
         return DeliveryReason.INVITATION_LIMIT
     if not is_invitation:  # An invitation spends the quota when it is queued.
-        inviter = memberships.find_latest_by_number(tx, group_id, row.added_by_number)
+        inviter = memberships.find_latest_by_number(tx, group_id, row.added_by_number) if row.added_by_number else None
         if not spend_quota(ctx, inviter.person_id if inviter else None):
             raise QuotaSpentError
     assert invitee.mailbox_digest is not None, "a missing address is an obstacle"

@@ -28,9 +28,7 @@ def list_holders_counted_for_affiliation_limit(
 ) -> list[memberships.Member]:
     """List the holders of the elected role who count towards the affiliation limit, if there is one."""
     members = (
-        memberships.list_with_role(tx, election.group_id, election.awarded_role.value)
-        if election.affiliation_limit
-        else ()
+        memberships.list_with_role(tx, election.group_id, election.awarded_role) if election.affiliation_limit else ()
     )
     excluded = {member.participant_number for member in excluding}
     return [member for member in members if member.participant_number not in excluded]

@@ -79,7 +79,7 @@ class ChangeAuthority(Enum):
 
 def get_office_role(member: Member) -> Role:
     """Return a member's role, or the higher one that a platform role gives them."""
-    return get_effective_role(member.role, Role(member.mapped_role) if member.mapped_role else None)
+    return get_effective_role(member.role, member.mapped_role)
 
 
 def is_office(office: Office) -> bool:
@@ -103,7 +103,7 @@ def has_electoral_mandate(member: Member, now: datetime) -> bool:
 
 def has_elected_coordinator(tx: UnitOfWork, group_id: int) -> bool:
     """Return whether any coordinator of a group holds a mandate."""
-    return any(member.mandate_poll_id for member in memberships.list_with_role(tx, group_id, Role.COORDINATOR.value))
+    return any(member.mandate_poll_id for member in memberships.list_with_role(tx, group_id, Role.COORDINATOR))
 
 
 def is_removable_only_by_vote(ctx: Context, member: Member) -> bool:
@@ -607,7 +607,7 @@ def vote_out(ctx: Context, member: Member, role: Role, until: datetime | None) -
         until: The end of the term that the vote decided, or None if it has none.
     """
     disqualify_member(ctx, member, role, until)
-    was_mapped = member.mapped_role == role.value
+    was_mapped = member.mapped_role is role
     if was_mapped:
         _write_mapped_role(ctx, member, None)
     return end_term(ctx, member, role) or was_mapped
@@ -758,7 +758,7 @@ def set_mapped_role(ctx: Context, member: Member, role: Role | None) -> bool:
 
     A platform role appoints nobody whom a coordinator could not appoint.
     """
-    mapped = Role(member.mapped_role) if member.mapped_role else None
+    mapped = member.mapped_role
     if role is mapped:
         return True
     is_gain = role is not None and (mapped is None or role.rank > mapped.rank)
@@ -812,12 +812,12 @@ def make_mapped_role_permanent(ctx: Context, member: Member) -> None:
 
 def _write_mapped_role(ctx: Context, member: Member, role: Role | None) -> None:
     row = memberships.get_membership_row(ctx.tx, member.id)
-    row.mapped_role = role.value if role else ""
+    row.mapped_role = role
     if get_effective_role(member.role, role) is not get_office_role(member):
         _notify_of_new_role(ctx, member)
     if (
         member.temporary_role is not None
-        and member.temporary_role.value == member.mapped_role
+        and member.temporary_role is member.mapped_role
         and member.temporary_role_until is None
     ):
         row.temporary_role = None
@@ -859,17 +859,17 @@ def _notify_of_gained_vote(ctx: Context, member: Member, audit_seq: int) -> None
     """Tell the person whose alternate a member is."""
     if arrangement := alternates.find_accepted_by_alternate(ctx.tx, member.id):
         text = Text("Your alternate now has a vote of their own, so they cannot vote for you in new polls.")
-        _notify_participants(ctx, [arrangement.member_participant_number], text, audit_seq)
+        _notify_participants(ctx, [arrangement.member.number], text, audit_seq)
 
 
 def _notify_of_lost_vote(ctx: Context, member: Member, audit_seq: int) -> None:
     """Tell those whose proxies a member holds, and the member's own alternate or proxy."""
     if held := alternates.list_held_proxies(ctx.tx, member.id, ctx.now):
         text = Text("The holder of your proxy no longer has a vote, so they cannot vote for you in new polls.")
-        _notify_participants(ctx, [proxy.member_participant_number for proxy in held], text, audit_seq)
+        _notify_participants(ctx, [proxy.member.number for proxy in held], text, audit_seq)
     if arrangement := alternates.find_accepted_for_member(ctx.tx, member.id, ctx.now):
         text = Text("A member whom you represent no longer has a vote, so you cannot vote for them in new polls.")
-        _notify_participants(ctx, [arrangement.alternate_participant_number], text, audit_seq)
+        _notify_participants(ctx, [arrangement.stand_in.number], text, audit_seq)
 
 
 def _notify_participants(ctx: Context, numbers: Sequence[int], text: Text, audit_seq: int) -> None:

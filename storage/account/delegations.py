@@ -11,7 +11,6 @@ from sqlmodel import col
 
 from bot.addresses import AccountRef
 from bot.i18n import Text
-from bot.models.members import InvitationStatus
 from storage.account import linking, revocations
 from storage.db.base import Model, personal_column
 from storage.db.session import Session
@@ -32,9 +31,7 @@ IS_DELEGATED_CONDITION = sa.exists().where(col(Delegation.account) == Account.re
 """The condition that an `Account` row is delegated."""
 HAS_UNDELEGATED_ACCOUNT_CONDITION = HAS_ACCOUNT_CONDITION.where(~IS_DELEGATED_CONDITION)
 """The condition that the holder of a `Membership` row has a chat account or an email address."""
-IS_INDEPENDENT_MEMBER_CONDITION = HAS_UNDELEGATED_ACCOUNT_CONDITION & (
-    col(Membership.invitation_status) == InvitationStatus.NONE
-)
+IS_INDEPENDENT_MEMBER_CONDITION = HAS_UNDELEGATED_ACCOUNT_CONDITION & col(Membership.invitation_status).is_(None)
 """The condition that no coordinator controls the account behind a `Membership` row.
 
 Thresholds of anonymity count only these members. A coordinator can make up any number of others, and act as them:

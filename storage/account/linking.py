@@ -85,7 +85,7 @@ class LinkedAccount:
 
 def find_private_conversation_id(session: Session, account: AccountRef) -> str | None:
     """Return the stored id of the private conversation with an account."""
-    return session.exec(select(Account.conversation_id).where(Account.ref == str(account))).first() or None
+    return session.exec(select(Account.conversation_id).where(Account.ref == str(account))).first()
 
 
 def set_private_conversation_id(session: Session, account: AccountRef, conversation_id: str) -> None:

@@ -61,7 +61,7 @@ _ACCOUNTS_AND_CHANNELS = (
     .join_from(Membership, Account, col(Account.person_id) == Membership.person_id)
     .join(Group, col(Group.id) == Membership.group_id)
     .join(GroupChannel, col(GroupChannel.group_id) == Membership.group_id)
-    .where(ACTIVE_MEMBERSHIP_CONDITION, col(Membership.invitation_status) == InvitationStatus.NONE)
+    .where(ACTIVE_MEMBERSHIP_CONDITION, col(Membership.invitation_status).is_(None))
     .order_by(col(Account.is_preferred).desc(), col(Account.id), col(GroupChannel.added_at), col(GroupChannel.address))
 )
 _CHANNELS_IN_GROUP = _ACCOUNTS_AND_CHANNELS.where(_IN_GROUP, _IS_LISTED)
@@ -161,9 +161,9 @@ def get_member_states(
 
 
 def _find_obstacle(
-    settings: NotificationSettings, invitation: InvitationStatus, now: datetime, *, has_bounced: bool
+    settings: NotificationSettings, invitation: InvitationStatus | None, now: datetime, *, has_bounced: bool
 ) -> DeliveryReason | None:
-    if invitation is InvitationStatus.NONE:
+    if invitation is None:
         return settings.find_unreachable_reason(now)
     if has_bounced:
         return DeliveryReason.BOUNCED
@@ -175,7 +175,7 @@ def _find_obstacle(
 
 
 def _derive_state(
-    reason: DeliveryReason | None, route: MentionRoute | None, invitation: InvitationStatus
+    reason: DeliveryReason | None, route: MentionRoute | None, invitation: InvitationStatus | None
 ) -> MemberState:
     if route is not None:
         return MemberState.MENTION
@@ -199,13 +199,13 @@ def list_person_ids_in_doubt(session: Session, group_id: int, *, includes_invite
 
     Without `includes_invitees`, an invitee is listed only if their emails have stopped or not begun.
     """
-    served = [InvitationStatus.NONE]
+    is_invited: sa.ColumnElement[bool] = col(Membership.invitation_status).is_not(None)
     if not includes_invitees:
-        served += (InvitationStatus.QUEUED, InvitationStatus.SENT)
+        is_invited &= col(Membership.invitation_status).not_in((InvitationStatus.QUEUED, InvitationStatus.SENT))
     is_off = sa.exists().where(
         col(NotificationSettingsRow.person_id) == Membership.person_id,
         col(NotificationSettingsRow.frequency) == NotificationFrequency.OFF.value,
     )
-    is_in_doubt = may_need_mention_condition(session) | is_off | col(Membership.invitation_status).not_in(served)
+    is_in_doubt = may_need_mention_condition(session) | is_off | is_invited
     query = sa.select(col(Membership.person_id)).where(_IN_GROUP, MEMBERSHIP_NOT_ENDED_CONDITION, is_in_doubt)
     return list(session.scalars(query, {"group_id": group_id}))

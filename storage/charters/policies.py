@@ -5,7 +5,6 @@ from typing import NamedTuple
 import sqlalchemy as sa
 from sqlmodel import col, select
 
-from bot.models.arguments import split_list
 from bot.models.disclosures import DisclosureQuestion
 from storage.db.session import Session
 from storage.groups.modules import select_records
@@ -18,8 +17,8 @@ class ParticipationPolicy(NamedTuple):
     terms: str
     proposal_question: str
     member_question: str
-    named_questions: str
-    """The values of the `DisclosureQuestion`s that are switched on, joined by `join_list`."""
+    named_questions: tuple[DisclosureQuestion, ...]
+    """The standard questions that are switched on."""
 
     def asks(self, question: DisclosureQuestion) -> bool:
         """Return whether the group asks a question, by its name or in its own words."""
@@ -27,7 +26,7 @@ class ParticipationPolicy(NamedTuple):
             DisclosureQuestion.PROPOSAL: self.proposal_question,
             DisclosureQuestion.INTEREST: self.member_question,
         }
-        return bool(own.get(question)) or question in split_list(self.named_questions)
+        return bool(own.get(question)) or question in self.named_questions
 
 
 _POLICY = select(Group.terms, Group.proposal_question, Group.member_question, Group.named_questions).where(

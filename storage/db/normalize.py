@@ -69,7 +69,7 @@ def make_confusable_skeleton(name: str) -> str:
     """Return a key that is equal for names that a reader could confuse.
 
     The key ignores case, accents, punctuation, spaces and anything in brackets, so "Ana (coordinator)"
-    matches "ana". It is stored in `Membership.name_skeleton`, so a change here needs a migration.
+    matches "ana". It is stored in `Participant.name_skeleton`, so a change here needs a migration.
     """
     letters = unicodedata.normalize("NFD", name)
     latin = "".join(letter if letter.isascii() else _replace_confusable(letter) for letter in letters)

@@ -31,11 +31,11 @@ def switch_modules(
     `actor` is the coordinator's participant number, or None if rules or an obligation need the module.
     """
     group = groups.get_group_row(session, group_id)
-    before = set(group.module_names.split())
+    before = set(group.module_names)
     after = before.union(on).difference(off)
     if after == before:
         return
-    group.module_names = " ".join(sorted(after))
+    group.module_names = tuple(sorted(after))
     entry_number = audit.append_entry(
         session,
         group_id,

@@ -5,21 +5,19 @@ An alternate has no vote of their own. A proxy has one, and acts for a limited t
 """
 
 from datetime import datetime
-from typing import Any
 
 import sqlalchemy as sa
 from sqlalchemy.orm import aliased
-from sqlmodel import Field, col, select
+from sqlmodel import Field, Relationship, col, select
 
-from bot.frozen import frozen
 from bot.i18n import Text
 from storage.db.base import Model, datetime_column, personal_column
 from storage.db.session import Session
 from storage.groups.tables import Membership
 
 
-class AlternateRow(Model, table=True):
-    """A request from the member `membership_id` to another member to be their alternate or proxy.
+class Alternate(Model, table=True):
+    """A request from one member to another to be their alternate or proxy.
 
     A member has one alternate or proxy at a time, and is the alternate of at most one member.
     """
@@ -44,67 +42,44 @@ class AlternateRow(Model, table=True):
     proxy_until: datetime | None = datetime_column(default=None, nullable=True)
     """When the proxy expires. None for an alternate."""
 
-
-@frozen
-class Alternate:
-    """A requested or accepted alternate or proxy, with both names and whether either membership has ended."""
-
-    id: int
-    group_id: int
-    member_participant_number: int
+    member: Membership = Relationship(
+        sa_relationship_kwargs={"foreign_keys": "Alternate.membership_id", "lazy": "joined"}
+    )
     """The member who asked."""
-    member_name: str
-    alternate_membership_id: int
-    """The membership of the person who was asked."""
-    alternate_participant_number: int
-    alternate_name: str
-    accepted_at: datetime | None
-    proxy_until: datetime | None
-    has_ended_membership: bool
+    stand_in: Membership = Relationship(
+        sa_relationship_kwargs={"foreign_keys": "Alternate.alternate_membership_id", "lazy": "joined"}
+    )
+    """The member who was asked."""
 
     def has_lapsed(self, now: datetime) -> bool:
         """Return whether either membership has ended, or the proxy has expired."""
-        return self.has_ended_membership or (self.proxy_until is not None and self.proxy_until <= now)
+        if self.member.ended_at or self.stand_in.ended_at:
+            return True
+        return self.proxy_until is not None and self.proxy_until <= now
 
 
 _HOLDER = aliased(Membership, name="holder")
 _OTHER = aliased(Membership, name="other")
 _BOTH_CURRENT = col(_HOLDER.ended_at).is_(None) & col(_OTHER.ended_at).is_(None)
 _ALTERNATES = (
-    sa.select(
-        col(AlternateRow.id),
-        col(_HOLDER.group_id),
-        col(_HOLDER.number),
-        col(_HOLDER.name),
-        col(_OTHER.id),
-        col(_OTHER.number),
-        col(_OTHER.name),
-        col(AlternateRow.accepted_at),
-        col(AlternateRow.proxy_until),
-        ~_BOTH_CURRENT,
-    )
-    .join_from(AlternateRow, _HOLDER, col(_HOLDER.id) == AlternateRow.membership_id)
-    .join(_OTHER, col(_OTHER.id) == AlternateRow.alternate_membership_id)
-    .where(col(AlternateRow.ended_at).is_(None))
+    select(Alternate)
+    .join(_HOLDER, col(_HOLDER.id) == Alternate.membership_id)
+    .join(_OTHER, col(_OTHER.id) == Alternate.alternate_membership_id)
+    .where(col(Alternate.ended_at).is_(None))
 )
-
-
-def _find_alternate(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Alternate | None:
-    row = session.exec(query).first()
-    return Alternate(*row) if row else None
 
 
 def find_for_member(session: Session, membership_id: int) -> Alternate | None:
     """Return a member's requested or accepted alternate or proxy, even if it has lapsed."""
-    return _find_alternate(session, _ALTERNATES.where(col(AlternateRow.membership_id) == membership_id))
+    return session.exec(_ALTERNATES.where(col(Alternate.membership_id) == membership_id)).first()
 
 
 def find_accepted_by_alternate(session: Session, membership_id: int) -> Alternate | None:
     """Return the accepted request that makes this member somebody's alternate."""
-    query = _ALTERNATES.where(col(AlternateRow.alternate_membership_id) == membership_id, _BOTH_CURRENT)
-    return _find_alternate(
-        session, query.where(col(AlternateRow.accepted_at).is_not(None), col(AlternateRow.proxy_until).is_(None))
-    )
+    query = _ALTERNATES.where(col(Alternate.alternate_membership_id) == membership_id, _BOTH_CURRENT)
+    return session.exec(
+        query.where(col(Alternate.accepted_at).is_not(None), col(Alternate.proxy_until).is_(None))
+    ).first()
 
 
 def find_accepted_for_member(session: Session, membership_id: int, now: datetime) -> Alternate | None:
@@ -116,31 +91,31 @@ def find_accepted_for_member(session: Session, membership_id: int, now: datetime
 def list_held_proxies(session: Session, membership_id: int, now: datetime) -> list[Alternate]:
     """List the proxies that a member has accepted and that have not lapsed."""
     query = _ALTERNATES.where(
-        col(AlternateRow.alternate_membership_id) == membership_id,
+        col(Alternate.alternate_membership_id) == membership_id,
         _BOTH_CURRENT,
-        col(AlternateRow.accepted_at).is_not(None),
-        col(AlternateRow.proxy_until) > now,
+        col(Alternate.accepted_at).is_not(None),
+        col(Alternate.proxy_until) > now,
     )
-    return [Alternate(*row) for row in session.exec(query.order_by(col(AlternateRow.id))).all()]
+    return list(session.exec(query.order_by(col(Alternate.id))))
 
 
 _UNANSWERED = _ALTERNATES.where(
-    col(_OTHER.person_id) == sa.bindparam("person_id"), _BOTH_CURRENT, col(AlternateRow.accepted_at).is_(None)
-).order_by(col(AlternateRow.id))
+    col(_OTHER.person_id) == sa.bindparam("person_id"), _BOTH_CURRENT, col(Alternate.accepted_at).is_(None)
+).order_by(col(Alternate.id))
 
 
 def list_unanswered_requests(session: Session, person_id: int) -> list[Alternate]:
     """List the requests that a person has not answered, in all their groups."""
-    return [Alternate(*row) for row in session.exec(_UNANSWERED, params={"person_id": person_id}).all()]
+    return list(session.exec(_UNANSWERED, params={"person_id": person_id}))
 
 
 ALTERNATE_REQUEST_INBOX_QUERY = (
     select(Membership.id)
-    .join(AlternateRow, col(AlternateRow.alternate_membership_id) == Membership.id)
+    .join(Alternate, col(Alternate.alternate_membership_id) == Membership.id)
     .where(
         Membership.person_id == sa.bindparam("person"),
-        col(AlternateRow.accepted_at).is_(None),
-        col(AlternateRow.ended_at).is_(None),
+        col(Alternate.accepted_at).is_(None),
+        col(Alternate.ended_at).is_(None),
     )
 )
 """The inbox query for requests that the person has not answered."""
@@ -151,28 +126,18 @@ def add_request(
 ) -> None:
     """Add a member's request for an alternate or, with `proxy_until`, a proxy."""
     session.add(
-        AlternateRow(
+        Alternate(
             membership_id=membership_id, alternate_membership_id=alternate_id, requested_at=now, proxy_until=proxy_until
         )
     )
-
-
-def accept_request(session: Session, alternate: Alternate, now: datetime) -> None:
-    """Mark a request as accepted."""
-    session.get_one(AlternateRow, alternate.id).accepted_at = now
-
-
-def end_request(session: Session, alternate: Alternate, now: datetime) -> None:
-    """End a request, whether or not it was accepted."""
-    session.get_one(AlternateRow, alternate.id).ended_at = now
 
 
 _PERSON = sa.bindparam("person", type_=sa.Integer)
 _LAPSED_AT = sa.func.coalesce(col(_HOLDER.ended_at), col(_OTHER.ended_at))
 _LAPSED = _ALTERNATES.where(
     ~_BOTH_CURRENT,
-    col(AlternateRow.accepted_at).is_not(None),
-    col(AlternateRow.proxy_until).is_(None) | (col(AlternateRow.proxy_until) > _LAPSED_AT),
+    col(Alternate.accepted_at).is_not(None),
+    col(Alternate.proxy_until).is_(None) | (col(Alternate.proxy_until) > _LAPSED_AT),
 )
 LAPSED_INBOX_QUERIES = tuple(
     _LAPSED.where(col(side.person_id) == _PERSON, col(side.ended_at).is_(None)) for side in (_HOLDER, _OTHER)
@@ -186,7 +151,7 @@ def list_lapsed(session: Session, person_id: int, since: datetime, *, is_stand_i
     `is_stand_in` selects those in which the person was the alternate or proxy, instead of being represented.
     """
     query = LAPSED_INBOX_QUERIES[is_stand_in].where(since < _LAPSED_AT)
-    return [Alternate(*row) for row in session.exec(query, params={"person": person_id})]
+    return list(session.exec(query, params={"person": person_id}))
 
 
 def list_partner_numbers(session: Session, group_id: int, number: int) -> list[int]:
@@ -194,5 +159,5 @@ def list_partner_numbers(session: Session, group_id: int, number: int) -> list[i
     query = _LAPSED.where(
         col(_HOLDER.group_id) == group_id, (col(_HOLDER.number) == number) | (col(_OTHER.number) == number)
     )
-    pairs = session.exec(query.with_only_columns(col(_HOLDER.number), col(_OTHER.number)))
-    return [partner for pair in pairs for partner in pair if partner != number]
+    sides = (side for lapsed in session.exec(query) for side in (lapsed.member, lapsed.stand_in))
+    return [side.number for side in sides if side.number != number]

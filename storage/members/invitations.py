@@ -19,8 +19,8 @@ from storage.groups.tables import (
     current_membership_condition,
 )
 
-_IS_UNSENT = col(Membership.invitation_status) == InvitationStatus.PENDING
-_HAS_ADDRESS = (col(Membership.invitation_status) != InvitationStatus.NONE) | HAS_ACCOUNT_CONDITION
+_IS_UNSENT = col(Membership.invitation_status).is_not_distinct_from(InvitationStatus.PENDING)
+_HAS_ADDRESS = col(Membership.invitation_status).is_not(None) | HAS_ACCOUNT_CONDITION
 WAS_INVITED_CONDITION = (col(Membership.join_method) == JoinMethod.INVITED) & ~_IS_UNSENT & _HAS_ADDRESS
 """Memberships of people whose invitation was sent, or who joined before it was."""
 
@@ -113,7 +113,7 @@ def get_names_and_emails(
         select(Membership.person_id, Membership.name, InviteeEmail)
         .outerjoin(InviteeEmail, col(InviteeEmail.mailbox_digest) == Membership.invited_mailbox_digest)
         .where(Membership.group_id == group_id, current_membership_condition(Membership))
-        .where(col(Membership.person_id).in_(person_ids), Membership.invitation_status != InvitationStatus.NONE)
+        .where(col(Membership.person_id).in_(person_ids), col(Membership.invitation_status).is_not(None))
     )
     invitees: dict[int, tuple[str, list[InviteeEmail]]] = {}
     for person_id, name, email in session.exec(query.order_by(col(InviteeEmail.id))):

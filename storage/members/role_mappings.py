@@ -1,13 +1,12 @@
 """Role mappings: platform roles and user groups that give a stakeholder group or a role in a group."""
 
 from datetime import datetime
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 import sqlalchemy as sa
-from sqlmodel import Field, col, func, select
+from sqlmodel import Field, Relationship, col, func, select
 
 from bot.addresses import ChannelRef
-from bot.frozen import frozen
 from bot.models.members import Role
 from storage.db.base import Model, RetainedText, datetime_column, enum_column
 from storage.db.session import Session
@@ -20,7 +19,7 @@ from storage.groups.tables import (
 )
 
 
-class RoleMappingRow(Model, table=True):
+class RoleMapping(Model, table=True):
     """A role mapping, from a role or user group in a workspace to a stakeholder group or a role."""
 
     __tablename__ = "role_mapping"
@@ -38,25 +37,15 @@ class RoleMappingRow(Model, table=True):
     """Whether the bot may mention the role, because whoever mapped it could."""
     verified_at: datetime = datetime_column()
     """When the role was known to exist. A member who seems to lose it later may only have seen it deleted."""
-    is_deleted: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
+    is_deleted: bool = False
     """Whether it was deleted on its platform. Its holders remain members."""
 
+    stakeholder: StakeholderGroup | None = Relationship(sa_relationship_kwargs={"lazy": "joined"})
 
-@frozen
-class RoleMapping:
-    """A snapshot of a `RoleMappingRow`, with the name of its stakeholder group."""
-
-    id: int
-    group_id: int
-    workspace: str
-    platform_role_id: str
-    name: str
-    stakeholder_id: int | None
-    stakeholder: str
-    role: Role
-    is_mentionable: bool
-    verified_at: datetime
-    is_deleted: bool
+    @property
+    def stakeholder_name(self) -> str:
+        """The name of its stakeholder group, which is empty if it has none."""
+        return self.stakeholder.name if self.stakeholder else ""
 
     @property
     def gives_vote(self) -> bool:
@@ -72,60 +61,43 @@ class DeletedPlatformRole(NamedTuple):
     member_count: int
 
 
-_MAPPINGS = sa.select(
-    col(RoleMappingRow.id),
-    col(RoleMappingRow.group_id),
-    col(RoleMappingRow.workspace),
-    col(RoleMappingRow.platform_role_id),
-    col(RoleMappingRow.name),
-    col(RoleMappingRow.stakeholder_id),
-    func.coalesce(col(StakeholderGroup.name), ""),
-    col(RoleMappingRow.role),
-    col(RoleMappingRow.is_mentionable),
-    col(RoleMappingRow.verified_at),
-    col(RoleMappingRow.is_deleted),
-).outerjoin(StakeholderGroup, col(StakeholderGroup.id) == RoleMappingRow.stakeholder_id)
 DELETED_PLATFORM_ROLE_INBOX_QUERY = select_rows_in_person_groups(
-    RoleMappingRow, IS_COORDINATOR_CONDITION, col(RoleMappingRow.is_deleted)
+    RoleMapping, IS_COORDINATOR_CONDITION, col(RoleMapping.is_deleted)
 )
 """The inbox query for deleted platform roles in the groups that the person coordinates."""
 
 
-def _list_mappings(session: Session, query: sa.Select[*tuple[Any, ...]], **params: int) -> list[RoleMapping]:
-    return [RoleMapping(*row) for row in session.read_all(query, **params)]
-
-
-_OF_GROUP = _MAPPINGS.where(col(RoleMappingRow.group_id) == sa.bindparam("group_id")).order_by(
-    col(StakeholderGroup.position).nulls_last(), col(RoleMappingRow.id)
+# A report from a platform may have loaded the mappings before their group was locked.
+_MAPPINGS = select(RoleMapping).execution_options(populate_existing=True)
+_OF_GROUP = (
+    _MAPPINGS.outerjoin(StakeholderGroup)
+    .where(col(RoleMapping.group_id) == sa.bindparam("group_id"))
+    .order_by(col(StakeholderGroup.position).nulls_last(), col(RoleMapping.id))
 )
 
 
 def list_for_group(session: Session, group_id: int) -> list[RoleMapping]:
     """List a group's mappings in the order of its stakeholder groups. If a person has two, the first applies."""
-    return _list_mappings(session, _OF_GROUP, group_id=group_id)
+    return list(session.read_all(_OF_GROUP, group_id=group_id))
 
 
 def list_for_all_groups_in_workspace(session: Session, workspace: str) -> list[RoleMapping]:
     """List the mappings of all groups in a workspace."""
-    return _list_mappings(
-        session,
-        _MAPPINGS.where(col(RoleMappingRow.workspace) == workspace).order_by(
-            col(RoleMappingRow.group_id), col(RoleMappingRow.id)
-        ),
-    )
+    query = _MAPPINGS.where(RoleMapping.workspace == workspace)
+    return list(session.exec(query.order_by(col(RoleMapping.group_id), col(RoleMapping.id))))
 
 
 def find_by_platform_role(session: Session, group_id: int, platform_role_id: str) -> RoleMapping | None:
     """Return a group's mapping of the platform role with this id."""
     query = _MAPPINGS.where(
-        col(RoleMappingRow.group_id) == group_id, col(RoleMappingRow.platform_role_id) == platform_role_id
+        col(RoleMapping.group_id) == group_id, col(RoleMapping.platform_role_id) == platform_role_id
     )
-    return next(iter(_list_mappings(session, query)), None)
+    return session.exec(query).first()
 
 
 def is_role_mapped(session: Session, platform_role_id: str) -> bool:
     """Return whether any group has mapped a platform role."""
-    query = select(RoleMappingRow.id).where(RoleMappingRow.platform_role_id == platform_role_id)
+    query = select(RoleMapping.id).where(RoleMapping.platform_role_id == platform_role_id)
     return session.exec(query.limit(1)).first() is not None
 
 
@@ -137,8 +109,8 @@ def lock_platform_role(session: Session, platform_role_id: str) -> None:
 
 def list_voting_role_names(session: Session, group_id: int) -> list[str]:
     """List the names of the platform roles that give a vote in a group."""
-    query = select(RoleMappingRow.name).where(RoleMappingRow.group_id == group_id, RoleMappingRow.role == Role.MEMBER)
-    return list(session.exec(query.order_by(col(RoleMappingRow.id))))
+    query = select(RoleMapping.name).where(RoleMapping.group_id == group_id, RoleMapping.role == Role.MEMBER)
+    return list(session.exec(query.order_by(col(RoleMapping.id))))
 
 
 def get_workspace_address(channel: ChannelRef) -> str:
@@ -156,51 +128,20 @@ def list_for_group_in_workspace(session: Session, group_id: int, channel: Channe
 def list_deleted_roles(session: Session, group_id: int) -> list[DeletedPlatformRole]:
     """List a group's mappings whose platform role was deleted."""
     holders = (
-        col(Membership.group_id) == RoleMappingRow.group_id,
-        col(Membership.platform_role_id) == RoleMappingRow.platform_role_id,
+        col(Membership.group_id) == RoleMapping.group_id,
+        col(Membership.platform_role_id) == RoleMapping.platform_role_id,
         ACTIVE_MEMBERSHIP_CONDITION,
     )
-    members = select(func.count()).where(*holders).correlate(RoleMappingRow).scalar_subquery()
-    query = select(RoleMappingRow.platform_role_id, RoleMappingRow.name, members).where(
-        RoleMappingRow.group_id == group_id, col(RoleMappingRow.is_deleted)
+    members = select(func.count()).where(*holders).correlate(RoleMapping).scalar_subquery()
+    query = select(RoleMapping.platform_role_id, RoleMapping.name, members).where(
+        RoleMapping.group_id == group_id, col(RoleMapping.is_deleted)
     )
-    return [DeletedPlatformRole(*row) for row in session.exec(query.order_by(col(RoleMappingRow.id))).all()]
-
-
-def add_mapping(
-    session: Session,
-    *,
-    group_id: int,
-    workspace: str,
-    platform_role_id: str,
-    name: str,
-    stakeholder_id: int | None,
-    role: Role,
-    is_mentionable: bool,
-    verified_at: datetime,
-) -> None:
-    """Add a mapping, replacing any that the group has for the same platform role."""
-    session.exec(
-        sa.delete(RoleMappingRow).where(
-            col(RoleMappingRow.group_id) == group_id, col(RoleMappingRow.platform_role_id) == platform_role_id
-        )
-    )
-    mapping = RoleMappingRow(
-        group_id=group_id,
-        workspace=workspace,
-        platform_role_id=platform_role_id,
-        name=name,
-        stakeholder_id=stakeholder_id,
-        role=role,
-        is_mentionable=is_mentionable,
-        verified_at=verified_at,
-    )
-    session.add(mapping)
+    return [DeletedPlatformRole(*row) for row in session.exec(query.order_by(col(RoleMapping.id))).all()]
 
 
 def delete_mapping(session: Session, mapping_id: int) -> None:
     """Delete a mapping."""
-    session.exec(sa.delete(RoleMappingRow).where(col(RoleMappingRow.id) == mapping_id))
+    session.exec(sa.delete(RoleMapping).where(col(RoleMapping.id) == mapping_id))
 
 
 # Reports from a platform list the mappings before their groups are locked, so a row may no longer exist.
@@ -208,10 +149,10 @@ def delete_mapping(session: Session, mapping_id: int) -> None:
 
 def mark_role_deleted(session: Session, mapping_id: int) -> None:
     """Record that a platform role was deleted. Only those who are members already keep their vote."""
-    session.exec(sa.update(RoleMappingRow).where(col(RoleMappingRow.id) == mapping_id).values(is_deleted=True))
+    session.exec(sa.update(RoleMapping).where(col(RoleMapping.id) == mapping_id).values(is_deleted=True))
 
 
 def mark_role_verified(session: Session, group_id: int, platform_role_id: str, now: datetime) -> None:
     """Record that a platform role still exists."""
-    is_mapping = col(RoleMappingRow.group_id) == group_id, col(RoleMappingRow.platform_role_id) == platform_role_id
-    session.exec(sa.update(RoleMappingRow).where(*is_mapping).values(verified_at=now))
+    is_mapping = col(RoleMapping.group_id) == group_id, col(RoleMapping.platform_role_id) == platform_role_id
+    session.exec(sa.update(RoleMapping).where(*is_mapping).values(verified_at=now))

@@ -48,7 +48,7 @@ _CHANNELS_TO_VERIFY = (
         Account.ref == sa.bindparam("account"),
         MEMBERSHIP_NOT_ENDED_CONDITION,
         DEACTIVATED_MEMBERSHIP_CONDITION
-        | (col(Membership.platform_role_id) != "")
+        | col(Membership.platform_role_id).is_not(None)
         | (col(Membership.temporary_role).is_not(None) & HAS_PLATFORM_ROLES_CONDITION),
     )
 )

@@ -156,8 +156,8 @@ DEACTIVATED_MEMBERS_INBOX_QUERY = select_rows_in_person_groups(
 
 # Acting coordinators
 
-_IS_ACTING = (col(Membership.temporary_role) == Role.COORDINATOR) & (
-    col(Membership.mapped_role) != Role.COORDINATOR.value
+_IS_ACTING = (col(Membership.temporary_role) == Role.COORDINATOR) & col(Membership.mapped_role).is_distinct_from(
+    Role.COORDINATOR
 )
 ACTING_COORDINATOR_INBOX_QUERY = select(Membership.id).where(
     Membership.person_id == sa.bindparam("person", type_=sa.Integer), MEMBERSHIP_NOT_ENDED_CONDITION, _IS_ACTING
@@ -183,14 +183,14 @@ def update_acting_coordinators(session: Session, group_id: int, now: datetime) -
         update_rows(session, Membership, *eligible, temporary_role=Role.COORDINATOR)
         return
     for row, _ in holders:
-        if row.temporary_role is Role.COORDINATOR and row.mapped_role != Role.COORDINATOR.value:
+        if row.temporary_role is Role.COORDINATOR and row.mapped_role is not Role.COORDINATOR:
             # A member remains a facilitator for the rest of their turn, or by their platform role.
-            is_facilitator = row.temporary_role_until is not None or row.mapped_role == Role.FACILITATOR.value
+            is_facilitator = row.temporary_role_until is not None or row.mapped_role is Role.FACILITATOR
             row.temporary_role = Role.FACILITATOR if is_facilitator else None
 
 
 def _is_coordinator_by_office(row: Membership) -> bool:
-    return row.role is Role.COORDINATOR or row.mapped_role == Role.COORDINATOR.value
+    return row.role is Role.COORDINATOR or row.mapped_role is Role.COORDINATOR
 
 
 def list_acting_coordinator_groups(session: Session, person_id: int) -> list[tuple[int, str]]:

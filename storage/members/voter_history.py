@@ -17,7 +17,7 @@ class VoterHistory(Model, table=True):
 
     __tablename__ = "voter_history"
 
-    id: int | None = Field(default=None, primary_key=True)
+    id: int = Field(default=None, primary_key=True)
     membership_id: int = personal_column(
         Text("recent changes to your membership"), foreign_key="membership.id", index=True
     )

@@ -172,7 +172,7 @@ def clear_turn_roles(session: Session, group_id: int) -> None:
     """Take away the roles that turns gave in a group. A member with a platform role returns to its office."""
     query = select(Membership).where(Membership.group_id == group_id, col(Membership.temporary_role_until).is_not(None))
     for row in session.exec(query).all():
-        row.temporary_role = Role(row.mapped_role) if row.mapped_role else None
+        row.temporary_role = row.mapped_role
         row.temporary_role_until = None
 
 
@@ -181,7 +181,7 @@ def set_turn_role(session: Session, group_id: int, participant: int, until: date
     query = select(Membership).where(
         Membership.group_id == group_id,
         Membership.number == participant,
-        Membership.mapped_role != Role.COORDINATOR.value,
+        col(Membership.mapped_role).is_distinct_from(Role.COORDINATOR),
         MEMBERSHIP_NOT_ENDED_CONDITION,
     )
     for row in session.exec(query).all():

@@ -21,7 +21,7 @@ from storage.engine.outbox import OutboxRow
 from storage.groups.tables import Account, GroupChannel, Membership, address_prefix_condition
 from storage.integrations.tokens import ApiToken
 from storage.members import people
-from storage.members.role_mappings import RoleMappingRow
+from storage.members.role_mappings import RoleMapping
 from storage.reminders import Reminder
 from storage.rotation.rotations import Rotation
 
@@ -68,7 +68,7 @@ def move_workspace_to_organization(session: Session, platform: str, workspace: s
         for column in (
             *_CHANNEL_COLUMNS,
             *_LINK_COLUMNS,
-            col(RoleMappingRow.workspace),
+            col(RoleMapping.workspace),
             col(Rotation.platform_role_address),
             col(GroupChannel.listed_workspace),
             col(ApiToken.account),

@@ -374,7 +374,7 @@ class _GroupRows:
             case "account":
                 left = (address for address in row["left_channels"] if self._is_own_channel_or_workspace(address))
                 roles = (role for role in row["platform_role_ids"] if role in self._role_ids)
-                yield row | {"left_channels": (*left,), "platform_role_ids": (*roles,), "conversation_id": ""}
+                yield row | {"left_channels": (*left,), "platform_role_ids": (*roles,), "conversation_id": None}
             case "job":
                 subject = self._find_own_job_subject(row["kind"], row["subject"])
                 # Without the people of other groups, two planning batches can become the same job.

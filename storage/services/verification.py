@@ -28,7 +28,7 @@ from storage.db import row_changes
 from storage.db.base import format_short_id, get_table
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.db.row_changes import AUDITED_TABLES, AuditedTable, LoggedValue, RowAction, RowChange, RowKey, RowSubject
-from storage.groups.tables import Group, Membership
+from storage.groups.tables import Group, Membership, Participant
 from storage.polls import ballots, ties
 from storage.polls.ballots import Ballot
 from storage.polls.polls import PollRow
@@ -40,6 +40,7 @@ _AUDIT_ENTRY_TABLE: Final = get_table(AuditEntry)
 _BALLOT_TABLE: Final = get_table(Ballot)
 _GROUP_TABLE: Final = get_table(Group)
 _MEMBERSHIP_TABLE: Final = get_table(Membership)
+_PARTICIPANT_TABLE: Final = get_table(Participant)
 _PERSONAL_VALUE_TABLE: Final = get_table(PersonalValue)
 _POLL_TABLE: Final = get_table(PollRow)
 _ROLL_ENTRY_TABLE: Final = get_table(RollEntryRow)
@@ -359,7 +360,7 @@ class _Comparison:
 
     def compare_tables(self) -> None:
         # What people rely on most comes first, in case there are too many differences to name.
-        first = (_MEMBERSHIP_TABLE.name, _POLL_TABLE.name)
+        first = (_MEMBERSHIP_TABLE.name, _PARTICIPANT_TABLE.name, _POLL_TABLE.name)
         for name in dict.fromkeys((*first, *sorted(AUDITED_TABLES))):
             self._compare_table(AUDITED_TABLES[name])
         for late in self._logged.late_changes:
@@ -430,7 +431,7 @@ class _Comparison:
         }
         poll = values if audited.table is _POLL_TABLE else self._find_row(_POLL_TABLE, values.get("poll_id"))
         member = values
-        if audited.table is not _MEMBERSHIP_TABLE:
+        if audited.table not in (_MEMBERSHIP_TABLE, _PARTICIPANT_TABLE):
             member = dict(self._find_row(_MEMBERSHIP_TABLE, values.get("membership_id")))
         shows_voters = poll.get("visibility") == VoteVisibility.OPEN or poll.get("state") == PollStatus.CLOSED
         is_named = audited.table is not _BALLOT_TABLE or shows_voters or self._names_all_voters

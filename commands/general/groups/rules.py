@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, Text
 from bot.i18n.input_words import make_keyword_set
-from storage.groups.groups import CountedStakeholderGroup
+from storage.groups.tables import StakeholderGroup
 
 _NONE_KEYWORDS: Final = make_keyword_set("none no")
 """Input that means an empty list."""
@@ -20,7 +20,7 @@ _NONE_KEYWORDS: Final = make_keyword_set("none no")
 class PlannedStakeholder:
     """A stakeholder group as it will be after a change."""
 
-    existing_stakeholder: CountedStakeholderGroup | None
+    existing_stakeholder: StakeholderGroup | None
     """The stored stakeholder group, or None if it is new."""
     name: str
 
@@ -31,12 +31,13 @@ class StakeholderChangePlan:
 
     resulting_stakeholders: tuple[PlannedStakeholder, ...]
     """The stakeholder groups after the change, in order."""
-    removed_stakeholders: tuple[CountedStakeholderGroup, ...]
+    removed_stakeholders: tuple[StakeholderGroup, ...]
     errors: tuple[LazyText, ...]
 
 
 def plan_stakeholder_changes(
-    current: Sequence[CountedStakeholderGroup],
+    current: Sequence[StakeholderGroup],
+    member_counts: Mapping[int | None, int],
     wanted: Sequence[str],
     normalize: Callable[[str], str],
     max_length: int,
@@ -47,6 +48,7 @@ def plan_stakeholder_changes(
 
     Args:
         current: The stored stakeholder groups, including closed ones.
+        member_counts: The number of members, by the id of each stakeholder group that has any.
         wanted: The new names in order. An item "old > new" renames a stakeholder group.
         normalize: Makes names comparable.
         max_length: The longest allowed name, in characters.
@@ -73,20 +75,17 @@ def plan_stakeholder_changes(
     removed = tuple(
         stakeholder for stakeholder in current if not stakeholder.is_closed and stakeholder.id not in kept_ids
     )
-    return StakeholderChangePlan(
-        tuple(planned.values()),
-        removed,
-        tuple(
-            errors or (_format_has_members_error(stakeholder) for stakeholder in removed if stakeholder.member_count)
-        ),
-    )
+    if not errors:
+        occupied = (stakeholder for stakeholder in removed if stakeholder.id in member_counts)
+        errors += (_format_has_members_error(stakeholder, member_counts[stakeholder.id]) for stakeholder in occupied)
+    return StakeholderChangePlan(tuple(planned.values()), removed, tuple(errors))
 
 
 def _validate_item(
     item: str,
     name: str,
-    existing: CountedStakeholderGroup | None,
-    same_name: CountedStakeholderGroup | None,
+    existing: StakeholderGroup | None,
+    same_name: StakeholderGroup | None,
     max_length: int,
 ) -> Text | None:
     """Return the error for an item of the list, or None if it is valid.
@@ -104,16 +103,16 @@ def _validate_item(
         return Text("“{name}” is too long. The limit is {maximum} characters.", name=name, maximum=max_length)
     if ">" in item and existing is None:
         return Text("There is no stakeholder group called “{name}” to rename.", name=item.partition(">")[0].strip())
-    if same_name is not None and same_name != existing:
+    if same_name is not None and same_name is not existing:
         return Text("A stakeholder group called “{name}” already exists.", name=same_name.name)
     return None
 
 
-def _format_has_members_error(stakeholder: CountedStakeholderGroup) -> LazyText:
+def _format_has_members_error(stakeholder: StakeholderGroup, member_count: int) -> LazyText:
     return Plural(
         "“{name}” cannot be removed because it still has {n} member. Keep it in the list, or rename it with {rename}.",
         "“{name}” cannot be removed because it still has {n} members. Keep it in the list, or rename it with {rename}.",
-        n=stakeholder.member_count,
+        n=member_count,
         name=stakeholder.name,
         rename=Code(Text("{old} > new name", old=stakeholder.name)),
     )

@@ -35,7 +35,7 @@ from bot.models.invitations import MAX_NOTE_LENGTH
 from bot.models.members import ROLE_ALIASES, Role
 from bot.parse.member_lists import remove_passwords
 from storage.account.linking import LinkedAccount
-from storage.groups.groups import CountedStakeholderGroup
+from storage.groups.tables import StakeholderGroup
 from storage.members.memberships import Member
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
@@ -96,7 +96,7 @@ class JoinGroup(Command):
     example = Text("/join civil society")
     form = FormSpec(Text("Save"), ("stakeholder",))
     entry_points = (SlashCommand("join"), MenuItem(Menu.PAGES))
-    stakeholder: Annotated[CountedStakeholderGroup | None, _STAKEHOLDER_PARAM] = None
+    stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM] = None
     role: Annotated[
         SelfAssignedRoleChoice | None,
         ChoiceParam(
@@ -127,7 +127,7 @@ class AddMembers(Command):
         PersonRef | PlatformUserGroup | tuple[PersonRef, ...],
         PersonParam(description=Text("the people or user group, mentioned with @"), label=Text("Who?"), multiple=True),
     ]
-    stakeholder: Annotated[CountedStakeholderGroup | None, _STAKEHOLDER_PARAM] = None
+    stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM] = None
     role: Annotated[Role, _ROLE_PARAM] = Role.MEMBER
     vote: Annotated[bool, _VOTE_PARAM] = True
     region: Annotated[str, _REGION_PARAM] = ""
@@ -395,7 +395,7 @@ class ListMembers(Command):
     read_only = True
     example = Text("/member list government")
     entry_points = (MenuItem(Menu.MANAGE), Modal())
-    stakeholder: Annotated[CountedStakeholderGroup | None, _STAKEHOLDER_PARAM] = None
+    stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM] = None
     page: Annotated[int, IntParam(description=Text("the page number"), min_value=1, max_value=1000)] = 1
 
 

@@ -23,13 +23,13 @@ from storage.account import linking
 from storage.account.linking import LinkedAccount
 from storage.db.normalize import normalize_name
 from storage.groups import groups
-from storage.groups.groups import CountedStakeholderGroup
+from storage.groups.tables import StakeholderGroup
 from storage.members import memberships, people
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 
-def get_stakeholder(ctx: Context, text: str, *, is_key: bool) -> CountedStakeholderGroup:
+def get_stakeholder(ctx: Context, text: str, *, is_key: bool) -> StakeholderGroup:
     """Return the open stakeholder group that a button's id or a typed name refers to.
 
     Raises:
@@ -40,7 +40,7 @@ def get_stakeholder(ctx: Context, text: str, *, is_key: bool) -> CountedStakehol
     return next(by_id, None) or match_stakeholder(stakeholders, text)
 
 
-def match_stakeholder(stakeholders: Sequence[CountedStakeholderGroup], raw: str) -> CountedStakeholderGroup:
+def match_stakeholder(stakeholders: Sequence[StakeholderGroup], raw: str) -> StakeholderGroup:
     """Return the stakeholder group that a name refers to, ignoring case and accents.
 
     A unique prefix, a translation, an everyday synonym or a phrase that contains the name is enough.

@@ -11,7 +11,7 @@ from bot.i18n import LazyText
 from bot.models.members import Role
 from bot.parse.member_lists import ListedPerson
 from storage.disclosures import Disclosure
-from storage.groups.groups import CountedStakeholderGroup
+from storage.groups.tables import StakeholderGroup
 from storage.members.memberships import Member
 
 
@@ -19,12 +19,12 @@ from storage.members.memberships import Member
 class PlannedMembership:
     """The stakeholder group, role and other details that a new or updated membership should have."""
 
-    stakeholder: CountedStakeholderGroup | None
+    stakeholder: StakeholderGroup | None
     role: Role
     region: str = ""
     affiliation: str = ""
     can_vote: bool = True
-    platform_role_id: str = ""
+    platform_role_id: str | None = None
     """The platform role or user group on which the membership depends, or "" if there is none."""
     term_ends_at: datetime | None = None
     """The last day of the term of office, or None if the term has no end."""

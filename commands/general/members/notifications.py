@@ -189,7 +189,7 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             item = replace(member_views.make_membership_reviewed_item(group, member), speed=Speed.AT_ONCE)
             yield (_append_guide(tx, member, item) if member.joined_at > since else item)
         else:
-            inviter = memberships.find_by_number(tx, member.group_id, member.added_by_participant_number)
+            inviter = memberships.find_inviter(tx, member.group_id, member)
             yield _append_guide(
                 tx, member, member_views.make_added_to_group_item(group, inviter.name if inviter else "")
             )
@@ -274,8 +274,8 @@ def list_alternate_request_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     for request in alternates.list_unanswered_requests(ctx.tx, ctx.person_id):
         if request.has_lapsed(ctx.now):
             continue
-        group = people.get_group(ctx.tx, request.group_id)
-        requester = by_number(request.member_participant_number)
+        group = people.get_group(ctx.tx, request.member.group_id)
+        requester = by_number(request.member.number)
         accept = button_for(
             Text("Accept"),
             partial(ManageAlternate, who=requester, change=AlternateActionChoice.ACCEPT),
@@ -288,13 +288,13 @@ def list_alternate_request_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         )
         text = Text(
             "{name} has asked you to be their alternate in {group} and vote when they cannot.",
-            name=Bold(request.member_name),
+            name=Bold(request.member.participant.name),
             group=group.name,
         )
         if request.proxy_until:
             text = Text(
                 "{name} has asked you to hold their proxy in {group} until {day}.",
-                name=Bold(request.member_name),
+                name=Bold(request.member.participant.name),
                 group=group.name,
                 day=ShortDay(request.proxy_until),
             )
@@ -302,7 +302,7 @@ def list_alternate_request_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             text,
             (accept, decline),
             speed=Speed.AT_ONCE,
-            sender_number=request.member_participant_number,
+            sender_number=request.member.number,
             web_link_target=button_for(Text("Details"), partial(ShowMember, who=requester), group.id),
         )
 
@@ -323,13 +323,19 @@ def list_lapsed_arrangement_items(ctx: Context) -> Iterable[InboxItem]:
     for is_stand_in in (False, True):
         for lapsed in alternates.list_lapsed(ctx.tx, ctx.person_id, since, is_stand_in=is_stand_in):
             if is_stand_in:
-                text = Text("{name} has left the group, so you no longer vote for them.", name=lapsed.member_name)
+                text = Text(
+                    "{name} has left the group, so you no longer vote for them.", name=lapsed.member.participant.name
+                )
             elif lapsed.proxy_until:
-                text = Text("{name} has left the group, and no longer holds your proxy.", name=lapsed.alternate_name)
+                text = Text(
+                    "{name} has left the group, and no longer holds your proxy.", name=lapsed.stand_in.participant.name
+                )
             else:
-                text = Text("{name} has left the group, and is no longer your alternate.", name=lapsed.alternate_name)
-            other_group = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, lapsed.group_id)
-            members = button_for(Text("Members"), ListMembers, lapsed.group_id)
+                text = Text(
+                    "{name} has left the group, and is no longer your alternate.", name=lapsed.stand_in.participant.name
+                )
+            other_group = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, lapsed.member.group_id)
+            members = button_for(Text("Members"), ListMembers, lapsed.member.group_id)
             yield InboxItem(
                 with_group_name(other_group, text),
                 (members,),
@@ -396,7 +402,7 @@ def _load_email_part(
 ) -> invitee_emails.EmailPart:
     tx = context.tx
     group = people.get_group(tx, member.group_id)
-    inviter = memberships.find_by_number(tx, group.id, member.added_by_participant_number)
+    inviter = memberships.find_inviter(tx, member.group_id, member)
     poll_key = next((item.entity_key for item in items if item.invitee_topic is InviteeTopic.BINDING_POLL), None)
     return invitee_emails.EmailPart(
         group=group,

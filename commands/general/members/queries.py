@@ -126,7 +126,7 @@ def get_member(ctx: Context, command: commands.ShowMember, key: schemas.MemberKe
             )
             for row in disclosed.contacts
         ],
-        alternate_name=alternate.alternate_name if alternate else None,
+        alternate_name=alternate.stand_in.participant.name if alternate else None,
         proxy_until=alternate.proxy_until if alternate else None,
         email_address=get_email_address(ctx.tx, ctx.web_links, member) or None if shows_address else None,
         actions=list_allowed_actions(ctx, buttons),

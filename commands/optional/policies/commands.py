@@ -26,7 +26,7 @@ _QUESTION_PARAM: Final = ChoiceParam(
 
 
 def _parse_named_questions(raw: str) -> str:
-    """Return a list of questions in its stored form. Raise `ValueError` if one of them is unknown."""
+    """Return a list of questions in its canonical form. Raise `ValueError` if one of them is unknown."""
     if raw in CLEAR_KEYWORDS:
         return raw
     chosen = {_QUESTION_PARAM.find_choice(item) for item in parse_list(raw)}

@@ -14,7 +14,7 @@ from bot.framework.signature import get_signature
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Bold, Text, join_and, verbatim_text
-from bot.models.arguments import split_list
+from bot.models.arguments import join_list, split_list
 from bot.models.disclosures import DisclosureQuestion
 from bot.models.interactions import FieldType, Form, Reply, RequestSource, Suggestion
 from commands.context import Context
@@ -51,7 +51,7 @@ def show_participation_policy(ctx: Context, command: ShowParticipationPolicy) ->
 
 def _render_policy(policy: ParticipationPolicy) -> Block:
     params = (get_signature(SetParticipationPolicy).params_by_name[name].type for name in _PARAMETERS)
-    named = [NAMED_QUESTION_LABELS[DisclosureQuestion(name)] for name in split_list(policy.named_questions)]
+    named = [NAMED_QUESTION_LABELS[question] for question in policy.named_questions]
     values = (
         *(text and verbatim_text(text) for text in policy[:-1]),
         Text("{names}", names=join_and(*named)) if named else None,
@@ -66,10 +66,15 @@ def _render_policy(policy: ParticipationPolicy) -> Block:
     )
 
 
+def _format_arguments(policy: ParticipationPolicy) -> dict[str, str]:
+    """Return the arguments of the command that would set a policy."""
+    return dict(zip(_PARAMETERS, (*policy[:-1], join_list(policy.named_questions)), strict=True))
+
+
 def customize_policy_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
     """Prefill the form with the current policy, and offer the named questions as checkboxes."""
     choices = tuple(Suggestion(question.value, label) for question, label in NAMED_QUESTION_LABELS.items())
-    form = form.with_initial_values(dict(zip(_PARAMETERS, policies.get_policy(ctx.tx, ctx.group.id), strict=True)))
+    form = form.with_initial_values(_format_arguments(policies.get_policy(ctx.tx, ctx.group.id)))
     return form.map_fields(
         lambda field: (
             replace(
@@ -120,7 +125,9 @@ def set_participation_policy(ctx: Context, command: SetParticipationPolicy) -> R
         raw: str = getattr(command, name)
         return "" if raw in CLEAR_KEYWORDS or (not raw and name in emptied) else raw or old
 
-    policy = ParticipationPolicy(*map(resolve_text, _PARAMETERS, before))
+    terms, proposal_question, member_question, ask = map(resolve_text, _PARAMETERS, _format_arguments(before).values())
+    named_questions = tuple(map(DisclosureQuestion, split_list(ask)))
+    policy = ParticipationPolicy(terms, proposal_question, member_question, named_questions)
     require_change(before, policy)
     reply = _save_policy(ctx, before, policy)
     return Reply(
@@ -136,7 +143,8 @@ def _save_policy(ctx: Context, before: ParticipationPolicy, policy: Participatio
     group = ctx.group
     row = groups.get_group_row(tx, group.id)
     row.terms, row.proposal_question, row.member_question, row.named_questions = policy
-    changed = {name: new for name, old, new in zip(_PARAMETERS, before, policy, strict=True) if new != old}
+    old = _format_arguments(before)
+    changed = {name: new for name, new in _format_arguments(policy).items() if new != old[name]}
     audit.append_entry(tx, group.id, "policy.changed", ctx.now, actor=ctx.membership.participant_number, facts=changed)
     if "terms" in changed:
         pinned_card.refresh_pinned_card(tx, group.id)

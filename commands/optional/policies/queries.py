@@ -6,7 +6,6 @@ from bot.framework.calls import button_for
 from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Query
 from bot.i18n import Text
-from bot.models.arguments import split_list
 from commands.context import Context
 from commands.optional.policies import schemas
 from commands.optional.policies.commands import NAMED_QUESTION_LABELS, SetParticipationPolicy, ShowParticipationPolicy
@@ -16,7 +15,7 @@ from storage.charters import policies
 def get_policy(ctx: Context, command: ShowParticipationPolicy) -> schemas.Policy:
     """Get the group's terms and standing questions."""
     policy = policies.get_policy(ctx.tx, ctx.group.id)
-    named = split_list(policy.named_questions)
+    named = policy.named_questions
     return schemas.Policy(
         terms=policy.terms or None,
         proposal_question=policy.proposal_question or None,

@@ -82,7 +82,7 @@ def show_poll_text_for_email(ctx: Context, command: ShowPollTextForEmail) -> Rep
     poll = command.poll
     if command.hash not in ("", poll.current_text_digest):
         raise CommandError(Text("The question has changed"))
-    is_invited = ctx.membership_or_none is not None and ctx.membership.added_by_participant_number != 0
+    is_invited = ctx.membership_or_none is not None and ctx.membership.added_by_participant_number is not None
     notices = format_ai_notices(disclosures.summarize_poll(ctx.tx, poll.id).ai_use)
     text = views.render_poll_text(poll, _list_items(ctx, poll), command.max_words, allow_links=not is_invited)
     is_asked = poll.voter is not None and poll.voter.participant_number != poll.proposer_number and not poll.has_voted

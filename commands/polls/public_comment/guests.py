@@ -60,5 +60,5 @@ def get_or_create_participant_number(ctx: Context) -> int:
     if membership is None or membership.is_removed:
         return memberships.add_guest(tx, ctx.group.id, person_id, name, ctx.now)
     if platform_info.email and platform_info.name and membership.join_method == JoinMethod.GUEST:
-        memberships.set_name(tx, membership.id, membership.group_id, person_id, membership.participant_number, name)
+        memberships.set_name(tx, membership.group_id, person_id, membership.participant_number, name)
     return membership.participant_number

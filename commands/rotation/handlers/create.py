@@ -45,7 +45,7 @@ from storage.account import change_notices, notifications
 from storage.db import short_ids
 from storage.db.normalize import normalize_name
 from storage.groups import groups
-from storage.groups.groups import CountedStakeholderGroup
+from storage.groups.tables import StakeholderGroup
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.members.references import get_stakeholder_group_refs
@@ -276,7 +276,7 @@ def resolve_pool(ctx: Context, names: tuple[str, ...]) -> tuple[list[int], list[
     return [*stakeholders], [*participants]
 
 
-def _resolve_name(ctx: Context, name: str) -> CountedStakeholderGroup | Member:
+def _resolve_name(ctx: Context, name: str) -> StakeholderGroup | Member:
     """Resolve a name to a member or a stakeholder group.
 
     Stakeholder groups also match on part of their name, so a member takes precedence over a partial match.
@@ -303,7 +303,7 @@ def _resolve_name(ctx: Context, name: str) -> CountedStakeholderGroup | Member:
     if rows or not groups.list_open_stakeholder_groups(tx, group.id):
         raise invalid_argument_error("pool", Text("{name} is not a member of {group}.", name=name, group=group.name))
     try:
-        stakeholder: CountedStakeholderGroup = ctx.registry.entities["stakeholder"].get(ctx, name, is_key=False)
+        stakeholder: StakeholderGroup = ctx.registry.entities["stakeholder"].get(ctx, name, is_key=False)
     except CommandError as error:
         raise invalid_argument_error("pool", error.text) from error
     return stakeholder

@@ -18,7 +18,7 @@ from bot.i18n import Code, LazyText, ShortDay, Text, TimezoneCity, join_and, ver
 from bot.i18n.catalog import get_native_language_name
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
-from bot.models.members import GroupProfile, JoinPolicy, SpeakerOrder
+from bot.models.members import GroupProfile, JoinPolicy, RoleSyncMode, SpeakerOrder
 from bot.parse.preferences import prefill_locale_field
 from commands.context import Context
 from commands.general.groups import views
@@ -152,7 +152,7 @@ def update_group_settings(ctx: Context, command: UpdateGroupSettings) -> Reply:
     stakeholder_plan = _plan_stakeholders(ctx, group, command.stakeholders, errors)
     limits = _parse_changed_limits(ctx, command.seats, errors)
     address = _resolve_page_slug(ctx, command, errors)
-    if command.joining is JoinPolicy.ROLES and not group.role_sync_mode:
+    if command.joining is JoinPolicy.ROLES and group.role_sync_mode is RoleSyncMode.OFF:
         example = Code("/member add @delegates")
         errors.append(
             FieldError(
@@ -288,7 +288,8 @@ def _plan_stakeholders(
         stakeholder.name for stakeholder in current if not stakeholder.is_closed
     ]:
         return None
-    changes = plan_stakeholder_changes(current, wanted, normalize_name, MAX_STAKEHOLDER_NAME_LENGTH)
+    member_counts = groups.count_members_by_stakeholder_id(ctx.tx, group.id)
+    changes = plan_stakeholder_changes(current, member_counts, wanted, normalize_name, MAX_STAKEHOLDER_NAME_LENGTH)
     errors += [FieldError("stakeholders", message) for message in changes.errors]
     return changes
 
@@ -298,16 +299,19 @@ def _apply_stakeholder_plan(ctx: Context, changes: StakeholderChangePlan) -> lis
     tx = ctx.tx
     group = ctx.group
     for stakeholder in changes.removed_stakeholders:
-        groups.update_stakeholder(
-            tx, stakeholder.id, stakeholder.name, len(changes.resulting_stakeholders), closed=True
-        )
+        stakeholder.is_closed = True
+        stakeholder.position = len(changes.resulting_stakeholders)
     for position, wanted in enumerate(changes.resulting_stakeholders):
-        if wanted.existing_stakeholder is None:
+        existing = wanted.existing_stakeholder
+        if existing is None:
             groups.add_stakeholder(tx, group.id, wanted.name, position)
-        else:
-            groups.update_stakeholder(tx, wanted.existing_stakeholder.id, wanted.name, position, closed=False)
-        if wanted.existing_stakeholder is not None and wanted.existing_stakeholder.name != wanted.name:
-            facts = {"from": wanted.existing_stakeholder.name, "to": wanted.name}
+            continue
+        existing.is_closed = False
+        existing.position = position
+        if existing.name != wanted.name:
+            facts = {"from": existing.name, "to": wanted.name}
+            existing.name = wanted.name
+            existing.normalized_name = normalize_name(wanted.name)
             append_entry(
                 tx,
                 group.id,

@@ -18,7 +18,7 @@ from bot.framework.router import CommandRouter
 from bot.framework.steps import BATCH_SIZE, StepRunner, StepsRequired
 from bot.i18n import Text
 from bot.models.interactions import Form, PlatformUserGroup, Reply, UserGroupLookupFailure
-from bot.models.members import Role, get_effective_role
+from bot.models.members import Role, RoleSyncMode, get_effective_role
 from bot.rendering.role_labels import format_ended_term_count, with_term_end
 from bot.rendering.user_groups import explain_lookup_failure
 from commands.context import Context
@@ -80,7 +80,7 @@ def add_members(ctx: Context, command: AddMembers) -> Reply:
     if (
         platform_role is not None
         and command.stakeholder is None
-        and (ctx.group.role_sync_mode or not platform_role.accounts)
+        and (ctx.group.role_sync_mode is not RoleSyncMode.OFF or not platform_role.accounts)
     ):
         name = platform_role.name.removeprefix("@") if command.role is Role.MEMBER else ""
         return batches.map_platform_role(ctx, RoleMappingAdded(platform_role, name, command.role))
@@ -380,7 +380,7 @@ def _find_matching_listed(ctx: Context, person: PersonRef, planned: PlannedMembe
 
     If it differs, a coordinator has to confirm that the two are the same person.
     """
-    number = memberships.get_namesake_number(ctx.tx, ctx.group.id, person.name) if person.account else 0
+    number = memberships.find_namesake_number(ctx.tx, ctx.group.id, person.name) if person.account else None
     member = memberships.find_by_number(ctx.tx, ctx.group.id, number) if number else None
     if member is None or (member.role, member.can_vote) != (planned.role, planned.can_vote):
         return None

@@ -82,7 +82,7 @@ def approve_member(ctx: Context, command: ApproveMember) -> Reply:
         # A coordinator vouches for them, so they no longer count as a new member.
         return _approve_joining(ctx, member)
     if member.namesake_number and command.decline:
-        memberships.get_membership_row(ctx.tx, member.id).namesake_number = 0
+        memberships.get_membership_row(ctx.tx, member.id).namesake_number = None
         return views.render_not_same_person_reply(member.name)
     if not member.requested_role:
         raise CommandError(member_views.format_already_member_notice(member))

@@ -82,10 +82,14 @@ def _request_alternate(ctx: Context, caller: Member, other: Member, until: datet
     if earlier is not None and not earlier.has_lapsed(ctx.now):
         if earlier.accepted_at is None:
             raise CommandError(
-                Text("You have already asked {name}, who has not responded yet.", name=earlier.alternate_name)
+                Text(
+                    "You have already asked {name}, who has not responded yet.", name=earlier.stand_in.participant.name
+                )
             )
         if earlier.proxy_until:
-            text = Text("{name} already holds your proxy. End that proxy first.", name=earlier.alternate_name)
+            text = Text(
+                "{name} already holds your proxy. End that proxy first.", name=earlier.stand_in.participant.name
+            )
             raise CommandError(
                 text,
                 buttons=(
@@ -93,24 +97,24 @@ def _request_alternate(ctx: Context, caller: Member, other: Member, until: datet
                         Text("End proxy"),
                         partial(
                             ManageAlternate,
-                            who=by_number(earlier.alternate_participant_number),
+                            who=by_number(earlier.stand_in.number),
                             change=AlternateActionChoice.END,
                         ),
                         ctx.group.id,
                     ),
                 ),
             )
-        raise CommandError(Text("{name} is already your alternate.", name=earlier.alternate_name))
+        raise CommandError(Text("{name} is already your alternate.", name=earlier.stand_in.participant.name))
     if not is_proxy and (represented := alternates.find_accepted_by_alternate(tx, other.id)):
         text = Text(
             "{name} is already the alternate for {other}. Choose someone else.",
             name=other.name,
-            other=represented.member_name,
+            other=represented.member.participant.name,
         )
         raise invalid_argument_error("who", text)
     if earlier is not None:
-        alternates.end_request(tx, earlier, ctx.now)
-        replaced = memberships.find_by_number(tx, ctx.group.id, earlier.alternate_participant_number)
+        earlier.ended_at = ctx.now
+        replaced = memberships.find_by_number(tx, ctx.group.id, earlier.stand_in.number)
         if replaced and replaced.id != other.id and earlier.accepted_at and not earlier.has_lapsed(ctx.now):
             _log(ctx, "member.alternate_ended", caller, replaced, earlier.proxy_until)
     alternates.add_request(tx, caller.id, other.id, ctx.now, until)
@@ -197,18 +201,18 @@ def _explain_proxy_refusal(ctx: Context, giver: Member, holder: Member) -> LazyT
         return Text(
             "A proxy cannot be passed on, and {name} holds one for {other}. That proxy must end first.",
             name=giver.name,
-            other=held[0].member_name,
+            other=held[0].member.participant.name,
         )
     if (given := alternates.find_accepted_for_member(ctx.tx, holder.id, ctx.now)) and given.proxy_until:
         return Text(
             "A proxy cannot be passed on, and {name} has given theirs to {other}. That proxy must end first.",
             name=holder.name,
-            other=given.alternate_name,
+            other=given.stand_in.participant.name,
         )
     others = [
         proxy
         for proxy in alternates.list_held_proxies(ctx.tx, holder.id, ctx.now)
-        if proxy.member_participant_number != giver.participant_number
+        if proxy.member.number != giver.participant_number
     ]
     if len(others) >= max_proxies:
         return Plural(
@@ -256,7 +260,7 @@ def _answer_request(ctx: Context, caller: Member, other: Member, *, accepted: bo
             else Text("You are already the alternate for {name}.", name=other.name)
         )
     if not accepted:
-        alternates.end_request(ctx.tx, request, ctx.now)
+        request.ended_at = ctx.now
         _log(ctx, "member.alternate_declined", other, caller, until)
         return Reply.from_text(
             Text("You have declined to hold a proxy for {name}.", name=other.name)
@@ -268,7 +272,7 @@ def _answer_request(ctx: Context, caller: Member, other: Member, *, accepted: bo
         _require_can_be_alternate(ctx, caller, other)
     elif reason := _explain_proxy_refusal(ctx, other, caller):
         raise CommandError(reason)
-    alternates.accept_request(ctx.tx, request, ctx.now)
+    request.accepted_at = ctx.now
     _log(ctx, "member.alternate_accepted", other, caller, until)
     if until is None:
         text = Text(
@@ -298,7 +302,7 @@ def _require_can_be_alternate(ctx: Context, caller: Member, other: Member) -> No
         raise CommandError(
             Text(
                 "You are already the alternate for {name}. An alternate can represent only one member.",
-                name=represented.member_name,
+                name=represented.member.participant.name,
             )
         )
 
@@ -309,7 +313,7 @@ def _end_arrangement(ctx: Context, caller: Member, other: Member) -> Reply:
         current = alternates.find_for_member(ctx.tx, member.id)
         if current is None or current.alternate_membership_id != stand_in.id:
             continue
-        alternates.end_request(ctx.tx, current, ctx.now)
+        current.ended_at = ctx.now
         _log(ctx, "member.alternate_ended", member, stand_in, current.proxy_until)
         if current.proxy_until:
             return Reply.from_text(

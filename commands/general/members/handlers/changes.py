@@ -20,7 +20,7 @@ from commands.offices.terms_of_office import Office
 from storage.account import delegations, delivery_log, linking, reach
 from storage.audit import append_entry
 from storage.engine import outbox
-from storage.groups.groups import CountedStakeholderGroup
+from storage.groups.tables import StakeholderGroup
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.offices.seat_limits import SeatHolder
@@ -64,7 +64,7 @@ def add_membership(
     pending: bool = False,
     stakeholder_changed_at: datetime | None = None,
     user_group_name: str = "",
-    invitation: InvitationStatus = InvitationStatus.NONE,
+    invitation: InvitationStatus | None = None,
 ) -> int:
     """Create a membership for a person who has no current one, and return their participant number.
 
@@ -85,7 +85,9 @@ def add_membership(
     details = {"region": planned.region, "affiliation": planned.affiliation}
     join_method = JoinMethod.INVITED if invitation else _get_join_method(ctx, person_id)
     # A coordinator will confirm whether this is the person who is listed under the same name.
-    namesake = 0 if join_method is JoinMethod.INVITED else memberships.get_namesake_number(ctx.tx, ctx.group.id, name)
+    namesake = (
+        None if join_method is JoinMethod.INVITED else memberships.find_namesake_number(ctx.tx, ctx.group.id, name)
+    )
     base_role = Role.OBSERVER if planned.role is Role.OBSERVER else Role.MEMBER
     membership_id = memberships.add_membership(
         ctx.tx,
@@ -96,7 +98,7 @@ def add_membership(
         base_role,
         ctx.now,
         stakeholder_id=stakeholder.id if stakeholder else None,
-        added_by=caller.participant_number if caller else 0,
+        added_by=caller.participant_number if caller else None,
         pending=pending,
         platform_role_id=planned.platform_role_id,
         stakeholder_changed_at=stakeholder_changed_at,
@@ -128,10 +130,12 @@ def _get_join_method(ctx: Context, person_id: int) -> JoinMethod:
     return JoinMethod.FOUNDER if ctx.group.status is GroupStatus.FORMING else JoinMethod.JOINED
 
 
-def assign_placeholder_membership(ctx: Context, member: Member, person_id: int, former_participant: int = 0) -> None:
+def assign_placeholder_membership(
+    ctx: Context, member: Member, person_id: int, former_participant: int | None = None
+) -> None:
     """Give a listed membership to the person who has arrived for it.
 
-    `former_participant` is the number under which they had already joined, or 0.
+    `former_participant` is the number under which they had already joined, if any.
     """
     reassign_membership(ctx, member, person_id)
     memberships.mark_joined(ctx.tx, member, ctx.now)
@@ -202,13 +206,13 @@ def approve_membership(ctx: Context, member: Member, join_method: JoinMethod) ->
 
 
 def request_stakeholder_or_role_change(
-    ctx: Context, member: Member, stakeholder: CountedStakeholderGroup | None, role: Role
+    ctx: Context, member: Member, stakeholder: StakeholderGroup | None, role: Role
 ) -> None:
     """Record a member's request for another stakeholder group or role, which takes effect once approved."""
     offices.require_no_api_token(ctx)
     requested_id = stakeholder.id if stakeholder else member.stakeholder_id
     row = memberships.get_membership_row(ctx.tx, member.id)
-    row.requested_role = role.value
+    row.requested_role = role
     row.requested_stakeholder_id = requested_id
     row.reviewed_at = None
     facts: dict[str, AuditValue] = {
@@ -221,10 +225,10 @@ def request_stakeholder_or_role_change(
 def approve_or_decline_change_request(ctx: Context, member: Member, *, approved: bool) -> None:
     """Approve or decline a member's request for another stakeholder group or role."""
     offices.require_no_api_token(ctx)
-    if approved and Role(member.requested_role).rank > member.role.rank:
-        offices.change_office(ctx, member, Office(Role(member.requested_role)))
+    if approved and member.requested_role and member.requested_role.rank > member.role.rank:
+        offices.change_office(ctx, member, Office(member.requested_role))
     row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
-    row.requested_role = ""
+    row.requested_role = None
     row.requested_stakeholder_id = None
     row.reviewed_at = ctx.now
     if approved:
@@ -242,7 +246,7 @@ def approve_or_decline_change_request(ctx: Context, member: Member, *, approved:
 def set_stakeholder(
     ctx: Context,
     member: Member,
-    stakeholder: CountedStakeholderGroup,
+    stakeholder: StakeholderGroup,
     *,
     pending: bool = False,
     stakeholder_changed_at: datetime | None = None,
@@ -273,7 +277,7 @@ def set_office(ctx: Context, member: Member, office: Office) -> None:
     if not office.can_vote:
         row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
         row.stakeholder_id = None
-        row.requested_role = ""
+        row.requested_role = None
         row.requested_stakeholder_id = None
     if member.person_id != ctx.person.id:
         memberships.get_membership_row(ctx.tx, member.id).reviewed_at = ctx.now

@@ -52,7 +52,7 @@ from commands.offices.terms_of_office import Office
 from storage.db.normalize import normalize_name
 from storage.engine import outbox
 from storage.groups import groups
-from storage.groups.groups import CountedStakeholderGroup
+from storage.groups.tables import StakeholderGroup
 from storage.members import memberships, people
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
@@ -288,7 +288,7 @@ def _make_entry(
     ctx: Context,
     listed: ListedPerson,
     person_ids_by_name: Mapping[str, Sequence[int]],
-    stakeholders: Sequence[CountedStakeholderGroup],
+    stakeholders: Sequence[StakeholderGroup],
     term_ends_at: datetime | None,
 ) -> ImportEntry:
     """Resolve a listed person to an account or member. `person_ids_by_name` is keyed by normalised name.

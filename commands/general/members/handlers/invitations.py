@@ -296,7 +296,7 @@ def _has_many_bounces(tx: UnitOfWork, group_id: int, sent_count: int) -> bool:
 def show_invitation_banner(ctx: Context, command: ShowInvitation) -> Reply:
     """Render the invitation banner for the page that the email links to. It is empty after acceptance."""
     member = get_member(ctx, None)
-    inviter = memberships.find_by_number(ctx.tx, ctx.group.id, member.added_by_participant_number)
+    inviter = memberships.find_inviter(ctx.tx, member.group_id, member)
     return Reply(
         views.render_invitation_banner(ctx.group, member, inviter.name) if member.invitation_status and inviter else ()
     )
@@ -332,7 +332,7 @@ def accept_invitation(ctx: Context, participant: int) -> None:
         return
     offices.require_no_api_token(ctx)
     row = memberships.get_membership_row(ctx.tx, member.id)
-    row.invitation_status = InvitationStatus.NONE
+    row.invitation_status = None
     row.invitation_note = None
     if row.invited_mailbox_digest is not None:
         invitations.delete_emails(ctx.tx, ctx.group.id, row.invited_mailbox_digest)

@@ -43,7 +43,7 @@ from commands.general.members.views.invitations import contains_web_address
 from commands.offices import seat_limits
 from commands.offices.terms_of_office import Office
 from storage.groups import groups
-from storage.groups.groups import CountedStakeholderGroup
+from storage.groups.tables import StakeholderGroup
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.polls import representation
@@ -203,8 +203,8 @@ def greet_added_member(ctx: Context, event: FirstCommandUsed) -> LazyText | None
     if member is None or event.command_path == DeclineInvitation.path:
         return None
     accept_invitation(ctx, member.participant_number)
-    memberships.get_membership_row(tx, member.id).added_by_number = 0
-    inviter = memberships.find_by_number(tx, group.id, member.added_by_participant_number)
+    memberships.get_membership_row(tx, member.id).added_by_number = None
+    inviter = memberships.find_inviter(tx, group.id, member)
     welcome = Bold(Text("Welcome."))
     greeting = Text("{welcome} You are a member of {group}.", welcome=welcome, group=group.name)
     if inviter is not None:
@@ -292,7 +292,7 @@ def _add_saved_details(ctx: Context, reply: Reply, before: Member) -> Reply:
     return replace(reply, blocks=(*reply.blocks[:1], FieldList(rows), *reply.blocks[1:]))
 
 
-def _choose_mapped_stakeholder(ctx: Context, member: Member, stakeholder: CountedStakeholderGroup) -> Reply:
+def _choose_mapped_stakeholder(ctx: Context, member: Member, stakeholder: StakeholderGroup) -> Reply:
     """Switch a member by platform role to the stakeholder group of another role that they have."""
     ctx.emit_event(MemberStatusReported())  # They may have been given the role just now.
     choices = representation.list_selectable_role_mappings(ctx.tx, ctx.group.id, member.id)

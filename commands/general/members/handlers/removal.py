@@ -217,7 +217,7 @@ async def _remove_role_mapping(
     def list_affected_ids(ctx: Context) -> list[int]:
         dependents = memberships.list_dependent_on_platform_role(ctx.tx, ctx.group.id, role.platform_role_id)
         holders = memberships.list_with_platform_role(ctx.tx, ctx.group.id, role.platform_role_id)
-        officers = [member for member in holders if member.mapped_role == mapped_role.value]
+        officers = [member for member in holders if member.mapped_role is mapped_role]
         ids = sorted({member.id for member in (*dependents, *officers)})
         if len(ids) <= BATCH_SIZE:
             return []

@@ -69,7 +69,7 @@ from commands.general.members.views.reach import ReachRow, render_states
 from commands.governance.charters.commands import ShowCharter
 from commands.governance.disclosures.buttons import make_disclose_button
 from commands.offices.terms_of_office import Office
-from storage.groups.groups import CountedStakeholderGroup
+from storage.groups.tables import StakeholderGroup
 from storage.members.alternates import Alternate
 from storage.members.memberships import Member
 
@@ -362,7 +362,7 @@ def render_members_added(
     names: Sequence[str],
     existing: Sequence[str],
     *,
-    stakeholder: CountedStakeholderGroup | None = None,
+    stakeholder: StakeholderGroup | None = None,
     left_out: Sequence[str] = (),
     unread_count: int = 0,
     role_label: LazyText | None = None,
@@ -659,10 +659,14 @@ def render_own_membership(
         )
     rows = list(_list_disclosure_rows(disclosed, is_own=True))
     if alternate and alternate.proxy_until:
-        proxy = Text("{name}, until {day}", name=alternate.alternate_name, day=ShortDay(alternate.proxy_until))
+        proxy = Text(
+            "{name}, until {day}", name=alternate.stand_in.participant.name, day=ShortDay(alternate.proxy_until)
+        )
         rows.append((Text("Proxy"), proxy))
     else:
-        rows.append((Text("Alternate"), verbatim_text(alternate.alternate_name) if alternate else NONE_LABEL))
+        rows.append(
+            (Text("Alternate"), verbatim_text(alternate.stand_in.participant.name) if alternate else NONE_LABEL)
+        )
     if away_until is not None:
         rows.append((Text("Away until"), Text("{day}", day=ShortDay(away_until))))
     buttons = (

@@ -25,7 +25,7 @@ from commands.general.members.rules import (
     subtract_span,
 )
 from storage.db.normalize import normalize_name
-from storage.groups.groups import CountedStakeholderGroup
+from storage.groups.tables import StakeholderGroup
 
 NOON = datetime(2026, 12, 1, 12, 0, tzinfo=UTC)
 
@@ -228,14 +228,20 @@ def test_any_text_yields_people_or_command_errors(pasted: str) -> None:
 
 # The list of stakeholder groups
 
-GOVERNMENT = CountedStakeholderGroup(1, "Government", "government", is_closed=False, member_count=3)
-CIVIL = CountedStakeholderGroup(2, "Civil society", "civil society", is_closed=False, member_count=0)
-OLD = CountedStakeholderGroup(3, "Press", "press", is_closed=True, member_count=0)
+GOVERNMENT = StakeholderGroup(
+    id=1, group_id=1, name="Government", normalized_name="government", position=1, is_closed=False
+)
+CIVIL = StakeholderGroup(
+    id=2, group_id=1, name="Civil society", normalized_name="civil society", position=2, is_closed=False
+)
+OLD = StakeholderGroup(id=3, group_id=1, name="Press", normalized_name="press", position=3, is_closed=True)
 EXISTING_STAKEHOLDERS = (GOVERNMENT, CIVIL, OLD)
 
 
 def plan_stakeholder_update(*requested: str) -> StakeholderChangePlan:
-    return group_rules.plan_stakeholder_changes(EXISTING_STAKEHOLDERS, requested, normalize_name, 20)
+    return group_rules.plan_stakeholder_changes(
+        EXISTING_STAKEHOLDERS, {GOVERNMENT.id: 3}, requested, normalize_name, 20
+    )
 
 
 @pytest.mark.parametrize(

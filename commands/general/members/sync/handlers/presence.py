@@ -84,7 +84,7 @@ def sync_caller_membership(ctx: Context, event: MemberStatusReported) -> None:
     roles_changed = ctx.group.role_sync_mode is not RoleSyncMode.OFF and role_mappings.apply_platform_roles(
         ctx, status, known.name, AutoJoinPolicy.ALWAYS
     )
-    platform_role_id = ctx.membership_or_none.platform_role_id if ctx.membership_or_none else ""
+    platform_role_id = ctx.membership_or_none.platform_role_id if ctx.membership_or_none else None
     if roles_changed or ctx.person.is_deactivated or (platform_role_id and status.has_role(platform_role_id) is False):
         if status.is_present:
             sync_state.set_channel_presence(ctx.tx, status.account, ctx.request.channel.without_thread, is_present=True)
@@ -112,7 +112,7 @@ def _update_activation(ctx: Context, status: MemberStatus) -> None:
         )
         if lost_role is not member.has_lost_platform_role:
             memberships.get_membership_row(tx, member.id).has_lost_platform_role = lost_role
-        if lost_role and member.platform_role_id in (status.absent_role_ids or ()):
+        if lost_role and member.platform_role_id and member.platform_role_id in (status.absent_role_ids or ()):
             mapping_storage.mark_role_verified(tx, member.group_id, member.platform_role_id, group_ctx.now)
         if member.deactivated_at is None and (has_left or lost_role):
             _deactivate_member(group_ctx, member)

@@ -78,8 +78,9 @@ def add_role_mapping(ctx: Context, event: RoleMappingAdded) -> LazyText:
     previous = role_mappings.find_by_platform_role(tx, group.id, role.platform_role_id)
     if previous is not None and previous.role is not event.group_role:
         _end_mapping(ctx, previous)
-    role_mappings.add_mapping(
-        tx,
+    if previous is not None:
+        role_mappings.delete_mapping(tx, previous.id)
+    mapping = RoleMapping(
         group_id=group.id,
         workspace=role_mappings.get_workspace_address(ctx.request.channel),
         platform_role_id=role.platform_role_id,
@@ -89,6 +90,7 @@ def add_role_mapping(ctx: Context, event: RoleMappingAdded) -> LazyText:
         is_mentionable=role.platform_role_id in ctx.request.platform_info.mentionable_role_ids,
         verified_at=ctx.now,
     )
+    tx.add(mapping)
     _update_sync_mode(ctx)
     facts = {"role": role.name, "stakeholder": event.stakeholder, "group_role": event.group_role.value}
     _log_mapping_event(ctx, "sync.role_mapping_added", facts)
@@ -158,7 +160,7 @@ def dismiss_role_holders(ctx: Context, event: RoleHoldersDismissed) -> None:
 
 def _end_dependent_membership(ctx: Context, member: Member) -> None:
     if offices.is_removable_only_by_vote(ctx, member) or member.role is Role.COORDINATOR:
-        memberships.get_membership_row(ctx.tx, member.id).platform_role_id = ""
+        memberships.get_membership_row(ctx.tx, member.id).platform_role_id = None
         return
     offices.require_not_in_office_vote(ctx, member)
     offices.require_not_restaffing(ctx, member)
@@ -186,7 +188,7 @@ def _end_mapped_office(ctx: Context, mapping: RoleMapping, member: Member) -> bo
     Raises:
         CommandError: A pending vote or dispute has frozen the office, or the only coordinator was elected to another.
     """
-    if member.mapped_role != mapping.role.value:
+    if member.mapped_role is not mapping.role:
         return False
     if mapping.role is Role.COORDINATOR and _must_remain_coordinator(ctx, member):
         offices.make_mapped_role_permanent(ctx, member)
@@ -229,7 +231,8 @@ def _get_or_add_stakeholder(tx: UnitOfWork, group_id: int, name: str) -> int:
         stakeholders = groups.list_stakeholders(tx, group_id)
     match = next(stakeholder for stakeholder in stakeholders if stakeholder.normalized_name == normalize_name(name))
     if match.is_closed:
-        groups.update_stakeholder(tx, match.id, match.name, len(stakeholders), closed=False)
+        match.is_closed = False
+        match.position = len(stakeholders)
     return match.id
 
 
@@ -291,8 +294,9 @@ def apply_platform_roles(ctx: Context, status: MemberStatus, name: str, auto_joi
         if not live or not (is_new or auto_join is AutoJoinPolicy.ALWAYS) or (member is not None and member.is_removed):
             return bool(changed)
         name = name or people.get_person_name(tx, person_id)
-        member = _add_mapped_member(ctx, person_id, name, voting_mapping or live[0], member, status.joined_at)
-        changed.add(member.platform_role_id)
+        admitting = voting_mapping or live[0]
+        member = _add_mapped_member(ctx, person_id, name, admitting, member, status.joined_at)
+        changed.add(admitting.platform_role_id)
     elif voting_mapping is not None and member.platform_role_id:
         if member.platform_role_id not in roles:
             _set_stakeholder(ctx, member, voting_mapping, voting_mapping.platform_role_id)
@@ -303,7 +307,7 @@ def apply_platform_roles(ctx: Context, status: MemberStatus, name: str, auto_joi
         and not member.is_pending_approval
     ):
         # They were already a member, so their membership does not depend on the role.
-        _set_stakeholder(ctx, member, voting_mapping, "")
+        _set_stakeholder(ctx, member, voting_mapping, None)
     highest_role = max((mapping.role for mapping in own_mappings), key=lambda role: role.rank, default=None)
     _grant_mapped_role(ctx, member, highest_role)
     return bool(changed)
@@ -343,7 +347,7 @@ def _add_mapped_member(
     )
     facts: dict[str, AuditValue] = {
         "participant": number,
-        "stakeholder": mapping.stakeholder,
+        "stakeholder": mapping.stakeholder_name,
         "role": Role.MEMBER.value,
         "state": "confirmed",
         "user_group": mapping.name,
@@ -364,7 +368,7 @@ def _add_mapped_member(
     return member
 
 
-def _set_stakeholder(ctx: Context, member: Member, mapping: RoleMapping, platform_role_id: str) -> None:
+def _set_stakeholder(ctx: Context, member: Member, mapping: RoleMapping, platform_role_id: str | None) -> None:
     """Move a member to a mapping's stakeholder group. Their membership then depends on `platform_role_id`, if any."""
     row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
     row.stakeholder_id = mapping.stakeholder_id
@@ -372,7 +376,7 @@ def _set_stakeholder(ctx: Context, member: Member, mapping: RoleMapping, platfor
     facts: dict[str, AuditValue] = {
         "participant": member.participant_number,
         "from": member.stakeholder,
-        "to": mapping.stakeholder,
+        "to": mapping.stakeholder_name,
         "state": "confirmed",
     }
     append_entry(
@@ -390,7 +394,7 @@ def _grant_mapped_role(ctx: Context, member: Member, role: Role | None) -> None:
     """Give a member a higher role for as long as they have the platform role that is mapped to it."""
     granted = role if role is not None and role.rank > member.role.rank else None
     if not offices.set_mapped_role(ctx, member, granted):
-        granted = Role(member.mapped_role) if member.mapped_role else None
+        granted = member.mapped_role
     current = memberships.find_member(ctx.tx, member.id) if granted is not None else None
     if granted is not None and current is not None and granted.rank > current.effective_role.rank:
         row = memberships.get_membership_row(ctx.tx, member.id)
@@ -455,6 +459,6 @@ def _replace_mapping(ctx: Context, old: RoleMapping, role: PlatformUserGroup, sy
     _end_mapping(ctx, old)
     role_mappings.delete_mapping(ctx.tx, old.id)
     memberships.replace_platform_role(ctx.tx, ctx.group.id, old.platform_role_id, role.platform_role_id)
-    texts = ctx.emit_event(RoleMappingAdded(role, old.stakeholder, old.role, sync_delay))
+    texts = ctx.emit_event(RoleMappingAdded(role, old.stakeholder_name, old.role, sync_delay))
     _log_mapping_event(ctx, "sync.role_mapping_removed", {"role": old.name})
     return Reply(tuple(map(Paragraph, texts)))
