@@ -115,7 +115,7 @@ class ActionItemChanged(Event):
 class DecisionSuspensionEnded(Event):
     """The event that the action items suspended with a decision are resumed or cancelled."""
 
-    decision_key: str
+    decision_id: int
     should_cancel_action_items: bool = False
 
 

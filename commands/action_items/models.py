@@ -1,6 +1,8 @@
-"""Values that the permission checks pass to the views."""
+"""Values that the permission checks and the services pass to the views."""
 
 from __future__ import annotations
+
+from datetime import datetime
 
 from bot.frozen import frozen
 
@@ -18,3 +20,14 @@ class Access:
     def can_edit(self) -> bool:
         """Whether they may complete, reschedule, reassign, edit or reopen it."""
         return self.is_assignee or self.can_manage
+
+
+@frozen
+class ActionItemEdit:
+    """What Undo needs to reverse an edit."""
+
+    item_key: str
+    old_text: str
+    new_text: str
+    old_due_at: datetime | None
+    """None if the due date did not change."""

@@ -89,7 +89,12 @@ def list_pending_disputes(tx: UnitOfWork, group_id: int, now: datetime) -> list[
     for decision in contested:
         cases = appeals.filter_current_cases([case for case in all_cases if case.decision_id == decision.id])
         if decision.is_in_force and any(_is_pending(decision, case, now) for case in cases):
-            mediators = frozenset(number for number, key in mediations if key == decision.key)
+            mediators = frozenset(
+                number
+                for item in mediations
+                if item.mediated_decision_id == decision.id
+                for number in item.assignee_numbers
+            )
             disputes.append(Dispute(decision, list_parties(decision, cases, supporters), mediators))
     return disputes
 

@@ -362,6 +362,6 @@ def _restore_superseded(ctx: Context, changed: Decision) -> None:
                 row = decisions.get_row_for_edit(tx, decision, seq, ctx.now)
                 row.state = status
                 row.replaced_by_id = None
-            ctx.emit_event(DecisionSuspensionEnded(first.key))
+            ctx.emit_event(DecisionSuspensionEnded(first.id))
             results.announce_changed_outcome(ctx, get_decision_poll(tx, first))
             outbox.refresh_cards(tx, "poll card", first.poll_key)

@@ -333,7 +333,7 @@ def store_determination(
         row.decided_at = ctx.now
         row.appeal_until = None
     if set_aside is not None:
-        ctx.emit_event(DecisionSuspensionEnded(set_aside.key))
+        ctx.emit_event(DecisionSuspensionEnded(set_aside.id))
 
 
 def add_multipart_decision_if_complete(

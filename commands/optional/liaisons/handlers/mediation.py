@@ -11,8 +11,7 @@ from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.rendering.formatter import format_plain_text
-from commands.action_items.commands import AddActionItem
-from commands.action_items.handlers import add_action_item
+from commands.action_items.api import add_mediation
 from commands.context import Context
 from commands.optional.liaisons.commands import RequestLiaisonMediation
 from storage.optional.liaisons import LiaisonRequest
@@ -44,7 +43,7 @@ def customize_mediation_form(ctx: Context, arguments: Mapping[str, Any], form: F
 @router.command(customize_form=customize_mediation_form)
 def request_mediation(ctx: Context, command: RequestLiaisonMediation) -> Reply:
     """Ask a member to mediate, by adding an action item for them."""
-    return add_action_item(ctx, AddActionItem(text=command.text, who=command.who, due=command.due))
+    return add_mediation(ctx, command)
 
 
 def _describe_dispute(ctx: Context, request: LiaisonRequest) -> Text:

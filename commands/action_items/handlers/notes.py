@@ -15,14 +15,14 @@ from bot.frozen import frozen
 from bot.i18n import Code, Plural, Text, verbatim_text
 from bot.models.interactions import Form, Reply
 from commands import moderation
-from commands.action_items import changes, lookup, views
+from commands.action_items import lookup, services, views
 from commands.action_items.commands import AddProgressNote, DeleteProgressNote, EditProgressNote, HideProgressNote
 from commands.action_items.notifications import render_change_warnings
 from commands.action_items.permissions import require_can_add_note, require_open
 from commands.context import Context
-from storage import action_items, audit
+from storage import audit
 from storage.account import change_notices
-from storage.action_items import ActionItemView, ProgressNote, ProgressNoteView
+from storage.action_items import ActionItem, ProgressNote
 
 router = CommandRouter()
 
@@ -44,24 +44,24 @@ NOTE_EDIT_QUOTA = DailyQuota(
 def add_progress_note(ctx: Context, command: AddProgressNote) -> Reply:
     """Add an assignee's note, and tell the item's creator."""
     item = command.action
-    number = action_items.get_next_note_number(ctx.tx, item.id)
+    number = item.next_note_number
     note = ProgressNote(
-        action_item_id=item.id,
+        group_id=item.group_id,
         number=number,
         author_number=ctx.membership.participant_number,
         text=command.text,
         text_seq=audit.log_event(ctx, "action.note_added", item, {"note": number}, note=command.text),
         created_at=ctx.now,
     )
-    ctx.tx.add(note)
-    changes.notify_participants(ctx, item, [item.creator_number], note.text_seq)
+    item.notes.append(note)
+    services.notify_participants(ctx, item, [item.creator_number], note.text_seq)
     undo = undo_buttons_for(partial(DeleteProgressNote, action=item, note=note.number), item.group_id)
-    blocks = views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), *undo, note=note.text)
-    return Reply.from_parts(*blocks, *render_change_warnings(ctx, item, [item.creator_number]))
+    reply = views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), undo, note=note.text)
+    return reply.followed_by(render_change_warnings(ctx, item, [item.creator_number]))
 
 
-def _get_unhidden_note(ctx: Context, item: ActionItemView, number: int) -> ProgressNoteView:
-    note = action_items.find_note(ctx.tx, item.id, number)
+def _get_unhidden_note(item: ActionItem, number: int) -> ProgressNote:
+    note = next((note for note in item.notes if note.number == number), None)
     if note is None:
         show = Code(f"/action show {item.short_id}")
         text = Text("There is no progress note {number}. To view the notes, use {show}", number=number, show=show)
@@ -71,12 +71,12 @@ def _get_unhidden_note(ctx: Context, item: ActionItemView, number: int) -> Progr
     return note
 
 
-def _get_own_note(ctx: Context, item: ActionItemView, number: int) -> ProgressNoteView:
-    note = _get_unhidden_note(ctx, item, number)
+def _get_own_note(ctx: Context, item: ActionItem, number: int) -> ProgressNote:
+    note = _get_unhidden_note(item, number)
     if note.is_deleted:
         raise CommandError(Text("This progress note has been deleted."))
     if note.author_number != ctx.membership.participant_number:
-        text = Text("Only its author, {name}, can edit or delete this progress note.", name=note.author_name)
+        text = Text("Only its author, {name}, can edit or delete this progress note.", name=note.author.name)
         raise permission_denied_error(text)
     return note
 
@@ -95,13 +95,12 @@ def edit_progress_note(ctx: Context, command: EditProgressNote) -> Reply:
     note = _get_own_note(ctx, item, command.note)
     require_change(note.text, command.text)
     require_remaining_quota(ctx, NOTE_EDIT_QUOTA)
-    row = ctx.tx.get_one(ProgressNote, note.id)
-    row.text = command.text
-    row.edited_at = ctx.now
-    row.text_seq = audit.log_event(ctx, "action.note_edited", item, {"note": note.number}, note=command.text)
     change_notices.delete_notices_of_entry(ctx.tx, item.group_id, note.text_seq)
-    changes.notify_participants(ctx, item, [item.creator_number], row.text_seq)
-    return Reply(views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), note=command.text))
+    note.text = command.text
+    note.edited_at = ctx.now
+    note.text_seq = audit.log_event(ctx, "action.note_edited", item, {"note": note.number}, note=command.text)
+    services.notify_participants(ctx, item, [item.creator_number], note.text_seq)
+    return views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), note=command.text)
 
 
 @frozen
@@ -123,10 +122,9 @@ def undo_delete_note(ctx: Context, saved: RemovedNote) -> Reply:
     return Reply.from_text(Text("The progress note is visible again."))
 
 
-def has_own_note(ctx: Context, item: ActionItemView) -> bool:
+def has_own_note(ctx: Context, item: ActionItem) -> bool:
     """Return whether an action item has a visible note by the caller."""
-    notes = action_items.list_notes(ctx.tx, [item.id])
-    return any(note.author_number == ctx.membership.participant_number for note in notes)
+    return any(note.author_number == ctx.membership.participant_number for note in item.readable_notes)
 
 
 @router.command(suggestion_filters={"action": has_own_note}, undo=undo_delete_note)
@@ -134,7 +132,7 @@ def delete_progress_note(ctx: Context, command: DeleteProgressNote) -> Reply:
     """Delete the caller's note, also after the action item has ended or was reassigned."""
     item = command.action
     note = _get_own_note(ctx, item, command.note)
-    ctx.tx.get_one(ProgressNote, note.id).is_deleted = True
+    note.is_deleted = True
     audit.log_event(ctx, "action.note_deleted", item, {"note": note.number})
     change_notices.delete_notices_of_entry(ctx.tx, item.group_id, note.text_seq)
     undo = make_undo_buttons(ctx, DeleteProgressNote, RemovedNote(item.key, note.id))
@@ -154,17 +152,17 @@ def undo_hide_note(ctx: Context, saved: RemovedNote) -> Reply:
     return Reply.from_text(Text("The progress note is no longer hidden."))
 
 
-def has_notes(ctx: Context, item: ActionItemView) -> bool:
+def has_notes(ctx: Context, item: ActionItem) -> bool:
     """Return whether an action item has a visible note."""
-    return bool(action_items.list_notes(ctx.tx, [item.id]))
+    return bool(item.readable_notes)
 
 
 @router.command(suggestion_filters={"action": has_notes}, undo=undo_hide_note)
 def hide_progress_note(ctx: Context, command: HideProgressNote) -> Reply:
     """Replace a note with the caller's name and reason. Hiding a deleted one keeps its author from restoring it."""
     item = command.action
-    note = _get_unhidden_note(ctx, item, command.note)
-    ctx.tx.get_one(ProgressNote, note.id).hiding_seq = moderation.record_hiding(
+    note = _get_unhidden_note(item, command.note)
+    note.hiding_seq = moderation.record_hiding(
         ctx,
         "action.note_hidden",
         item,
@@ -175,5 +173,5 @@ def hide_progress_note(ctx: Context, command: HideProgressNote) -> Reply:
     )
     change_notices.delete_notices_of_entry(ctx.tx, item.group_id, note.text_seq)
     undo = make_undo_buttons(ctx, HideProgressNote, RemovedNote(item.key, note.id))
-    subject = Text("Note {number} by {name} on “{title}”", number=note.number, name=note.author_name, title=item.text)
+    subject = Text("Note {number} by {name} on “{title}”", number=note.number, name=note.author.name, title=item.text)
     return Reply(render_undoable_change(Text("Hidden:"), subject, command.reason, undo))

@@ -1,0 +1,1 @@
+"""The handlers of the commands for action items and their progress notes."""
