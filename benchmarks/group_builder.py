@@ -140,6 +140,7 @@ def add_ballots(tx: UnitOfWork, poll_id: int, size: int) -> None:
     digest = poll.text_versions.ballot_digest
     ballots = [
         {
+            "group_id": poll.group_id,
             "poll_id": poll_id,
             "membership_id": number + 2,
             "text_digest": digest,
@@ -147,8 +148,8 @@ def add_ballots(tx: UnitOfWork, poll_id: int, size: int) -> None:
             "choice_salt": "s" * 23,
             "reason": "",
             "reason_salt": "t" * 23,
-            "entered_by_number": 0,
-            "changed_seq": 0,
+            "entered_by_number": None,
+            "changed_seq": None,
             "is_unfinished": False,
             "is_inherited": False,
         }

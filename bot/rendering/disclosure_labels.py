@@ -48,8 +48,8 @@ def format_capacity(capacity: str) -> LazyText:
     return Text("Capacity not stated") if capacity == DisclosureChoice.NOT_STATED else format_answer(capacity)
 
 
-def with_capacity(name: LazyText, capacity: str) -> LazyText:
-    """Add a ballot's capacity to the voter's name, unless it is empty because the group did not ask."""
+def with_capacity(name: LazyText, capacity: DisclosureChoice | None) -> LazyText:
+    """Add a ballot's capacity to the voter's name, unless the group did not ask."""
     return Text("{name} ({notes})", name=name, notes=format_capacity(capacity)) if capacity else name
 
 

@@ -134,4 +134,4 @@ def _make_awaiting_poll(ctx: Context, poll: Poll) -> AwaitingPoll:
 
 
 def _is_edited(poll: Poll) -> bool:
-    return poll.corrected_at is not None or (poll.voter is not None and poll.voter.changed_seq > 0)
+    return poll.corrected_at is not None or (poll.voter is not None and poll.voter.changed_seq is not None)

@@ -20,7 +20,7 @@ from storage.objections.objections import OBJECTION_KIND, ObjectionRow, Objectio
 from storage.polls.pending_outcomes import PendingOutcomeRow
 from storage.polls.polls import HAS_RECORD_DATE_CONDITION, PollRow
 from storage.polls.states import PollStatus
-from storage.polls.voter_rolls import RollEntryRow
+from storage.polls.voter_rolls import RollEntry
 
 _IS_IN_FORCE = col(DecisionRow.state).not_in((DecisionStatus.SUPERSEDED, DecisionStatus.SET_ASIDE))
 
@@ -54,8 +54,8 @@ def _is_on_roll_condition(member: Member) -> sa.ColumnElement[bool]:
         Membership.group_id == member.group_id, Membership.number == member.participant_number
     )
     return sa.exists().where(
-        col(RollEntryRow.poll_id) == func.coalesce(PollRow.parent_id, PollRow.id),
-        col(RollEntryRow.membership_id).in_(membership_ids),
+        col(RollEntry.poll_id) == func.coalesce(PollRow.parent_id, PollRow.id),
+        col(RollEntry.membership_id).in_(membership_ids),
     )
 
 

@@ -10,9 +10,10 @@ from storage.disclosures import DisclosureRow
 from storage.members.memberships import make_participant_name_expression
 from storage.objections.objections import COMMENT_KIND, ObjectionRow, is_about_poll_condition
 from storage.polls.alternates import DEPARTED_VOTER_COUNT_QUERY, RECUSAL_COUNT_QUERY
-from storage.polls.interests import PollReassignmentRow
+from storage.polls.interests import PollReassignment
+from storage.polls.poll_changes import PollChange
 from storage.polls.poll_series import PollRecurrence
-from storage.polls.polls import PollChangeRow, PollRow
+from storage.polls.polls import PollRow
 
 
 class PollAnnotations(NamedTuple):
@@ -35,10 +36,10 @@ _ANNOTATIONS = sa.select(
     make_participant_name_expression(col(PollRow.group_id), col(PollRow.proposer_number)),
     RECUSAL_COUNT_QUERY.correlate(None).scalar_subquery(),
     DEPARTED_VOTER_COUNT_QUERY.correlate(None).scalar_subquery(),
-    sa.exists().where(col(PollChangeRow.poll_id) == _POLL_ID),
+    sa.exists().where(col(PollChange.poll_id) == _POLL_ID),
     sa.exists().where(is_about_poll_condition(_POLL_ID), col(ObjectionRow.kind) == COMMENT_KIND),
     sa.exists().where(col(DisclosureRow.poll_id) == _POLL_ID),
-    sa.exists().where(col(PollReassignmentRow.poll_id) == _POLL_ID),
+    sa.exists().where(col(PollReassignment.poll_id) == _POLL_ID),
     sa.exists().where(col(PollRecurrence.poll_id) == _POLL_ID),
 ).where(col(PollRow.id) == _POLL_ID)
 

@@ -1,7 +1,5 @@
 """Declared interests, and the polls that were reassigned because of one."""
 
-from typing import NamedTuple
-
 import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
@@ -9,7 +7,7 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.disclosures import DisclosureQuestion
 from bot.models.members import Role
-from storage.db.base import Model, make_short_id_expression, personal_column
+from storage.db.base import Model, make_short_id_expression, participant_key, participant_relationship, personal_column
 from storage.db.session import Session
 from storage.disclosures import IS_GENERAL_CONDITION, DisclosureRow
 from storage.groups.tables import (
@@ -17,22 +15,27 @@ from storage.groups.tables import (
     MEMBERSHIP_NOT_ENDED_CONDITION,
     Group,
     Membership,
+    Participant,
     select_rows_in_person_groups,
 )
-from storage.members.memberships import make_participant_name_expression
 from storage.polls.polls import PollRow
 
 
-class PollReassignmentRow(Model, table=True):
+class PollReassignment(Model, table=True):
     """The reassignment of a poll from one facilitator to another."""
 
     __tablename__ = "poll_reassignment"
+    __table_args__ = (participant_key("from_number"), participant_key("to_number"))
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     seq: int = Field(primary_key=True)
     """Its audit entry."""
-    from_participant: int = personal_column(Text("polls reassigned to or from you"), survives_erasure=True)
-    to_participant: int = personal_column(survives_erasure=True)
+    group_id: int
+    from_number: int = personal_column(Text("polls reassigned to or from you"), survives_erasure=True)
+    to_number: int = personal_column(survives_erasure=True)
+
+    from_participant: Participant = participant_relationship("PollReassignment.from_number")
+    to_participant: Participant = participant_relationship("PollReassignment.to_number")
 
 
 @frozen
@@ -44,15 +47,6 @@ class ConflictedPoll:
     key: str
     short_id: str
     question: str
-
-
-class PollReassignment(NamedTuple):
-    """The numbers and names of the participants who gave and took over a poll."""
-
-    from_participant_number: int
-    from_name: str
-    to_participant_number: int
-    to_name: str
 
 
 # Statements
@@ -112,8 +106,8 @@ _MANAGES = (col(PollRow.proposer_number) == Membership.number) | col(Membership.
     (Role.FACILITATOR, Role.COORDINATOR)
 )
 _HAS_REASSIGNED = sa.exists().where(
-    col(PollReassignmentRow.poll_id) == PollRow.id,
-    col(PollReassignmentRow.from_participant) == Membership.number,
+    col(PollReassignment.poll_id) == PollRow.id,
+    col(PollReassignment.from_number) == Membership.number,
 )
 _TO_REASSIGN = (
     sa.select(
@@ -141,37 +135,18 @@ def list_polls_to_reassign(session: Session, person_id: int) -> list[ConflictedP
     return [ConflictedPoll(*row) for row in session.exec(_TO_REASSIGN, params={"person_id": person_id}).all()]
 
 
-def add_reassignment(session: Session, poll_id: int, seq: int, from_participant: int, to_participant: int) -> None:
-    """Record that one participant reassigned a poll to another in the audit entry `seq`."""
-    session.add(
-        PollReassignmentRow(poll_id=poll_id, seq=seq, from_participant=from_participant, to_participant=to_participant)
-    )
-
-
-_REASSIGNMENTS = (
-    select(
-        PollReassignmentRow.from_participant,
-        make_participant_name_expression(col(PollRow.group_id), col(PollReassignmentRow.from_participant)),
-        PollReassignmentRow.to_participant,
-        make_participant_name_expression(col(PollRow.group_id), col(PollReassignmentRow.to_participant)),
-    )
-    .join_from(PollReassignmentRow, PollRow)
-    .where(PollReassignmentRow.poll_id == sa.bindparam("poll_id"))
-    .order_by(col(PollReassignmentRow.seq))
-)
-
-
 def list_reassignments(session: Session, poll_id: int) -> list[PollReassignment]:
     """List the reassignments of a poll, in order."""
-    return [PollReassignment(*row) for row in session.exec(_REASSIGNMENTS, params={"poll_id": poll_id}).all()]
+    query = select(PollReassignment).where(PollReassignment.poll_id == poll_id)
+    return list(session.exec(query.order_by(col(PollReassignment.seq))))
 
 
 REASSIGNED_POLL_INBOX_QUERY = (
     select(PollRow.key)
-    .join_from(PollReassignmentRow, PollRow)
+    .join_from(PollReassignment, PollRow)
     .join(
         Membership,
-        (col(Membership.group_id) == PollRow.group_id) & (col(Membership.number) == PollReassignmentRow.to_participant),
+        (col(Membership.group_id) == PollRow.group_id) & (col(Membership.number) == PollReassignment.to_number),
     )
     .where(
         Membership.person_id == sa.bindparam("person", type_=sa.Integer),

@@ -15,7 +15,7 @@ from storage.disclosures import DisclosureRow
 from storage.objections.objections import OBJECTION_KIND, ObjectionRow, ObjectionSupporterRow, is_about_poll_condition
 from storage.polls.polls import PollRow
 from storage.polls.states import ExclusionReason, PollStatus
-from storage.polls.voter_rolls import RollEntryRow, poll_roll_condition
+from storage.polls.voter_rolls import RollEntry, poll_roll_condition
 
 
 class Involvement(IntEnum):
@@ -44,8 +44,8 @@ def _select_involved(poll_id: int) -> sa.Select[*tuple[Any, ...]]:
         select_as(Involvement.DECLARED_INTEREST, col(DisclosureRow.participant)).where(
             col(DisclosureRow.poll_id) == poll_id, col(DisclosureRow.question) == DisclosureQuestion.INTEREST
         ),
-        select_as(Involvement.RECUSED, col(RollEntryRow.number)).where(
-            poll_roll_condition(poll_id), col(RollEntryRow.exclusion) == ExclusionReason.RECUSED
+        select_as(Involvement.RECUSED, col(RollEntry.number)).where(
+            poll_roll_condition(poll_id), col(RollEntry.exclusion) == ExclusionReason.RECUSED
         ),
         select_as(Involvement.OBJECTED, col(ObjectionRow.author_number)).where(
             is_about_poll_condition(poll_id), col(ObjectionRow.kind) == OBJECTION_KIND, ~is_on_cancelled_item

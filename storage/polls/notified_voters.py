@@ -13,15 +13,15 @@ from storage.db.session import Session
 from storage.groups.tables import Membership
 from storage.polls.polls import PollRow
 from storage.polls.states import VoteVisibility
-from storage.polls.voter_rolls import RollEntryRow
+from storage.polls.voter_rolls import RollEntry
 
 _IS_ENTRY = sa.and_(
-    col(RollEntryRow.poll_id) == select(PollRow.id).where(PollRow.key == sa.bindparam("poll_key")).scalar_subquery(),
-    col(RollEntryRow.membership_id).in_(select(Membership.id).where(Membership.person_id == sa.bindparam("person"))),
+    col(RollEntry.poll_id) == select(PollRow.id).where(PollRow.key == sa.bindparam("poll_key")).scalar_subquery(),
+    col(RollEntry.membership_id).in_(select(Membership.id).where(Membership.person_id == sa.bindparam("person"))),
 )
-_UPDATE_ENTRY = sa.update(get_table(RollEntryRow)).where(_IS_ENTRY)
-_MARK = _UPDATE_ENTRY.where(col(RollEntryRow.notified_at).is_(None)).values(notified_at=sa.bindparam("sent_at"))
-_UNMARK = _UPDATE_ENTRY.where(col(RollEntryRow.notified_at) == sa.bindparam("sent_at")).values(notified_at=None)
+_UPDATE_ENTRY = sa.update(get_table(RollEntry)).where(_IS_ENTRY)
+_MARK = _UPDATE_ENTRY.where(col(RollEntry.notified_at).is_(None)).values(notified_at=sa.bindparam("sent_at"))
+_UNMARK = _UPDATE_ENTRY.where(col(RollEntry.notified_at) == sa.bindparam("sent_at")).values(notified_at=None)
 
 
 def record_sent(session: Session, entries: Iterable[Notification]) -> None:
@@ -37,27 +37,27 @@ def record_bounced(session: Session, entries: Iterable[Notification]) -> None:
 def reset_for_membership(session: Session, group_id: int, membership_id: int) -> None:
     """Mark a voter as not notified of any unfinished poll, because the notices went to somebody else."""
     unfinished = select(PollRow.id).where(PollRow.group_id == group_id, col(PollRow.ended_at).is_(None))
-    is_unfinished = col(RollEntryRow.poll_id).in_(unfinished)
-    entries = sa.update(get_table(RollEntryRow)).where(col(RollEntryRow.membership_id) == membership_id, is_unfinished)
+    is_unfinished = col(RollEntry.poll_id).in_(unfinished)
+    entries = sa.update(get_table(RollEntry)).where(col(RollEntry.membership_id) == membership_id, is_unfinished)
     session.send(entries.values(notified_at=None))
 
 
 def list_times_in_open_secret_polls(session: Session, group_id: int, membership_id: int) -> list[datetime | None]:
     """List when a voter was notified, or None if they were not, for each of their unfinished secret polls."""
     query = (
-        select(RollEntryRow.notified_at)
-        .join(PollRow, col(PollRow.id) == RollEntryRow.poll_id)
+        select(RollEntry.notified_at)
+        .join(PollRow, col(PollRow.id) == RollEntry.poll_id)
         .where(
             PollRow.group_id == group_id, col(PollRow.ended_at).is_(None), PollRow.visibility == VoteVisibility.SECRET
         )
-        .where(RollEntryRow.membership_id == membership_id)
+        .where(RollEntry.membership_id == membership_id)
     )
     return list(session.scalars(query))
 
 
 def is_first_notice(session: Session, entry: Notification) -> bool:
     """Return whether a notification is about a poll of which its recipient, a voter, has not been notified yet."""
-    query = select(RollEntryRow.number).where(_IS_ENTRY, col(RollEntryRow.notified_at).is_(None))
+    query = select(RollEntry.number).where(_IS_ENTRY, col(RollEntry.notified_at).is_(None))
     return session.scalar(query, {"poll_key": entry.entity_key, "person": entry.person_id}) is not None
 
 

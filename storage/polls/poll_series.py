@@ -18,7 +18,7 @@ class PollRecurrence(Model, table=True):
     __tablename__ = "poll_recurrence"
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
-    series_id: int = Field(index=True)
+    series_id: int = Field(foreign_key="poll.id", index=True)
     """The id of the first poll of the series."""
     series: Series = series_column()
     timezone: RetainedText
@@ -31,12 +31,15 @@ def find_recurrence(session: Session, poll_id: int) -> PollRecurrence | None:
     return session.get(PollRecurrence, poll_id)
 
 
+_IS_OF_POLL = col(PollRecurrence.poll_id) == PollRow.id
 _OWN = aliased(PollRecurrence, name="own")
 
 
 def _select_others(poll_id: int) -> SelectOfScalar[PollRow]:
     """Select the other polls of a poll's series."""
-    query = select(PollRow).join(PollRecurrence).join(_OWN, col(_OWN.series_id) == PollRecurrence.series_id)
+    query = (
+        select(PollRow).join(PollRecurrence, _IS_OF_POLL).join(_OWN, col(_OWN.series_id) == PollRecurrence.series_id)
+    )
     return query.where(_OWN.poll_id == poll_id, PollRow.id != poll_id)
 
 
@@ -48,14 +51,16 @@ def find_scheduled_poll(session: Session, poll_id: int) -> PollRow | None:
 def list_scheduled_recurrences(session: Session, group_id: int) -> list[PollRecurrence]:
     """List the recurrence of the next round of each of a group's running series."""
     query = (
-        select(PollRecurrence).join(PollRow).where(PollRow.group_id == group_id, PollRow.state == PollStatus.SCHEDULED)
+        select(PollRecurrence)
+        .join(PollRow, _IS_OF_POLL)
+        .where(PollRow.group_id == group_id, PollRow.state == PollStatus.SCHEDULED)
     )
     return list(session.exec(query.order_by(col(PollRow.number))))
 
 
 def list_interrupted_recurrences(session: Session, group_id: int) -> list[PollRecurrence]:
     """List the recurrence of each round that a holiday has cancelled, unless its series has continued."""
-    query = select(PollRecurrence).join(PollRow).where(col(PollRecurrence.is_interrupted))
+    query = select(PollRecurrence).join(PollRow, _IS_OF_POLL).where(col(PollRecurrence.is_interrupted))
     query = query.where(PollRow.group_id == group_id, PollRow.state == PollStatus.CANCELLED)
     return list(session.exec(query.order_by(col(PollRow.number))))
 

@@ -15,7 +15,8 @@ from storage.members import memberships, role_mappings, sync_state
 from storage.members.role_mappings import RoleMapping
 from storage.polls.ballots import Ballot, SecretVoter
 from storage.polls.polls import PollRow
-from storage.polls.voter_rolls import RollEntryRow, participant_entry_condition
+from storage.polls.states import PollStatus
+from storage.polls.voter_rolls import RollEntry, participant_entry_condition
 
 if TYPE_CHECKING:
     from storage.db.session import Session
@@ -37,7 +38,7 @@ def list_selectable_role_mappings(session: Session, group_id: int, membership_id
         sa.exists().where(col(votes.poll_id) == col(PollRow.id), col(votes.membership_id) == membership_id)
         for votes in (Ballot, SecretVoter)
     )
-    counted = select(PollRow.id).where(PollRow.group_id == group_id, PollRow.state != "open", sa.or_(*voted))
+    counted = select(PollRow.id).where(PollRow.group_id == group_id, PollRow.state != PollStatus.OPEN, sa.or_(*voted))
     if session.scalar(counted.limit(1)) is not None:
         return []
     return [
@@ -48,14 +49,14 @@ def list_selectable_role_mappings(session: Session, group_id: int, membership_id
 
 
 def _match_entry(poll_id: int, number: int) -> sa.ColumnElement[bool]:
-    return (col(RollEntryRow.poll_id) == poll_id) & participant_entry_condition(poll_id, number)
+    return (col(RollEntry.poll_id) == poll_id) & participant_entry_condition(poll_id, number)
 
 
 def get_roll_entry_platform_roles(session: Session, poll_id: int, number: int) -> tuple[str, ...]:
     """Return the platform roles that a voter had when the poll opened."""
-    return session.scalar(select(RollEntryRow.platform_role_ids).where(_match_entry(poll_id, number))) or ()
+    return session.scalar(select(RollEntry.platform_role_ids).where(_match_entry(poll_id, number))) or ()
 
 
 def set_roll_stakeholder(session: Session, poll_id: int, number: int, stakeholder: str) -> None:
     """Change a voter's stakeholder group on the roll of an open poll."""
-    update_rows(session, RollEntryRow, _match_entry(poll_id, number), stakeholder=stakeholder)
+    update_rows(session, RollEntry, _match_entry(poll_id, number), stakeholder=stakeholder)

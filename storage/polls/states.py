@@ -64,8 +64,6 @@ class PollChangeKind(StrEnum):
 class ExclusionReason(StrEnum):
     """Why a person on a voter roll does not take part."""
 
-    NONE = ""
-    """They do take part."""
     RECUSED = "recused"
     AWAY = "away"
     """They are away for the whole poll, and an alternate votes instead."""

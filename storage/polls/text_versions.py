@@ -80,7 +80,7 @@ class PollTexts(ExtraPollTexts):
 
     id: int = Field(default=None, primary_key=True)
     key: RetainedText = Field(unique=True)
-    item_number: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
+    item_number: RetainedText = ""
     """The number that an item has in the text, such as "35.2". Empty unless this is an item."""
     state: PollStatus = enum_column(PollStatus)
     question: RetainedText

@@ -23,7 +23,7 @@ from storage.groups.tables import (
 )
 from storage.members import memberships
 from storage.polls.polls import IS_TOP_LEVEL_CONDITION, PollRow
-from storage.polls.voter_rolls import RollEntryRow
+from storage.polls.voter_rolls import RollEntry
 
 
 @frozen
@@ -86,7 +86,7 @@ _FACILITATOR = (
 # Automatic correlation would reach only the directly enclosing query.
 _IS_ON_ROLL = (
     sa.exists()
-    .where(col(RollEntryRow.poll_id) == PollRow.id, col(RollEntryRow.number) == Membership.number)
+    .where(col(RollEntry.poll_id) == PollRow.id, col(RollEntry.number) == Membership.number)
     .correlate(PollRow, Membership)
 )
 # Built once, because the inbox runs it.

@@ -27,7 +27,7 @@ from storage.digests.subscriptions import DigestSubscription
 from storage.groups.tables import IS_EMAIL_ONLY_CONDITION, Account, Group, Membership, Person
 from storage.members import people
 from storage.polls.polls import IS_TOP_LEVEL_CONDITION, PollRow
-from storage.polls.voter_rolls import RollEntryRow
+from storage.polls.voter_rolls import RollEntry
 from storage.services.retention import RetentionCountdown
 from storage.services.sent_emails import InvitationQuota
 
@@ -90,8 +90,8 @@ def list_polls_with_both_on_roll(session: Session, first_id: int, second_id: int
     """
 
     def is_on_roll(person_id: int) -> sa.Exists:
-        is_own = (col(Membership.id) == RollEntryRow.membership_id, col(Membership.person_id) == person_id)
-        return sa.exists().where(col(RollEntryRow.poll_id) == PollRow.id, *is_own)
+        is_own = (col(Membership.id) == RollEntry.membership_id, col(Membership.person_id) == person_id)
+        return sa.exists().where(col(RollEntry.poll_id) == PollRow.id, *is_own)
 
     is_unfinished = (
         col(PollRow.ended_at).is_(None),

@@ -33,7 +33,7 @@ from storage.polls import ballots, ties
 from storage.polls.ballots import Ballot
 from storage.polls.polls import PollRow
 from storage.polls.states import PollStatus, VoteVisibility
-from storage.polls.voter_rolls import RollEntryRow
+from storage.polls.voter_rolls import RollEntry
 
 # The verifier reads raw values, which may not be valid for the models.
 _AUDIT_ENTRY_TABLE: Final = get_table(AuditEntry)
@@ -43,7 +43,7 @@ _MEMBERSHIP_TABLE: Final = get_table(Membership)
 _PARTICIPANT_TABLE: Final = get_table(Participant)
 _PERSONAL_VALUE_TABLE: Final = get_table(PersonalValue)
 _POLL_TABLE: Final = get_table(PollRow)
-_ROLL_ENTRY_TABLE: Final = get_table(RollEntryRow)
+_ROLL_ENTRY_TABLE: Final = get_table(RollEntry)
 
 MAX_NAMED_DIFFERENCES: Final = 200
 """The number of differences that are described for one group. Further ones are only counted."""

@@ -10,7 +10,7 @@ from sqlmodel import col, func, select
 
 from commands.delivery import forecast, mentions
 from storage.account import delivery_log
-from storage.polls.voter_rolls import RollEntryRow
+from storage.polls.voter_rolls import RollEntry
 from storage.session import UnitOfWork
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
@@ -32,7 +32,7 @@ async def open_poll_for_mentioned_members(world: World) -> str:
 
 
 async def count_not_notified(world: World) -> int:
-    query = select(func.count()).where(col(RollEntryRow.notified_at).is_(None))
+    query = select(func.count()).where(col(RollEntry.notified_at).is_(None))
     return await world.read_db(lambda tx: tx.exec(query).one())
 
 

@@ -14,7 +14,7 @@ from bot.models.notifications import MemberState
 from bot.ports import SentEmail
 from storage.account import reach
 from storage.groups.tables import Account, Membership
-from storage.polls.voter_rolls import RollEntryRow
+from storage.polls.voter_rolls import RollEntry
 from storage.session import UnitOfWork
 from tests.support.chat.flaky_gateway import make_outage_error
 from tests.support.harness import START
@@ -50,7 +50,7 @@ def list_lines(tea: ChatAndEmailWorld, text: str) -> list[str]:
 
 
 async def read_notified(tea: ChatAndEmailWorld) -> set[str]:
-    query = select(Membership.name).join(RollEntryRow).where(col(RollEntryRow.notified_at).is_not(None))
+    query = select(Membership.name).join(RollEntry).where(col(RollEntry.notified_at).is_not(None))
     return await tea.world.read_db(lambda tx: set(tx.exec(query)))
 
 

@@ -25,8 +25,9 @@ JOB_KINDS = "poll check_voters", "poll deadline", "meeting remind", "invitation 
 SELECT_BALLOTS = "SELECT poll_id, membership_id, text_digest, choice, choice_salt FROM ballot ORDER BY poll_id"
 COPY_BALLOT = """
     INSERT INTO ballot
-        (poll_id, membership_id, text_digest, choice, choice_salt, reason, reason_salt, entered_by_number)
-    SELECT ?1, id, ?3, ?4, ?5, '', '', 0 FROM membership WHERE id != ?2 ORDER BY id
+        (poll_id, membership_id, text_digest, choice, choice_salt, reason, reason_salt,
+         group_id, is_unfinished, is_inherited)
+    SELECT ?1, id, ?3, ?4, ?5, '', '', group_id, 0, 0 FROM membership WHERE id != ?2 ORDER BY id
 """
 
 

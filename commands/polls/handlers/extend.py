@@ -25,7 +25,7 @@ from commands.polls.views import confirmations
 from storage import audit
 from storage.account import change_notices, notifications
 from storage.objections import objections
-from storage.polls import polls
+from storage.polls import poll_changes, polls
 from storage.polls.states import PollChangeKind, PollStatus
 
 router = CommandRouter()
@@ -55,7 +55,9 @@ def undo_extension(ctx: Context, saved: Extension) -> Reply:
         raise undo_conflict_error()
     affected = (poll, *polls.list_poll_items(tx, poll.id))
     if poll.current_text_digest != saved.text_digest or any(
-        change.seq > saved.seq for affected_poll in affected for change in polls.list_changes(tx, affected_poll.id)
+        change.seq > saved.seq
+        for affected_poll in affected
+        for change in poll_changes.list_changes(tx, affected_poll.id)
     ):
         raise undo_conflict_error()
     recounted = audit.find_latest_of_kind(tx, poll.group_id, poll.short_id, "poll.recounted")
@@ -86,7 +88,7 @@ def undo_extension(ctx: Context, saved: Extension) -> Reply:
             if rules.decision_quorum > affected_poll.rules.decision_quorum:
                 polls.get_poll_row(tx, affected_poll.id).rules = rules
                 facts = {**facts, "rules": rules.to_json()} if affected_poll is poll else facts
-    polls.delete_change(tx, poll.id, saved.seq)
+    poll_changes.delete_change(tx, poll.id, saved.seq)
     log_poll_event(ctx, poll, "poll.deadline_restored", ctx.membership.participant_number, facts)
     change_notices.retract_change_notice(tx, poll.group_id, saved.seq, ctx.now)
     return Reply.from_text(Text("This poll now closes {closes}.", closes=RelativeTime(closes_at)))

@@ -33,7 +33,7 @@ from commands.polls.services.editing.option_changes import change_options
 from commands.polls.services.opening.validation import convert_options_to_stored_form
 from commands.polls.views import confirmations, edits, labels
 from storage import audit
-from storage.polls import polls
+from storage.polls import poll_changes, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
 
@@ -79,14 +79,14 @@ def _parse_new_option(ctx: Context, poll: Poll, raw: str) -> str:
 
 def _require_voter_can_add(ctx: Context, poll: Poll, label: str) -> None:
     voter_number = ctx.membership.participant_number
-    added_count = polls.count_changes_by_actor(ctx.tx, poll.id, PollChangeKind.OPTIONS_ADDED, voter_number)
+    added_count = poll_changes.count_changes_by_actor(ctx.tx, poll.id, PollChangeKind.OPTIONS_ADDED, voter_number)
     if added_count >= MAX_OPTIONS_PER_VOTER:
         text = Text(
             "Each voter can add at most {maximum} options. Ask the proposer to add this one.",
             maximum=MAX_OPTIONS_PER_VOTER,
         )
         raise CommandError(text)
-    for change in polls.list_changes(ctx.tx, poll.id):
+    for change in poll_changes.list_changes(ctx.tx, poll.id):
         if change.edit and list_matching_option_keys(change.edit.removed_options, label):
             text = Text("This option was removed from the poll. Ask the proposer to add it again.")
             raise invalid_argument_error("option", text)
@@ -158,7 +158,7 @@ def undo_hide_option(ctx: Context, saved: HiddenOption) -> Reply:
     moderation.record_unhiding(
         ctx, "poll.option_unhidden", poll, author_number=saved.author_number, hiding_seq=saved.seq
     )
-    polls.delete_change(ctx.tx, poll.id, saved.seq)
+    poll_changes.delete_change(ctx.tx, poll.id, saved.seq)
     return Reply.from_text(Text("The removed option is no longer hidden."))
 
 
@@ -180,7 +180,7 @@ def hide_option(ctx: Context, command: HidePollOption) -> Reply:
         reason=command.reason,
     )
     edit = PollEdit(hidden_option=option.label)
-    polls.add_change(ctx.tx, poll.id, seq, PollChangeKind.OPTION_HIDDEN, ctx.membership.participant_number, edit)
+    poll_changes.add_change(ctx.tx, poll, seq, PollChangeKind.OPTION_HIDDEN, ctx.membership.participant_number, edit)
     undo = make_undo_buttons(ctx, HidePollOption, HiddenOption(poll.key, option.author_number, seq))
     return Reply(
         render_undoable_change(Text("Hidden:"), edits.format_quoted_options([option.label]), command.reason, undo)

@@ -22,6 +22,7 @@ from storage.account import change_notices, delivery_log, notifications
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.polls import interests
+from storage.polls.interests import PollReassignment
 
 router = CommandRouter()
 
@@ -50,15 +51,23 @@ def reassign_poll(ctx: Context, command: ReassignPoll) -> Reply:
     new_manager = _get_new_assignee(ctx, command)
     number = ctx.membership.participant_number
     reassignments = interests.list_reassignments(tx, poll.id)
-    if reassignments and (reassignments[-1][0], reassignments[-1][2]) == (
+    if reassignments and (reassignments[-1].from_number, reassignments[-1].to_number) == (
         number,
         new_manager.participant_number,
     ):
         raise CommandError(Text("This poll has already been reassigned to {name}.", name=new_manager.name))
     seq = log_poll_event(ctx, poll, "poll.reassigned", number, {"to": new_manager.participant_number})
-    interests.add_reassignment(tx, poll.id, seq, number, new_manager.participant_number)
+    tx.add(
+        PollReassignment(
+            poll_id=poll.id,
+            group_id=poll.group_id,
+            seq=seq,
+            from_number=number,
+            to_number=new_manager.participant_number,
+        )
+    )
     delivery_log.schedule_notification_planning(tx, new_manager.person_id, ctx.now)
-    former = {last.to_participant_number for last in reassignments[-1:]} - {new_manager.participant_number}
+    former = {last.to_number for last in reassignments[-1:]} - {new_manager.participant_number}
     former_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, former)
     change_notices.add_change_notice(ctx, seq, poll.question, former_ids)
     planned = forecast.make_forecast(ctx, [new_manager.person_id], Speed.AT_ONCE, deadline=poll.closes_at)

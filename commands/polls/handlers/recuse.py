@@ -93,7 +93,7 @@ def recuse_from_poll(ctx: Context, command: RecuseFromPoll) -> Reply:
     polls.get_poll_row(tx, poll.id).roll_sizes = roll
     objection = update_objection(ctx, poll, voter, new_vote=None)
     if alternate is not None:
-        alternates.add_alternate(tx, poll.id, alternate)
+        alternates.add_alternate(tx, poll, alternate)
         delivery_log.schedule_notification_planning(tx, alternate.person_id, ctx.now)
     return Reply(
         conflicts.render_recusal_confirmation(objection=objection, alternate=alternate.name if alternate else "")

@@ -8,8 +8,9 @@ from bot.frozen import frozen
 from bot.models.polls.methods import VotingMethod
 from commands.context import Context
 from commands.polls.models import is_informal
-from storage.polls import polls
-from storage.polls.polls import Poll, PollChange
+from storage.polls import poll_changes
+from storage.polls.poll_changes import PollChange
+from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
 
 
@@ -37,9 +38,9 @@ def list_hideable_options(ctx: Context, poll: Poll) -> list[AddedOption]:
     if not poll.options or not is_informal(poll) or poll.method == VotingMethod.AVAILABILITY:
         return []
     by_label: dict[str, AddedOption] = {}
-    for change in polls.list_changes(ctx.tx, poll.id):
+    for change in poll_changes.list_changes(ctx.tx, poll.id):
         edit = change.edit
-        if edit is None:
+        if edit is None or change.actor_number is None:
             continue
         for position, label in enumerate(edit.added_options):
             by_label[label] = AddedOption(f"#{change.seq}.{position}", label, change.actor_number)

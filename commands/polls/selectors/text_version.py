@@ -9,7 +9,7 @@ from bot.models.delivery_log import NEWS_PERIOD
 from bot.models.interactions import Form
 from commands.context import Context
 from commands.polls.views import edits
-from storage.polls import polls
+from storage.polls import poll_changes
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, VoteVisibility
 
@@ -24,7 +24,7 @@ def describe_edits(ctx: Context, poll: Poll, seq: int, *, is_counted: bool) -> l
 
     `is_counted` says whether their vote still counts.
     """
-    return edits.format_edits_since(polls.list_changes(ctx.tx, poll.id), seq, vote_counts=is_counted)
+    return edits.format_edits_since(poll_changes.list_changes(ctx.tx, poll.id), seq, vote_counts=is_counted)
 
 
 def describe_edits_since_vote(ctx: Context, poll: Poll) -> list[LazyText]:
@@ -38,6 +38,8 @@ def describe_edits_since_vote(ctx: Context, poll: Poll) -> list[LazyText]:
             return describe_edits(ctx, poll, 0, is_counted=False) if poll.edited_at else []
         if poll.corrected_at is None or ctx.now - poll.corrected_at > NEWS_PERIOD:
             return []
-        changes = [change for change in polls.list_changes(ctx.tx, poll.id) if change.kind == PollChangeKind.CORRECTED]
+        changes = [
+            change for change in poll_changes.list_changes(ctx.tx, poll.id) if change.kind == PollChangeKind.CORRECTED
+        ]
         return edits.format_edits_since(changes, 0, vote_counts=True)
     return describe_edits(ctx, poll, voter.changed_seq, is_counted=poll.has_voted) if voter.changed_seq else []

@@ -10,7 +10,7 @@ from bot.i18n import LazyText, RelativeTime, ShortDay, Text, join_and
 from bot.models.polls.edits import PollEdit
 from bot.rendering.phrases import format_hiding_notice, format_name_or_placeholder, join_lines
 from commands.polls.views.labels import format_option, join_sentences
-from storage.polls.polls import PollChange
+from storage.polls.poll_changes import PollChange
 from storage.polls.states import PollChangeKind
 
 OPTION_NOT_HIDEABLE_ERROR: Final = Text(

@@ -16,7 +16,7 @@ from commands.polls.views import labels
 from commands.polls.views.consensus_levels import format_consensus_level
 from storage.decisions.appeals import AppealCase, AppealStatus
 from storage.decisions.decisions import Decision, DecisionStatus
-from storage.polls.polls import PollChange
+from storage.polls.poll_changes import PollChange
 from storage.polls.states import PollChangeKind
 
 _CANCELLATION_REASONS: Mapping[str, Text] = {

@@ -24,7 +24,7 @@ from commands.polls.services.opening.scheduled import finish_check_in_round
 from storage.groups import groups
 from storage.members import people
 from storage.objections import objections
-from storage.polls import poll_items, polls, secret_ballots
+from storage.polls import poll_changes, poll_items, polls, secret_ballots
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus, VoteVisibility
 from storage.session import UnitOfWork
@@ -54,7 +54,7 @@ def close_poll(ctx: Context, poll: Poll, actor: int | None, *, chosen_slot_key: 
         tally_next_item_batch(tx, poll)
     poll = binding_polls.exclude_withdrawn_candidates(ctx, poll)
     result = poll.result or compute_result(tx, poll, objection_summary)
-    changes = polls.list_changes(tx, poll.id)
+    changes = poll_changes.list_changes(tx, poll.id)
     if any(change.kind == PollChangeKind.RENEWED for change in changes):
         result = replace(result, was_vote_restarted=True)
     facts: dict[str, AuditValue] = {}

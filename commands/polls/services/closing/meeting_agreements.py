@@ -25,7 +25,7 @@ from commands.polls.selectors.quorum import count_quorum_base
 from storage.engine import outbox
 from storage.groups import groups
 from storage.objections import objections
-from storage.polls import ballots, polls, voter_rolls
+from storage.polls import ballots, poll_changes, voter_rolls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
 from storage.session import UnitOfWork
@@ -76,7 +76,7 @@ def _could_be_opposed(tx: UnitOfWork, poll: Poll, closed_at: datetime) -> bool:
         groups.list_channel_addresses(tx, poll.group_id)
     )
     is_unchanged = poll.edited_at is None and all(
-        change.kind in _HARMLESS_CHANGES for change in polls.list_changes(tx, poll.id)
+        change.kind in _HARMLESS_CHANGES for change in poll_changes.list_changes(tx, poll.id)
     )
     was_running = not poll.was_posted_late and closed_at - poll.closes_at < _OUTAGE
     return was_posted and is_unchanged and was_running and not voter_rolls.count_removed_voters(tx, poll.id)

@@ -23,7 +23,7 @@ from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing_jobs import cancel_closing_jobs, schedule_closing_jobs
 from commands.polls.services.opening.validation import MAX_POLL_DURATION
 from commands.polls.services.roll.eligibility import restore_votes_from_alternates
-from storage.polls import polls
+from storage.polls import poll_changes, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
 from storage.session import UnitOfWork
@@ -76,7 +76,7 @@ def postpone_deadline_for_objection(ctx: Context, poll: Poll) -> None:
         or get_poll_policy(ctx.tx, poll).fixed_deadline
     ):
         return
-    if any(change.kind == PollChangeKind.POSTPONED for change in polls.list_changes(ctx.tx, poll.id)):
+    if any(change.kind == PollChangeKind.POSTPONED for change in poll_changes.list_changes(ctx.tx, poll.id)):
         return
     until = ctx.now.replace(second=0, microsecond=0) + TIME_OPEN_AFTER_LATE_OBJECTION
     facts = move_deadline(ctx, poll, until)

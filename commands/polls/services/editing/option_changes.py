@@ -23,7 +23,7 @@ from commands.polls.services.opening.validation import check_poll_options
 from commands.polls.services.vote_invalidation import compute_text_versions
 from commands.polls.views import card, confirmations, edits
 from storage.account import delivery_log
-from storage.polls import ballots, polls
+from storage.polls import ballots, poll_changes, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
 from storage.session import UnitOfWork
@@ -113,7 +113,7 @@ def _log_change(ctx: Context, edited: Poll, edit: PollEdit, reason: str) -> int:
         ctx, edited, audit_kind, actor, facts, member_facts={"options": [*edited.options]}, reason=reason
     )
     kind = PollChangeKind.OPTIONS_ADDED if edit.added_options else PollChangeKind.OPTIONS_REMOVED
-    polls.add_change(ctx.tx, edited.id, seq, kind, actor, edit)
+    poll_changes.add_change(ctx.tx, edited, seq, kind, actor, edit)
     return seq
 
 

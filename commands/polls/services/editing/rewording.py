@@ -35,7 +35,7 @@ from commands.polls.views import confirmations
 from commands.polls.views.decision_rule import describe_quorum
 from commands.polls.views.labels import format_choice_limit, join_sentences
 from storage.db.base import format_short_id
-from storage.polls import polls
+from storage.polls import poll_changes, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus
 from storage.polls.text_versions import ExtraPollTexts
@@ -216,7 +216,7 @@ def _list_corrected_words(tx: UnitOfWork, poll: Poll, texts: Mapping[str, Any]) 
     """
     earlier = _get_texts(poll)
     corrections_by_version = [_find_corrections(earlier, texts)]
-    for change in reversed(polls.list_changes(tx, poll.id)):
+    for change in reversed(poll_changes.list_changes(tx, poll.id)):
         edit = change.edit
         if edit is None:
             continue

@@ -40,7 +40,7 @@ def open_consensus_or_public_call(
     if comment_period is not None:
         values["text"] = command.text or comment_period.text
     publishes_together = command.responses is commands.CommentResponsePublication.PUBLISH_TOGETHER
-    previous_poll_id = comment_period.id if comment_period else 0
+    previous_poll_id = comment_period.id if comment_period else None
     reply = open_poll(
         ctx,
         OpenPoll(**values, method=method),

@@ -82,7 +82,7 @@ def start_voting(
         **get_opening_values(poll, plan),
     )
     if office_roll:
-        office_votes.freeze_office_vote_roll(tx, poll.id, office_roll, opened_at, actor)
+        office_votes.freeze_office_vote_roll(tx, poll, office_roll, opened_at, actor)
     elif roll:
         voter_rolls.freeze_roll(tx, poll.id, group_id, opened_at, closes_at, actor)
     if alternates := add_alternates(ctx, poll, roll):

@@ -33,7 +33,7 @@ def move_voter_to_stakeholder(ctx: Context, event: StakeholderChosen) -> LazyTex
             continue
         is_fixed = poll.has_record_date or ctx.group.status is not GroupStatus.FORMING
         if is_fixed and event.platform_role_name not in representation.get_roll_entry_platform_roles(
-            tx, poll.id, roll_entry.participant_number
+            tx, poll.id, roll_entry.number
         ):
             unchanged.append(
                 Text(

@@ -1,0 +1,125 @@
+"""The changes to a poll that are announced to everyone, such as an edit or a new deadline."""
+
+from collections.abc import Collection
+from datetime import datetime
+from typing import ClassVar
+
+import sqlalchemy as sa
+from sqlmodel import Field, col, func, select
+
+from bot.i18n import Text
+from bot.models.polls.edits import PollEdit
+from storage.audit import AuditEntry, make_personal_text_expression
+from storage.db.base import (
+    Model,
+    enum_column,
+    json_column,
+    map_expression,
+    participant_key,
+    participant_relationship,
+    personal_column,
+)
+from storage.db.session import Session
+from storage.groups.tables import Participant
+from storage.polls.polls import PollBase, PollRow
+from storage.polls.states import PollChangeKind, PollStatus
+
+
+class PollChange(Model, table=True):
+    """An announced change. Its time and its texts are those of the audit entry `seq`."""
+
+    __tablename__ = "poll_change"
+    __table_args__ = (participant_key("actor_number"),)
+
+    poll_id: int = Field(foreign_key="poll.id", primary_key=True)
+    seq: int = Field(primary_key=True)
+    group_id: int
+    kind: PollChangeKind = enum_column(PollChangeKind)
+    actor_number: int | None = personal_column(Text("changes you made to polls"), survives_erasure=True)
+    """The participant who made the change, or None for a job."""
+    edit: PollEdit | None = json_column(PollEdit, default=None)
+    """How the texts changed, if they did."""
+
+    actor: Participant | None = participant_relationship("PollChange.actor_number")
+    created_at: ClassVar[datetime]
+    reason: ClassVar[str]
+    """Empty if none was given, and after an erasure."""
+    ruling: ClassVar[str]
+    """Why an option was hidden."""
+
+    @property
+    def actor_name(self) -> str:
+        """The name of whoever made the change. It is empty for a job."""
+        return self.actor.name if self.actor else ""
+
+
+_CREATED_AT = (
+    select(AuditEntry.created_at)
+    .where(AuditEntry.group_id == PollChange.group_id, AuditEntry.seq == PollChange.seq)
+    .correlate_except(AuditEntry)
+)
+map_expression(PollChange, "created_at", _CREATED_AT.scalar_subquery())
+for _field in ("reason", "ruling"):
+    map_expression(
+        PollChange, _field, make_personal_text_expression(col(PollChange.group_id), col(PollChange.seq), _field)
+    )
+
+
+def add_change(
+    session: Session, poll: PollBase, seq: int, kind: PollChangeKind, actor: int | None, edit: PollEdit | None = None
+) -> None:
+    """Record that the audit entry `seq` changed a poll."""
+    session.add(PollChange(poll_id=poll.id, group_id=poll.group_id, seq=seq, kind=kind, actor_number=actor, edit=edit))
+
+
+def count_changes_by_actor(session: Session, poll_id: int, kind: PollChangeKind, actor: int) -> int:
+    """Count the changes of one kind that a participant has made to a poll."""
+    query = select(func.count()).where(
+        PollChange.poll_id == poll_id, PollChange.kind == kind, PollChange.actor_number == actor
+    )
+    return session.exec(query).one()
+
+
+def delete_change(session: Session, poll_id: int, seq: int) -> None:
+    """Delete a change that was undone. The audit log keeps both the change and its reversal."""
+    if change := session.get(PollChange, (poll_id, seq)):
+        session.delete(change)
+
+
+def count_restarted_secret_polls(session: Session, group_id: int) -> int:
+    """Count the open polls in which everyone must vote again because votes were lost."""
+    was_renewed = sa.exists().where(
+        col(PollChange.poll_id) == PollRow.id, col(PollChange.kind) == PollChangeKind.RENEWED
+    )
+    return session.exec(
+        select(func.count()).where(PollRow.group_id == group_id, PollRow.state == PollStatus.OPEN, was_renewed)
+    ).one()
+
+
+# Audit entries are inserted at the end of their transaction. Until then, a change has no time, and is not listed.
+_CHANGES = (
+    select(PollChange)
+    .where(_CREATED_AT.exists())
+    .order_by(col(PollChange.seq))
+    .execution_options(populate_existing=True)
+)
+_CHANGES_OF_POLL = _CHANGES.where(PollChange.poll_id == sa.bindparam("poll_id"))
+
+
+def list_changes(session: Session, poll_id: int) -> list[PollChange]:
+    """List the changes to a poll, oldest first."""
+    return list(session.exec(_CHANGES_OF_POLL, params={"poll_id": poll_id}))
+
+
+def list_text_changes(session: Session, poll_id: int) -> list[PollChange]:
+    """List the amendments and corrections of a poll, oldest first, including those of this transaction."""
+    query = select(PollChange).where(PollChange.poll_id == poll_id, col(PollChange.edit).is_not(None))
+    return list(session.exec(query.order_by(col(PollChange.seq))))
+
+
+def list_changes_by_poll(session: Session, poll_ids: Collection[int]) -> dict[int, list[PollChange]]:
+    """List the changes to each poll, oldest first."""
+    changes: dict[int, list[PollChange]] = {poll_id: [] for poll_id in poll_ids}
+    for change in session.exec(_CHANGES.where(col(PollChange.poll_id).in_(poll_ids))):
+        changes[change.poll_id].append(change)
+    return changes
