@@ -28,11 +28,13 @@ from storage.account.delivery_log import Notification
 from storage.account.notifications import NotificationSettings
 from storage.account.reach import MentionRoute
 from storage.engine import outbox
+from storage.engine.outbox import JobType, format_id_subject
 from storage.members import people, role_mappings
 from storage.session import UnitOfWork
 
-POST_MENTIONS_JOB: Final = "mention post"
-"""The kind of the job that posts a group's mentions. It is stored, so changing it needs a migration."""
+POST_MENTIONS_JOB: Final = JobType[GroupProfile](
+    "mention post", "channels", format_subject=format_id_subject, subject_table="group"
+)
 MAX_MENTIONS: Final = 70
 """The people and roles that one post mentions. More would not fit into Discord's 2,000 characters."""
 MAX_ITEMS_PER_POST: Final = 15
@@ -107,7 +109,7 @@ def _remove_left_over(tx: UnitOfWork, routes: Iterable[MentionRoute]) -> dict[in
 def queue_mention(ctx: Context, notification: Notification, route: MentionRoute) -> Notification:
     """Schedule the group's next post, and return the log entry that the caller must save for it."""
     # With the planners' own priority, the job runs after all those that are already due.
-    outbox.schedule_job(ctx.tx, POST_MENTIONS_JOB, str(route.group_id), ctx.now, QueuePriority.LOW)
+    outbox.schedule_job(ctx.tx, POST_MENTIONS_JOB.kind, str(route.group_id), ctx.now, QueuePriority.LOW)
     return notification.as_queued("", str(route.channel), ctx.now)
 
 
@@ -123,7 +125,7 @@ def post_mentions(ctx: Context, group: GroupProfile) -> None:
     if last_due_at is not None and ctx.now < first.updated_at + MAX_WAIT_FOR_OTHERS:
         # Jobs that wait for the same second become one.
         retry_at = max(last_due_at, ctx.now).replace(microsecond=0) + _MIN_WAIT
-        outbox.schedule_job(tx, POST_MENTIONS_JOB, str(group.id), retry_at, QueuePriority.LOW)
+        POST_MENTIONS_JOB.schedule(tx, group, retry_at, QueuePriority.LOW)
         return
     entries = delivery_log.list_unposted_mentions(tx, group.id)
     routes = reach.get_mention_routes(tx, group.id, {entry.person_id for entry in entries if entry.person_id})

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct
 from bot.framework.events import GroupCreated, GroupTimezoneChanged
-from bot.framework.feature import EntityLookup, Feature, Job, OutboxMessageType
+from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.digests import handlers, jobs, lookup, overview, queries
@@ -20,7 +20,7 @@ feature = Feature[UnitOfWork](
     description=Text("Digests of the group’s activity"),
     resources=queries.RESOURCES,
     commands=collect_handlers(handlers.router),
-    jobs=(Job(jobs.SEND_DIGEST_JOB, "digest", jobs.send_digest),),
+    jobs=(handle_job(jobs.SEND_DIGEST_JOB, jobs.send_digest),),
     entity_lookups=(
         EntityLookup(
             "digest",
@@ -39,10 +39,10 @@ feature = Feature[UnitOfWork](
         ),
         OutboxMessageType(outbox.DELETION_MESSAGE_KIND, lambda context: None),
     ),
-    listeners={
-        GroupCreated: handlers.schedule_default_digests,
-        GroupTimezoneChanged: handlers.reschedule_digests_for_timezone,
-    },
+    listeners=(
+        listen_for(GroupCreated, handlers.schedule_default_digests),
+        listen_for(GroupTimezoneChanged, handlers.reschedule_digests_for_timezone),
+    ),
     hooks=(
         hooks.make_inbox_hook(personal.list_issue_items, precheck=(subscriptions.ISSUES_INBOX_QUERY,)),
         hooks.make_inbox_hook(personal.list_weekly_items, precheck=(subscriptions.WEEKLY_INBOX_QUERY,)),

@@ -47,8 +47,10 @@ def schedule_default_digests(ctx: Context, event: GroupCreated) -> None:
     for audience in (WEEKLY_AUDIENCE, DigestAudience.COORDINATORS.value):
         key = ctx.generate_key()
         due_at = find_first_occurrence(Recurrence(DEFAULT_RECURRENCE_RULE), event.timezone, ctx.now)
-        schedules.add_schedule(ctx.tx, key, event.group_id, audience, DEFAULT_RECURRENCE_RULE, ctx.now, due_at)
-        schedule_digest_job(ctx.tx, key, due_at)
+        schedule = schedules.add_schedule(
+            ctx.tx, key, event.group_id, audience, DEFAULT_RECURRENCE_RULE, ctx.now, due_at
+        )
+        schedule_digest_job(ctx.tx, schedule, due_at)
 
 
 def reschedule_digests_for_timezone(ctx: Context, event: GroupTimezoneChanged) -> None:
@@ -59,7 +61,7 @@ def reschedule_digests_for_timezone(ctx: Context, event: GroupTimezoneChanged) -
             schedule.due_at = find_next_occurrence(
                 Recurrence(schedule.recurrence), event.timezone, ctx.now, schedule.starts_at
             )
-            schedule_digest_job(ctx.tx, schedule.key, schedule.due_at)
+            schedule_digest_job(ctx.tx, schedule, schedule.due_at)
 
 
 @router.command()
@@ -93,7 +95,7 @@ def set_digest_schedule(ctx: Context, command: ScheduleDigest) -> Reply:
     schedule.recurrence = recurrence.rule if recurrence else ""
     schedule.starts_at = ctx.now
     schedule.due_at = due_at
-    schedule_digest_job(tx, schedule.key, due_at)
+    schedule_digest_job(tx, schedule, due_at)
     if command.to is DigestAudience.CHANNEL:
         return Reply.from_text(views.format_channel_confirmation(recurrence, due_at))
     states = reach.get_member_reach(

@@ -28,14 +28,14 @@ from storage.account.delivery_log import Notification
 from storage.digests import pinned_card, schedules
 from storage.digests.schedules import DigestIssue, DigestSchedule
 from storage.engine import outbox
+from storage.engine.outbox import JobType
 from storage.groups import groups
 from storage.members import people
 from storage.session import UnitOfWork
 
 SENT_DIGEST_RETENTION_PERIOD = timedelta(days=366)
 """How long an issue stays in the archive."""
-SEND_DIGEST_JOB: Final = "digest send"
-"""The kind of the job that sends a digest. It is stored, so changing it needs a migration."""
+SEND_DIGEST_JOB: Final = JobType[DigestSchedule]("digest send", "digest")
 
 
 def send_digest(ctx: Context, schedule: DigestSchedule) -> None:
@@ -54,7 +54,7 @@ def send_digest(ctx: Context, schedule: DigestSchedule) -> None:
     next_due_at = find_next_occurrence(Recurrence(schedule.recurrence), group.timezone, now, schedule.starts_at)
     was_due_at = schedule.due_at
     schedule.due_at = next_due_at
-    schedule_digest_job(tx, schedule.key, next_due_at)
+    schedule_digest_job(tx, schedule, next_due_at)
 
     previous = schedules.find_latest_issue(tx, schedule.id)
     is_private = schedule.audience == DigestAudience.COORDINATORS
@@ -124,8 +124,8 @@ def _enqueue_issue(ctx: Context, kind: str, issue: DigestIssue | None, entry: No
     delivery_log.save_notification(ctx.tx, entry, ctx.now)
 
 
-def schedule_digest_job(tx: UnitOfWork, key: str, due_at: datetime | None) -> None:
+def schedule_digest_job(tx: UnitOfWork, schedule: DigestSchedule, due_at: datetime | None) -> None:
     """Schedule the job that sends a digest, replacing any earlier one. A `due_at` of None only cancels it."""
-    outbox.cancel_jobs(tx, SEND_DIGEST_JOB, key)
+    SEND_DIGEST_JOB.cancel(tx, schedule)
     if due_at is not None:
-        outbox.schedule_job(tx, SEND_DIGEST_JOB, key, due_at, QueuePriority.NORMAL)
+        SEND_DIGEST_JOB.schedule(tx, schedule, due_at, QueuePriority.NORMAL)

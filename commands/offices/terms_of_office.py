@@ -16,13 +16,13 @@ from bot.models.audit_chain import AuditValue
 from bot.models.members import Role
 from bot.models.notifications import NotificationSchedule
 from storage.digests import pinned_card
-from storage.engine import outbox
+from storage.engine.outbox import JobType
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
-TERM_END_JOB_KIND: Final = "election expired_terms"
-"""The kind of job that reports a group's expired terms."""
+TERM_END_JOB: Final = JobType[str]("election expired_terms", None, format_subject=str, subject_table="group")
+"""The job that reports a group's expired terms."""
 
 
 @frozen
@@ -78,7 +78,7 @@ def schedule_term_end_notice(tx: UnitOfWork, group_id: int, ends_at: datetime | 
     """Refresh the pinned card after a term has changed, and schedule the notice of its end."""
     pinned_card.refresh_pinned_card(tx, group_id)
     if ends_at is not None and ends_at > now:
-        outbox.schedule_job(tx, TERM_END_JOB_KIND, str(group_id), ends_at + timedelta(minutes=1))
+        TERM_END_JOB.schedule(tx, str(group_id), ends_at + timedelta(minutes=1))
 
 
 def list_expired(tx: UnitOfWork, group_id: int, now: datetime) -> list[Member]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAct
 from bot.framework.events import MemberLeft, MembersChanged
-from bot.framework.feature import EntityLookup, Feature, Job, OutboxMessageType
+from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
@@ -23,8 +23,8 @@ feature = Feature[UnitOfWork](
         create.router, edit.router, show.router, turns.router, participants.router, platform_role.router
     ),
     jobs=(
-        Job(platform_role.CHECK_ROLE_SYNC_JOB, "rotation", jobs.report_failed_role_sync),
-        Job(rotations.REPLAN_JOB, "rotation", jobs.replan_group, long_running=True),
+        handle_job(platform_role.CHECK_ROLE_SYNC_JOB, jobs.report_failed_role_sync),
+        handle_job(rotations.REPLAN_JOB, jobs.replan_group, long_running=True),
     ),
     entity_lookups=(
         EntityLookup(
@@ -53,10 +53,10 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(notifications.HANDOVER_MESSAGE, notifications.render_handover_message),
         OutboxMessageType(notifications.ASSIGN_PLATFORM_ROLE_MESSAGE, notifications.render_platform_role_update),
     ),
-    listeners={
-        MemberLeft: participants.replan_turns_for_changed_members,
-        MembersChanged: participants.replan_turns_for_changed_members,
-    },
+    listeners=(
+        listen_for(MemberLeft, participants.replan_turns_for_changed_members),
+        listen_for(MembersChanged, participants.replan_turns_for_changed_members),
+    ),
     hooks=(
         hooks.make_inbox_hook(notifications.list_inbox_items, precheck=(stored_turns.TURN_INBOX_QUERY,)),
         hooks.make_inbox_hook(

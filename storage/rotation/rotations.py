@@ -11,12 +11,10 @@ from sqlmodel import Field, col, select
 from bot.dates.series import Series
 from storage.db.base import Model, RetainedText, datetime_column, series_column
 from storage.db.session import AuditEvent, Session
-from storage.engine.outbox import OutboxRow, schedule_job
+from storage.engine.outbox import JobType, OutboxRow
 from storage.groups.dead_letters import IS_FAILED_CONDITION
 from storage.groups.tables import IS_COORDINATOR_CONDITION, Membership, select_rows_in_person_groups
 
-REPLAN_JOB: Final = "rotation replan"
-"""The kind of the job that brings a group's turns up to date. Its subject is the key of one of the rotations."""
 _REPLANNING_AUDIT_PREFIXES: Final = ("member.", "sync.", "group.", "office.", "charter.")
 
 
@@ -64,6 +62,10 @@ class Rotation(Model, table=True):
         return parse_numbers(self.stakeholder_group_ids)
 
 
+REPLAN_JOB: Final = JobType[Rotation]("rotation replan", "rotation")
+"""The job that brings a group's turns up to date. Its subject is the key of one of the rotations."""
+
+
 @lru_cache(maxsize=64)  # It is called for each of thousands of members.
 def parse_numbers(text: str) -> tuple[int, ...]:
     """Parse a comma-separated list of numbers."""
@@ -106,7 +108,7 @@ def list_active(session: Session, group_id: int) -> list[Rotation]:
 def _schedule_replanning(session: Session, group_id: int, now: datetime) -> None:
     """Have a group's rotations replanned right after this transaction. Many changes share one run."""
     for rotation in list_active(session, group_id)[:1]:
-        schedule_job(session, REPLAN_JOB, rotation.key, now)
+        REPLAN_JOB.schedule(session, rotation, now)
 
 
 def schedule_replanning_after_change(session: Session, event: AuditEvent) -> None:

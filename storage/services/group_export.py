@@ -20,7 +20,7 @@ from sqlmodel import col, select
 from bot.addresses import ChannelRef
 from bot.frozen import frozen
 from bot.ports import COMMAND_SECRETS_NAMESPACE, EMAIL_ADDRESS_NAMESPACE
-from storage.account.delivery_log import NOTIFICATION_PLANNING_BATCH_JOB_KIND, NotificationPlanningBatch
+from storage.account.delivery_log import NOTIFICATION_PLANNING_BATCH_JOB, NotificationPlanningBatch
 from storage.db import export_file
 from storage.db.base import get_table, list_columns
 from storage.db.database import (
@@ -85,7 +85,7 @@ def export_group(
     *,
     secret_key: str | None,
     transfer_key: str,
-    job_subject_tables: Mapping[str, str],
+    job_subject_tables: Mapping[str, str | None],
     on_progress: ProgressCallback,
 ) -> TransferredGroup:
     """Copy a snapshot of one group, with its ids, into an empty SQLite file, and sign it. The source may be in use.
@@ -303,7 +303,7 @@ def _get_subject_id(subject: str) -> str:
 class _GroupRows:
     """The rows of one group: a query for each table, and the filters that SQL cannot express."""
 
-    def __init__(self, reader: sa.Connection, group_id: int, job_subject_tables: Mapping[str, str]) -> None:
+    def __init__(self, reader: sa.Connection, group_id: int, job_subject_tables: Mapping[str, str | None]) -> None:
         self._reader = reader
         self._group_id = group_id
         self._job_subject_tables = job_subject_tables
@@ -413,7 +413,7 @@ class _GroupRows:
 
     def _find_own_job_subject(self, kind: str, subject: str) -> str | None:
         """Return a job's subject without the people of other groups, or None if the job is not this group's."""
-        if kind != NOTIFICATION_PLANNING_BATCH_JOB_KIND:
+        if kind != NOTIFICATION_PLANNING_BATCH_JOB.kind:
             own_ids = self._ids[name] if (name := self._job_subject_tables.get(kind)) else self._keys
             return subject if _get_subject_id(subject) in own_ids else None
         batch = NotificationPlanningBatch.parse(subject)

@@ -12,7 +12,7 @@ from bot.models.members import GroupStatus
 from storage.audit import AuditEntry
 from storage.db.base import Model, datetime_column, personal_column
 from storage.db.session import Session
-from storage.engine import outbox
+from storage.engine.outbox import JobType
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
     HAS_EMAIL_ADDRESS_CONDITION,
@@ -23,8 +23,8 @@ from storage.groups.tables import (
     Person,
 )
 
-SWEEP_JOB_KIND: Final = "privacy sweep"
-"""The kind of the daily job."""
+SWEEP_JOB: Final = JobType[str]("privacy sweep", None, format_subject=str)
+"""The daily job."""
 
 
 class RetentionCountdown(Model, table=True):
@@ -54,8 +54,8 @@ ERASURE_COUNTDOWN_INBOX_QUERY = select(RetentionCountdown.person_id).where(
 
 def schedule_sweep(session: Session, due_at: datetime) -> None:
     """Schedule the next sweep, replacing any other: an earlier start may have had a wrong clock."""
-    outbox.cancel_jobs(session, SWEEP_JOB_KIND, "all")
-    outbox.schedule_job(session, SWEEP_JOB_KIND, "all", due_at)
+    SWEEP_JOB.cancel(session, "all")
+    SWEEP_JOB.schedule(session, "all", due_at)
 
 
 def save_countdown(session: Session, countdown: RetentionCountdown) -> None:

@@ -19,11 +19,6 @@ from bot.i18n import Text, verbatim_text
 from bot.models.notifications import NotificationFrequency
 from bot.parse import preferences
 
-NOTIFICATION_SETTINGS_ENTITY = "notification settings"
-"""The entity kind of a job whose subject is a person's notification settings."""
-JOB_SUBJECT_GROUP_ENTITY = "channels"
-"""The entity kind of a job whose subject is a group."""
-
 
 class ShowInbox(Command):
     path = "inbox"

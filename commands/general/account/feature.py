@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import GroupHolidayChanged, GroupTimezoneChanged, MembersChanged, PrivateButtonClicked
-from bot.framework.feature import EntityLookup, Feature, Job, OutboxMessageType
+from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.member_events import MemberDeactivated, ProfileReported
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.delivery import mentions
-from commands.general.account import commands, jobs, lookup, mention_posts, notifications, queries
+from commands.general.account import jobs, lookup, mention_posts, notifications, queries
 from commands.general.account.handlers import help_pages, inbox, new_menu, settings, undo
 from storage.account import change_notices, delivery_log
 from storage.account import notifications as notification_storage
@@ -21,33 +21,19 @@ feature = Feature[UnitOfWork](
     resources=queries.RESOURCES,
     commands=collect_handlers(inbox.router, new_menu.router, help_pages.router, undo.router, settings.router),
     jobs=(
-        Job(
-            delivery_log.NOTIFICATION_PLANNING_JOB_KIND,
-            commands.NOTIFICATION_SETTINGS_ENTITY,
-            jobs.run_notification_planning,
-            subject_table="person",
-        ),
-        Job(
-            delivery_log.NOTIFICATION_PLANNING_BATCH_JOB_KIND,
-            None,
-            jobs.schedule_notification_planning_for_batch,
-        ),
-        Job(notification_storage.MESSAGE_REFUSED_JOB_KIND, None, jobs.record_refused_message),
-        Job(
-            mentions.POST_MENTIONS_JOB,
-            commands.JOB_SUBJECT_GROUP_ENTITY,
-            mentions.post_mentions,
-            subject_table="group",
-        ),
+        handle_job(delivery_log.NOTIFICATION_PLANNING_JOB, jobs.run_notification_planning),
+        handle_job(delivery_log.NOTIFICATION_PLANNING_BATCH_JOB, jobs.schedule_notification_planning_for_batch),
+        handle_job(notification_storage.MESSAGE_REFUSED_JOB, jobs.record_refused_message),
+        handle_job(mentions.POST_MENTIONS_JOB, mentions.post_mentions),
     ),
     entity_lookups=(
         EntityLookup(
-            commands.NOTIFICATION_SETTINGS_ENTITY,
+            "notification settings",
             lookup.get_locked_notification_settings,
             format_id=lambda owner: str(owner.person_id),
         ),
         EntityLookup(
-            commands.JOB_SUBJECT_GROUP_ENTITY,
+            "channels",
             lookup.get_group_from_job_subject,
             format_id=lambda group: str(group.id),
         ),
@@ -56,14 +42,14 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(notification_storage.DAILY_MESSAGE_KIND, notifications.render_daily_message),
         OutboxMessageType(notification_storage.MENTION_POST_KIND, mention_posts.render_mention_post),
     ),
-    listeners={
-        PrivateButtonClicked: notifications.collapse_handled_daily_message_item,
-        GroupTimezoneChanged: notifications.replan_group_notifications,
-        GroupHolidayChanged: notifications.replan_group_notifications,
-        MembersChanged: notifications.replan_changed_members_notifications,
-        MemberDeactivated: notifications.refresh_deactivated_members_daily_message,
-        ProfileReported: settings.sync_platform_profile,
-    },
+    listeners=(
+        listen_for(PrivateButtonClicked, notifications.collapse_handled_daily_message_item),
+        listen_for(GroupTimezoneChanged, notifications.replan_group_notifications),
+        listen_for(GroupHolidayChanged, notifications.replan_group_notifications),
+        listen_for(MembersChanged, notifications.replan_changed_members_notifications),
+        listen_for(MemberDeactivated, notifications.refresh_deactivated_members_daily_message),
+        listen_for(ProfileReported, settings.sync_platform_profile),
+    ),
     hooks=(
         hooks.make_inbox_hook(
             notifications.list_undeliverable_message_warnings,

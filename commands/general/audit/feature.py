@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct
 from bot.framework.events import ClickedEntityNotFound
-from bot.framework.feature import Feature, OutboxMessageType
+from bot.framework.feature import Feature, OutboxMessageType, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.general.audit import notifications, queries
@@ -27,5 +27,5 @@ feature = Feature[UnitOfWork](
             Text("Restored from a backup (later changes were lost)"), visibility=AuditVisibility.PUBLIC
         ),
     },
-    listeners={ClickedEntityNotFound: after_restore.explain_entity_lost_in_restore},
+    listeners=(listen_for(ClickedEntityNotFound, after_restore.explain_entity_lost_in_restore),),
 )

@@ -32,15 +32,14 @@ from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import PlatformUserGroup
 from bot.models.invitations import MAX_NOTE_LENGTH
-from bot.models.members import ROLE_ALIASES, Role
+from bot.models.members import ROLE_ALIASES, GroupProfile, Role
 from bot.parse.member_lists import remove_passwords
 from storage.account.linking import LinkedAccount
+from storage.engine.outbox import JobType, format_id_subject
 from storage.groups.tables import StakeholderGroup
 from storage.members.memberships import Member
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-SEND_INVITATIONS_JOB: Final = "invitation send"
-FINALIZE_REMOVAL_JOB: Final = "removal finalize"
 
 
 MAX_REMOVAL_REASON_LENGTH = 1000
@@ -241,6 +240,9 @@ class ReinviteMember(Command):
 
 INVITATION_JOB_GROUP_ENTITY = "invited people"
 """The entity kind of the group whose invitations a job sends."""
+SEND_INVITATIONS_JOB: Final = JobType[GroupProfile](
+    "invitation send", INVITATION_JOB_GROUP_ENTITY, format_subject=format_id_subject, subject_table="group"
+)
 
 
 class ApproveMember(Command):
@@ -370,6 +372,9 @@ class RemoveMembers(Command):
 
 REMOVED_MEMBER_ENTITY = "removed member"
 """The entity kind of a membership that a coordinator has recently ended."""
+FINALIZE_REMOVAL_JOB: Final = JobType[Member](
+    "removal finalize", REMOVED_MEMBER_ENTITY, format_subject=format_id_subject, subject_table="membership"
+)
 
 
 class ReinstateMembers(Command):

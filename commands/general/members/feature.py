@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAct
 from bot.framework.events import FirstCommandUsed, MemberLeft
-from bot.framework.feature import EntityLookup, Feature, Job, OutboxMessageType
+from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
@@ -55,18 +55,8 @@ feature = Feature[UnitOfWork](
         alternates.router,
     ),
     jobs=(
-        Job(
-            commands.SEND_INVITATIONS_JOB,
-            commands.INVITATION_JOB_GROUP_ENTITY,
-            jobs.send_invitations,
-            subject_table="group",
-        ),
-        Job(
-            commands.FINALIZE_REMOVAL_JOB,
-            commands.REMOVED_MEMBER_ENTITY,
-            jobs.hand_over_removed_members_work,
-            subject_table="membership",
-        ),
+        handle_job(commands.SEND_INVITATIONS_JOB, jobs.send_invitations),
+        handle_job(commands.FINALIZE_REMOVAL_JOB, jobs.hand_over_removed_members_work),
     ),
     entity_lookups=(
         EntityLookup(
@@ -127,11 +117,11 @@ feature = Feature[UnitOfWork](
         hooks.permission_grant_hook(permissions.is_command_granted_to_officer),
         hooks.permission_grant_hook(permissions.is_recall_command_granted_to_voter),
     ),
-    listeners={
-        FirstCommandUsed: join.greet_added_member,
-        BindingPollEnded: recall.apply_passed_recall,
-        MemberLeft: notifications.notify_of_lapsed_arrangements,
-    },
+    listeners=(
+        listen_for(FirstCommandUsed, join.greet_added_member),
+        listen_for(BindingPollEnded, recall.apply_passed_recall),
+        listen_for(MemberLeft, notifications.notify_of_lapsed_arrangements),
+    ),
     audit_kinds={
         offices.APPOINTED_AUDIT_KIND: PrivilegedAct(
             Text("Office holder appointed"), lambda n: Plural("{n} appointment", "{n} appointments", n=n)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct
-from bot.framework.feature import EntityLookup, Feature, OutboxMessageType
+from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, listen_for
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
@@ -30,7 +30,7 @@ feature = Feature[UnitOfWork](
     message_types=(
         OutboxMessageType(notifications.CHARTER_ADOPTED_MESSAGE_KIND, notifications.render_adoption_message),
     ),
-    listeners={BindingPollEnded: adoption.adopt_charter_if_poll_passed},
+    listeners=(listen_for(BindingPollEnded, adoption.adopt_charter_if_poll_passed),),
     hooks=(
         hooks.summary_items_hook({SummarySection.DECIDED: summaries.list_charter_change_digest_lines}),
         hooks.permission_grant_hook(permissions.does_charter_let_member_open_poll),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAct
 from bot.framework.events import ActionItemChanged, PollEnded
-from bot.framework.feature import EntityLookup, Feature, Job
+from bot.framework.feature import EntityLookup, Feature, handle_job, listen_for
 from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
@@ -24,6 +24,7 @@ from commands.governance.decisions import (
     queries,
     summaries,
 )
+from commands.governance.decisions.commands import LAPSE_APPEALS_JOB
 from commands.governance.decisions.handlers import (
     appeals,
     determination,
@@ -76,8 +77,8 @@ feature = Feature[UnitOfWork](
     ),
     resources=queries.RESOURCES,
     jobs=(
-        Job(commands.IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND, "decision", jobs.request_quarterly_status_update),
-        Job("appeal lapse", "decision", jobs.lapse_unsupported_appeals),
+        handle_job(commands.IMPLEMENTATION_UPDATE_REQUEST_JOB, jobs.request_quarterly_status_update),
+        handle_job(LAPSE_APPEALS_JOB, jobs.lapse_unsupported_appeals),
     ),
     entity_lookups=(
         EntityLookup(
@@ -92,13 +93,13 @@ feature = Feature[UnitOfWork](
         EntityLookup("designation", lambda ctx, raw, is_key: raw, lookup.suggest_consensus_designations, str),
         EntityLookup("meaning", lambda ctx, raw, is_key: raw, lookup.suggest_adoption_meanings_of_designation, str),
     ),
-    listeners={
-        ActionItemAssigning: mediation.require_neutral_new_mediators,
-        ActionItemEnding: mediation.resume_appeal_period,
-        ActionItemReopening: mediation.restore_suspension,
-        PollEnded: determination.record_decision_or_request_determination,
-        ActionItemChanged: implementation.refresh_decision_after_action_item_change,
-    },
+    listeners=(
+        listen_for(ActionItemAssigning, mediation.require_neutral_new_mediators),
+        listen_for(ActionItemEnding, mediation.resume_appeal_period),
+        listen_for(ActionItemReopening, mediation.restore_suspension),
+        listen_for(PollEnded, determination.record_decision_or_request_determination),
+        listen_for(ActionItemChanged, implementation.refresh_decision_after_action_item_change),
+    ),
     hooks=(
         hooks.permission_grant_hook(mediation.is_command_granted_to_party),
         hooks.make_inbox_hook(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.models.members import GroupStatus
 from commands.context import Context
-from commands.governance.decisions.commands import IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND
+from commands.governance.decisions.commands import IMPLEMENTATION_UPDATE_REQUEST_JOB
 from commands.governance.decisions.handlers.appeals import recompute_decision_status
 from commands.governance.decisions.handlers.implementation import needs_status_update, request_status_update
 from commands.governance.decisions.lookup import (
@@ -16,7 +16,6 @@ from storage import audit
 from storage.decisions import appeals, implementation
 from storage.decisions.appeals import AppealStatus
 from storage.decisions.decisions import Decision
-from storage.engine import outbox
 from storage.members import people
 
 
@@ -31,12 +30,7 @@ def request_quarterly_status_update(ctx: Context, decision: Decision) -> None:
         implementation.request_status_update(ctx.tx, decision.id, None)
     else:
         request_status_update(ctx, decision, repeat=True)
-        outbox.schedule_job(
-            ctx.tx,
-            IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND,
-            decision.key,
-            ctx.now + IMPLEMENTATION_UPDATE_INTERVAL,
-        )
+        IMPLEMENTATION_UPDATE_REQUEST_JOB.schedule(ctx.tx, decision, ctx.now + IMPLEMENTATION_UPDATE_INTERVAL)
 
 
 def lapse_unsupported_appeals(ctx: Context, decision: Decision) -> None:

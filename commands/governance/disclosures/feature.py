@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct
 from bot.framework.events import MembersChanged
-from bot.framework.feature import EntityLookup, Feature, Job
+from bot.framework.feature import EntityLookup, Feature, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.governance.disclosures import commands, jobs, lookup, notifications, queries
@@ -18,14 +18,7 @@ feature = Feature[UnitOfWork](
     description=Text("Statements of interest and other disclosures"),
     resources=queries.RESOURCES,
     commands=collect_handlers(answers.router),
-    jobs=(
-        Job(
-            jobs.YEARLY_STATEMENT_JOB_KIND,
-            lookup.STATEMENT_AUTHOR_KIND,
-            jobs.request_yearly_statement_confirmation,
-            subject_table="group",
-        ),
-    ),
+    jobs=(handle_job(jobs.YEARLY_STATEMENT_JOB, jobs.request_yearly_statement_confirmation),),
     entity_lookups=(
         EntityLookup(
             commands.POLL_OR_DECISION_KIND,
@@ -39,7 +32,7 @@ feature = Feature[UnitOfWork](
             format_id=str,
         ),
     ),
-    listeners={MembersChanged: interests.request_newcomer_statements},
+    listeners=(listen_for(MembersChanged, interests.request_newcomer_statements),),
     hooks=(
         hooks.proposal_posted_hook(answers.ask_proposer),
         hooks.proposal_reworded_hook(answers.withdraw_assurances),

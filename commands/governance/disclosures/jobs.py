@@ -7,21 +7,28 @@ from typing import Final
 from dateutil.relativedelta import relativedelta
 
 from commands.context import Context
+from commands.governance.disclosures.lookup import STATEMENT_AUTHOR_KIND
 from commands.governance.disclosures.notifications import get_confirmation_key
 from storage import disclosures
 from storage.account import delivery_log
 from storage.engine import outbox
+from storage.engine.outbox import JobType
 from storage.members.memberships import Member
 
-YEARLY_STATEMENT_JOB_KIND: Final = "policy yearly_statement"
+YEARLY_STATEMENT_JOB: Final = JobType[tuple[int, Member]](
+    "policy yearly_statement",
+    STATEMENT_AUTHOR_KIND,
+    format_subject=lambda author: f"{author[0]}/{author[1].participant_number}",
+    subject_table="group",
+)
 """The job that fires when a member's statement is a year old. Its subject is "group/participant"."""
 
 
 def schedule_yearly_request(ctx: Context, group_id: int, participant: int) -> None:
     """Schedule the next request to a member for a year from now, replacing any other."""
     subject = f"{group_id}/{participant}"
-    outbox.cancel_jobs(ctx.tx, YEARLY_STATEMENT_JOB_KIND, subject)
-    outbox.schedule_job(ctx.tx, YEARLY_STATEMENT_JOB_KIND, subject, ctx.now + relativedelta(years=1))
+    outbox.cancel_jobs(ctx.tx, YEARLY_STATEMENT_JOB.kind, subject)
+    outbox.schedule_job(ctx.tx, YEARLY_STATEMENT_JOB.kind, subject, ctx.now + relativedelta(years=1))
 
 
 def request_yearly_statement_confirmation(ctx: Context, author: tuple[int, Member]) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAct
 from bot.framework.events import MembersRemoved
-from bot.framework.feature import EntityLookup, Feature, OutboxMessageType
+from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, listen_for
 from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
@@ -66,12 +66,12 @@ feature = Feature[UnitOfWork](
             is_sent_to_mailing_lists=True,
         ),
     ),
-    listeners={
-        MailingListCommentReceived: mailing_lists.add_emailed_comment,
-        BindingPollEnded: amendments.apply_amendment_vote_result,
-        VoteChanged: lifecycle.sync_objection_with_vote,
-        MembersRemoved: lifecycle.void_ineligible_members_objections,
-    },
+    listeners=(
+        listen_for(MailingListCommentReceived, mailing_lists.add_emailed_comment),
+        listen_for(BindingPollEnded, amendments.apply_amendment_vote_result),
+        listen_for(VoteChanged, lifecycle.sync_objection_with_vote),
+        listen_for(MembersRemoved, lifecycle.void_ineligible_members_objections),
+    ),
     hooks=(
         hooks.make_inbox_hook(
             notifications.list_unanswered_comment_inbox_items, precheck=(objections.OPEN_COMMENT_INBOX_QUERY,)

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.audit_kinds import PrivilegedAct
-from bot.framework.feature import Feature, Job
+from bot.framework.feature import Feature, handle_job
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
 from commands.governance.terms import handlers, jobs, notifications, summaries
-from commands.offices.terms_of_office import TERM_END_JOB_KIND
+from commands.offices.terms_of_office import TERM_END_JOB
 from storage.offices import elections, seat_limits, terms_of_office
 from storage.session import UnitOfWork
 
@@ -17,14 +17,7 @@ feature = Feature[UnitOfWork](
     name="term",
     description=Text("Terms of office", context="of office"),
     commands=collect_handlers(handlers.router),
-    jobs=(
-        Job(
-            TERM_END_JOB_KIND,
-            None,
-            jobs.notify_coordinators_of_expired_terms,
-            subject_table="group",
-        ),
-    ),
+    jobs=(handle_job(TERM_END_JOB, jobs.notify_coordinators_of_expired_terms),),
     hooks=(
         hooks.make_inbox_hook(
             notifications.list_expired_term_inbox_items,

@@ -23,16 +23,19 @@ from bot.framework.params import (
 )
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
-from bot.models.members import ROLE_ALIASES
+from bot.models.members import ROLE_ALIASES, GroupProfile
+from storage.engine.outbox import JobType, format_id_subject
 from storage.polls.polls import Poll
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-EXPIRE_SEAT_OFFERS_JOB_KIND: Final = "election expire_offers"
 
 
 MAX_SEATS = 25
 ELECTION_JOB_GROUP_ENTITY_TYPE = "group with terms"
 """The entity type that the election jobs take as their subject."""
+EXPIRE_SEAT_OFFERS_JOB: Final = JobType[GroupProfile](
+    "election expire_offers", ELECTION_JOB_GROUP_ENTITY_TYPE, format_subject=format_id_subject, subject_table="group"
+)
 
 _POLL_PARAM = EntityParam("poll", description=Text("the election, such as P-1"))
 

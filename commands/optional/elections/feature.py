@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct
 from bot.framework.events import MemberLeft, MembersChanged, MembersRemoved
-from bot.framework.feature import EntityLookup, Feature, Job
+from bot.framework.feature import EntityLookup, Feature, handle_job, listen_for
 from bot.framework.hooks import ButtonSlot
 from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
@@ -44,14 +44,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     commands=collect_handlers(candidacy.router, nominations.router),
-    jobs=(
-        Job(
-            commands.EXPIRE_SEAT_OFFERS_JOB_KIND,
-            commands.ELECTION_JOB_GROUP_ENTITY_TYPE,
-            jobs.expire_seat_offers,
-            subject_table="group",
-        ),
-    ),
+    jobs=(handle_job(commands.EXPIRE_SEAT_OFFERS_JOB, jobs.expire_seat_offers),),
     resources=queries.RESOURCES,
     entity_lookups=(
         EntityLookup(
@@ -61,13 +54,13 @@ feature = Feature[UnitOfWork](
             related_details={"poll": details.render_election_details},
         ),
     ),
-    listeners={
-        BindingPollEnded: results.open_vote_or_seat_winners,
-        BindingPollExtending: candidacy.require_valid_extension,
-        MemberLeft: vacancies.refresh_elections_after_membership_change,
-        MembersChanged: vacancies.refresh_elections_after_membership_change,
-        MembersRemoved: vacancies.refresh_elections_after_membership_change,
-    },
+    listeners=(
+        listen_for(BindingPollEnded, results.open_vote_or_seat_winners),
+        listen_for(BindingPollExtending, candidacy.require_valid_extension),
+        listen_for(MemberLeft, vacancies.refresh_elections_after_membership_change),
+        listen_for(MembersChanged, vacancies.refresh_elections_after_membership_change),
+        listen_for(MembersRemoved, vacancies.refresh_elections_after_membership_change),
+    ),
     hooks=(
         hooks.help_topics_hook({"candidate": "election nominate", "nomination": "election nominate"}),
         hooks.slot_buttons_hook(

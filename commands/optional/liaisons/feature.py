@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct
 from bot.framework.events import GroupClosing, MemberLeft, ParticipantErasing
-from bot.framework.feature import EntityLookup, Feature, Job, OutboxMessageType
+from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
@@ -19,6 +19,7 @@ from commands.optional.liaisons import (
     summaries,
 )
 from commands.optional.liaisons.handlers import mediation, requests, show, transitions
+from commands.optional.liaisons.handlers.transitions import FOLLOW_UP_JOB
 from commands.optional.subgroups.commands import ApplyToParentGroup
 from storage.optional import liaisons, subgroups
 from storage.session import UnitOfWork
@@ -38,7 +39,7 @@ feature = Feature[UnitOfWork](
     ),
     commands=collect_handlers(requests.router, show.router, mediation.router),
     resources=queries.RESOURCES,
-    jobs=(Job("liaison follow_up", "liaison", jobs.lapse_offer_or_send_reminder),),
+    jobs=(handle_job(FOLLOW_UP_JOB, jobs.lapse_offer_or_send_reminder),),
     entity_lookups=(
         EntityLookup(
             "liaison",
@@ -59,11 +60,11 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(transitions.OPEN_REQUEST_OFFER_CARD_KIND, notifications.render_offer_message),
         OutboxMessageType(transitions.RESPONSE_CARD_KIND, notifications.render_response_message),
     ),
-    listeners={
-        ParticipantErasing: transitions.refresh_erased_members_offers,
-        MemberLeft: requests.withdraw_departed_members_offers,
-        GroupClosing: requests.withdraw_or_decline_closing_groups_requests,
-    },
+    listeners=(
+        listen_for(ParticipantErasing, transitions.refresh_erased_members_offers),
+        listen_for(MemberLeft, requests.withdraw_departed_members_offers),
+        listen_for(GroupClosing, requests.withdraw_or_decline_closing_groups_requests),
+    ),
     hooks=(
         hooks.open_request_count_hook(liaisons.OPEN_REQUEST_COUNT_QUERY),
         hooks.help_topics_hook({"liaison request": "liaison"}),

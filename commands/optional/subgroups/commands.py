@@ -17,10 +17,11 @@ from bot.framework.commands import (
 )
 from bot.framework.params import DateTimeParam, EntityParam, LongTextParam, TextParam
 from bot.i18n import Text
+from storage.engine.outbox import JobType
 from storage.optional.subgroups import LiaisonTargetGroup, ParentLink
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-ANNOUNCE_MANDATE_END_JOB: Final = "subgroup mandate_end"
+ANNOUNCE_MANDATE_END_JOB: Final = JobType[ParentLink]("subgroup mandate_end", "parent link")
 
 
 _UNTIL_PARAM = DateTimeParam(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct, PrivilegedAct
-from bot.framework.feature import EntityLookup, Feature, Job
+from bot.framework.feature import EntityLookup, Feature, handle_job
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
@@ -25,7 +25,7 @@ feature = Feature[UnitOfWork](
     description=Text("Parent groups and subgroups"),
     commands=collect_handlers(handlers.router),
     resources=queries.RESOURCES,
-    jobs=(Job(commands.ANNOUNCE_MANDATE_END_JOB, "parent link", jobs.announce_mandate_end),),
+    jobs=(handle_job(commands.ANNOUNCE_MANDATE_END_JOB, jobs.announce_mandate_end),),
     entity_lookups=(
         EntityLookup(
             "other group",

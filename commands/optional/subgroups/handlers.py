@@ -36,7 +36,6 @@ from commands.optional.subgroups.permissions import (
 )
 from storage import audit
 from storage.digests import pinned_card
-from storage.engine import outbox
 from storage.members import memberships
 from storage.optional import subgroups
 from storage.optional.subgroups import ParentLink, ParentLinkBase, ParentLinkStatus
@@ -263,11 +262,11 @@ def _publish_link_change(ctx: Context, row: ParentLinkBase, audit_kind: str) -> 
     )
     notify_coordinators(ctx, link.get_other_group_id(group_id))
     pinned_card.refresh_pinned_card(tx, link.group_id)
-    outbox.cancel_jobs(tx, ANNOUNCE_MANDATE_END_JOB, link.key)
+    ANNOUNCE_MANDATE_END_JOB.cancel(tx, link)
     if link.state == ParentLinkStatus.AGREED and link.ends_at is not None:
         for due_at in (link.ends_at - MANDATE_END_WARNING_PERIOD, link.ends_at):
             if due_at > ctx.now:
-                outbox.schedule_job(tx, ANNOUNCE_MANDATE_END_JOB, link.key, due_at)
+                ANNOUNCE_MANDATE_END_JOB.schedule(tx, link, due_at)
     return link
 
 

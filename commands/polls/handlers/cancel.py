@@ -24,7 +24,6 @@ from commands.polls.views import confirmations
 from commands.polls.views.labels import make_repeat_poll_button
 from storage import audit
 from storage.account import change_notices, notifications
-from storage.engine import outbox
 from storage.objections import objections
 from storage.polls import ballots, office_votes, poll_items, poll_series, polls
 from storage.polls.polls import Poll
@@ -116,11 +115,11 @@ def reopen_poll(ctx: Context, command: ReopenPoll) -> Reply:
     row.result = None
     if poll.item_count:
         poll_items.reopen_items(tx, poll.id, state)
-    outbox.cancel_jobs(tx, FINALIZE_CANCELLATION_JOB, poll.key)
+    FINALIZE_CANCELLATION_JOB.cancel(tx, poll)
     if had_begun:
         schedule_closing_jobs(ctx, poll, poll.closes_at)
     else:
-        outbox.schedule_job(tx, OPEN_POLL_JOB, poll.key, max(poll.opens_at, ctx.now))
+        OPEN_POLL_JOB.schedule(tx, poll, max(poll.opens_at, ctx.now))
     log_poll_event(ctx, poll, "poll.reopened", ctx.membership.participant_number, change=PollChangeKind.REOPENED)
     return Reply(confirmations.render_poll_reopened(poll))
 

@@ -19,17 +19,17 @@ from storage.session import UnitOfWork
 
 def schedule_closing_jobs(ctx: Context, poll: Poll, closes_at: datetime) -> None:
     """Schedule the job that closes a poll and those that plan its announcement and reminders."""
-    jobs = [(CLOSE_POLL_JOB, poll.key, closes_at)]
+    jobs = [(CLOSE_POLL_JOB, closes_at)]
     has_reminder = closes_at - poll.opens_at > MIN_POLL_DURATION_FOR_REMINDER
     if has_reminder and not poll.is_open_call:  # In a call to the public, no votes are missing.
-        jobs.append((PLAN_REMINDERS_JOB, poll.key, max(ctx.now, closes_at - MAX_REMINDER_LEAD_TIME)))
+        jobs.append((PLAN_REMINDERS_JOB, max(ctx.now, closes_at - MAX_REMINDER_LEAD_TIME)))
     if poll.is_binding and not poll.is_open_call:
-        jobs.append((PLAN_REMINDERS_JOB, poll.key, ctx.now))
-    outbox.schedule_jobs(ctx.tx, jobs)
+        jobs.append((PLAN_REMINDERS_JOB, ctx.now))
+    outbox.schedule_together(ctx.tx, poll, jobs)
 
 
 def cancel_closing_jobs(tx: UnitOfWork, poll: Poll) -> None:
     """Cancel the jobs that depend on a poll's deadline."""
-    outbox.cancel_jobs(tx, CLOSE_POLL_JOB, poll.key)
-    outbox.cancel_jobs(tx, PLAN_REMINDERS_JOB, poll.key)
-    outbox.cancel_jobs(tx, NOTIFY_OF_LATE_CARD_JOB, poll.key)
+    CLOSE_POLL_JOB.cancel(tx, poll)
+    PLAN_REMINDERS_JOB.cancel(tx, poll)
+    NOTIFY_OF_LATE_CARD_JOB.cancel(tx, poll)

@@ -34,7 +34,6 @@ from commands.rotation.rules.schedule import TurnSchedule
 from commands.rotation.summaries import find_next_facilitator_turn
 from storage import audit
 from storage.digests import pinned_card
-from storage.engine import outbox
 from storage.members import memberships, people
 from storage.rotation import pools, rotations, turns
 from storage.rotation.pools import PoolMember, TurnHolder
@@ -118,10 +117,10 @@ def _reload_turns(ctx: Context, state: RotationState) -> RotationState:
 
 
 def _schedule_next_run(ctx: Context, state: RotationState, unfinished: Sequence[Turn]) -> None:
-    outbox.cancel_jobs(ctx.tx, rotations.REPLAN_JOB, state.rotation.key)
+    rotations.REPLAN_JOB.cancel(ctx.tx, state.rotation)
     times = (instant for turn in unfinished for instant in _list_change_times(state, turn, ctx.now))
     if due_at := min((instant for instant in times if instant and instant > ctx.now), default=None):
-        outbox.schedule_job(ctx.tx, rotations.REPLAN_JOB, state.rotation.key, due_at)
+        rotations.REPLAN_JOB.schedule(ctx.tx, state.rotation, due_at)
 
 
 def _list_change_times(state: RotationState, turn: Turn, now: datetime) -> Iterator[datetime | None]:

@@ -17,6 +17,7 @@ from commands.rotation.commands import SyncPlatformRole
 from commands.rotation.notifications import ASSIGN_PLATFORM_ROLE_MESSAGE
 from commands.rotation.permissions import require_active_rotation
 from storage.engine import outbox
+from storage.engine.outbox import JobType
 from storage.groups import dead_letters
 from storage.members import role_mappings
 from storage.rotation import rotations
@@ -25,8 +26,7 @@ from storage.rotation.rotations import Rotation
 router = CommandRouter()
 
 
-CHECK_ROLE_SYNC_JOB: Final = "rotation check_role"
-"""The kind of the job that reports a failed sync. It is stored, so changing it needs a migration."""
+CHECK_ROLE_SYNC_JOB: Final = JobType[Rotation]("rotation check_role", "rotation")
 CHECK_ROLE_SYNC_DELAY = timedelta(minutes=1)
 """The time after which it is known whether the platform has accepted a role change."""
 
@@ -100,7 +100,7 @@ def sync_platform_roles(ctx: Context, group_id: int) -> None:
             outbox.enqueue_card(
                 ctx.tx, ASSIGN_PLATFORM_ROLE_MESSAGE, rotation.key, rotation.platform_role_address, ctx.now
             )
-            outbox.schedule_job(ctx.tx, CHECK_ROLE_SYNC_JOB, rotation.key, ctx.now + CHECK_ROLE_SYNC_DELAY)
+            CHECK_ROLE_SYNC_JOB.schedule(ctx.tx, rotation, ctx.now + CHECK_ROLE_SYNC_DELAY)
         outbox.refresh_cards(ctx.tx, ASSIGN_PLATFORM_ROLE_MESSAGE, rotation.key)
 
 

@@ -147,7 +147,7 @@ class History:
         before = await self.list_turns()
         await self.world.advance(seconds=0)  # Edits of messages that the previous step has left in the outbox.
         await self.world.app.store.write(
-            lambda tx: outbox.schedule_job(tx, rotations.REPLAN_JOB, before[0].rotation_key, self.world.now)
+            lambda tx: outbox.schedule_job(tx, rotations.REPLAN_JOB.kind, before[0].rotation_key, self.world.now)
         )
         assert not (await self.world.advance(seconds=0)).step.posts
         assert await self.list_turns() == before

@@ -15,11 +15,14 @@ from bot.framework.commands import (
 from bot.framework.params import EntityParam, IntParam
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
+from storage.engine.outbox import JobType
 from storage.members.memberships import Member
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-ERASURE_WARNING_DELIVERED_JOB: Final = "retention warned"
-ERASE_IDLE_PERSON_JOB: Final = "retention erase"
+ERASURE_WARNING_DELIVERED_JOB: Final = JobType[str](
+    "retention warned", None, format_subject=str, subject_table="person"
+)
+ERASE_IDLE_PERSON_JOB: Final = JobType[str]("retention erase", None, format_subject=str, subject_table="person")
 
 
 class ShowPrivacySummary(Command):

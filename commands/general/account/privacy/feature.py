@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct, PrivilegedAct
 from bot.framework.events import PollEnded
-from bot.framework.feature import EntityLookup, Feature, Job, OutboxMessageType
+from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Plural, Text
 from commands.general.account.privacy import commands, jobs, lookup, notifications
@@ -18,20 +18,9 @@ feature = Feature[UnitOfWork](
     description=Text("Data stored about you, and how to export or erase it"),
     commands=collect_handlers(show.router, erasure.router),
     jobs=(
-        Job(retention.SWEEP_JOB_KIND, None, jobs.warn_idle_people_and_count_down_erasures, long_running=True),
-        Job(
-            commands.ERASURE_WARNING_DELIVERED_JOB,
-            None,
-            jobs.start_erasure_notice_period,
-            subject_table="person",
-        ),
-        Job(
-            commands.ERASE_IDLE_PERSON_JOB,
-            None,
-            jobs.erase_idle_person,
-            subject_table="person",
-            long_running=True,
-        ),
+        handle_job(retention.SWEEP_JOB, jobs.warn_idle_people_and_count_down_erasures, long_running=True),
+        handle_job(commands.ERASURE_WARNING_DELIVERED_JOB, jobs.start_erasure_notice_period),
+        handle_job(commands.ERASE_IDLE_PERSON_JOB, jobs.erase_idle_person, long_running=True),
     ),
     entity_lookups=(
         EntityLookup(
@@ -54,5 +43,5 @@ feature = Feature[UnitOfWork](
             lambda n: Plural("{n} person’s data erased", "{n} people’s data erased", n=n),
         ),
     },
-    listeners={PollEnded: erasure.erase_voter_data_after_poll},
+    listeners=(listen_for(PollEnded, erasure.erase_voter_data_after_poll),),
 )

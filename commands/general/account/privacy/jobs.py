@@ -74,7 +74,7 @@ def _count_day(ctx: Context, countdown: RetentionCountdown) -> None:
     if countdown.elapsed_days < ERASURE_NOTICE_DAYS:
         return
     if countdown.is_warned and not retention.has_bounced_since(ctx.tx, countdown.person_id, countdown.started_at):
-        outbox.schedule_job(ctx.tx, ERASE_IDLE_PERSON_JOB, str(countdown.person_id), ctx.now)
+        ERASE_IDLE_PERSON_JOB.schedule(ctx.tx, str(countdown.person_id), ctx.now)
     else:
         _send_warning(ctx, countdown.person_id)
 

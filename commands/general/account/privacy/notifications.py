@@ -99,7 +99,7 @@ def render_erasure_warning(context: MessageContext[UnitOfWork]) -> MessageConten
         blocks,
         settings.locale,
         notification_text=Text("Your data will be erased"),
-        on_posted_job=ERASURE_WARNING_DELIVERED_JOB,
+        on_posted_job=ERASURE_WARNING_DELIVERED_JOB.kind,
     )
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct
 from bot.framework.events import MemberLeft, MembersRemoved
-from bot.framework.feature import EntityLookup, Feature
+from bot.framework.feature import EntityLookup, Feature, listen_for
 from bot.framework.member_events import MemberDeactivated
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
@@ -28,8 +28,10 @@ feature = Feature[UnitOfWork](
     hooks=(
         hooks.make_inbox_hook(notifications.list_inbox_items, precheck=recipients.EXTERNAL_RECIPIENT_INBOX_QUERIES),
     ),
-    listeners=dict.fromkeys(
-        (MemberDeactivated, MemberLeft, MembersRemoved), notifications.notify_coordinators_if_paused
+    listeners=(
+        listen_for(MemberDeactivated, notifications.notify_coordinators_if_paused),
+        listen_for(MemberLeft, notifications.notify_coordinators_if_paused),
+        listen_for(MembersRemoved, notifications.notify_coordinators_if_paused),
     ),
     audit_kinds={
         handlers.RESUMED_AUDIT_KIND: OrdinaryAct(Text("Delivery to a webhook or mailing list resumed")),

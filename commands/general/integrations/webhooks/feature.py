@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct
-from bot.framework.feature import EntityLookup, Feature, Job, OutboxMessageType
+from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job
 from bot.framework.modules import Module
 from bot.framework.resources import Query, WebhookEventType
 from bot.framework.router import collect_handlers
@@ -32,8 +32,8 @@ feature = Feature[UnitOfWork](
         WebhookEventType(notifications.TEST_EVENT_TYPE, "A coordinator sent a test. Its data is null."),
     ),
     jobs=(
-        Job(webhooks.DECISION_CHANGE_CHECK_JOB_KIND, None, jobs.enqueue_decision_events),
-        Job(commands.CHECK_DELIVERY_JOB, None, jobs.check_webhook_delivery),
+        handle_job(webhooks.DECISION_CHANGE_CHECK_JOB, jobs.enqueue_decision_events),
+        handle_job(commands.CHECK_DELIVERY_JOB, jobs.check_webhook_delivery),
     ),
     entity_lookups=(
         EntityLookup(

@@ -71,5 +71,5 @@ def check_webhook_delivery(ctx: Context, key: str) -> None:
     if backlog.is_failing:
         delivery_log.schedule_coordinator_notification_planning(ctx.tx, webhook.group_id, ctx.now)
     elif backlog.undelivered_count:
-        outbox.cancel_jobs(ctx.tx, CHECK_DELIVERY_JOB, webhook.key)
+        CHECK_DELIVERY_JOB.cancel(ctx.tx, webhook.key)
         schedule_delivery_check(ctx, webhook)

@@ -41,7 +41,6 @@ from commands.general.integrations.webhooks.views import (
     format_delivery_backlog,
     make_webhook_buttons,
 )
-from storage.engine import outbox
 from storage.groups import groups
 from storage.integrations import recipients, webhooks
 from storage.integrations.webhooks import Webhook
@@ -164,7 +163,7 @@ def _defuse_chat_markup(text: str) -> str:
 
 def schedule_delivery_check(ctx: Context, webhook: Webhook) -> None:
     """Schedule the job that notifies the coordinators if the webhook keeps failing."""
-    outbox.schedule_job(ctx.tx, CHECK_DELIVERY_JOB, webhook.key, ctx.now + DELIVERY_CHECK_DELAY)
+    CHECK_DELIVERY_JOB.schedule(ctx.tx, webhook.key, ctx.now + DELIVERY_CHECK_DELAY)
 
 
 def render_added_notice(context: MessageContext[UnitOfWork]) -> MessageContent | None:

@@ -19,7 +19,6 @@ from commands.offices import offices, seat_limits
 from commands.offices.terms_of_office import Office
 from storage.account import delegations, delivery_log, linking, reach
 from storage.audit import append_entry
-from storage.engine import outbox
 from storage.groups.tables import StakeholderGroup
 from storage.members import memberships
 from storage.members.memberships import Member
@@ -372,7 +371,7 @@ def end_membership(
     seq = log_member_event(ctx, kind, member.participant_number, personal={"reason": reason})
     offices.end_membership(ctx, member, seq, removed=removed)
     if handover_delay:
-        outbox.schedule_job(ctx.tx, FINALIZE_REMOVAL_JOB, str(member.id), ctx.now + handover_delay)
+        FINALIZE_REMOVAL_JOB.schedule(ctx.tx, member, ctx.now + handover_delay)
     else:
         ctx.emit_event(MemberLeft(member.participant_number))
     return seq

@@ -50,7 +50,6 @@ from commands.general.members.views.invitations import IgnoredTableContent
 from commands.offices import offices, terms_of_office
 from commands.offices.terms_of_office import Office
 from storage.db.normalize import normalize_name
-from storage.engine import outbox
 from storage.groups import groups
 from storage.groups.tables import StakeholderGroup
 from storage.members import memberships, people
@@ -157,7 +156,7 @@ def _save_batch(ctx: Context, entries: Sequence[ImportEntry], note: str) -> _Imp
     if result.invited:
         # The last step sends the invitations at once. This applies only after an interruption.
         later = ctx.now + INTERRUPTION_DELAY
-        outbox.schedule_job(ctx.tx, SEND_INVITATIONS_JOB, str(ctx.group.id), later)
+        SEND_INVITATIONS_JOB.schedule(ctx.tx, ctx.group, later)
     return result
 
 

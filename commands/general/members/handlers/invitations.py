@@ -43,7 +43,6 @@ from commands.general.members.permissions import require_email_delivery
 from commands.general.members.views import invitations as views
 from commands.offices import offices
 from storage.account import delegations, delivery_log, notifications
-from storage.engine import outbox
 from storage.members import invitations, memberships, people
 from storage.members.memberships import Member
 from storage.rotation import rotations
@@ -268,12 +267,12 @@ def send_invitation_batch(ctx: Context, group: GroupProfile) -> tuple[int, bool]
         for invitation in allowed:
             enqueue_invitation(tx, invitation.membership_id, now)
         allowance += len(allowed)
-    outbox.cancel_jobs(tx, SEND_INVITATIONS_JOB, str(group.id))
+    SEND_INVITATIONS_JOB.cancel(tx, group)
     if wanted and unsent[allowance:]:
         interval = DAY / (MAX_INVITATIONS_PER_GROUP_PER_DAY // INVITATION_BATCH_SIZE)
-        outbox.schedule_job(tx, SEND_INVITATIONS_JOB, str(group.id), now + interval)
+        SEND_INVITATIONS_JOB.schedule(tx, group, now + interval)
     elif unsent and counts.recent_count:  # The group's daily limit may hold them back.
-        outbox.schedule_job(tx, SEND_INVITATIONS_JOB, str(group.id), now + DAY)
+        SEND_INVITATIONS_JOB.schedule(tx, group, now + DAY)
     return len(unsent[allowance:]), allowance < wanted
 
 
@@ -339,4 +338,4 @@ def accept_invitation(ctx: Context, participant: int) -> None:
         row.invited_mailbox_digest = None
     changes.log_member_event(ctx, "member.invitation_accepted", member.participant_number)
     delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
-    outbox.schedule_job(ctx.tx, SEND_INVITATIONS_JOB, str(ctx.group.id), ctx.now)
+    SEND_INVITATIONS_JOB.schedule(ctx.tx, ctx.group, ctx.now)

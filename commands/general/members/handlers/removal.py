@@ -294,7 +294,7 @@ def _restore_memberships(ctx: Context, membership_ids: Sequence[int]) -> list[st
         offices.restore_membership(
             ctx, member, changes.log_member_event(ctx, "member.reinstated", member.participant_number)
         )
-        outbox.cancel_jobs(ctx.tx, FINALIZE_REMOVAL_JOB, str(member.id))
+        FINALIZE_REMOVAL_JOB.cancel(ctx.tx, member)
     ctx.emit_event(MembersChanged(tuple(member.participant_number for member in members)))
     return [member.name for member in members]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct, PrivilegedAct
 from bot.framework.events import MembersChanged
-from bot.framework.feature import EntityLookup, Feature, Job
+from bot.framework.feature import EntityLookup, Feature, handle_job, listen_for
 from bot.framework.member_events import (
     MemberStatusReported,
     RoleHoldersDismissed,
@@ -27,14 +27,7 @@ feature = Feature[UnitOfWork](
     name="workspace",
     description=Text("Membership sync with Slack and Discord"),
     commands=collect_handlers(presence.router, changed_ids.router, role_mappings.router),
-    jobs=(
-        Job(
-            commands.END_LAPSED_MEMBERSHIP_JOB,
-            commands.DEACTIVATED_MEMBER_ENTITY,
-            jobs.end_lapsed_membership,
-            subject_table="membership",
-        ),
-    ),
+    jobs=(handle_job(commands.END_LAPSED_MEMBERSHIP_JOB, jobs.end_lapsed_membership),),
     entity_lookups=(
         EntityLookup(
             commands.DEACTIVATED_MEMBER_ENTITY,
@@ -46,15 +39,15 @@ feature = Feature[UnitOfWork](
             format_id=lambda mapping: str(mapping.platform_role_id),
         ),
     ),
-    listeners={
-        MembersChanged: presence.update_acting_coordinators_and_request_sync,
-        MemberStatusReported: presence.sync_caller_membership,
-        RoleMappingRemoved: role_mappings.remove_role_mapping,
-        RoleHoldersDismissed: role_mappings.dismiss_role_holders,
-        RoleHoldersListed: role_mappings.add_role_holders,
-        RoleMappingAdded: role_mappings.add_role_mapping,
-        StakeholderChosen: role_mappings.apply_stakeholder_choice,
-    },
+    listeners=(
+        listen_for(MembersChanged, presence.update_acting_coordinators_and_request_sync),
+        listen_for(MemberStatusReported, presence.sync_caller_membership),
+        listen_for(RoleMappingRemoved, role_mappings.remove_role_mapping),
+        listen_for(RoleHoldersDismissed, role_mappings.dismiss_role_holders),
+        listen_for(RoleHoldersListed, role_mappings.add_role_holders),
+        listen_for(RoleMappingAdded, role_mappings.add_role_mapping),
+        listen_for(StakeholderChosen, role_mappings.apply_stakeholder_choice),
+    ),
     hooks=(
         hooks.make_inbox_hook(
             notifications.list_inbox_items,

@@ -21,6 +21,7 @@ from bot.rendering import phrases
 from commands.context import Context
 from commands.delivery import forecast
 from commands.governance.decisions.commands import (
+    LAPSE_APPEALS_JOB,
     AcceptChallengeResponse,
     AppealOutcome,
     ChallengeOutcome,
@@ -188,7 +189,7 @@ def appeal_outcome(ctx: Context, command: AppealOutcome) -> Reply:
         confirmation = cards.format_appeal_confirmation(stage, due_at, coordinators)
         return Reply.from_parts(confirmation, *_render_forecast(ctx, person_ids, due_at))
     if until := _find_appeal_deadline(ctx, decision):
-        outbox.schedule_job(tx, "appeal lapse", decision.key, until)
+        LAPSE_APPEALS_JOB.schedule(tx, decision, until)
     return Reply.from_text(cards.format_appeal_confirmation(stage, None))
 
 
@@ -228,7 +229,7 @@ def support_appeal(ctx: Context, command: SupportAppeal) -> Reply:
         stages = list_appeal_stages(group_rules.get_poll_policy(tx, get_decision_poll(tx, decision)).appeal_stages)
         due_at = _compute_ruling_deadline(ctx, stages[appeal.level - 1])
         appeals.set_case_status(tx, appeal.id, AppealStatus.OPEN, due_at)
-        outbox.cancel_jobs(tx, "appeal lapse", decision.key)
+        LAPSE_APPEALS_JOB.cancel(tx, decision)
         person_ids, _ = _request_ruling(ctx, decision)
         reply = reply.followed_by(*_render_forecast(ctx, person_ids, due_at))
     recompute_decision_status(ctx, decision, seq)

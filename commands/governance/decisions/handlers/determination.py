@@ -20,7 +20,7 @@ from bot.models.audit_chain import AuditValue
 from bot.models.charter_values import DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT
 from bot.models.interactions import Reply
 from commands.context import Context
-from commands.governance.decisions.commands import IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND, DetermineOutcome
+from commands.governance.decisions.commands import IMPLEMENTATION_UPDATE_REQUEST_JOB, DetermineOutcome
 from commands.governance.decisions.lookup import NOT_ADOPTED_MEANING, list_consensus_designations
 from commands.governance.decisions.rules import (
     IMPLEMENTATION_UPDATE_INTERVAL,
@@ -170,12 +170,7 @@ def _add_decisions(
         if poll.item_count or (
             not poll.item_number and implementation.list_follow_up_action_items(ctx.tx, poll.group_id, [poll.id])
         ):
-            outbox.schedule_job(
-                ctx.tx,
-                IMPLEMENTATION_UPDATE_REQUEST_JOB_KIND,
-                row.key,
-                ctx.now + IMPLEMENTATION_UPDATE_INTERVAL,
-            )
+            IMPLEMENTATION_UPDATE_REQUEST_JOB.schedule(ctx.tx, row, ctx.now + IMPLEMENTATION_UPDATE_INTERVAL)
     return rows
 
 

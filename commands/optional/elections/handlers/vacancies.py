@@ -20,7 +20,7 @@ from commands.offices.elections import (
     list_holders_counted_for_affiliation_limit,
 )
 from commands.optional.elections import rules, views
-from commands.optional.elections.commands import EXPIRE_SEAT_OFFERS_JOB_KIND
+from commands.optional.elections.commands import EXPIRE_SEAT_OFFERS_JOB
 from commands.optional.elections.handlers import results
 from commands.optional.elections.lookup import list_winners_who_vacated_seat
 from commands.polls.api import opening
@@ -101,7 +101,7 @@ def update_seat_offers(ctx: Context, election: Election) -> None:
             audit.log_event(ctx, "election.vacancy_offered", poll, {"participant": candidate.participant}, actor=None)
             outbox.schedule_job(
                 tx,
-                EXPIRE_SEAT_OFFERS_JOB_KIND,
+                EXPIRE_SEAT_OFFERS_JOB.kind,
                 str(election.group_id),
                 ctx.now + SEAT_OFFER_ACCEPTANCE_PERIOD,
             )

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
-from typing import TypedDict, Unpack
+from typing import Final, TypedDict, Unpack
 
 from bot.blocks import Button
 from bot.framework.commands import Command
@@ -26,6 +26,7 @@ from storage.account import delivery_log, notifications, reach
 from storage.db.short_ids import allocate_number
 from storage.digests import pinned_card
 from storage.engine import outbox
+from storage.engine.outbox import JobType
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.optional import liaisons, subgroups
@@ -44,6 +45,7 @@ OPEN_REQUEST_OFFER_CARD_KIND = "liaison offer"
 """The card of an open offer. Its subject is the request's key."""
 RESPONSE_CARD_KIND = "liaison respond"
 """The card that announces a response. Its subject is `<request key>/<event id>`."""
+FOLLOW_UP_JOB: Final = JobType[LiaisonRequest]("liaison follow_up", "liaison")
 UNDONE_AUDIT_KIND = "liaison.undone"
 
 
@@ -231,11 +233,11 @@ def _schedule_follow_up(ctx: Context, request: LiaisonRequest) -> LiaisonRequest
     tx = ctx.tx
     if request.is_offer:
         outbox.refresh_cards(tx, OPEN_REQUEST_OFFER_CARD_KIND, request.key)
-    outbox.cancel_jobs(tx, "liaison follow_up", request.key)
+    FOLLOW_UP_JOB.cancel(tx, request)
     if request.state == LiaisonStatus.OFFERED:
-        outbox.schedule_job(tx, "liaison follow_up", request.key, max(request.due_at, ctx.now))
+        FOLLOW_UP_JOB.schedule(tx, request, max(request.due_at, ctx.now))
     elif request.needs_response:
-        outbox.schedule_job(tx, "liaison follow_up", request.key, get_next_reminder_time(request.due_at, ctx.now))
+        FOLLOW_UP_JOB.schedule(tx, request, get_next_reminder_time(request.due_at, ctx.now))
     return liaisons.find_by_key(tx, request.group_id, request.key) or request
 
 

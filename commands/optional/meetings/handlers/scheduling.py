@@ -31,7 +31,7 @@ from bot.rendering.reply_json import serialize_text
 from commands.context import Context
 from commands.delivery import forecast
 from commands.optional.meetings.commands import (
-    MEETING_STATUS_TRANSITION_JOB_KIND,
+    MEETING_STATUS_TRANSITION_JOB,
     CancelMeeting,
     EditMeeting,
     EditMeetingSeries,
@@ -250,9 +250,9 @@ def announce_meeting_if_due(ctx: Context, meeting: Meeting) -> Meeting:
 def schedule_meeting_jobs(ctx: Context, meeting: Meeting) -> Meeting:
     """Replace the jobs for a meeting's reminders and next automatic step, and return the meeting."""
     schedule_reminders(ctx, meeting)
-    outbox.cancel_jobs(ctx.tx, MEETING_STATUS_TRANSITION_JOB_KIND, meeting.key)
+    MEETING_STATUS_TRANSITION_JOB.cancel(ctx.tx, meeting)
     if (due_at := find_next_status_transition_time(meeting)) is not None:
-        outbox.schedule_job(ctx.tx, MEETING_STATUS_TRANSITION_JOB_KIND, meeting.key, due_at)
+        MEETING_STATUS_TRANSITION_JOB.schedule(ctx.tx, meeting, due_at)
     return meeting
 
 

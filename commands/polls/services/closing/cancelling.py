@@ -13,7 +13,6 @@ from commands.polls.selectors.details import compute_result
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing.close import end_poll
 from storage.account import change_notices, notifications
-from storage.engine import outbox
 from storage.objections import objections
 from storage.polls import ballots, participation
 from storage.polls.polls import Poll
@@ -46,10 +45,10 @@ def end_as_canceled(ctx: Context, poll: Poll, kind: PollChangeKind, reason: str 
     )
     proposer_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, [poll.proposer_number])
     change_notices.add_change_notice(ctx, seq, poll.question, (*proposer_ids, *_get_voters_to_notify(ctx, poll)))
-    outbox.cancel_jobs(tx, OPEN_POLL_JOB, poll.key)
+    OPEN_POLL_JOB.cancel(tx, poll)
     end_poll(ctx, poll, PollStatus.CANCELLED, result, PollEndReason.CANCELLED)
     if poll.visibility == VoteVisibility.SECRET or _is_counted_later(tx, poll):
-        outbox.schedule_job(tx, FINALIZE_CANCELLATION_JOB, poll.key, ctx.now + UNDO_PERIOD)
+        FINALIZE_CANCELLATION_JOB.schedule(tx, poll, ctx.now + UNDO_PERIOD)
 
 
 def _is_counted_later(tx: UnitOfWork, poll: Poll) -> bool:

@@ -41,7 +41,7 @@ def store_tie_if_any(tx: UnitOfWork, poll: Poll, result: PollResult) -> None:
         is_ranked = rules.method is VotingMethod.RANKED
         ties.add_tie(tx, poll, pool, count_rankings(rules, iter_ballot_counts(tx, poll, rules)) if is_ranked else ())
         if poll.participant_numbers:
-            outbox.schedule_job(tx, BREAK_TIE_JOB, poll.key, poll.closes_at + DELAY_BEFORE_AUTOMATIC_DRAW)
+            BREAK_TIE_JOB.schedule(tx, poll, poll.closes_at + DELAY_BEFORE_AUTOMATIC_DRAW)
 
 
 def post_draw_card(ctx: Context, poll: Poll) -> None:

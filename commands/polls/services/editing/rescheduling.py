@@ -9,7 +9,6 @@ from bot.models.audit_chain import AuditValue, format_timestamp
 from commands.context import Context
 from commands.polls.models import OPEN_POLL_JOB
 from commands.polls.services.audit_log import log_poll_event
-from storage.engine import outbox
 from storage.polls import poll_items, polls
 from storage.polls.polls import Poll
 
@@ -20,7 +19,7 @@ def move_scheduled_poll(
     """Give a scheduled poll new times, and return the sequence number of the audit entry."""
     polls.update_poll(ctx.tx, poll.id, opens_at=opens_at, closes_at=closes_at)
     poll_items.copy_parent_state_to_items(ctx.tx, poll.id)
-    outbox.cancel_jobs(ctx.tx, OPEN_POLL_JOB, poll.key)
-    outbox.schedule_job(ctx.tx, OPEN_POLL_JOB, poll.key, opens_at)
+    OPEN_POLL_JOB.cancel(ctx.tx, poll)
+    OPEN_POLL_JOB.schedule(ctx.tx, poll, opens_at)
     facts = {"opens": format_timestamp(opens_at), "closes": format_timestamp(closes_at), **extra_facts}
     return log_poll_event(ctx, poll, "poll.rescheduled", ctx.membership.participant_number, facts)

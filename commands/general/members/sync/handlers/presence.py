@@ -30,7 +30,6 @@ from commands.general.members.sync.handlers.role_mappings import AutoJoinPolicy
 from commands.offices import offices
 from storage.account import delivery_log, linking
 from storage.audit import append_entry
-from storage.engine import outbox
 from storage.groups import dead_letters
 from storage.members import memberships, people, sync_requests, sync_state
 from storage.members import role_mappings as mapping_storage
@@ -145,7 +144,7 @@ def make_context_for_group(ctx: Context, group_id: int) -> Context:
 
 def _deactivate_member(ctx: Context, member: Member) -> None:
     memberships.get_membership_row(ctx.tx, member.id).deactivated_at = ctx.now
-    outbox.schedule_job(ctx.tx, END_LAPSED_MEMBERSHIP_JOB, str(member.id), ctx.now + MAX_DEACTIVATION_PERIOD)
+    END_LAPSED_MEMBERSHIP_JOB.schedule(ctx.tx, member, ctx.now + MAX_DEACTIVATION_PERIOD)
     ctx.emit_event(MemberDeactivated(member.participant_number))
     _publish_change(ctx, "sync.member_deactivated", member)
     delivery_log.schedule_coordinator_notification_planning(ctx.tx, ctx.group.id, ctx.now)
@@ -153,7 +152,7 @@ def _deactivate_member(ctx: Context, member: Member) -> None:
 
 def _reactivate_member(ctx: Context, member: Member) -> None:
     memberships.get_membership_row(ctx.tx, member.id).deactivated_at = None
-    outbox.cancel_jobs(ctx.tx, END_LAPSED_MEMBERSHIP_JOB, str(member.id))
+    END_LAPSED_MEMBERSHIP_JOB.cancel(ctx.tx, member)
     _publish_change(ctx, "sync.member_reactivated", member)
 
 
