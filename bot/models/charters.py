@@ -6,13 +6,11 @@ only the polls feature interprets.
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Mapping
 from dataclasses import field, fields, replace
 from datetime import timedelta
 from fractions import Fraction
-from functools import lru_cache
 from types import MappingProxyType
 from typing import Any, Final, get_type_hints
 
@@ -410,19 +408,3 @@ def _validate_charter(charter: Charter, file: str) -> None:
 
 _METADATA_KEYS: Final = ("preset", "title", "document", "kinds", "notes")
 _KIND_NAME: Final = r"[a-z][a-z0-9-]{0,29}"
-
-
-@lru_cache(maxsize=64)
-def parse_stored_charter(stored: str) -> Charter:
-    """Parse a stored charter. The result is cached.
-
-    Args:
-        stored: The output of `Charter.to_json`, encoded as JSON.
-
-    Returns:
-        The charter.
-
-    Raises:
-        InvalidCharterError: The JSON is not a valid charter.
-    """
-    return Charter.from_json(json.loads(stored))

@@ -35,7 +35,7 @@ CHOICE_LABELS: Final = {
 }
 
 
-def format_answer(choice: str, text: str = "") -> LazyText:
+def format_answer(choice: str | None, text: str = "") -> LazyText:
     """Format a stored choice, a text or both. An answer that is missing or erased reads "Not stated"."""
     if not choice:
         return verbatim_text(text) if text else NOT_STATED_LABEL

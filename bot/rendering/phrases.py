@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Sequence
 from fractions import Fraction
 from functools import reduce
+from typing import Protocol
 
 from bot.i18n import (
     Badge,
@@ -73,6 +74,17 @@ def with_group_name(group_name: str, message: LazyText) -> LazyText:
 def format_name_or_placeholder(name: str) -> LazyText:
     """Return a name as a message, or a placeholder if it has been erased."""
     return verbatim_text(name) if name else Text("Someone")
+
+
+class Named(Protocol):
+    """Somebody who has a name."""
+
+    name: str
+
+
+def format_participant(participant: Named | None) -> LazyText:
+    """Return a participant's name as a message, or a placeholder if there is none."""
+    return format_name_or_placeholder(participant.name if participant else "")
 
 
 def format_text_or_erased_placeholder(text: str, *, standalone: bool = False) -> LazyText:

@@ -98,7 +98,7 @@ def _find_source_poll(ctx: Context, command: AddActionItem) -> Poll | None:
     """
     poll = command.poll
     if command.decision is not None:
-        poll = polls.find_in_any_group(ctx.tx, command.decision.poll_key)
+        poll = polls.find_in_any_group(ctx.tx, command.decision.poll.key)
     if poll is None and command.item:
         raise invalid_argument_error("poll", Text("You entered an item number but no poll. Which poll is the item in?"))
     if poll is None:

@@ -27,9 +27,7 @@ def list_holders_counted_for_affiliation_limit(
     tx: UnitOfWork, election: Election, excluding: Iterable[memberships.Member] = ()
 ) -> list[memberships.Member]:
     """List the holders of the elected role who count towards the affiliation limit, if there is one."""
-    members = (
-        memberships.list_with_role(tx, election.group_id, election.awarded_role) if election.affiliation_limit else ()
-    )
+    members = memberships.list_with_role(tx, election.group_id, election.role) if election.affiliation_limit else ()
     excluded = {member.participant_number for member in excluding}
     return [member for member in members if member.participant_number not in excluded]
 

@@ -123,7 +123,7 @@ def list_parties(
         *(case.responder_number for case in cases if not case.level),
         *(number for case_id, number in supporters if case_id in case_ids),
     }
-    return frozenset(numbers - {0})
+    return frozenset(number for number in numbers if number is not None)
 
 
 # Standing
@@ -231,7 +231,7 @@ class StaffingHistory:
         self, decision: Decision, party_numbers: frozenset[int], facilitators: Iterable[Member]
     ) -> frozenset[int]:
         """List who has a stake in a dispute: its parties, the poll's proposer, and their appointees."""
-        interested = party_numbers | {decision.proposer_number}
+        interested = party_numbers | {decision.poll.proposer_number}
         return interested | self.list_appointees(list_decision_subjects(decision), interested, facilitators)
 
 

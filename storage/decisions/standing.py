@@ -11,8 +11,8 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.models.members import CallerInfo
 from storage import action_items
 from storage.db.session import Session
-from storage.decisions.appeals import AppealCaseRow
-from storage.decisions.decisions import Decision, DecisionRow, DecisionStatus
+from storage.decisions.appeals import AppealCase
+from storage.decisions.decisions import Decision, DecisionStatus
 from storage.groups.tables import Membership
 from storage.members import memberships, people
 from storage.members.memberships import Member
@@ -22,7 +22,7 @@ from storage.polls.polls import HAS_RECORD_DATE_CONDITION, PollRow
 from storage.polls.states import PollStatus
 from storage.polls.voter_rolls import RollEntry
 
-_IS_IN_FORCE = col(DecisionRow.state).not_in((DecisionStatus.SUPERSEDED, DecisionStatus.SET_ASIDE))
+_IS_IN_FORCE = col(Decision.state).not_in((DecisionStatus.SUPERSEDED, DecisionStatus.SET_ASIDE))
 
 
 def find_membership_with_standing(session: Session, group_id: int, person_id: int | None) -> Member | None:
@@ -42,9 +42,9 @@ def _has_objected_condition(member: Member) -> sa.ColumnElement[bool]:
 
 def _has_contested_condition(member: Member) -> sa.ColumnElement[bool]:
     return sa.exists().where(
-        col(AppealCaseRow.decision_id) == DecisionRow.id,
-        col(AppealCaseRow.appellant_number) == member.participant_number,
-        ~col(AppealCaseRow.is_settled),
+        col(AppealCase.decision_id) == Decision.id,
+        col(AppealCase.appellant_number) == member.participant_number,
+        ~col(AppealCase.is_settled),
     )
 
 
@@ -67,22 +67,22 @@ def can_contest(session: Session, member: Member, decision: Decision | None = No
     """
     is_voter = _is_on_roll_condition(member)
     if not member.is_active:
-        is_voter &= col(DecisionRow.state) != DecisionStatus.IN_FORCE
+        is_voter &= col(Decision.state) != DecisionStatus.IN_FORCE
     query = (
-        select(DecisionRow.id)
-        .join(PollRow, col(PollRow.id) == DecisionRow.poll_id)
+        select(Decision.id)
+        .join(PollRow, col(PollRow.id) == Decision.poll_id)
         .where(
-            DecisionRow.group_id == member.group_id,
-            DecisionRow.outcome != "",
+            Decision.group_id == member.group_id,
+            col(Decision.outcome).is_not(None),
             _IS_IN_FORCE,
             is_voter
-            | (col(DecisionRow.declarer_number) == member.participant_number)
+            | (col(Decision.declarer_number) == member.participant_number)
             | _has_contested_condition(member)
             | _has_objected_condition(member),
         )
     )
     if decision is not None:
-        query = query.where(DecisionRow.id == decision.id)
+        query = query.where(Decision.id == decision.id)
     return session.exec(query.limit(1)).first() is not None
 
 
@@ -95,8 +95,8 @@ def _is_party(session: Session, member: Member) -> bool:
         (is_open & HAS_RECORD_DATE_CONDITION & _is_on_roll_condition(member))
         | (is_undecided & _has_objected_condition(member)),
     )
-    in_dispute = select(DecisionRow.id).where(
-        DecisionRow.group_id == member.group_id, _IS_IN_FORCE, _has_contested_condition(member)
+    in_dispute = select(Decision.id).where(
+        Decision.group_id == member.group_id, _IS_IN_FORCE, _has_contested_condition(member)
     )
     return session.exec(select(in_poll.exists() | in_dispute.exists())).one() or action_items.is_in_mediation(
         session, member.group_id, member.participant_number

@@ -29,7 +29,7 @@ class SeatLimitKind(StrEnum):
     ORGANIZATION = "organisation"
 
 
-class SeatLimitRow(Model, table=True):
+class StoredSeatLimit(Model, table=True):
     """A limit on a group's voting members. See `SeatLimit`."""
 
     __tablename__ = "seat_limit"
@@ -42,7 +42,7 @@ class SeatLimitRow(Model, table=True):
     count_or_percentage: RetainedText
 
 
-SEAT_LIMIT_INBOX_QUERY = select_rows_in_person_groups(SeatLimitRow, IS_COORDINATOR_CONDITION)
+SEAT_LIMIT_INBOX_QUERY = select_rows_in_person_groups(StoredSeatLimit, IS_COORDINATOR_CONDITION)
 """The inbox query for the limits of the groups that the person coordinates."""
 
 
@@ -80,10 +80,10 @@ class SeatLimit(NamedTuple):
 
 
 _LIMITS = (
-    select(SeatLimitRow, func.coalesce(StakeholderGroup.name, SeatLimitRow.region))
+    select(StoredSeatLimit, func.coalesce(StakeholderGroup.name, StoredSeatLimit.region))
     .outerjoin(StakeholderGroup)
-    .where(SeatLimitRow.group_id == sa.bindparam("group_id"), col(StakeholderGroup.is_closed).is_not(True))
-    .order_by(col(SeatLimitRow.id))
+    .where(StoredSeatLimit.group_id == sa.bindparam("group_id"), col(StakeholderGroup.is_closed).is_not(True))
+    .order_by(col(StoredSeatLimit.id))
 )
 
 
@@ -97,11 +97,11 @@ def list_seat_limits(session: Session, group_id: int) -> list[SeatLimit]:
 
 def replace_seat_limits(session: Session, group_id: int, limits: Iterable[SeatLimit]) -> None:
     """Replace all of a group's limits. Current members are not affected."""
-    for row in session.exec(select(SeatLimitRow).where(SeatLimitRow.group_id == group_id)).all():
+    for row in session.exec(select(StoredSeatLimit).where(StoredSeatLimit.group_id == group_id)).all():
         session.delete(row)
     for limit in limits:
         session.add(
-            SeatLimitRow(
+            StoredSeatLimit(
                 group_id=group_id,
                 kind=limit.kind,
                 stakeholder_id=limit.stakeholder_id,

@@ -9,7 +9,7 @@ from bot.models.disclosures import DisclosureQuestion
 from bot.models.members import Role
 from storage.db.base import Model, make_short_id_expression, participant_key, participant_relationship, personal_column
 from storage.db.session import Session
-from storage.disclosures import IS_GENERAL_CONDITION, DisclosureRow
+from storage.disclosures import IS_GENERAL_CONDITION, Disclosure
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
     MEMBERSHIP_NOT_ENDED_CONDITION,
@@ -52,23 +52,23 @@ class ConflictedPoll:
 # Statements
 
 
-_IS_INTEREST = col(DisclosureRow.question) == DisclosureQuestion.INTEREST
+_IS_INTEREST = col(Disclosure.question) == DisclosureQuestion.INTEREST
 
 
 def has_general_statements(session: Session, group_id: int) -> bool:
     """Return whether any current member has made a general statement, or has been asked for one."""
     # With a join, SQLite would start from the memberships and read them all.
     is_by_member = sa.exists().where(
-        col(Membership.group_id) == DisclosureRow.group_id,
-        col(Membership.number) == DisclosureRow.participant,
+        col(Membership.group_id) == Disclosure.group_id,
+        col(Membership.number) == Disclosure.author_number,
         MEMBERSHIP_NOT_ENDED_CONDITION,
     )
-    query = select(DisclosureRow.id).where(is_by_member)
-    query = query.where(col(DisclosureRow.group_id) == group_id, _IS_INTEREST, IS_GENERAL_CONDITION)
+    query = select(Disclosure.id).where(is_by_member)
+    query = query.where(col(Disclosure.group_id) == group_id, _IS_INTEREST, IS_GENERAL_CONDITION)
     return session.exec(query.limit(1)).first() is not None
 
 
-_DECLARED = select(DisclosureRow.participant).where(DisclosureRow.poll_id == sa.bindparam("poll_id"), _IS_INTEREST)
+_DECLARED = select(Disclosure.author_number).where(Disclosure.poll_id == sa.bindparam("poll_id"), _IS_INTEREST)
 
 
 def list_conflicted_participant_numbers(session: Session, poll_id: int) -> list[int]:
@@ -78,8 +78,8 @@ def list_conflicted_participant_numbers(session: Session, poll_id: int) -> list[
 
 _IS_CONFLICTED = sa.exists().where(
     _IS_INTEREST,
-    col(DisclosureRow.poll_id) == PollRow.id,
-    col(DisclosureRow.participant) == Membership.number,
+    col(Disclosure.poll_id) == PollRow.id,
+    col(Disclosure.author_number) == Membership.number,
 )
 
 
@@ -88,8 +88,8 @@ def list_conflicted_poll_item_numbers(session: Session, parent_id: int, particip
     within = (col(PollRow.id) == parent_id) | (col(PollRow.parent_id) == parent_id)
     theirs = sa.exists().where(
         _IS_INTEREST,
-        col(DisclosureRow.poll_id) == PollRow.id,
-        col(DisclosureRow.participant) == participant,
+        col(Disclosure.poll_id) == PollRow.id,
+        col(Disclosure.author_number) == participant,
     )
     query = select(PollRow.item_number).where(within, theirs)
     return list(session.exec(query))

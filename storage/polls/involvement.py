@@ -11,7 +11,7 @@ from sqlmodel import col, func, select
 
 from bot.models.disclosures import DisclosureQuestion
 from storage.db.session import Session
-from storage.disclosures import DisclosureRow
+from storage.disclosures import Disclosure
 from storage.objections.objections import OBJECTION_KIND, ObjectionRow, ObjectionSupporterRow, is_about_poll_condition
 from storage.polls.polls import PollRow
 from storage.polls.states import ExclusionReason, PollStatus
@@ -41,8 +41,8 @@ def _select_involved(poll_id: int) -> sa.Select[*tuple[Any, ...]]:
         col(PollRow.id) == ObjectionRow.poll_id, col(PollRow.id) != poll_id, col(PollRow.state) == PollStatus.CANCELLED
     )
     involved = sa.union_all(
-        select_as(Involvement.DECLARED_INTEREST, col(DisclosureRow.participant)).where(
-            col(DisclosureRow.poll_id) == poll_id, col(DisclosureRow.question) == DisclosureQuestion.INTEREST
+        select_as(Involvement.DECLARED_INTEREST, col(Disclosure.author_number)).where(
+            col(Disclosure.poll_id) == poll_id, col(Disclosure.question) == DisclosureQuestion.INTEREST
         ),
         select_as(Involvement.RECUSED, col(RollEntry.number)).where(
             poll_roll_condition(poll_id), col(RollEntry.exclusion) == ExclusionReason.RECUSED

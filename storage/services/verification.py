@@ -437,7 +437,7 @@ class _Comparison:
         is_named = audited.table is not _BALLOT_TABLE or shows_voters or self._names_all_voters
         number = member.get("number") if is_named else None
         short_id = _format_poll_id(poll) if "number" in poll else "P-?"
-        name = self._name_participant(values.get("participant", number))
+        name = self._name_participant(values.get("participant_number", values.get("participant", number)))
         return audited.describe(RowSubject(short_id, name, {column: _quote(value) for column, value in values.items()}))
 
     def _find_row(self, table: sa.Table, row_id: object) -> Mapping[str, Any]:

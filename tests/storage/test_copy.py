@@ -17,7 +17,7 @@ from storage.db.base import get_table, list_columns
 from storage.db.database import Database, create_schema
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.db.registry import metadata
-from storage.decisions.decisions import DecisionRow
+from storage.decisions.decisions import Decision
 from storage.groups.tables import Person
 from storage.services import copy
 from storage.services.copy import copy_database, copy_rows
@@ -72,8 +72,8 @@ def test_round_trip_keeps_every_row_and_id_counter(
     with filled.engine.begin() as connection:
         connection.execute(sa.delete(get_table(Person)).where(col(Person.id) == deleted_id))
     # A reference to a later row of the same table.
-    last_id = sa.select(sa.func.max(aliased(DecisionRow).id)).scalar_subquery()
-    update_with_log(str(filled.url), DecisionRow, col(DecisionRow.id) == 1, replaced_by_id=last_id)
+    last_id = sa.select(sa.func.max(aliased(Decision).id)).scalar_subquery()
+    update_with_log(str(filled.url), Decision, col(Decision.id) == 1, replaced_by_id=last_id)
     before = read_rows(filled)
     hosted, back = Database(databases.create_database(empty=True)), Database(f"sqlite:///{tmp_path}/back.db")
     result = copy_database(filled, hosted, ignore_progress)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from bot.framework.context import MessageContext
-from bot.models.charters import parse_stored_charter
 from bot.models.interactions import MessageContent
 from bot.models.members import GroupProfile
 from commands.governance.charters.views import overview
@@ -26,7 +25,7 @@ def render_adoption_message(context: MessageContext[UnitOfWork]) -> MessageConte
         return None
     group: GroupProfile = people.get_group(context.tx, stored.group_id)
     return MessageContent(
-        overview.render_charter_announcement(group, parse_stored_charter(stored.rules)),
+        overview.render_charter_announcement(group, stored.rules),
         group.locale,
         is_silent=True,
     )

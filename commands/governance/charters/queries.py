@@ -16,7 +16,6 @@ from bot.models.charters import (
     GROUP_OVERRIDE_CITATION,
     Charter,
     PollPolicy,
-    parse_stored_charter,
 )
 from bot.rendering.phrases import format_charter_title
 from commands.context import Context
@@ -47,7 +46,7 @@ def get_rules(ctx: Context, command: commands.ShowCharter, filters: schemas.Rule
     adopted: dict[schemas.Version, Charter] = {}
     for row in charters.list_adopted(ctx.tx, ctx.group.id):
         if row.version and row.adopted_at:
-            rules = parse_stored_charter(row.rules)
+            rules = row.rules
             title = ctx.localize(format_charter_title(rules))
             adopted[schemas.Version(number=row.version, title=title, adopted_at=row.adopted_at)] = rules
     by_number = {version.number: version for version in adopted}
@@ -89,7 +88,7 @@ def compare_rules(
         CommandError: There is no such preset.
     """
     stored = charters.get_current(ctx.tx, ctx.group.id)
-    current = parse_stored_charter(stored.rules)
+    current = stored.rules
     if (preset := load_presets().get(filters.preset)) is None:
         raise not_found_error(Text("Page not found."))
     kept = list_kept_overrides(stored.overrides, preset)

@@ -6,7 +6,6 @@ from collections.abc import Iterable
 
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Text
-from bot.models.charters import parse_stored_charter
 from bot.rendering.phrases import format_charter_title
 from storage.charters import charters
 from storage.session import UnitOfWork
@@ -18,7 +17,7 @@ def list_charter_change_digest_lines(context: SummaryContext[UnitOfWork]) -> Ite
         if stored.version != 1 and stored.adopted_at is not None and stored.adopted_at > context.since:
             text = Text(
                 "New decision rules: {charter}, version {version}.",
-                charter=format_charter_title(parse_stored_charter(stored.rules)),
+                charter=format_charter_title(stored.rules),
                 version=stored.version or 0,
             )
             yield SummaryItem(stored.adopted_at, text)

@@ -13,7 +13,6 @@ from commands.governance.decisions.lookup import (
 )
 from commands.governance.decisions.rules import IMPLEMENTATION_UPDATE_INTERVAL
 from storage import audit
-from storage.decisions import appeals, implementation
 from storage.decisions.appeals import AppealStatus
 from storage.decisions.decisions import Decision
 from storage.members import people
@@ -27,7 +26,7 @@ def request_quarterly_status_update(ctx: Context, decision: Decision) -> None:
     is_closed = people.get_group(ctx.tx, decision.group_id).status is GroupStatus.CLOSED
     history = load_implementation_history(ctx.tx, decision)
     if is_closed or not needs_status_update(decision, history, history.compute_progress(ctx.now)):
-        implementation.request_status_update(ctx.tx, decision.id, None)
+        decision.status_requested_at = None
     else:
         request_status_update(ctx, decision, repeat=True)
         IMPLEMENTATION_UPDATE_REQUEST_JOB.schedule(ctx.tx, decision, ctx.now + IMPLEMENTATION_UPDATE_INTERVAL)
@@ -39,5 +38,6 @@ def lapse_unsupported_appeals(ctx: Context, decision: Decision) -> None:
     for case in list_current_challenges_and_appeals(tx, decision):
         if case.state == AppealStatus.GATHERING_SUPPORT:
             seq = audit.log_event(ctx, "decision.appeal_lapsed", decision, actor=None)
-            appeals.set_case_status(tx, case.id, AppealStatus.LAPSED, None)
+            case.state = AppealStatus.LAPSED
+            case.due_at = None
             recompute_decision_status(ctx, decision, seq)

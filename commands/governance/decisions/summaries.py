@@ -52,7 +52,7 @@ def list_deadline_digest_lines(context: SummaryContext[UnitOfWork]) -> Iterable[
         if review_at is not None and context.now < review_at < context.until and decision.is_in_force:
             text = Text("Due for review {due}.", due=RelativeTime(review_at))
             yield SummaryItem(
-                review_at, text, title=decision.question, card_kind_and_key=("poll card", decision.poll_key)
+                review_at, text, title=decision.poll.question, card_kind_and_key=("poll card", decision.poll.key)
             )
 
 
@@ -67,8 +67,8 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
             yield SummaryItem(
                 review_at,
                 Text("Due for review {due}.", due=RelativeTime(review_at)),
-                title=decision.question,
-                agenda_short_ids=decision.poll_short_id,
+                title=decision.poll.question,
+                agenda_short_ids=decision.poll.short_id,
             )
 
 
@@ -97,10 +97,10 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
                 uid=f"{decision.key}-review",
                 short_id=decision.short_id,
                 sequence=decision.changed_seq,
-                title=Text("Decision review: {question}", question=decision.question),
+                title=Text("Decision review: {question}", question=decision.poll.question),
                 starts_at=decision.review_at,
                 updated_at=decision.changed_at,
-                created_at=decision.poll_opened_at,
+                created_at=decision.poll.opens_at,
                 is_canceled=not decision.is_in_force,
             )
 
@@ -139,7 +139,7 @@ def list_implementation_report_lines(context: SummaryContext[UnitOfWork]) -> Ite
         text = (
             Text("{word} {text}", word=outcome.label_as_sentence, text=status) if status else outcome.label_as_sentence
         )
-        yield SummaryItem(decision.decided_at, text, title=decision.question, agenda_short_ids=decision.short_id)
+        yield SummaryItem(decision.decided_at, text, title=decision.poll.question, agenda_short_ids=decision.short_id)
 
 
 def list_decision_count_report_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
@@ -191,7 +191,7 @@ def find_decision_summary(ctx: Context, short_id: str) -> DecisionSummary | None
             decision, outcome, views.format_brief_progress(progress) if decision.is_in_force else None
         ),
         model=make_list_item(ctx, results.get_outcome(tx, row, public=ctx.is_outsider), decision, progress),
-        proposed_at=decision.poll_opened_at,
+        proposed_at=decision.poll.opens_at,
         is_adopted=outcome.is_adopted,
         implementation_status=progress.status.value if progress.progress_by_item else "",
         is_done=progress.status is ImplementationStatus.IMPLEMENTED,

@@ -14,7 +14,7 @@ from commands.governance.disclosures.permissions import can_answer
 from storage import disclosures
 from storage.charters import policies
 from storage.db.normalize import normalize_name
-from storage.disclosures import Disclosure, DisclosureRow
+from storage.disclosures import Disclosure
 from storage.members import memberships, people
 from storage.members.memberships import Member
 from storage.polls.annotations import get_annotations
@@ -31,7 +31,7 @@ def get_poll_by_any_id(ctx: Context, raw: str, *, is_key: bool) -> Poll:
         CommandError: The group has no such poll or decision.
     """
     if not is_key and raw.strip()[:1] in ("d", "D"):
-        raw = ctx.registry.entities["decision"].get(ctx, raw, is_key=False).poll_key
+        raw = ctx.registry.entities["decision"].get(ctx, raw, is_key=False).poll.key
         is_key = True
     poll: Poll = ctx.registry.entities["poll"].get(ctx, raw, is_key=is_key)
     return poll
@@ -55,18 +55,18 @@ def list_own_proposals(ctx: Context, question: DisclosureQuestion) -> list[Poll]
     if question not in PROPOSER_QUESTIONS:
         return []
     rows = disclosures.list_for_participant(ctx.tx, ctx.group.id, ctx.membership.participant_number)
-    keys = [row.poll_key for row in rows if row.question is question and row.is_poll_unfinished]
+    keys = [row.poll_key for row in rows if row.question is question and row.poll_key and row.is_poll_unfinished]
     return [get_poll_by_any_id(ctx, key, is_key=True) for key in keys]
 
 
 def find_previous_answer(
     ctx: Context, question: DisclosureQuestion, poll: Poll | None, jurisdiction: str = ""
-) -> DisclosureRow | None:
+) -> Disclosure | None:
     """Return the answer or request that a new answer of the caller would replace. Contacts are never replaced."""
     if question is DisclosureQuestion.CONTACT:
         return None
     authors = None if question in PROPOSER_QUESTIONS else [ctx.membership.participant_number]
-    rows = disclosures.list_rows(ctx.tx, question, ctx.group.id, authors, poll.id if poll else None)
+    rows = disclosures.list_for_question(ctx.tx, question, ctx.group.id, authors, poll.id if poll else None)
     return next((row for row in rows if normalize_name(row.jurisdiction) == normalize_name(jurisdiction)), None)
 
 

@@ -94,7 +94,7 @@ def _require_proposer(ctx: Context, question: DisclosureQuestion, poll: Poll) ->
         if not is_proposer:
             raise permission_denied_error(Text("Only the proposer can answer this question."))
         return
-    if not disclosures.list_rows(ctx.tx, question, poll.group_id, None, poll.id):
+    if not disclosures.list_for_question(ctx.tx, question, poll.group_id, None, poll.id):
         raise CommandError(
             Text(
                 "There is nothing to answer, because the group’s standard question for proposers does not"

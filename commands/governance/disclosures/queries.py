@@ -5,7 +5,6 @@ from __future__ import annotations
 from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Mutation, Query
 from bot.i18n import verbatim_text
-from bot.models.disclosures import DisclosureChoice
 from bot.rendering.disclosure_labels import format_answer
 from commands.context import Context
 from commands.governance.disclosures import commands, schemas, views
@@ -19,7 +18,7 @@ def get_poll_disclosures(ctx: Context, command: results.ShowPoll) -> schemas.Pol
     """Get the disclosures about a poll, as far as the viewer may read them."""
     poll = command.poll
     loaded = load_poll_disclosures(ctx, poll)
-    authors = {row.participant for row in (*loaded.jurisdictions, *loaded.contacts)}
+    authors = {row.author_number for row in (*loaded.jurisdictions, *loaded.contacts)}
     people = get_person_refs(ctx, authors) if authors and ctx.membership_or_none else {}
 
     def localize(text: str) -> str:
@@ -30,7 +29,7 @@ def get_poll_disclosures(ctx: Context, command: results.ShowPoll) -> schemas.Pol
             schemas.ProposerAnswer(
                 question=row.question,
                 prompt=ctx.localize(views.format_prompt(row)),
-                choice=DisclosureChoice(row.choice) if row.choice else None,
+                choice=row.choice,
                 choice_label=ctx.localize(format_answer(row.choice)) if row.choice else None,
                 text=localize(row.text) or None,
             )
@@ -39,15 +38,16 @@ def get_poll_disclosures(ctx: Context, command: results.ShowPoll) -> schemas.Pol
         jurisdictions=[
             schemas.JurisdictionNote(
                 jurisdiction=localize(row.jurisdiction),
-                choice=DisclosureChoice(row.choice),
+                choice=row.choice,
                 choice_label=ctx.localize(format_answer(row.choice)),
                 text=localize(row.text) or None,
-                author=people.get(row.participant),
+                author=people.get(row.author_number),
             )
             for row in loaded.jurisdictions
+            if row.choice is not None
         ],
         contacts=[
-            schemas.PollContact(author=people[row.participant], text=localize(row.text), recorded_at=row.answered_at)
+            schemas.PollContact(author=people[row.author_number], text=localize(row.text), recorded_at=row.answered_at)
             for row in loaded.contacts
         ],
         actions=list_allowed_actions(

@@ -37,7 +37,7 @@ class Answer(NamedTuple):
     """A checked answer. The parts that its question does not have are empty."""
 
     jurisdiction: str = ""
-    choice: str = ""
+    choice: DisclosureChoice | None = None
     text: str = ""
 
 
@@ -77,7 +77,7 @@ def _split_answer(question: DisclosureQuestion, raw: str, *, may_have_jurisdicti
     for start in choice_starts:
         choice = ANSWER_CHOICES.find_choice(" ".join(words[start:]))
         if choice and choice in CHOICES_BY_QUESTION[question] and (takes_note(question) or not note):
-            return Answer(" ".join(words[:start]).rstrip(","), choice.value, note.strip())
+            return Answer(" ".join(words[:start]).rstrip(","), DisclosureChoice(choice), note.strip())
     raise _make_invalid_choice_error(question, raw, may_have_jurisdiction=may_have_jurisdiction)
 
 

@@ -14,7 +14,7 @@ from bot.rendering.disclosure_labels import (
     render_contacts,
 )
 from bot.rendering.phrases import format_name_or_placeholder, format_overflow_count, with_label
-from storage.disclosures import Disclosure, DisclosureBase
+from storage.disclosures import Disclosure
 
 MAX_JURISDICTIONS_IN_CHAT: Final = 25
 PROMPTS: Final = {
@@ -44,12 +44,12 @@ AUDIENCE_NOTICES: Final = {
 """Who can read each answer. Each is also the hint of a form field, so it has at most 100 characters."""
 
 
-def format_prompt(row: DisclosureBase) -> LazyText:
+def format_prompt(row: Disclosure) -> LazyText:
     """Format the question that a row answers, as it was asked."""
     return verbatim_text(row.prompt) if row.prompt else PROMPTS[row.question]
 
 
-def render_saved(row: DisclosureBase) -> tuple[Block, ...]:
+def render_saved(row: Disclosure) -> tuple[Block, ...]:
     """Render the confirmation of an answer."""
     notice = Paragraph(AUDIENCE_NOTICES[row.question])
     answer = format_answer(row.choice, row.text) if row.choice else Text("“{text}”", text=row.text)
@@ -74,7 +74,7 @@ def render_jurisdictions(rows: Sequence[Disclosure], *, shows_authors: bool) -> 
         (
             verbatim_text(row.jurisdiction),
             format_answer(row.choice, row.text),
-            format_name_or_placeholder(row.author_name),
+            format_name_or_placeholder(row.author.name),
         )
         for row in rows[:MAX_JURISDICTIONS_IN_CHAT]
     )
@@ -85,4 +85,4 @@ def render_jurisdictions(rows: Sequence[Disclosure], *, shows_authors: bool) -> 
 
 def render_poll_contacts(rows: Sequence[Disclosure]) -> Iterator[Block]:
     """Render the lobbying contacts about a poll, each with the member who was approached."""
-    return render_contacts([(format_name_or_placeholder(row.author_name), row.answered_at, row.text) for row in rows])
+    return render_contacts([(format_name_or_placeholder(row.author.name), row.answered_at, row.text) for row in rows])

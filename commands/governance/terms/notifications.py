@@ -102,7 +102,7 @@ def _list_exceeded_limits(tx: UnitOfWork, group_id: int, now: datetime) -> Itera
 
 def _list_contested_roles(tx: UnitOfWork, group_id: int, now: datetime) -> set[Role]:
     return {
-        election.awarded_role
+        election.role
         for election in elections.list_with_unexpired_terms(tx, group_id, now)
         if not get_latest_election_poll(tx, election.key).ended_at
     }

@@ -34,7 +34,9 @@ def expire_seat_offers(ctx: Context, group: GroupProfile) -> None:
                 and candidate.offered_at
                 and candidate.offered_at + SEAT_OFFER_ACCEPTANCE_PERIOD <= ctx.now
             ):
-                elections.get_candidate_row(tx, candidate).status = CandidateStatus.DECLINED
+                candidate.status = CandidateStatus.DECLINED
                 poll = get_latest_election_poll(tx, election.key)
-                audit.log_event(ctx, "election.offer_expired", poll, {"participant": candidate.participant}, actor=None)
+                audit.log_event(
+                    ctx, "election.offer_expired", poll, {"participant": candidate.participant_number}, actor=None
+                )
         update_seat_offers(ctx, election)

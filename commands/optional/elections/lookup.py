@@ -18,16 +18,18 @@ def find_own_candidacy(ctx: Context, candidates: Iterable[Candidate]) -> Candida
     if ctx.membership_or_none is None:
         return None
     number = ctx.membership.participant_number
-    return next((candidate for candidate in candidates if candidate.participant == number), None)
+    return next((candidate for candidate in candidates if candidate.participant_number == number), None)
 
 
 def list_outgoing_office_holders(tx: UnitOfWork, election: Election) -> list[memberships.Member]:
     """List the current holders whose terms end with the result, as fixed when nominations opened."""
     numbers = (
-        candidate.participant for candidate in elections.list_candidates(tx, election.id) if candidate.is_term_at_stake
+        candidate.participant_number
+        for candidate in elections.list_candidates(tx, election.id)
+        if candidate.is_term_at_stake
     )
     members = (memberships.find_by_number(tx, election.group_id, number) for number in numbers)
-    return [member for member in members if member is not None and member.role is election.awarded_role]
+    return [member for member in members if member is not None and member.role is election.role]
 
 
 def find_own_seat_offer(ctx: Context, poll: Poll) -> Candidate | None:
@@ -49,7 +51,7 @@ def list_winners_who_vacated_seat(
     Anyone who has only left the channel may return, and keeps their seat.
     """
     held = (
-        (candidate, memberships.find_by_number(tx, election.group_id, candidate.participant))
+        (candidate, memberships.find_by_number(tx, election.group_id, candidate.participant_number))
         for candidate in candidates
         if candidate.has_seat
     )

@@ -44,8 +44,9 @@ def _list_nominations(ctx: Context, election: Election) -> Iterator[InboxItem]:
     if not member or not member.is_active:
         return
     for candidate in elections.list_candidates(tx, election.id):
-        if candidate.participant == member.participant_number and candidate.has_unanswered_nomination:
+        if candidate.participant_number == member.participant_number and candidate.has_unanswered_nomination:
             seq = candidate.nomination_seq
+            assert seq is not None, "they have been nominated"
             (entry,) = audit.list_non_ballot_entries_between(tx, election.group_id, seq - 1, seq + 1, 1)
             nominator = ""
             if entry.actor_number is not None:
@@ -63,18 +64,18 @@ def _list_calls_to_stand(ctx: Context, election: Election) -> Iterable[InboxItem
     if poll.purpose != elections.NOMINATION_BINDING_POLL_KIND or poll.ended_at:
         return
     member = memberships.find_latest_for_person(tx, election.group_id, ctx.person_id)
-    if member is None or not member.is_active or member.role.rank > election.awarded_role.rank:
+    if member is None or not member.is_active or member.role.rank > election.role.rank:
         return
     own_candidate = next(
         (
             candidate
             for candidate in elections.list_candidates(tx, election.id)
-            if candidate.participant == member.participant_number
+            if candidate.participant_number == member.participant_number
         ),
         None,
     )
     if own_candidate is None or (
-        own_candidate.status == CandidateStatus.NONE and not own_candidate.has_unanswered_nomination
+        own_candidate.status == CandidateStatus.NOT_STANDING and not own_candidate.has_unanswered_nomination
     ):
         yield views.render_invitation_to_stand_for_election(
             poll, groups.get_name_unless_current_group(tx, ctx.group_or_none, election.group_id)
@@ -93,12 +94,12 @@ def _list_vacancy_items(ctx: Context, election: Election) -> Iterator[InboxItem]
     other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, election.group_id)
     for leaver, successor in zip(list_winners_who_vacated_seat(tx, election, candidates), offered, strict=False):
         deadline = min((successor.offered_at or ctx.now) + SEAT_OFFER_ACCEPTANCE_PERIOD, election.term_ends_at)
-        if successor.participant == member.participant_number:
+        if successor.participant_number == member.participant_number:
             yield views.render_seat_offer(poll, election, deadline, other_group)
         elif member.is_coordinator:
             later = candidates[candidates.index(successor) + 1 :]
             tied = [
-                candidate.name
+                candidate.participant.name
                 for candidate in later
                 if candidate.rank == successor.rank and candidate.status == CandidateStatus.STANDING
             ]

@@ -8,9 +8,7 @@ from bot.i18n import Text
 from bot.models.polls.choices import format_option_key
 from bot.rendering.role_labels import format_role
 from commands.context import Context
-from commands.offices.elections import (
-    get_latest_election_poll,
-)
+from commands.offices.elections import get_latest_election_poll
 from commands.optional.elections import commands, lookup, schemas, views
 from commands.optional.elections.handlers.details import list_election_buttons
 from commands.polls.api.results import ShowPoll
@@ -33,18 +31,18 @@ def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
     candidates = views.list_shown_candidates(entries, is_over=latest.ended_at is not None)
     holders = lookup.list_outgoing_office_holders(tx, election) if poll.ended_at is None else []
     outgoing = [member.participant_number for member in holders]
-    people = get_person_refs(ctx, {*outgoing, *(candidate.participant for candidate in candidates)})
+    people = get_person_refs(ctx, {*outgoing, *(candidate.participant_number for candidate in candidates)})
     is_member = ctx.membership_or_none is not None
     return schemas.Election(
-        role=election.awarded_role,
-        role_label=ctx.localize(format_role(election.awarded_role)),
+        role=election.role,
+        role_label=ctx.localize(format_role(election.role)),
         seats=election.seat_count,
         term_ends_at=election.term_ends_at,
-        affiliation_limit=election.affiliation_limit or None,
+        affiliation_limit=election.affiliation_limit,
         outgoing=[people[number] for number in outgoing],
         candidates=[
             schemas.Candidate(
-                person=people[candidate.participant],
+                person=people[candidate.participant_number],
                 option=format_option_key(candidate.option_number - 1) if candidate.option_number else None,
                 organisation=ctx.localize_optional(candidate.organization),
                 term_number=candidate.term_number,

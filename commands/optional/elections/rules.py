@@ -56,4 +56,4 @@ def get_time_for_counting_free_seats(election: Election, result_at: datetime) ->
 
     An election of members ends the terms that expire soon, so those seats count as free.
     """
-    return result_at + TERM_RENEWAL_PERIOD if election.awarded_role is Role.MEMBER else result_at
+    return result_at + TERM_RENEWAL_PERIOD if election.role is Role.MEMBER else result_at

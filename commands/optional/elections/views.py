@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 from functools import partial
@@ -97,7 +98,7 @@ def make_withdraw_button(poll: PollBase) -> Button:
 
 def format_elected_role_and_term_end(election: Election) -> LazyText:
     """Format the role that an election awards, with the end of its term."""
-    return with_term_end(format_role(election.awarded_role), election.term_ends_at)
+    return with_term_end(format_role(election.role), election.term_ends_at)
 
 
 def render_election_summary(election: Election, outgoing: Sequence[Member]) -> Paragraph:
@@ -139,7 +140,7 @@ def format_single_candidate_question(candidate_names: Sequence[str], election: E
     return Text(
         "Should {names} be elected as {role} until {day}?",
         names=join_and(*candidate_names),
-        role=format_role(election.awarded_role),
+        role=format_role(election.role),
         day=format_term_end(election.term_ends_at),
     )
 
@@ -147,7 +148,7 @@ def format_single_candidate_question(candidate_names: Sequence[str], election: E
 def list_shown_candidates(entries: Sequence[Candidate], *, is_over: bool) -> list[Candidate]:
     """List the candidates who are standing or were on the ballot, in order of any result."""
     listed = (entry for entry in entries if entry.option_number or (entry.is_standing and not is_over))
-    return sorted(listed, key=lambda candidate: (not candidate.rank, candidate.rank))
+    return sorted(listed, key=lambda candidate: candidate.rank or math.inf)
 
 
 def render_candidates(entries: Sequence[Candidate], *, with_statements: bool, is_over: bool) -> Iterator[Block]:
@@ -160,7 +161,7 @@ def render_candidates(entries: Sequence[Candidate], *, with_statements: bool, is
             notes.append(Text("no longer a candidate"))
         if candidate.status == CandidateStatus.FILLED_VACANCY:
             notes.append(Text("later filled a vacancy"))
-        name = Bold(format_name_or_placeholder(candidate.name))
+        name = Bold(format_name_or_placeholder(candidate.participant.name))
         title = Text("{name}: {term}.", name=name, term=join_commas(notes)) if notes else Text("{name}", name=name)
         yield Paragraph(
             join_lines(title, format_text_or_erased_placeholder(candidate.visible_statement))
@@ -240,17 +241,17 @@ def render_vacancy_notice(
     """Render the inbox item that informs coordinators of a vacancy. `tied` names others of the successor's rank."""
     text: LazyText = Text(
         "{member} has vacated a seat. It has been offered to the runner-up, {name}.",
-        member=format_name_or_placeholder(leaver.name),
-        name=Bold(successor.name),
+        member=format_name_or_placeholder(leaver.participant.name),
+        name=Bold(successor.participant.name),
     )
     if tied:
         tie = Text(
             "{name} was tied with {names}, but takes priority for having become a candidate first.",
-            name=successor.name,
+            name=successor.participant.name,
             names=join_and(*tied),
         )
         text = join_lines(text, tie)
-    key = f"{poll.key} {successor.participant}"
+    key = f"{poll.key} {successor.participant_number}"
     return InboxItem(
         with_group_name(other_group, text),
         (make_details_button(poll),),

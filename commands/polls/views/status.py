@@ -9,7 +9,7 @@ from datetime import datetime
 from bot.blocks import Quote, Tone
 from bot.i18n import LazyText, ShortDateTime, ShortDay, Text, join_and, verbatim_text
 from bot.rendering import phrases
-from bot.rendering.phrases import format_name_or_placeholder, format_text_or_erased_placeholder
+from bot.rendering.phrases import format_name_or_placeholder, format_participant, format_text_or_erased_placeholder
 from commands.polls.models import PollOutcome
 from commands.polls.rules.consensus_levels import is_adopting_designation
 from commands.polls.views import labels
@@ -67,25 +67,35 @@ def make_awaiting_determination_outcome(name: str, due_at: datetime, tie: LazyTe
     )
 
 
-def _format_determination(outcome: str, winners: Sequence[str], *, adopted: bool) -> LazyText:
+def _format_determination(decision: Decision) -> LazyText:
     """Format a consensus level with its effect: "Rough consensus for CBOR", "Adopted, with dissent"."""
-    label = format_consensus_level(outcome)
+    assert decision.outcome is not None, "the outcome was declared"
+    label = format_consensus_level(decision.outcome)
     # A casting vote names the winner, and some levels imply their effect.
-    if outcome in winners or (is_adopting_designation(outcome) is adopted and not winners):
+    if decision.outcome in decision.winning_options or (
+        is_adopting_designation(decision.outcome) is decision.is_adopted and not decision.winning_options
+    ):
         return label
-    if outcome == "dissent" and adopted:
-        return Text("{option}, with dissent", option=join_and(*winners) if winners else Text("Adopted"))
-    if winners:
-        return Text("{outcome} for {options}", outcome=label, options=join_and(*winners))
-    return Text("Adopted ({outcome})", outcome=label) if adopted else Text("Not adopted ({outcome})", outcome=label)
+    if decision.outcome == "dissent" and decision.is_adopted:
+        return Text(
+            "{option}, with dissent",
+            option=join_and(*decision.winning_options) if decision.winning_options else Text("Adopted"),
+        )
+    if decision.winning_options:
+        return Text("{outcome} for {options}", outcome=label, options=join_and(*decision.winning_options))
+    return (
+        Text("Adopted ({outcome})", outcome=label)
+        if decision.is_adopted
+        else Text("Not adopted ({outcome})", outcome=label)
+    )
 
 
 def make_set_aside_outcome(decision: Decision, appeal: AppealCase) -> PollOutcome:
     """Build the outcome of a decision that was set aside on appeal, quoting the ruling."""
-    previous = _format_determination(decision.outcome, decision.winning_options, adopted=decision.is_adopted)
+    previous = _format_determination(decision)
     ruling = Quote(
         format_text_or_erased_placeholder(appeal.response, standalone=True),
-        format_name_or_placeholder(appeal.responder_name),
+        format_participant(appeal.responder),
     )
     return PollOutcome(Text("Overturned on appeal"), _format_previous_outcome(previous), Tone.FAILURE, rationale=ruling)
 
@@ -95,7 +105,7 @@ def make_determined_outcome(decision: Decision, appeals: Sequence[AppealCase], s
 
     `supporter_count` belongs to the appeal that is gathering support, and includes the appellant.
     """
-    label = _format_determination(decision.outcome, decision.winning_options, adopted=decision.is_adopted)
+    label = _format_determination(decision)
     active = [appeal for appeal in appeals if appeal.state != AppealStatus.LAPSED]
     text = (
         _format_appeal_status(decision, max(active, key=_get_appeal_priority), supporter_count)
@@ -110,10 +120,10 @@ def make_determined_outcome(decision: Decision, appeals: Sequence[AppealCase], s
         label = Text("{outcome} (under appeal)", outcome=label)
         tone = Tone.WARNING
     # Whoever changed the outcome after a challenge wrote the current rationale.
-    author = next((appeal.responder_name for appeal in active if appeal.response_seq == decision.rationale_seq), None)
+    author = next((appeal.responder for appeal in active if appeal.response_seq == decision.rationale_seq), None)
     rationale = Quote(
         format_text_or_erased_placeholder(decision.rationale, standalone=True),
-        format_name_or_placeholder(author or decision.declarer_name),
+        format_participant(author or decision.declarer),
     )
     return PollOutcome(label, text, tone, decision.is_adopted, rationale if decision.rationale_seq else None)
 
@@ -139,7 +149,7 @@ def add_multipart_determination(
         return replace(outcome, consensus_level_summary=levels)
     rationale = Quote(
         format_text_or_erased_placeholder(decision.rationale, standalone=True),
-        format_name_or_placeholder(decision.declarer_name),
+        format_participant(decision.declarer),
     )
     text = outcome.explanation
     # Otherwise later determinations would be attributed to the wrong person.
@@ -150,6 +160,7 @@ def add_multipart_determination(
 
 def make_superseded_outcome(previous: PollOutcome, decision: Decision) -> PollOutcome:
     """Build the outcome of a decision that a later decision has replaced."""
+    assert decision.replaced_by_number is not None
     label = Text("Superseded by D-{later}", later=decision.replaced_by_number)
     return replace(
         previous,
@@ -169,13 +180,13 @@ def _format_previous_outcome(label: LazyText) -> LazyText:
 
 def format_determiner_name(decision: Decision) -> LazyText:
     """Format the name of the person who determined a decision, or "A facilitator" if no person did."""
-    return format_name_or_placeholder(decision.declarer_name) if decision.declarer_number else Text("A facilitator")
+    return format_participant(decision.declarer) if decision.declarer else Text("A facilitator")
 
 
 def _format_determined_by(decision: Decision) -> LazyText:
-    sentence = Text("Determined by {name}.", name=format_name_or_placeholder(decision.declarer_name))
+    sentence = Text("Determined by {name}.", name=format_participant(decision.declarer))
     until = decision.challenge_until
-    if not decision.declarer_number:
+    if decision.declarer is None:
         sentence = Text("No objections were raised by {day}.", day=ShortDay(decision.decided_at))
     if until is None:
         return sentence
@@ -183,7 +194,7 @@ def _format_determined_by(decision: Decision) -> LazyText:
 
 
 def _format_appeal_status(decision: Decision, appeal: AppealCase, supporter_count: int) -> LazyText:
-    appellant = format_name_or_placeholder(appeal.appellant_name)
+    appellant = format_participant(appeal.appellant)
     date = ShortDateTime(appeal.due_at or decision.changed_at)
     match AppealStatus(appeal.state):
         case AppealStatus.OPEN if appeal.is_settled:

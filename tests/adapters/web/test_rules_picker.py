@@ -7,7 +7,6 @@ from html import unescape
 
 import pytest
 
-from bot.models.charters import parse_stored_charter
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import format_charter_title
@@ -19,7 +18,7 @@ from tests.support.web.site import Site
 
 
 async def get_preset_in_force(site: Site) -> str:
-    return parse_stored_charter((await site.world.read_db(lambda tx: charters.get_current(tx, 1))).rules).preset
+    return (await site.world.read_db(lambda tx: charters.get_current(tx, 1))).rules.preset
 
 
 @pytest.mark.fuzz

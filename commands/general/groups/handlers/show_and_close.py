@@ -11,7 +11,6 @@ from bot.framework.calls import button_for
 from bot.framework.events import GroupClosing
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
-from bot.models.charters import parse_stored_charter
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
 from bot.rendering import phrases
@@ -46,7 +45,7 @@ def show_group(ctx: Context, command: ShowGroup) -> Reply:
     group = ctx.group
     description = groups.get_group_row(tx, group.id).description
     voter_count = voter_rolls.count_eligible_voters(tx, group.id).total()
-    charter = parse_stored_charter(charters.get_current(tx, group.id).rules)
+    charter = charters.get_current(tx, group.id).rules
     method_line = views.format_decision_method(voter_count, charter)
     overview: list[Block] = []
     if ctx.membership_or_none is None or group.status is GroupStatus.CLOSED:

@@ -16,7 +16,6 @@ from bot.framework.calls import button_for, by_number
 from bot.framework.router import CommandRouter
 from bot.i18n import LazyText, Plural, ShortDay, Text
 from bot.models.audit_chain import AuditValue, format_timestamp
-from bot.models.charters import parse_stored_charter
 from bot.models.delivery_log import Speed
 from bot.models.interactions import Reply
 from bot.models.members import Role
@@ -166,7 +165,7 @@ def _format_change(kind: str, *, is_proxy: bool, is_for_stand_in: bool) -> Text:
 
 def _get_max_proxies(ctx: Context) -> int:
     """Return how many proxies a member may hold in any kind of poll under the group's charter."""
-    charter = parse_stored_charter(charters.get_current(ctx.tx, ctx.group.id).rules)
+    charter = charters.get_current(ctx.tx, ctx.group.id).rules
     return max(charter.get_policy(kind).proxies or 0 for kind in ("", *charter.policies_by_poll_kind))
 
 

@@ -597,7 +597,7 @@ def _list_disclosure_rows(disclosed: ProfileDisclosures, *, is_own: bool) -> lis
 def _render_contacts(disclosed: ProfileDisclosures) -> Iterable[Block]:
     return render_contacts(
         [
-            (verbatim_text(row.poll_short_id) if row.poll_id else None, row.answered_at, row.text)
+            (verbatim_text(row.poll_short_id) if row.poll_short_id else None, row.answered_at, row.text)
             for row in disclosed.contacts
         ]
     )

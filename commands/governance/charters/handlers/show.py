@@ -12,7 +12,7 @@ from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
 from bot.i18n import LazyText, Text
-from bot.models.charters import Charter, parse_stored_charter
+from bot.models.charters import Charter
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import format_charter_title
@@ -45,7 +45,7 @@ def show_charter(ctx: Context, command: ShowCharter) -> Reply:
         if command.version not in versions:
             raise not_found_error(Text("Version {version} of the charter was not found.", version=command.version))
         selected = versions[command.version]
-    charter = parse_stored_charter(selected.rules)
+    charter = selected.rules
     assert selected.version is not None
     assert selected.adopted_at is not None
     if not command.all_ and selected.id == stored.id:
@@ -62,7 +62,7 @@ def show_charter(ctx: Context, command: ShowCharter) -> Reply:
             is_coordinator=ctx.is_coordinator,
         )
     history = [
-        (adopted.version, format_charter_title(parse_stored_charter(adopted.rules)), adopted.adopted_at)
+        (adopted.version, format_charter_title(adopted.rules), adopted.adopted_at)
         for adopted in charters.list_adopted(ctx.tx, ctx.group.id)
         if adopted.version is not None and adopted.adopted_at is not None
     ]
@@ -99,7 +99,7 @@ def _show_preset(ctx: Context, command: ShowCharter, stored: StoredCharter) -> R
         command.preset,
         describe_quorum(ctx, command.preset),
         list(load_presets().values()),
-        parse_stored_charter(stored.rules),
+        stored.rules,
         can_propose=can_use_command(ctx, get_signature(ProposeCharter)),
         in_full=command.all_,
     )
@@ -111,6 +111,6 @@ def get_charter_poll_details(ctx: Context, poll: Poll) -> RelatedDetails:
     if stored is None:
         return RelatedDetails()
     read = button_for(
-        Text("View these rules"), partial(ShowCharter, preset=unparsed(stored.preset_name), all_=True), ctx.group.id
+        Text("View these rules"), partial(ShowCharter, preset=unparsed(stored.rules.preset), all_=True), ctx.group.id
     )
     return RelatedDetails(buttons=(read,))

@@ -68,7 +68,7 @@ from commands.polls.api.opening import group_rules
 from storage import audit
 from storage.account import change_notices, delivery_log, notifications
 from storage.decisions import appeals, decisions
-from storage.decisions.appeals import AppealCaseRow, AppealStatus
+from storage.decisions.appeals import AppealCase, AppealStatus, AppealSupporter
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
 from storage.members import memberships
@@ -100,6 +100,7 @@ def respond_to_challenge(ctx: Context, command: RespondToChallenge) -> Reply:
     """Respond to all open challenges by maintaining or changing the outcome, and notify the challengers."""
     decision = command.decision
     tx = ctx.tx
+    assert decision.outcome is not None, "only a declared outcome can be challenged"
     before = DeterminedOutcome(decision.outcome, decision.is_adopted, decision.winning_options)
     ctx = make_party_context(ctx, decision)
     designation = command.designation.removeprefix(cards.UNCHANGED_DESIGNATION_MARKER) or decision.outcome
@@ -115,17 +116,18 @@ def respond_to_challenge(ctx: Context, command: RespondToChallenge) -> Reply:
     rationale = command.text if changed else ""
     seq = audit.log_event(ctx, "decision.challenge_answered", decision, facts, answer=command.text, rationale=rationale)
     challenges = filter_open_challenges_and_appeals(list_current_challenges_and_appeals(tx, decision))
+    responder = memberships.get_participant(ctx.tx, ctx.group.id, ctx.membership.participant_number)
     for case in challenges:
         status = AppealStatus.OUTCOME_CHANGED if changed else AppealStatus.MAINTAINED
-        appeals.record_response(tx, case.id, status, ctx.membership.participant_number, seq)
-    row = decisions.get_row_for_edit(tx, decision, seq, ctx.now)
-    row.appeal_until = until
+        case.record_response(status, responder, seq)
+    decision.mark_changed(seq, ctx.now)
+    decision.appeal_until = until
     if changed:
-        row.outcome = after.designation
-        row.is_adopted = after.is_adopted
-        row.winning_options = after.winning_options
-        row.rationale_seq = seq
-        row.decided_at = ctx.now
+        decision.outcome = after.designation
+        decision.is_adopted = after.is_adopted
+        decision.winning_options = after.winning_options
+        decision.rationale_seq = seq
+        decision.decided_at = ctx.now
     recompute_decision_status(ctx, decision, seq)
     if changed:
         results.announce_changed_outcome(ctx, get_decision_poll(tx, decision))
@@ -138,7 +140,7 @@ def respond_to_challenge(ctx: Context, command: RespondToChallenge) -> Reply:
     outcome = results.get_outcome(tx, get_decision_poll(tx, decision)).label
     return Reply.from_text(
         cards.format_challenge_response_confirmation(
-            outcome, [case.appellant_name for case in challenges], changed=changed
+            outcome, [case.appellant.name for case in challenges], changed=changed
         )
     ).followed_by(*_render_forecast(ctx, person_ids, until))
 
@@ -154,11 +156,10 @@ def _render_forecast(ctx: Context, person_ids: list[int], deadline: datetime | N
 def accept_challenge_response(ctx: Context, command: AcceptChallengeResponse) -> Reply:
     """Settle the caller's challenge by accepting the response to it."""
     decision = command.decision
-    tx = ctx.tx
     ctx = make_party_context(ctx, decision)
     seq = audit.log_event(ctx, "decision.response_accepted", decision)
     for case in filter(is_challenge_response_awaiting_acceptance, list_own_challenges_and_appeals(ctx, decision)):
-        appeals.settle_case(tx, case.id)
+        case.is_settled = True
     recompute_decision_status(ctx, decision, seq)
     return Reply.from_text(Text("You have accepted the response to your challenge."))
 
@@ -180,7 +181,7 @@ def appeal_outcome(ctx: Context, command: AppealOutcome) -> Reply:
     facts = {"to": stage.deciding_body} if stage.deciding_body else {}
     seq = audit.log_event(ctx, "decision.appealed", decision, facts, reason=command.reason)
     for case in list_own_challenges_and_appeals(ctx, decision):
-        appeals.settle_case(tx, case.id)
+        case.is_settled = True
     due_at = _compute_ruling_deadline(ctx, stage) if stage.min_supporters == 1 else None
     _add_appeal_case(ctx, decision, seq, level, stage, due_at)
     recompute_decision_status(ctx, decision, seq)
@@ -222,13 +223,18 @@ def support_appeal(ctx: Context, command: SupportAppeal) -> Reply:
         if case.state == AppealStatus.GATHERING_SUPPORT
     )
     seq = audit.log_event(ctx, "decision.appeal_supported", decision)
-    appeals.add_supporter(tx, appeal.id, ctx.membership.participant_number)
+    tx.add(
+        AppealSupporter(
+            case_id=appeal.id, group_id=appeal.group_id, participant_number=ctx.membership.participant_number
+        )
+    )
     count = 1 + len(appeals.list_case_supporters(tx, appeal.id))
     reply = Reply.from_text(phrases.format_supporter_count(count, appeal.required_supporter_count))
     if count >= appeal.required_supporter_count:
         stages = list_appeal_stages(group_rules.get_poll_policy(tx, get_decision_poll(tx, decision)).appeal_stages)
         due_at = _compute_ruling_deadline(ctx, stages[appeal.level - 1])
-        appeals.set_case_status(tx, appeal.id, AppealStatus.OPEN, due_at)
+        appeal.state = AppealStatus.OPEN
+        appeal.due_at = due_at
         LAPSE_APPEALS_JOB.cancel(tx, decision)
         person_ids, _ = _request_ruling(ctx, decision)
         reply = reply.followed_by(*_render_forecast(ctx, person_ids, due_at))
@@ -253,18 +259,20 @@ def decide_appeal(ctx: Context, command: DecideAppeal) -> Reply:
     }
     seq = audit.log_event(ctx, "decision.appeal_decided", decision, facts, answer=command.text)
     confirmed = ruling is AppealRuling.CONFIRMED
-    appeals.record_response(tx, appeal.id, AppealStatus(ruling), ctx.membership.participant_number, seq)
+    responder = memberships.get_participant(ctx.tx, ctx.group.id, ctx.membership.participant_number)
+    appeal.record_response(AppealStatus(ruling), responder, seq)
     if confirmed and not can_appeal_further(tx, decision):
-        appeals.settle_case(tx, appeal.id)
-    decisions.get_row_for_edit(tx, decision, seq, ctx.now).appeal_until = until
+        appeal.is_settled = True
+    decision.mark_changed(seq, ctx.now)
+    decision.appeal_until = until
     recompute_decision_status(ctx, decision, seq)
     appellant = memberships.find_latest_by_number(tx, decision.group_id, appeal.appellant_number)
     person_ids = [appellant.person_id] if appellant is not None and appellant.keeps_standing else []
-    change_notices.add_change_notice(ctx, seq, decision.question, person_ids, speed=Speed.AT_ONCE)
+    change_notices.add_change_notice(ctx, seq, decision.poll.question, person_ids, speed=Speed.AT_ONCE)
     if not confirmed:
         results.announce_changed_outcome(ctx, get_decision_poll(tx, decision))
     return Reply.from_parts(
-        cards.format_appeal_ruling_confirmation(appeal.appellant_name, confirmed=confirmed),
+        cards.format_appeal_ruling_confirmation(appeal.appellant.name, confirmed=confirmed),
         *forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, ignores_holiday=True).render(),
     )
 
@@ -294,7 +302,7 @@ def _add_appeal_case(
     due_at: datetime | None,
 ) -> None:
     """Add a challenge (level 0) or an appeal, and schedule a notice to the caller for its deadline."""
-    row = AppealCaseRow(
+    row = AppealCase(
         group_id=decision.group_id,
         decision_id=decision.id,
         level=level,
@@ -333,10 +341,11 @@ def recompute_decision_status(ctx: Context, decision: Decision, seq: int) -> Non
             if any(map(is_challenge_response_awaiting_acceptance, cases))
             else DecisionStatus.IN_FORCE
         )
-    decisions.get_row_for_edit(ctx.tx, decision, seq, ctx.now).state = status
+    decision.mark_changed(seq, ctx.now)
+    decision.state = status
     if status is DecisionStatus.SET_ASIDE:
         suspend_action_items(ctx, decision)
-    outbox.refresh_cards(ctx.tx, "poll card", decision.poll_key)
+    outbox.refresh_cards(ctx.tx, "poll card", decision.poll.key)
     _restore_superseded(ctx, decision)
 
 
@@ -360,9 +369,9 @@ def _restore_superseded(ctx: Context, changed: Decision) -> None:
                     )
                     else DecisionStatus.IN_FORCE
                 )
-                row = decisions.get_row_for_edit(tx, decision, seq, ctx.now)
-                row.state = status
-                row.replaced_by_id = None
+                decision.mark_changed(seq, ctx.now)
+                decision.state = status
+                decision.replaced_by_id = None
             ctx.emit_event(DecisionSuspensionEnded(first.id))
             results.announce_changed_outcome(ctx, get_decision_poll(tx, first))
-            outbox.refresh_cards(tx, "poll card", first.poll_key)
+            outbox.refresh_cards(tx, "poll card", first.poll.key)

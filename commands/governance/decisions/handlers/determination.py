@@ -39,8 +39,9 @@ from storage.db import short_ids
 from storage.db.base import format_short_id
 from storage.db.normalize import normalize_name
 from storage.decisions import decisions, implementation
-from storage.decisions.decisions import Decision, DecisionRow, DecisionStatus
+from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
+from storage.members import memberships
 from storage.polls import binding_polls, closed, pending_outcomes, polls
 from storage.polls.polls import Poll, PollBase
 from storage.polls.states import PollStatus
@@ -143,13 +144,13 @@ def _add_decisions(
     seq: int,
     *,
     is_adopted: bool = True,
-) -> list[DecisionRow]:
+) -> list[Decision]:
     """Add a decision for each poll or item, with the winners of its vote, and return the rows.
 
     If adopted, a multipart poll gets a status request, and so does a single poll that has action items.
     """
     rows = [
-        DecisionRow(
+        Decision(
             key=ctx.generate_key(),
             group_id=poll.group_id,
             poll_id=poll.id,
@@ -312,16 +313,14 @@ def store_determination(
         challenge_until: The deadline for challenges, or None if there is none.
         set_aside: A decision that was set aside, which is updated instead of adding a new one.
     """
-    rows = (
-        [decisions.get_row_for_edit(ctx.tx, set_aside, seq, ctx.now)]
-        if set_aside
-        else _add_decisions(ctx, decided_polls, number, seq)
-    )
+    rows = [set_aside] if set_aside else _add_decisions(ctx, decided_polls, number, seq)
+    declarer = memberships.get_participant(ctx.tx, ctx.group.id, ctx.membership.participant_number)
     for row in rows:
+        row.mark_changed(seq, ctx.now)
         row.outcome = outcome.designation
         row.is_adopted = outcome.is_adopted
         row.winning_options = outcome.winning_options
-        row.declarer_number = ctx.membership.participant_number
+        row.declarer = declarer
         row.rationale_seq = seq
         row.challenge_until = challenge_until
         row.state = DecisionStatus.IN_FORCE
@@ -349,8 +348,8 @@ def add_multipart_decision_if_complete(
     if len(item_decisions) < sum(item.state == PollStatus.CLOSED for item in polls.list_poll_items(ctx.tx, parent.id)):
         return
     (row,) = _add_decisions(ctx, [parent], item_decisions[0].number, seq)
-    row.declarer_number = ctx.membership.participant_number
-    row.rationale_seq = seq if has_rationale else 0
+    row.declarer = memberships.get_participant(ctx.tx, ctx.group.id, ctx.membership.participant_number)
+    row.rationale_seq = seq if has_rationale else None
     row.challenge_until = challenge_until
     pending_outcomes.clear_pending(ctx.tx, parent.id)
     results.announce_changed_outcome(ctx, parent)

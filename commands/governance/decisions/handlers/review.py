@@ -27,7 +27,7 @@ from commands.governance.decisions.permissions import (
 from commands.polls.api import results
 from storage import audit
 from storage.account import delivery_log
-from storage.decisions import appeals, decisions, implementation
+from storage.decisions import appeals, decisions
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
 from storage.members import memberships
@@ -39,11 +39,11 @@ router = CommandRouter()
 def add_minority_view(ctx: Context, command: AddMinorityView) -> Reply:
     """Record the caller's minority view on a decision, replacing their previous one."""
     decision = command.decision
-    views = {view.participant_number: view.text for view in appeals.list_minority_views(ctx.tx, decision.id)}
+    views = {view.author_number: view.text for view in appeals.list_minority_views(ctx.tx, decision.id)}
     require_change(views.get(ctx.membership.participant_number), command.text)
     seq = audit.log_event(ctx, "decision.minority_view_added", decision, text=command.text)
     appeals.set_minority_view(ctx.tx, decision.id, decision.group_id, ctx.membership.participant_number, seq)
-    decisions.get_row_for_edit(ctx.tx, decision, seq, ctx.now)
+    decision.mark_changed(seq, ctx.now)
     return Reply.from_text(Text("Your minority view has been recorded: “{text}”", text=command.text))
 
 
@@ -63,7 +63,7 @@ def undo_delete_minority_view(ctx: Context, saved: DeletedMinorityView) -> Reply
         raise undo_conflict_error()
     seq = audit.log_event(ctx, "decision.minority_view_added", decision, {"restores": saved.text_seq})
     appeals.set_minority_view(ctx.tx, decision.id, decision.group_id, author, saved.text_seq)
-    decisions.get_row_for_edit(ctx.tx, decision, seq, ctx.now)
+    decision.mark_changed(seq, ctx.now)
     return Reply.from_text(Text("Your minority view is visible again."))
 
 
@@ -82,8 +82,8 @@ def delete_minority_view(ctx: Context, command: DeleteMinorityView) -> Reply:
     undo = make_undo_buttons(ctx, DeleteMinorityView, DeletedMinorityView(decision.key, view.seq))
     ctx.tx.delete(view)
     seq = audit.log_event(ctx, "decision.minority_view_deleted", decision)
-    decisions.get_row_for_edit(ctx.tx, decision, seq, ctx.now)
-    subject = Text("Your minority view on “{question}”", question=decision.question)
+    decision.mark_changed(seq, ctx.now)
+    subject = Text("Your minority view on “{question}”", question=decision.poll.question)
     return Reply(render_undoable_change(Text("Deleted:"), subject, buttons=undo))
 
 
@@ -96,7 +96,8 @@ def schedule_decision_review(ctx: Context, command: ScheduleDecisionReview) -> R
         raise invalid_argument_error("when", Text("That date is in the past. Choose a future date."))
     require_change(decision.review_at, when)
     seq = audit.log_event(ctx, "decision.review_scheduled", decision, {"review": audit_chain.format_timestamp(when)})
-    decisions.get_row_for_edit(ctx.tx, decision, seq, ctx.now).review_at = when
+    decision.mark_changed(seq, ctx.now)
+    decision.review_at = when
     for membership in memberships.list_facilitators(ctx.tx, decision.group_id):
         delivery_log.schedule_notification_planning(ctx.tx, membership.person_id, when)
     return Reply.from_text(Text("This decision is scheduled for review on {day}.", day=ShortDay(when)))
@@ -128,12 +129,12 @@ def supersede_decision(ctx: Context, command: SupersedeDecision) -> Reply:
     ]
     suspend_action_items(ctx, decision, item_decisions)
     for affected in (decision, *item_decisions):  # Items are superseded together with their parent.
-        row = decisions.get_row_for_edit(ctx.tx, affected, seq, ctx.now)
-        row.state = DecisionStatus.SUPERSEDED
-        row.replaced_by_id = later.id
-    implementation.request_status_update(ctx.tx, decision.id, None)
+        affected.mark_changed(seq, ctx.now)
+        affected.state = DecisionStatus.SUPERSEDED
+        affected.replaced_by_id = later.id
+    decision.status_requested_at = None
     results.announce_changed_outcome(ctx, get_decision_poll(ctx.tx, decision))
-    outbox.refresh_cards(ctx.tx, "poll card", decision.poll_key)
+    outbox.refresh_cards(ctx.tx, "poll card", decision.poll.key)
     return Reply.from_text(
-        Text("“{earlier}” has been superseded by “{later}”.", later=later.question, earlier=decision.question)
+        Text("“{earlier}” has been superseded by “{later}”.", later=later.poll.question, earlier=decision.poll.question)
     )

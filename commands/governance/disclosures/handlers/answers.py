@@ -23,7 +23,7 @@ from commands.governance.disclosures.lookup import find_previous_answer, list_ow
 from commands.governance.disclosures.permissions import POLL_QUESTIONS, require_can_answer
 from storage import disclosures
 from storage.charters import policies
-from storage.disclosures import DisclosureRow
+from storage.disclosures import Disclosure
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
@@ -65,7 +65,7 @@ def disclose(ctx: Context, command: Disclose) -> Reply:
 
 
 def _require_below_answer_limit(ctx: Context, question: DisclosureQuestion, poll: Poll) -> None:
-    own = disclosures.list_rows(ctx.tx, question, poll.group_id, [ctx.membership.participant_number], poll.id)
+    own = disclosures.list_for_question(ctx.tx, question, poll.group_id, [ctx.membership.participant_number], poll.id)
     if len(own) >= MAX_ANSWERS_PER_POLL:
         raise CommandError(
             Text("You have reached the limit of {maximum} answers to this question for one poll.", maximum=len(own))
@@ -79,9 +79,9 @@ def ask_proposer(ctx: Context, poll: Poll) -> Iterator[Block]:
     """
     policy = policies.get_policy(ctx.tx, poll.group_id)
     for question in filter(policy.asks, PROPOSER_QUESTIONS):
-        row = DisclosureRow(
+        row = Disclosure(
             group_id=poll.group_id,
-            participant=poll.proposer_number,
+            author_number=poll.proposer_number,
             question=question,
             poll_id=poll.id,
             prompt=policy.proposal_question if question is DisclosureQuestion.PROPOSAL else "",
@@ -100,11 +100,11 @@ def withdraw_assurances(ctx: Context, poll: Poll) -> list[Block]:
     """
     blocks: list[Block] = []
     for question in PROPOSER_QUESTIONS:
-        for row in disclosures.list_rows(ctx.tx, question, poll.group_id, None, poll.parent_id or poll.id):
-            if row.is_answered and row.choice in ("", DisclosureChoice.NONE):
+        for row in disclosures.list_for_question(ctx.tx, question, poll.group_id, None, poll.parent_id or poll.id):
+            if row.is_answered and row.choice in (None, DisclosureChoice.NONE):
                 blocks += _ask_again(ctx, poll, row)
     for poll_id in {poll.id, poll.parent_id or poll.id}:
-        for row in disclosures.list_rows(ctx.tx, DisclosureQuestion.JURISDICTION, poll.group_id, None, poll_id):
+        for row in disclosures.list_for_question(ctx.tx, DisclosureQuestion.JURISDICTION, poll.group_id, None, poll_id):
             if row.choice == DisclosureChoice.COMPATIBLE:
                 ctx.tx.delete(row)
                 text = Text(
@@ -115,14 +115,14 @@ def withdraw_assurances(ctx: Context, poll: Poll) -> list[Block]:
     return blocks
 
 
-def _ask_again(ctx: Context, poll: Poll, row: DisclosureRow) -> list[Block]:
-    row.sqlmodel_update({"choice": "", "text": "", "seq": 0, "answered_at": None, "requested_at": ctx.now})
+def _ask_again(ctx: Context, poll: Poll, row: Disclosure) -> list[Block]:
+    row.sqlmodel_update({"choice": None, "text": "", "seq": None, "answered_at": None, "requested_at": ctx.now})
     text = Text(
         "The text has changed, so the proposer needs to answer this again: {question}",
         question=views.format_prompt(row),
     )
     blocks: list[Block] = [Paragraph(text)]
-    if row.participant == ctx.membership.participant_number:
+    if row.author_number == ctx.membership.participant_number:
         key = polls.get_parent_poll(ctx.tx, poll).key
         blocks.append(ButtonRow((make_disclose_button(row.question, poll.group_id, key),)))
     return blocks

@@ -9,7 +9,7 @@ from typing import Any
 
 from bot.errors import CommandError
 from bot.i18n import Text, verbatim_text
-from bot.models.disclosures import CHOICES_BY_QUESTION, DisclosureQuestion
+from bot.models.disclosures import CHOICES_BY_QUESTION, DisclosureChoice, DisclosureQuestion
 from bot.models.interactions import FieldType, Form, FormField, Suggestion
 from bot.rendering.disclosure_labels import CHOICE_LABELS, QUESTION_LABELS
 from commands.context import Context
@@ -67,7 +67,7 @@ def _parse_entered_answer(ctx: Context, question: DisclosureQuestion, raw: str, 
     with suppress(CommandError):  # The form has been refused, and shows that error itself.
         return rules.parse_answer(question, raw, entered.jurisdiction, entered.text)
     return (
-        entered._replace(choice=raw)
+        entered._replace(choice=DisclosureChoice(raw))
         if raw in CHOICES_BY_QUESTION[question]
         else entered._replace(text=entered.text or raw)
     )
@@ -103,7 +103,7 @@ def _iter_fields(
             hint=views.AUDIENCE_NOTICES[question],
             field_type=FieldType.RADIO if choices else field.field_type,
             choices=tuple(Suggestion(choice.value, CHOICE_LABELS[choice]) for choice in choices),
-            value=answer.choice if choices else answer.text or field.value,
+            value=(answer.choice or "") if choices else answer.text or field.value,
         )
     if (field := generated.get("note")) and (rules.takes_note(question) or field.value):
         yield replace(field, value=answer.text) if rules.takes_note(question) else field

@@ -127,7 +127,7 @@ def request_newcomer_statements(ctx: Context, event: MembersChanged) -> None:
     group = ctx.group_or_none
     if group is None or not policies.get_policy(tx, group.id).asks(_INTEREST):
         return
-    rows = disclosures.list_rows(tx, _INTEREST, group.id, event.participant_numbers, None)
-    newcomers = sorted({*event.participant_numbers} - {row.participant for row in rows if row.is_answered})
+    rows = disclosures.list_for_question(tx, _INTEREST, group.id, event.participant_numbers, None)
+    newcomers = sorted({*event.participant_numbers} - {row.author_number for row in rows if row.is_answered})
     disclosures.request_statements(tx, group.id, newcomers, ctx.now)
     delivery_log.schedule_participant_notification_planning(tx, group.id, newcomers, ctx.now)

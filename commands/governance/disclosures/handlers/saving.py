@@ -11,7 +11,7 @@ from bot.models.disclosures import DisclosureQuestion
 from commands.context import Context
 from commands.governance.disclosures.rules import Answer
 from storage import audit
-from storage.disclosures import DisclosureRow
+from storage.disclosures import Disclosure
 from storage.engine import outbox
 from storage.polls.polls import Poll
 
@@ -33,16 +33,16 @@ def save_answer(
     question: DisclosureQuestion,
     poll: Poll | None,
     answer: Answer,
-    previous: DisclosureRow | None,
-) -> DisclosureRow:
+    previous: Disclosure | None,
+) -> Disclosure:
     """Store the caller's answer in place of `previous`, and log it.
 
     Raises:
         CommandError: The caller has used up the daily quota.
     """
-    row = DisclosureRow(
+    row = Disclosure(
         group_id=ctx.group.id,
-        participant=ctx.membership.participant_number,
+        author_number=ctx.membership.participant_number,
         question=question,
         poll_id=poll.id if poll else None,
         prompt=previous.prompt if previous else "",
@@ -51,13 +51,13 @@ def save_answer(
     )
     require_remaining_quota(ctx, _QUOTA)
     facts: dict[str, AuditValue] = {
-        "participant": row.participant,
+        "participant": row.author_number,
         "question": row.prompt or question.value,
     }
     kind = _INTEREST_AUDIT_KIND if question is DisclosureQuestion.INTEREST else _ANSWER_AUDIT_KIND
-    subject = poll or audit.AuditSubject(row.group_id, f"#{row.participant}")
+    subject = poll or audit.AuditSubject(row.group_id, f"#{row.author_number}")
     row.seq = audit.log_event(
-        ctx, kind, subject, facts, jurisdiction=row.jurisdiction, choice=row.choice, text=row.text
+        ctx, kind, subject, facts, jurisdiction=row.jurisdiction, choice=row.choice or "", text=row.text
     )
     if previous is not None:
         ctx.tx.delete(previous)

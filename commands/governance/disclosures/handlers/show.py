@@ -46,7 +46,8 @@ def show_pending_questions(ctx: Context) -> Reply | None:
             (make_disclose_button(row.question, group_id, row.poll_key),),
         )
         for row in reversed(disclosures.list_for_participant(ctx.tx, group_id, ctx.membership.participant_number))
-        if row.requested_at and row.is_poll_unfinished and (row.prompt or policy.asks(row.question))
+        if row.poll_key and row.poll_short_id and row.is_poll_unfinished
+        if row.requested_at and (row.prompt or policy.asks(row.question))
     )
     blocks: list[Block] = [Heading(Text("Disclosures"))]
     for prompt, buttons in pending[:MAX_PENDING_QUESTIONS]:

@@ -64,10 +64,10 @@ def prefill_election_form(ctx: Context, arguments: Mapping[str, Any], form: Form
     call = binding_polls.find_latest_by_subject(ctx.tx, elections.NOMINATION_BINDING_POLL_KIND, election.key)
     values = {
         "question": (call or poll).question,
-        "role": election.role,
+        "role": election.role.value,
         "seats": str(election.seat_count),
         "until": f"{election.term_ends_at:%Y-%m-%d}",
-        "per_organisation": str(election.affiliation_limit),
+        "per_organisation": str(election.affiliation_limit or 0),
     }
     return form.map_fields(
         lambda field: field if field.name in arguments else replace(field, value=values.get(field.name, field.value))
@@ -90,10 +90,10 @@ def open_election(ctx: Context, command: OpenElection) -> Reply:
     election = Election(
         key=ctx.generate_key(),
         group_id=ctx.group.id,
-        role=role.value,
+        role=role,
         seat_count=command.seats,
         term_ends_at=term_ends_at,
-        affiliation_limit=command.per_organisation or 0,
+        affiliation_limit=command.per_organisation or None,
     )
     closes_at = command.closes or end_of_day(ctx.now, ctx.group.timezone, DEFAULT_NOMINATION_DAYS)
     return _open_nominations(ctx, election, command.question, closes_at)
@@ -102,7 +102,7 @@ def open_election(ctx: Context, command: OpenElection) -> Reply:
 def _inherit_settings(ctx: Context, command: OpenElection, original: Election) -> OpenElection:
     """Complete a request with the role and the seats of the election that it repeats."""
     if "role" not in ctx.given_params:
-        command = replace(command, role=ElectedRole(original.role))
+        command = replace(command, role=ElectedRole(original.role.value))
     if "seats" not in ctx.given_params:
         command = replace(command, seats=original.seat_count)
     if command.per_organisation is None:
@@ -154,8 +154,7 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
     outgoing = _list_ending_terms(tx, election, result_at)
     is_established = group.status is not GroupStatus.FORMING
     is_guarded = (
-        election.awarded_role is Role.COORDINATOR or offices.has_electoral_mandate(member, ctx.now)
-        for member in outgoing
+        election.role is Role.COORDINATOR or offices.has_electoral_mandate(member, ctx.now) for member in outgoing
     )
     is_short = is_short_nomination_period(ctx.now, closes_at)
     if is_established and is_short and any(is_guarded):
@@ -173,7 +172,7 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
         if latest.ended_at is None or binding_polls.has_unbroken_tie(tx, latest):
             text = Text("An election for this role is already in progress.")
             raise CommandError(text, buttons=(views.make_details_button(latest),))
-    if is_established and is_short and not passes_guard(offices.require_can_appoint, ctx, election.awarded_role):
+    if is_established and is_short and not passes_guard(offices.require_can_appoint, ctx, election.role):
         text = Text("This group’s coordinators are elected by its members. Allow at least one week for nominations.")
         raise invalid_argument_error("closes", text)
     poll = opening.open_nominations(
@@ -185,7 +184,7 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
     for member in outgoing:
         elections.add_candidate(tx, election, member.participant_number, ctx.now).is_term_at_stake = True
     facts = {
-        **terms_of_office.Office(election.awarded_role, election.term_ends_at).audit_facts,
+        **terms_of_office.Office(election.role, election.term_ends_at).audit_facts,
         "seats": election.seat_count,
     }
     if election.affiliation_limit:
@@ -194,7 +193,7 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
     invited = set(memberships.list_active_person_ids(tx, group.id)) - {ctx.person.id}
     # Nobody is invited to stand for a lower role.
     officers = memberships.list_facilitators(tx, group.id)
-    invited -= {member.person_id for member in officers if member.role.rank > election.awarded_role.rank}
+    invited -= {member.person_id for member in officers if member.role.rank > election.role.rank}
     delivery_log.schedule_bulk_notification_planning(tx, sorted(invited), ctx.now)
     if len(invited) > forecast.MAX_RECIPIENTS:  # Looking for those who are not reached would hold up other commands.
         planned = forecast.Forecast(ctx.now, len(invited))
@@ -206,9 +205,7 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
 def _list_ending_terms(tx: UnitOfWork, election: Election, result_at: datetime) -> list[memberships.Member]:
     """List the holders whose seats are up for election. Holders without an end date keep theirs."""
     holders = (
-        member
-        for member in memberships.list_with_term_end(tx, election.group_id)
-        if member.role is election.awarded_role
+        member for member in memberships.list_with_term_end(tx, election.group_id) if member.role is election.role
     )
     return [
         member for member in holders if member.term_ends_at and member.term_ends_at <= result_at + TERM_RENEWAL_PERIOD
@@ -235,17 +232,13 @@ def add_candidacy(ctx: Context, poll: Poll, statement: str) -> Reply:
     require_change(before, (CandidateStatus.STANDING, statement, organization, term))
     require_room_for_candidate_on_ballot(candidates, existing)
     require_nomination_quota(ctx)
-    row = (
-        elections.get_candidate_row(tx, existing)
-        if existing
-        else elections.add_candidate(tx, election, member.participant_number, ctx.now)
-    )
-    if row.status in (CandidateStatus.NONE, CandidateStatus.DECLINED):
-        row.entered_at = ctx.now
-    row.status = CandidateStatus.STANDING
-    row.statement = statement
-    row.organization = organization
-    row.term_number = term
+    candidate = existing or elections.add_candidate(tx, election, member.participant_number, ctx.now)
+    if candidate.status in (CandidateStatus.NOT_STANDING, CandidateStatus.DECLINED):
+        candidate.entered_at = ctx.now
+    candidate.status = CandidateStatus.STANDING
+    candidate.statement = statement
+    candidate.organization = organization
+    candidate.term_number = term
     audit.log_event(
         ctx, "election.candidate_added", poll, {"participant": member.participant_number}, statement=statement
     )
@@ -255,7 +248,7 @@ def add_candidacy(ctx: Context, poll: Poll, statement: str) -> Reply:
 
 def get_affiliation_and_consecutive_term_count(member: memberships.Member, election: Election) -> tuple[str, int]:
     """Return a candidate's organisation and which consecutive term they would serve, as shown to voters."""
-    return member.affiliation, terms_of_office.get_next_term_number(member, election.awarded_role)
+    return member.affiliation, terms_of_office.get_next_term_number(member, election.role)
 
 
 @frozen
@@ -269,8 +262,8 @@ def withdraw_candidate(ctx: Context, named_poll: Poll, candidate: Candidate) -> 
     """Withdraw a candidate. Votes for them pass to each voter's next choice."""
     tx = ctx.tx
     poll = get_latest_election_poll(tx, named_poll.subject)
-    elections.get_candidate_row(tx, candidate).status = CandidateStatus.WITHDRAWN
-    audit.log_event(ctx, "election.candidate_withdrawn", poll, {"participant": candidate.participant})
+    candidate.status = CandidateStatus.WITHDRAWN
+    audit.log_event(ctx, "election.candidate_withdrawn", poll, {"participant": candidate.participant_number})
     opening.refresh_poll_card(tx, poll)
     return views.render_candidacy_withdrawn(
         poll, make_undo_buttons(ctx, WithdrawCandidacy, Withdrawal(poll_key=poll.key))
@@ -290,7 +283,7 @@ def undo_withdrawal(ctx: Context, saved: Withdrawal) -> Reply:
         raise undo_conflict_error()
     opening.require_poll_open(poll, ctx.now)
     require_room_for_candidate_on_ballot(candidates, candidate)
-    elections.get_candidate_row(tx, candidate).status = CandidateStatus.STANDING
-    audit.log_event(ctx, "election.candidate_added", poll, {"participant": candidate.participant})
+    candidate.status = CandidateStatus.STANDING
+    audit.log_event(ctx, "election.candidate_added", poll, {"participant": candidate.participant_number})
     opening.refresh_poll_card(tx, poll)
     return Reply.from_text(Text("Your candidacy has been reinstated."))

@@ -83,7 +83,7 @@ def _nominate_other(ctx: Context, poll: Poll, person: PersonRef, reason: str) ->
         (
             candidate
             for candidate in elections.list_candidates_for_poll(tx, poll)
-            if candidate.participant == member.participant_number
+            if candidate.participant_number == member.participant_number
         ),
         None,
     )
@@ -92,19 +92,15 @@ def _nominate_other(ctx: Context, poll: Poll, person: PersonRef, reason: str) ->
             Text("{name} is already a candidate.", name=member.name),
             buttons=(views.make_details_button(poll),),
         )
-    if nominee is not None and (nominee.nomination_seq or nominee.status != CandidateStatus.NONE):
+    if nominee is not None and (nominee.nomination_seq or nominee.status != CandidateStatus.NOT_STANDING):
         text = Text("{name} has already been nominated. It is up to them whether to accept.", name=member.name)
         raise CommandError(text)
     permissions.require_eligible_candidate(ctx, poll, election, member)
     permissions.require_nomination_quota(ctx)
     # The entry does not name the nominee, who is not listed anywhere unless they accept.
     entry = audit.log_event(ctx, "election.nominated", poll, reason=reason)
-    row = (
-        elections.get_candidate_row(tx, nominee)
-        if nominee
-        else elections.add_candidate(tx, election, member.participant_number, ctx.now)
-    )
-    row.nomination_seq = entry
+    candidate = nominee or elections.add_candidate(tx, election, member.participant_number, ctx.now)
+    candidate.nomination_seq = entry
     delivery_log.schedule_notification_planning(tx, member.person_id, ctx.now)
     confirmation = Text("{name} has been nominated and will be listed as a candidate if they accept.", name=member.name)
     notified = forecast.make_participant_forecast(
@@ -126,10 +122,11 @@ def withdraw_candidacy(ctx: Context, command: WithdrawCandidacy) -> Reply:
     candidate = permissions.get_withdrawable_candidate(ctx, poll)
     if not candidate.has_unanswered_nomination:
         return candidacy.withdraw_candidate(ctx, poll, candidate)
-    elections.get_candidate_row(ctx.tx, candidate).status = CandidateStatus.DECLINED
+    candidate.status = CandidateStatus.DECLINED
     seq = audit.log_event(ctx, "election.nomination_declined", poll)
     # Whoever nominated them may want to look for somebody else.
     nomination_seq = candidate.nomination_seq
+    assert nomination_seq is not None, "they have been nominated"
     entries = audit.list_non_ballot_entries_between(ctx.tx, poll.group_id, nomination_seq - 1, nomination_seq + 1, 1)
     numbers = [entry.actor_number for entry in entries if entry.actor_number is not None]
     person_ids = notifications.list_person_ids_for_participants(ctx.tx, poll.group_id, numbers)

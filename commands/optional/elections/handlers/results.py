@@ -74,14 +74,14 @@ def _disqualify_rejected(ctx: Context, election: Election) -> None:
         if (
             candidate.is_term_at_stake
             and candidate.option_number
-            and (member := memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant))
+            and (member := memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant_number))
         ):
-            offices.disqualify_member(ctx, member, election.awarded_role, election.term_ends_at)
-            elections.forfeit_vacancy_offers(ctx.tx, election.group_id, candidate.participant, election.role)
+            offices.disqualify_member(ctx, member, election.role, election.term_ends_at)
+            elections.forfeit_vacancy_offers(ctx.tx, election.group_id, candidate.participant_number, election.role)
 
 
 def _is_for_officers(election: Election) -> bool:
-    return election.awarded_role.rank > Role.MEMBER.rank
+    return election.role.rank > Role.MEMBER.rank
 
 
 def _open_vote(ctx: Context, call: PollBase, election: Election) -> None:
@@ -96,7 +96,7 @@ def _open_vote(ctx: Context, call: PollBase, election: Election) -> None:
     members = [
         member
         for candidate in standing
-        if (member := memberships.find_by_number(tx, election.group_id, candidate.participant))
+        if (member := memberships.find_by_number(tx, election.group_id, candidate.participant_number))
     ]
     shortest = opening.get_min_poll_duration(tx, election.group_id, call)
     closes_at = rules.compute_vote_deadline(ctx.group, call.opens_at, call.closes_at, shortest, ctx.now)
@@ -137,9 +137,10 @@ def _open_vote(ctx: Context, call: PollBase, election: Election) -> None:
         )
         raise CommandError(text, buttons=(views.make_repeat_election_button(call),)) from error
     for option, (candidate, member) in enumerate(zip(standing, members, strict=True), 1):
-        row = elections.get_candidate_row(tx, candidate)
-        row.option_number = option
-        row.organization, row.term_number = candidacy.get_affiliation_and_consecutive_term_count(member, election)
+        candidate.option_number = option
+        candidate.organization, candidate.term_number = candidacy.get_affiliation_and_consecutive_term_count(
+            member, election
+        )
 
 
 def _count_fillable(seats: int, members: Sequence[Member], shortages: Iterable[SeatShortage]) -> int:
@@ -175,9 +176,8 @@ def _list_group_shortages(
 def _mark_passed_over(ctx: Context, election: Election, candidate: Candidate) -> None:
     """Store which limit has no room for a candidate, now that the winners are seated."""
     tx = ctx.tx
-    row = elections.get_candidate_row(tx, candidate)
-    row.was_passed_over = True
-    if (member := memberships.find_by_number(tx, election.group_id, candidate.participant)) is None:
+    candidate.was_passed_over = True
+    if (member := memberships.find_by_number(tx, election.group_id, candidate.participant_number)) is None:
         return
     member = replace(member, affiliation=candidate.organization)
     holders = list_holders_counted_for_affiliation_limit(tx, election, excluding=(member,))
@@ -185,8 +185,8 @@ def _mark_passed_over(ctx: Context, election: Election, candidate: Candidate) ->
         tx, election.group_id, get_time_for_counting_free_seats(election, ctx.now), [member], 0
     )
     if shortages:
-        row.blocking_seat_limit = shortages[0].kind.value
-        row.blocking_seat_count = shortages[0].max_seats
+        candidate.blocking_seat_limit = shortages[0].kind
+        candidate.blocking_seat_count = shortages[0].max_seats
 
 
 def _seat_winners(ctx: Context, event: opening.BindingPollEnded, election: Election) -> None:
@@ -197,7 +197,7 @@ def _seat_winners(ctx: Context, event: opening.BindingPollEnded, election: Elect
     tx = ctx.tx
     poll = event.poll
     candidates = elections.list_candidates(tx, election.id)
-    by_option = {candidate.option_number - 1: candidate for candidate in candidates}
+    by_option = {candidate.option_number - 1: candidate for candidate in candidates if candidate.option_number}
     standing = [candidate for candidate in candidates if candidate.option_number and candidate.is_standing]
     winners = [by_option[index] for index in event.winner_indexes] if poll.options else standing
     if standing and not winners:
@@ -213,21 +213,20 @@ def _seat_winners(ctx: Context, event: opening.BindingPollEnded, election: Elect
         )
     outgoing = [candidate for candidate in candidates if candidate.is_term_at_stake and candidate not in winners]
     for candidate in outgoing:  # Before this election has runners-up, so that only earlier ones are affected.
-        elections.forfeit_vacancy_offers(tx, election.group_id, candidate.participant, election.role)
+        elections.forfeit_vacancy_offers(tx, election.group_id, candidate.participant_number, election.role)
     for rank, tied in enumerate(event.runner_up_index_tiers, len(winners) + 1):
         for index in tied:
-            elections.get_candidate_row(tx, by_option[index]).rank = rank
+            by_option[index].rank = rank
     for rank, candidate in enumerate(winners, 1):
         award_seat(ctx, poll, election, candidate, "election.seat_assigned")
-        row = elections.get_candidate_row(tx, candidate)
-        row.status = CandidateStatus.ELECTED
-        row.rank = rank
-        row.has_seat = True
+        candidate.status = CandidateStatus.ELECTED
+        candidate.rank = rank
+        candidate.has_seat = True
     for candidate in outgoing:
         _end_term(ctx, poll, election, candidate)
     for index in event.seat_limited_option_indexes:
         _mark_passed_over(ctx, election, by_option[index])
-    ctx.emit_event(MembersChanged(tuple(candidate.participant for candidate in (*winners, *outgoing))))
+    ctx.emit_event(MembersChanged(tuple(candidate.participant_number for candidate in (*winners, *outgoing))))
 
 
 def award_seat(ctx: Context, poll: PollBase, election: Election, candidate: Candidate, kind: str) -> int | None:
@@ -236,31 +235,31 @@ def award_seat(ctx: Context, poll: PollBase, election: Election, candidate: Cand
     Returns:
         The number of the audit entry, which is of this `kind`, or None if the candidate has left.
     """
-    member = memberships.find_by_number(ctx.tx, election.group_id, candidate.participant)
+    member = memberships.find_by_number(ctx.tx, election.group_id, candidate.participant_number)
     if member is None:
         return None
     votes = (
         member.can_vote
-        or election.awarded_role is Role.MEMBER
+        or election.role is Role.MEMBER
         or voter_rolls.find_by_number(ctx.tx, poll.id, member.participant_number) is not None
     )
-    office = Office(election.awarded_role, election.term_ends_at, votes)
+    office = Office(election.role, election.term_ends_at, votes)
     entry = audit.log_event(
         ctx, kind, poll, {"participant": member.participant_number, **office.audit_facts}, actor=None
     )
-    if member.role.rank <= election.awarded_role.rank:
+    if member.role.rank <= election.role.rank:
         offices.change_office(ctx, member, office, poll)
     return entry
 
 
 def _end_term(ctx: Context, poll: PollBase, election: Election, candidate: Candidate) -> None:
     tx = ctx.tx
-    member = memberships.find_latest_by_number(tx, election.group_id, candidate.participant)
+    member = memberships.find_latest_by_number(tx, election.group_id, candidate.participant_number)
     assert member is not None, "a membership is never deleted"
     if _is_for_officers(election):
-        offices.disqualify_member(ctx, member, election.awarded_role, election.term_ends_at)
-    if offices.end_term(ctx, member, election.awarded_role):
-        elections.get_candidate_row(tx, candidate).has_term_ended = True
+        offices.disqualify_member(ctx, member, election.role, election.term_ends_at)
+    if offices.end_term(ctx, member, election.role):
+        candidate.has_term_ended = True
         facts = {"participant": member.participant_number, **Office.after_term(member).audit_facts}
         audit.log_event(ctx, "election.term_ended", poll, facts, actor=None)
     elections.clear_held_seats(tx, member.group_id, member.participant_number)

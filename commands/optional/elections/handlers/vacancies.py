@@ -51,7 +51,7 @@ def _list_successors(ctx: Context, election: Election, candidates: Iterable[Cand
     ):
         if len(chosen) == limit:
             break
-        member = memberships.find_by_number(ctx.tx, election.group_id, candidate.participant)
+        member = memberships.find_by_number(ctx.tx, election.group_id, candidate.participant_number)
         if member is not None and _is_eligible(ctx, election, member, [other for _, other in chosen]):
             chosen.append((candidate, member))
     return [candidate for candidate, _ in chosen]
@@ -59,8 +59,8 @@ def _list_successors(ctx: Context, election: Election, candidates: Iterable[Cand
 
 def _is_eligible(ctx: Context, election: Election, member: Member, others: Sequence[Member]) -> bool:
     """Return whether a runner-up can take a seat, given the `others` who are offered one."""
-    has_seat = member.role is election.awarded_role and offices.has_electoral_mandate(member, ctx.now)
-    if not member.is_active or has_seat or member.role.rank > election.awarded_role.rank:
+    has_seat = member.role is election.role and offices.has_electoral_mandate(member, ctx.now)
+    if not member.is_active or has_seat or member.role.rank > election.role.rank:
         return False
     holders = (
         *list_holders_counted_for_affiliation_limit(ctx.tx, election, excluding=(member, *others)),
@@ -90,15 +90,15 @@ def update_seat_offers(ctx: Context, election: Election) -> None:
     )
     for candidate in candidates:
         if candidate.status == CandidateStatus.OFFERED_VACANCY and candidate not in successors:
-            row = elections.get_candidate_row(tx, candidate)
-            row.status = CandidateStatus.STANDING
-            row.offered_at = None
+            candidate.status = CandidateStatus.STANDING
+            candidate.offered_at = None
         elif candidate.status != CandidateStatus.OFFERED_VACANCY and candidate in successors:
-            row = elections.get_candidate_row(tx, candidate)
-            row.status = CandidateStatus.OFFERED_VACANCY
-            row.offered_at = ctx.now
+            candidate.status = CandidateStatus.OFFERED_VACANCY
+            candidate.offered_at = ctx.now
             poll = get_latest_election_poll(tx, election.key)
-            audit.log_event(ctx, "election.vacancy_offered", poll, {"participant": candidate.participant}, actor=None)
+            audit.log_event(
+                ctx, "election.vacancy_offered", poll, {"participant": candidate.participant_number}, actor=None
+            )
             outbox.schedule_job(
                 tx,
                 EXPIRE_SEAT_OFFERS_JOB.kind,
@@ -106,7 +106,7 @@ def update_seat_offers(ctx: Context, election: Election) -> None:
                 ctx.now + SEAT_OFFER_ACCEPTANCE_PERIOD,
             )
             delivery_log.schedule_participant_notification_planning(
-                tx, election.group_id, [candidate.participant], ctx.now
+                tx, election.group_id, [candidate.participant_number], ctx.now
             )
             delivery_log.schedule_coordinator_notification_planning(tx, election.group_id, ctx.now)
 
@@ -128,23 +128,22 @@ def accept_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> Reply:
             " the offer was made."
         )
         raise CommandError(text, buttons=(views.make_decline_button(poll),))
-    leaver = memberships.find_latest_by_number(tx, election.group_id, leavers[0].participant)
+    leaver = memberships.find_latest_by_number(tx, election.group_id, leavers[0].participant_number)
     if leaver is not None and leaver.ended_at is not None:
-        offices.end_term(ctx, leaver, election.awarded_role)
-    elections.get_candidate_row(tx, leavers[0]).has_seat = False
+        offices.end_term(ctx, leaver, election.role)
+    leavers[0].has_seat = False
     if entry := results.award_seat(ctx, poll, election, candidate, "election.vacancy_filled"):
         offices.announce_change(ctx, entry)
-    row = elections.get_candidate_row(tx, candidate)
-    row.status = CandidateStatus.FILLED_VACANCY
-    row.has_seat = True
-    ctx.emit_event(MembersChanged((candidate.participant,)))
+    candidate.status = CandidateStatus.FILLED_VACANCY
+    candidate.has_seat = True
+    ctx.emit_event(MembersChanged((candidate.participant_number,)))
     return Reply.from_text(Text("Your role is {role}.", role=views.format_elected_role_and_term_end(election)))
 
 
 def decline_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> Reply:
     """Decline a vacant seat, which is then offered to the next runner-up."""
-    elections.get_candidate_row(ctx.tx, candidate).status = CandidateStatus.DECLINED
-    audit.log_event(ctx, "election.vacancy_declined", poll, {"participant": candidate.participant})
+    candidate.status = CandidateStatus.DECLINED
+    audit.log_event(ctx, "election.vacancy_declined", poll, {"participant": candidate.participant_number})
     update_seat_offers(ctx, elections.get_by_key(ctx.tx, poll.subject))
     return Reply.from_text(Text("You have declined the vacant seat."))
 
@@ -158,5 +157,7 @@ def refresh_elections_after_membership_change(
         poll = get_latest_election_poll(ctx.tx, election.key)
         if poll.ended_at is not None:
             update_seat_offers(ctx, election)
-        elif any(candidate.participant in changed for candidate in elections.list_candidates(ctx.tx, election.id)):
+        elif any(
+            candidate.participant_number in changed for candidate in elections.list_candidates(ctx.tx, election.id)
+        ):
             opening.refresh_poll_card(ctx.tx, poll)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
-from bot.models.charters import parse_stored_charter
 from storage.charters.charters import PollCharter
 from storage.polls import personnel, poll_items, voter_rolls
 from storage.polls.polls import Poll
@@ -40,7 +39,7 @@ def make_poll_audit_facts(tx: UnitOfWork, poll: Poll, poll_charter: PollCharter)
     if poll.meeting_short_id:
         facts["meeting"] = poll.meeting_short_id
     if poll_charter.is_binding_on_poll:
-        preset = parse_stored_charter(poll_charter.rules_json).preset
+        preset = poll_charter.charter.rules.preset
         facts["charter"] = {"preset": preset, "version": poll_charter.version}
         if poll_charter.poll_kind:
             facts["kind"] = poll_charter.poll_kind

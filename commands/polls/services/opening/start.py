@@ -6,7 +6,7 @@ from typing import Any
 
 from bot.frozen import frozen
 from bot.models.audit_chain import AuditValue
-from bot.models.charters import PollPolicy, parse_stored_charter
+from bot.models.charters import PollPolicy
 from bot.models.members import GroupProfile
 from bot.models.polls.poll_rules import PollRules, RollSize, sum_roll_sizes
 from commands.context import Context
@@ -131,7 +131,7 @@ def plan_opening(
 ) -> OpeningPlan:
     """Read what `start_voting` needs to open a poll now. The poll need not be stored yet."""
     tx = ctx.tx
-    policy = parse_stored_charter(charter.rules_json).get_policy(charter.poll_kind)
+    policy = charter.policy
     return OpeningPlan(
         group=group,
         channel_addresses=groups.list_channel_addresses(tx, group.id),
@@ -147,7 +147,9 @@ def plan_opening_of_draft(ctx: Context, draft: PollDraft) -> OpeningPlan:
     """Read what is needed to open a draft now, under the charter that validated it."""
     stored = draft.charter_limits.stored_charter
     assert stored.version is not None, "a poll is held under an adopted charter"
-    charter = PollCharter(stored.version, stored.rules, draft.charter_limits.poll_kind, draft.is_under_charter)
+    charter = PollCharter(
+        charter=stored, poll_kind=draft.charter_limits.poll_kind, is_binding_on_poll=draft.is_under_charter
+    )
     return plan_opening(ctx, ctx.group, draft.poll, charter, draft.roll_sizes, draft.election_or_recall_roll)
 
 

@@ -8,7 +8,7 @@ from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from storage.audit import AuditEntry, PersonalValue
 from storage.db.base import get_table
-from storage.disclosures import DisclosureRow
+from storage.disclosures import Disclosure
 from storage.polls.ballots import Ballot
 from storage.services import personal_data
 from storage.session import UnitOfWork
@@ -77,8 +77,8 @@ async def test_new_question_for_members_reaches_each_current_member_once(world: 
     for question in ("Whom do you represent?", "Who pays you?"):
         await world.advance(hours=1)
         await ana.send(f'/policy set member:"{question}"')
-        rows = await world.read_db(lambda tx: tx.exec(get_table(DisclosureRow).select()).all())
-        assert sorted((row.participant, row.text, row.requested_at) for row in rows) == [
+        rows = await world.read_db(lambda tx: tx.exec(get_table(Disclosure).select()).all())
+        assert sorted((row.author_number, row.text, row.requested_at) for row in rows) == [
             (1, "", world.now),
             (2, "I advise Leaf Ltd.", world.now),
             (3, "", world.now),
@@ -299,7 +299,7 @@ async def test_answers_are_exported_and_erased_with_their_author(world: World) -
     assert "AI-generated" not in (await ben.send("/privacy erase confirmed:yes")).get_post()
 
     def dump(tx: UnitOfWork) -> str:
-        tables = (get_table(DisclosureRow), get_table(Ballot), get_table(AuditEntry), get_table(PersonalValue))
+        tables = (get_table(Disclosure), get_table(Ballot), get_table(AuditEntry), get_table(PersonalValue))
         return str([tx.exec(table.select()).all() for table in tables])
 
     stored = await world.read_db(dump)
