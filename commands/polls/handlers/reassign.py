@@ -1,98 +1,21 @@
-"""Reassigning a poll to a neutral facilitator, for example because its manager has an interest in it."""
+"""The command `/poll reassign`."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
-
-from bot.errors import CommandError, invalid_argument_error, not_found_error
 from bot.framework.router import CommandRouter
-from bot.i18n import Text
-from bot.models.delivery_log import Speed
-from bot.models.interactions import Form, Reply
-from bot.models.members import Role
+from bot.models.interactions import Reply
 from commands.context import Context
-from commands.delivery import forecast
 from commands.polls.commands import ReassignPoll
+from commands.polls.forms.managing import customize_reassign_form
 from commands.polls.permissions import require_can_reassign
-from commands.polls.selectors.determination import Neutrality, find_neutrality_conflict
-from commands.polls.services.audit_log import log_poll_event
-from commands.polls.views import conflicts
-from storage.account import change_notices, delivery_log, notifications
-from storage.members import memberships
-from storage.members.memberships import Member
-from storage.polls import interests
-from storage.polls.interests import PollReassignment
+from commands.polls.services.editing import reassigning
+from commands.polls.views import managing
 
 router = CommandRouter()
 
 
-def customize_reassign_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Offer only the other facilitators who are neutral in the poll."""
-    poll = arguments.get("poll")
-    if poll is None:
-        return form
-    neutrality = Neutrality(ctx.tx, [poll])
-    names = {
-        member.name
-        for member in neutrality.facilitators[poll.group_id]
-        if member.id != ctx.membership.id
-        and member.role.rank >= Role.FACILITATOR.rank
-        and neutrality.find_conflict(poll, member.participant_number) is None
-    }
-    return form.limit_people("who", names)
-
-
 @router.command(guards={"poll": require_can_reassign}, customize_form=customize_reassign_form)
 def reassign_poll(ctx: Context, command: ReassignPoll) -> Reply:
-    """Record that another facilitator manages a poll, and notify them."""
-    poll = command.poll
-    tx = ctx.tx
-    new_manager = _get_new_assignee(ctx, command)
-    number = ctx.membership.participant_number
-    reassignments = interests.list_reassignments(tx, poll.id)
-    if reassignments and (reassignments[-1].from_number, reassignments[-1].to_number) == (
-        number,
-        new_manager.participant_number,
-    ):
-        raise CommandError(Text("This poll has already been reassigned to {name}.", name=new_manager.name))
-    seq = log_poll_event(ctx, poll, "poll.reassigned", number, {"to": new_manager.participant_number})
-    tx.add(
-        PollReassignment(
-            poll_id=poll.id,
-            group_id=poll.group_id,
-            seq=seq,
-            from_number=number,
-            to_number=new_manager.participant_number,
-        )
-    )
-    delivery_log.schedule_notification_planning(tx, new_manager.person_id, ctx.now)
-    former = {last.to_number for last in reassignments[-1:]} - {new_manager.participant_number}
-    former_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, former)
-    change_notices.add_change_notice(ctx, seq, poll.question, former_ids)
-    planned = forecast.make_forecast(ctx, [new_manager.person_id], Speed.AT_ONCE, deadline=poll.closes_at)
-    return Reply.from_parts(
-        *conflicts.render_poll_reassigned(poll.question, new_manager.name),
-        *planned.render(),
-        *forecast.render_warnings(ctx, former_ids),
-    )
-
-
-def _get_new_assignee(ctx: Context, command: ReassignPoll) -> Member:
-    """Return the facilitator that the command names, or raise `CommandError` unless they are neutral."""
-    person = command.who
-    membership = None if person.membership_id is None else memberships.find_member(ctx.tx, person.membership_id)
-    if membership is None:
-        raise not_found_error(Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name))
-    if membership.participant_number == ctx.membership.participant_number:
-        raise invalid_argument_error("who", Text("You cannot reassign a poll to yourself. Choose another facilitator."))
-    if not membership.is_active or membership.role.rank < Role.FACILITATOR.rank:
-        raise invalid_argument_error("who", Text("{name} is not a facilitator of this group.", name=membership.name))
-    if find_neutrality_conflict(ctx.tx, command.poll, membership.participant_number) is not None:
-        text = Text(
-            "{name} does not count as neutral in this poll, so it cannot be reassigned to them. Choose"
-            " another facilitator.",
-            name=membership.name,
-        )
-        raise invalid_argument_error("who", text)
-    return membership
+    """Hand a poll over to a neutral facilitator."""
+    reassigned = reassigning.reassign_poll(ctx, command)
+    return managing.render_poll_reassigned(reassigned)

@@ -1,56 +1,27 @@
-"""Recusing oneself from a poll with `/poll recuse`."""
+"""The command `/poll recuse`."""
 
 from __future__ import annotations
 
-from bot.errors import CommandError, FormRequired, permission_denied_error
+from bot.errors import FormRequired
 from bot.framework.router import CommandRouter
-from bot.i18n import RelativeTime, Text
-from bot.models.audit_chain import AuditValue
 from bot.models.disclosures import DisclosureQuestion
 from bot.models.interactions import Reply
-from bot.models.polls.methods import OBJECT
-from bot.models.polls.poll_rules import remove_voter_from_sizes, substitute_alternate_in_sizes
 from bot.parse.values import uses_entity_keys
 from commands.context import Context
-from commands.governance.disclosures.buttons import make_disclose_button
 from commands.governance.disclosures.commands import Disclose
 from commands.polls.commands import RecuseFromPoll
-from commands.polls.permissions import can_vote, require_delegated_vote_allowed, require_poll_open
-from commands.polls.services.audit_log import log_poll_event
-from commands.polls.services.roll.eligibility import reclaim_vote_from_alternate
-from commands.polls.services.voting.ballot_box import remove_vote, update_objection, update_parent_ballot
-from commands.polls.services.voting.proxies import void_proxy_votes
-from commands.polls.views import conflicts
-from commands.polls.views.labels import RECUSED_NOTICE
-from storage.account import delivery_log
-from storage.polls import alternates, poll_items, polls, voter_rolls
-from storage.polls.states import ExclusionReason, PollStatus
+from commands.polls.permissions import can_vote, require_can_recuse
+from commands.polls.services.voting import recusal
+from commands.polls.views import managing
 
 router = CommandRouter()
 
 
 @router.command(suggestion_filters={"poll": can_vote})
 def recuse_from_poll(ctx: Context, command: RecuseFromPoll) -> Reply:
-    """Remove the caller from a poll's roll, quorum and threshold, and void the votes that they cast.
-
-    An alternate who was named before the poll opened takes over. A recusal cannot be undone, because a
-    returning voter would know more than the others.
-    """
+    """Give up the caller's vote in a poll, once they have confirmed it."""
     poll = command.poll
-    tx = ctx.tx
-    if poll.state == PollStatus.SCHEDULED:
-        declare = make_disclose_button(DisclosureQuestion.INTEREST, poll.group_id, poll.key)
-        raise CommandError(Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at)), buttons=(declare,))
-    require_poll_open(poll, ctx.now)
-    require_delegated_vote_allowed(ctx, poll)
-    if poll.voter is None and not alternates.is_replaced_by_alternate(tx, poll, ctx.person.id):
-        non_voter = alternates.find_excluded_voter(tx, poll.id, ctx.person.id) if ctx.person.id else None
-        if non_voter is not None and non_voter.exclusion == ExclusionReason.RECUSED:
-            raise CommandError(RECUSED_NOTICE)
-        declare = make_disclose_button(DisclosureQuestion.INTEREST, poll.group_id, poll.key)
-        raise permission_denied_error(
-            Text("You are not eligible to vote in this poll, so you do not need to recuse yourself."), declare
-        )
+    require_can_recuse(ctx, poll)
     if not command.confirmed:  # Recusal shares its form with declaring an interest.
         form_values = {
             "question": DisclosureQuestion.INTEREST.value,
@@ -59,42 +30,5 @@ def recuse_from_poll(ctx: Context, command: RecuseFromPoll) -> Reply:
             "recuse": "yes",
         }
         raise FormRequired(Disclose.path, form_values)
-    if poll.voter is None:
-        poll = reclaim_vote_from_alternate(ctx, poll)
-    voter = poll.voter
-    if voter is None:
-        raise CommandError(RECUSED_NOTICE)
-    alternate = alternates.find_for_member(tx, poll, voter.membership_id, ctx.now) if poll.parent_id is None else None
-    roll_entry = voter_rolls.find_by_membership(tx, poll.id, voter.membership_id)
-    assert roll_entry is not None, "the voter is on the roll"
-    update_roll = substitute_alternate_in_sizes if alternate else remove_voter_from_sizes
-    roll = update_roll(poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available)
-    for item in polls.list_poll_items(tx, poll.id, ctx.person.id):
-        if item.voter is not None and item.voter.choice == OBJECT:
-            remove_vote(ctx, item, item.voter, "ballot.voided")
-            update_objection(ctx, item, item.voter, new_vote=None)
-    remove_vote(ctx, poll, voter, "ballot.voided")
-    void_proxy_votes(ctx, poll, voter.participant_number)
-    size = next(roll_size for roll_size in roll if roll_size.stakeholder_name == roll_entry.stakeholder)
-    roll_facts: dict[str, AuditValue] = {
-        "stakeholder": size.stakeholder_name,
-        "seats": size.eligible_count,
-        "available": size.available_count,
-    }
-    facts: dict[str, AuditValue] = {"participant": voter.participant_number, "roll": roll_facts}
-    if alternate is not None:
-        facts["alternate"] = alternate.participant_number
-    seq = log_poll_event(ctx, poll, "poll.recused", voter.participant_number, facts, reason=command.reason)
-    if poll.parent_id is None:
-        alternates.exclude_voter(tx, poll.id, voter.membership_id, ExclusionReason.RECUSED, seq)
-    else:
-        poll_items.recuse_from_item(tx, poll.id, poll.parent_id, voter.membership_id, seq)
-        update_parent_ballot(ctx, polls.get_parent_poll(tx, poll), voter)
-    polls.get_poll_row(tx, poll.id).roll_sizes = roll
-    objection = update_objection(ctx, poll, voter, new_vote=None)
-    if alternate is not None:
-        alternates.add_alternate(tx, poll, alternate)
-        delivery_log.schedule_notification_planning(tx, alternate.person_id, ctx.now)
-    return Reply(
-        conflicts.render_recusal_confirmation(objection=objection, alternate=alternate.name if alternate else "")
-    )
+    recused = recusal.recuse_from_poll(ctx, poll, command.reason)
+    return managing.render_recusal(recused)

@@ -1,4 +1,4 @@
-"""Restarting the vote after ballots were lost, so that the remaining ballots never decide a poll."""
+"""The effect on polls when the database is restored from a backup."""
 
 from __future__ import annotations
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 
-from bot.blocks import Block, Footnote, Paragraph
-from bot.i18n import Plural, ShortDateTime, Text, join_and
+from bot.blocks import Block, Footnote
+from bot.i18n import Plural, Text, join_and
 from bot.models.delivery_log import DeliveryReason, DeliveryState, Speed
 from bot.models.invitations import InviteeTopic
-from bot.rendering.phrases import mark_essential
 from commands.context import Context
 from commands.delivery import forecast
+from commands.polls.changes import AffectedVoters, NotEmailed
 from storage.account import delivery_log
 from storage.members import people
 from storage.polls import participation, voter_rolls
@@ -19,36 +19,31 @@ from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
 
-def render_edit_forecast(ctx: Context, poll: Poll, *, voids_votes: bool) -> tuple[Block, ...]:
-    """Say by when the voters hear of an edit. It covers the whole roll, so that it does not tell who has voted."""
-    roll = participation.list_roll_person_ids(ctx.tx, poll.parent_id or poll.id)
-    planned = make_poll_forecast(ctx, poll, roll, Speed.AT_ONCE if voids_votes else Speed.DAILY)
-    lines = planned.format_warnings()
-    if planned.times:
-        time = ShortDateTime(max(planned.times.values()))
-        lines.insert(0, mark_essential(Text("Those affected will be notified by {time}.", time=time)))
-    if not poll.is_binding and planned.has_mentions:
-        text = Text(
-            "This poll is not binding, so members without private messages are notified only if you remind voters."
-        )
-        lines.append(mark_essential(text))
-    return tuple(map(Paragraph, lines))
+def forecast_edit(ctx: Context, poll: Poll, *, invalidated_count: int, valid_count: int) -> AffectedVoters | None:
+    """Work out when the voters hear of an edit, or return None if it affects nobody."""
+    if not invalidated_count and not valid_count:
+        return None
+    speed = Speed.AT_ONCE if invalidated_count else Speed.DAILY
+    return AffectedVoters(invalidated_count, valid_count, forecast_for_roll(ctx, poll, speed))
 
 
-def render_opening_forecast(ctx: Context, poll: Poll) -> tuple[Block, ...]:
-    """Tell the proposer of an open or scheduled poll who will be notified and when, and who will not be."""
+def forecast_for_roll(ctx: Context, poll: Poll, speed: Speed) -> forecast.Forecast:
+    """Work out when a reminder or an edit would reach each voter.
+
+    It covers the whole roll, because a name or a person's hour would tell who has voted.
+    """
+    return _make_forecast(ctx, poll, participation.list_roll_person_ids(ctx.tx, poll.parent_id or poll.id), speed)
+
+
+def forecast_opening(ctx: Context, poll: Poll) -> forecast.Forecast | NotEmailed:
+    """Work out who will hear of an open or scheduled poll and when, and who will not."""
     if poll.is_open_call:
-        text = Plural(
-            "{n} member takes part by email, and gets no separate email about this. You can send them the link.",
-            "{n} members take part by email, and get no separate email about this. You can send them the link.",
-            n=len(set(people.list_email_only_person_ids(ctx.tx, poll.group_id)) - {ctx.person_id}),
-        )
-        return (Paragraph(text),) if text.n else ()
+        return NotEmailed(len(set(people.list_email_only_person_ids(ctx.tx, poll.group_id)) - {ctx.person_id}))
     if poll.state == PollStatus.SCHEDULED:
         voter_ids = voter_rolls.list_current_voter_person_ids(ctx.tx, poll.group_id)
     else:
         voter_ids = participation.list_roll_person_ids(ctx.tx, poll.id)
-    return make_opening_forecast(ctx, poll, voter_ids).render()
+    return make_opening_forecast(ctx, poll, voter_ids)
 
 
 def make_opening_forecast(ctx: Context, poll: Poll, voter_ids: Iterable[int]) -> forecast.Forecast:
@@ -58,10 +53,10 @@ def make_opening_forecast(ctx: Context, poll: Poll, voter_ids: Iterable[int]) ->
     """
     if not poll.is_binding:
         voter_ids = set(voter_ids).intersection(people.list_email_only_person_ids(ctx.tx, poll.group_id))
-    return make_poll_forecast(ctx, poll, voter_ids, is_repeat=False)
+    return _make_forecast(ctx, poll, voter_ids, is_repeat=False)
 
 
-def make_poll_forecast(
+def _make_forecast(
     ctx: Context, poll: Poll, person_ids: Iterable[int], speed: Speed = Speed.DAILY, *, is_repeat: bool = True
 ) -> forecast.Forecast:
     """Work out when people hear of a poll, or of a change to it."""

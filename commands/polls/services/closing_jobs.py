@@ -18,7 +18,7 @@ from storage.session import UnitOfWork
 
 
 def schedule_closing_jobs(ctx: Context, poll: Poll, closes_at: datetime) -> None:
-    """Schedule the job that closes a poll and those that plan its announcement and reminders."""
+    """Schedule `jobs.close_due_poll`, and the jobs that plan a poll's announcement and reminders."""
     jobs = [(CLOSE_POLL_JOB, closes_at)]
     has_reminder = closes_at - poll.opens_at > MIN_POLL_DURATION_FOR_REMINDER
     if has_reminder and not poll.is_open_call:  # In a call to the public, no votes are missing.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from bot.blocks import Block, FieldList, Paragraph, StatusLine
+from bot.blocks import Block, FieldList, Paragraph
 from bot.i18n import LazyText, Plural, Text, join_and, verbatim_text
 from bot.rendering.phrases import format_name_or_placeholder
 from commands.polls.models import CallerVote, PollDetails
@@ -92,23 +92,3 @@ def render_recusals(recusal_list: Sequence[Recusal]) -> Iterable[Block]:
 
 
 # Replies
-
-
-def render_recusal_confirmation(*, objection: LazyText | None, alternate: str) -> tuple[Block, ...]:
-    """Render the reply to a member who has recused themselves.
-
-    It does not reveal whether they had voted, because replies are stored.
-    """
-    sentences: list[LazyText] = [
-        Text("You have recused yourself from this poll. Any vote you had cast will not be counted.")
-    ]
-    if objection:
-        sentences.append(objection)
-    if alternate:
-        sentences.append(Text("Your alternate, {name}, will vote instead.", name=alternate))
-    return tuple(map(Paragraph, sentences))
-
-
-def render_poll_reassigned(question: str, name: str) -> tuple[Block, ...]:
-    """Render the confirmation that a poll was reassigned to the named member."""
-    return (StatusLine(Text("Reassigned to {name}:", name=name), verbatim_text(question)),)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime, timedelta
 
 from commands.context import Context
@@ -23,22 +24,30 @@ def announce_result(tx: UnitOfWork, poll: Poll, now: datetime) -> None:
     """Queue a closing poll's result for every channel of its group, and schedule planning of emails about it.
 
     The message is delayed if other polls close soon. They share it if their cards are in the same thread.
+    `notifications.render_result_message` renders it when it is sent.
     """
-    channels = list(groups.list_channel_addresses(tx, poll.group_id))
+    channels = groups.list_channel_addresses(tx, poll.group_id)
     last_deadline = polls.find_latest_deadline(tx, poll.group_id, now + RESULT_BATCH_PERIOD)
-    delivery_log.schedule_email_only_notification_planning(tx, poll.group_id, max(now, last_deadline or now))
+    send_at = max(now, last_deadline or now)
+    delivery_log.schedule_email_only_notification_planning(tx, poll.group_id, send_at)
     delivery_log.schedule_participant_notification_planning(tx, poll.group_id, [poll.proposer_number], now)
+
+    shared_subject = _find_message_to_share(tx, poll, channels, now)
+    polls.get_poll_row(tx, poll.id).result_message_subject = shared_subject or poll.key
+    if shared_subject is None:
+        for channel in channels:
+            outbox.enqueue_message(tx, RESULT_MESSAGE_KIND, poll.key, channel, send_at)
+
+
+def _find_message_to_share(tx: UnitOfWork, poll: Poll, channels: Sequence[str], now: datetime) -> str | None:
+    """Lock a result message that has room and has not been sent to any channel, and return its subject."""
     for key in polls.list_keys_with_result_post_since(tx, poll.group_id, now - RESULT_BATCH_PERIOD):
         if any(get_card_thread(tx, key, channel) != get_card_thread(tx, poll.key, channel) for channel in channels):
             continue
-        if len(
-            polls.list_by_result_message_subject(tx, key)
-        ) < MAX_RESULTS_PER_MESSAGE and outbox.lock_untried_messages(tx, RESULT_MESSAGE_KIND, key) == len(channels):
-            polls.get_poll_row(tx, poll.id).result_message_subject = key
-            return
-    polls.get_poll_row(tx, poll.id).result_message_subject = poll.key
-    for channel in channels:
-        outbox.enqueue_message(tx, RESULT_MESSAGE_KIND, poll.key, channel, max(now, last_deadline or now))
+        has_room = len(polls.list_by_result_message_subject(tx, key)) < MAX_RESULTS_PER_MESSAGE
+        if has_room and outbox.lock_untried_messages(tx, RESULT_MESSAGE_KIND, key) == len(channels):
+            return key
+    return None
 
 
 def get_card_thread(tx: UnitOfWork, key: str, channel: str) -> str:

@@ -2,22 +2,59 @@
 
 from __future__ import annotations
 
+from functools import partial
+
+from bot.errors import CommandError
+from bot.framework.buttons import undo_expired_error
+from bot.framework.calls import button_for
 from bot.framework.events import PollEndReason
 from bot.framework.undo import UNDO_PERIOD
+from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
+from bot.models.delivery_log import Speed
 from commands.context import Context
+from commands.delivery.forecast import make_forecast
+from commands.polls.changes import Cancellation, ItemCanceled, PollCanceled, PostingUndone
+from commands.polls.commands import CancelPoll
 from commands.polls.models import FINALIZE_CANCELLATION_JOB, OPEN_POLL_JOB
 from commands.polls.selectors import result_facts
 from commands.polls.selectors.batches import needs_batched_count
 from commands.polls.selectors.details import compute_result
+from commands.polls.services import multipart, vote_invalidation
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing.close import end_poll
-from storage.account import change_notices, notifications
+from commands.polls.services.closing_jobs import schedule_closing_jobs
+from commands.polls.services.notices import list_proposer_ids
+from commands.polls.services.opening.recurring import find_next_round
+from storage import audit
+from storage.account import change_notices
 from storage.objections import objections
-from storage.polls import ballots, participation
+from storage.polls import ballots, office_votes, participation, poll_items, poll_series, polls, secret_ballots
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus, VoteVisibility
 from storage.session import UnitOfWork
+
+
+def cancel_poll(ctx: Context, poll: Poll, reason: str) -> Cancellation:
+    """Cancel a poll or one of its items, or undo its posting.
+
+    Raises:
+        CommandError: It is the last item of its poll, or posting is undone after somebody has voted.
+    """
+    if ctx.is_undo:
+        _require_no_votes(ctx.tx, poll)
+    # Voters are notified too, but a warning about one would show that they have voted.
+    forecast = make_forecast(ctx, list_proposer_ids(ctx.tx, poll), Speed.DAILY)
+    if poll.parent_id is not None:
+        _cancel_item(ctx, poll, reason)
+        return ItemCanceled(poll, forecast, len(objections.summarize_objections(ctx.tx, poll.id).open_short_ids))
+    if ctx.is_undo:
+        _undo_posting(ctx, poll, reason)
+        return PostingUndone(poll, forecast)
+
+    next_round = find_next_round(ctx.tx, poll)
+    end_as_canceled(ctx, poll, PollChangeKind.CANCELLED, reason)
+    return PollCanceled(poll, forecast, can_reopen=not office_votes.is_about_office(poll), next_round=next_round)
 
 
 def end_as_canceled(ctx: Context, poll: Poll, kind: PollChangeKind, reason: str = "") -> None:
@@ -31,24 +68,86 @@ def end_as_canceled(ctx: Context, poll: Poll, kind: PollChangeKind, reason: str 
     result = None
     member_facts: dict[str, AuditValue] = {}
     if poll.visibility == VoteVisibility.OPEN and ballots.has_ballots(tx, poll.id) and not needs_batched_count(poll):
-        interim = compute_result(tx, poll, objections.summarize_objections(tx, poll.id))
-        member_facts["tally"] = result_facts.make_full_result_facts(interim)
-        result = interim
+        result = compute_result(tx, poll, objections.summarize_objections(tx, poll.id))
+        member_facts["tally"] = result_facts.make_full_result_facts(result)
     seq = log_poll_event(
         ctx,
         poll,
-        get_cancellation_kind(poll),
+        _get_cancellation_kind(poll),
         ctx.membership.participant_number,
         member_facts=member_facts,
         reason=reason,
         change=kind,
     )
-    proposer_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, [poll.proposer_number])
+    proposer_ids = list_proposer_ids(tx, poll)
     change_notices.add_change_notice(ctx, seq, poll.question, (*proposer_ids, *_get_voters_to_notify(ctx, poll)))
     OPEN_POLL_JOB.cancel(tx, poll)
     end_poll(ctx, poll, PollStatus.CANCELLED, result, PollEndReason.CANCELLED)
     if poll.visibility == VoteVisibility.SECRET or _is_counted_later(tx, poll):
         FINALIZE_CANCELLATION_JOB.schedule(tx, poll, ctx.now + UNDO_PERIOD)
+
+
+def finalize_cancellation(ctx: Context, poll: Poll) -> None:
+    """Finish a cancellation that nobody undid: destroy secret votes, or count, store and log other votes.
+
+    They are counted so that nobody can hide a defeat by cancelling.
+    """
+    tx = ctx.tx
+    if poll.visibility == VoteVisibility.SECRET:
+        secret_ballots.destroy_secret_and_ballots(tx, poll.id)
+    else:
+        result = compute_result(tx, poll, objections.summarize_objections(tx, poll.id))
+        polls.get_poll_row(tx, poll.id).result = result
+        log_poll_event(
+            ctx,
+            poll,
+            "poll.counted",
+            None,
+            member_facts={"tally": result_facts.make_full_result_facts(result)},
+        )
+
+
+def reopen_poll(ctx: Context, poll: Poll) -> None:
+    """Reopen a cancelled poll or item with all of its votes, reschedule its jobs, and retract the notice.
+
+    A poll that was cancelled before it opened becomes scheduled again.
+    """
+    tx = ctx.tx
+    if cancellation := audit.find_latest_of_kind(tx, poll.group_id, poll.short_id, _get_cancellation_kind(poll)):
+        change_notices.retract_change_notice(tx, poll.group_id, cancellation.seq, ctx.now)
+    if poll.parent_id is not None:
+        _reopen_item(ctx, poll)
+        return
+    assert poll.ended_at is not None
+    had_begun = poll.opens_at <= poll.ended_at
+    state = PollStatus.OPEN if had_begun else PollStatus.SCHEDULED
+    row = polls.get_poll_row(tx, poll.id)
+    row.state = state
+    row.ended_at = None
+    row.result = None
+    if poll.item_count:
+        poll_items.reopen_items(tx, poll.id, state)
+    FINALIZE_CANCELLATION_JOB.cancel(tx, poll)
+    if had_begun:
+        schedule_closing_jobs(ctx, poll, poll.closes_at)
+    else:
+        OPEN_POLL_JOB.schedule(tx, poll, max(poll.opens_at, ctx.now))
+    log_poll_event(ctx, poll, "poll.reopened", ctx.membership.participant_number, change=PollChangeKind.REOPENED)
+
+
+def _require_no_votes(tx: UnitOfWork, poll: Poll) -> None:
+    cancel = button_for(Text("Cancel poll"), partial(CancelPoll, poll=poll), poll.group_id, open_form=True)
+    if ballots.has_ballots(tx, poll.id):
+        raise undo_expired_error(Text("This cannot be undone, because someone has already voted in the poll."), cancel)
+    if poll.visibility == VoteVisibility.SECRET and poll.edited_at:  # The edit may have deleted votes.
+        raise undo_expired_error(Text("Undoing this action would overwrite a change that was made afterwards."), cancel)
+
+
+def _undo_posting(ctx: Context, poll: Poll, reason: str) -> None:
+    """Cancel a poll and, if it began a series, the next round too."""
+    end_as_canceled(ctx, poll, PollChangeKind.UNDONE, reason)
+    if scheduled := poll_series.find_scheduled_poll(ctx.tx, poll.id):
+        end_as_canceled(ctx, polls.get_by_key(ctx.tx, scheduled.key), PollChangeKind.UNDONE)
 
 
 def _is_counted_later(tx: UnitOfWork, poll: Poll) -> bool:
@@ -73,6 +172,49 @@ def _get_voters_to_notify(ctx: Context, poll: Poll) -> set[int]:
     return voter_ids | mentioned_ids if poll.is_binding else voter_ids - mentioned_ids
 
 
-def get_cancellation_kind(poll: Poll) -> str:
+def _get_cancellation_kind(poll: Poll) -> str:
     """Return the kind of audit entry that records the cancellation of a poll or item."""
     return "poll.cancelled" if poll.parent_id is None else "poll.item_cancelled"
+
+
+# Items of a multipart poll
+
+
+def _cancel_item(ctx: Context, item: Poll, reason: str) -> None:
+    """Cancel one item. Its votes and objections are kept, but no longer hold up the poll."""
+    tx = ctx.tx
+    parent = polls.get_parent_poll(tx, item)
+    if all(
+        sibling.id == item.id or sibling.state == PollStatus.CANCELLED
+        for sibling in poll_items.list_item_rows(tx, parent.id)
+    ):
+        form_button = button_for(Text("Cancel poll"), partial(CancelPoll, poll=parent), parent.group_id, open_form=True)
+        raise CommandError(
+            Text("This is the only item left in the poll. Cancel the whole poll instead."),
+            buttons=(form_button,),
+        )
+    end_as_canceled(ctx, item, PollChangeKind.CANCELLED, reason)
+    if parent.state == PollStatus.OPEN:
+        _update_parent_versions(ctx, item.model_copy(update={"state": PollStatus.CANCELLED}), keeps_buttons=True)
+        multipart.mark_voters_with_all_items_voted(ctx, parent)
+
+
+def _reopen_item(ctx: Context, item: Poll) -> None:
+    """Reopen an item, and ask those who voted only on the other items to vote on it."""
+    tx = ctx.tx
+    parent = polls.get_parent_poll(tx, item)
+    row = polls.get_poll_row(tx, item.id)
+    row.state = parent.state
+    row.ended_at = None
+    row.result = None
+    log_poll_event(ctx, item, "poll.reopened", ctx.membership.participant_number, change=PollChangeKind.REOPENED)
+    if parent.state == PollStatus.OPEN:
+        _update_parent_versions(ctx, item.model_copy(update={"state": parent.state}), keeps_buttons=False)
+        poll_items.mark_voters_unfinished(tx, parent.id, item.id)
+
+
+def _update_parent_versions(ctx: Context, item: Poll, *, keeps_buttons: bool) -> None:
+    """Update the parent's text versions, because its buttons apply only to items that are not cancelled."""
+    assert item.parent_id is not None, "the poll is an item"
+    versions = vote_invalidation.compute_text_versions(ctx.tx, item, keeps_votes=keeps_buttons)
+    polls.get_poll_row(ctx.tx, item.parent_id).text_versions = versions[item.parent_id]

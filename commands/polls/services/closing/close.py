@@ -5,25 +5,29 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.framework.events import PollEnded, PollEndReason
+from bot.frozen import frozen
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus
 from bot.models.polls.results import PollResult
 from commands.context import Context
+from commands.polls.changes import CountPending
+from commands.polls.models import PollDetails
 from commands.polls.rules.time_slots import select_time_slot
 from commands.polls.selectors import result_facts
 from commands.polls.selectors.added_options import has_changed_options
 from commands.polls.selectors.batches import needs_batched_count
-from commands.polls.selectors.details import compute_result
+from commands.polls.selectors.details import build_poll_details, compute_result
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing import binding_polls
 from commands.polls.services.closing.announcing import announce_result
-from commands.polls.services.closing.items import tally_next_item_batch
+from commands.polls.services.closing.items import stop_voting, tally_next_item_batch
 from commands.polls.services.closing.tie_breaking import store_tie_if_any
 from commands.polls.services.closing_jobs import cancel_closing_jobs
 from commands.polls.services.opening.scheduled import finish_check_in_round
 from storage.groups import groups
 from storage.members import people
 from storage.objections import objections
+from storage.objections.objections import PollObjections
 from storage.polls import poll_changes, poll_items, polls, secret_ballots
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus, VoteVisibility
@@ -43,52 +47,31 @@ def close_poll(ctx: Context, poll: Poll, actor: int | None, *, chosen_slot_key: 
         chosen_slot_key: The option that the actor chose in a scheduling poll, such as `#2`.
     """
     if poll.is_open_call:
-        log_poll_event(ctx, poll, "poll.closed", actor)
-        if poll.purpose:  # An election follows, in which later members must not vote as founders.
-            _end_forming(ctx.tx, poll)
-        end_poll(ctx, poll, PollStatus.CLOSED, None, PollEndReason.COMMENTS_CLOSED)
+        _close_open_call(ctx, poll, actor)
         return
+
     tx = ctx.tx
-    objection_summary = objections.summarize_objections(tx, poll.id)
-    if poll.item_count and not needs_batched_count(poll):
-        tally_next_item_batch(tx, poll)
     poll = binding_polls.exclude_withdrawn_candidates(ctx, poll)
-    result = poll.result or compute_result(tx, poll, objection_summary)
-    changes = poll_changes.list_changes(tx, poll.id)
-    if any(change.kind == PollChangeKind.RENEWED for change in changes):
-        result = replace(result, was_vote_restarted=True)
-    facts: dict[str, AuditValue] = {}
-    if has_changed_options(changes):
-        facts["options"] = [*poll.options]
-    if chosen_slot_key:
-        result = select_time_slot(result, chosen_slot_key)
-        facts["chosen"] = chosen_slot_key
-    facts["outcome"] = result_facts.make_public_result_facts(result)
-    if objection_summary.open_short_ids or objection_summary.settled_short_ids:
-        facts["objections"] = {
-            "open": list(objection_summary.open_short_ids),
-            "settled": list(objection_summary.settled_short_ids),
-        }
-    member_facts: dict[str, AuditValue] = {"result": result_facts.make_full_result_facts(result)}
-    if poll.item_count:
-        member_facts["items"] = [
-            {"item": item, **result_facts.make_full_result_facts(stored)}
-            for item, stored in poll_items.list_item_results(tx, poll.id)
-        ]
-    log_poll_event(ctx, poll, "poll.closed", actor, facts, member_facts=member_facts)
+    count = _count_votes(tx, poll, chosen_slot_key)
+    _log_count(ctx, poll, count, actor)
     _end_forming(tx, poll)
+
     if poll.is_check_in:
-        finish_check_in_round(ctx, poll, result)
+        finish_check_in_round(ctx, poll, count.result)
     else:
-        store_tie_if_any(tx, poll, result)
+        store_tie_if_any(tx, poll, count.result)
         announce_result(tx, poll, ctx.now)
-    end_reason = PollEndReason.PASSED if result.has_passed else PollEndReason.FAILED
-    end_poll(ctx, poll, PollStatus.CLOSED, result, end_reason)
+    end_reason = PollEndReason.PASSED if count.result.has_passed else PollEndReason.FAILED
+    end_poll(ctx, poll, PollStatus.CLOSED, count.result, end_reason)
 
 
-def _end_forming(tx: UnitOfWork, poll: Poll) -> None:
-    if people.get_group(tx, poll.group_id).status is GroupStatus.FORMING:
-        groups.get_group_row(tx, poll.group_id).status = GroupStatus.ACTIVE
+def close_on_request(ctx: Context, poll: Poll) -> PollDetails | CountPending:
+    """Close a poll for the caller, and return it with its outcome. A job counts a large multipart poll."""
+    if needs_batched_count(poll):
+        stop_voting(ctx, poll)
+        return CountPending()
+    close_poll(ctx, poll, ctx.membership.participant_number)
+    return build_poll_details(ctx.tx, polls.get_by_key(ctx.tx, poll.key), ctx.group)
 
 
 def end_poll(ctx: Context, poll: Poll, state: PollStatus, result: PollResult | None, end_reason: PollEndReason) -> None:
@@ -111,3 +94,61 @@ def end_poll(ctx: Context, poll: Poll, state: PollStatus, result: PollResult | N
     ctx.emit_event(PollEnded(poll_key=poll.key, short_id=poll.short_id, group_id=poll.group_id, end_reason=end_reason))
     if poll.purpose:
         binding_polls.carry_out_result(ctx, poll.key, end_reason)
+
+
+@frozen
+class _FinalCount:
+    """A poll's result, with the circumstances that the audit log records beside it."""
+
+    result: PollResult
+    objections: PollObjections
+    has_changed_options: bool
+    chosen_slot_key: str | None
+
+
+def _count_votes(tx: UnitOfWork, poll: Poll, chosen_slot_key: str | None) -> _FinalCount:
+    objection_summary = objections.summarize_objections(tx, poll.id)
+    if poll.item_count and not needs_batched_count(poll):
+        tally_next_item_batch(tx, poll)
+    # A poll that was counted in batches already has its result.
+    result = poll.result or compute_result(tx, poll, objection_summary)
+    changes = poll_changes.list_changes(tx, poll.id)
+    if any(change.kind == PollChangeKind.RENEWED for change in changes):
+        result = replace(result, was_vote_restarted=True)
+    if chosen_slot_key:
+        result = select_time_slot(result, chosen_slot_key)
+    return _FinalCount(result, objection_summary, has_changed_options(changes), chosen_slot_key)
+
+
+def _log_count(ctx: Context, poll: Poll, count: _FinalCount, actor: int | None) -> None:
+    """Record the outcome in the audit log. Only members can read the full result."""
+    facts: dict[str, AuditValue] = {}
+    if count.has_changed_options:
+        facts["options"] = list(poll.options)
+    if count.chosen_slot_key:
+        facts["chosen"] = count.chosen_slot_key
+    facts["outcome"] = result_facts.make_public_result_facts(count.result)
+    if count.objections.open_short_ids or count.objections.settled_short_ids:
+        facts["objections"] = {
+            "open": list(count.objections.open_short_ids),
+            "settled": list(count.objections.settled_short_ids),
+        }
+    member_facts: dict[str, AuditValue] = {"result": result_facts.make_full_result_facts(count.result)}
+    if poll.item_count:
+        member_facts["items"] = [
+            {"item": number, **result_facts.make_full_result_facts(result)}
+            for number, result in poll_items.list_item_results(ctx.tx, poll.id)
+        ]
+    log_poll_event(ctx, poll, "poll.closed", actor, facts, member_facts=member_facts)
+
+
+def _close_open_call(ctx: Context, poll: Poll, actor: int | None) -> None:
+    log_poll_event(ctx, poll, "poll.closed", actor)
+    if poll.purpose:  # An election follows, in which later members must not vote as founders.
+        _end_forming(ctx.tx, poll)
+    end_poll(ctx, poll, PollStatus.CLOSED, None, PollEndReason.COMMENTS_CLOSED)
+
+
+def _end_forming(tx: UnitOfWork, poll: Poll) -> None:
+    if people.get_group(tx, poll.group_id).status is GroupStatus.FORMING:
+        groups.get_group_row(tx, poll.group_id).status = GroupStatus.ACTIVE

@@ -2,13 +2,43 @@
 
 from __future__ import annotations
 
+from bot.models.audit_chain import format_timestamp
+from commands.context import Context
+from commands.polls.models import CLOSE_POLL_JOB
 from commands.polls.selectors.batches import get_item_batch_size
 from commands.polls.selectors.details import compute_result
+from commands.polls.services import multipart
+from commands.polls.services.audit_log import log_poll_event
 from storage.objections import objections
 from storage.objections.objections import PollObjections
 from storage.polls import poll_items, polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
+
+
+def stop_voting(ctx: Context, parent: Poll) -> None:
+    """End voting in a large multipart poll now, and leave the count to the closing job."""
+    if parent.closes_at <= ctx.now:
+        return
+    facts = {"from": format_timestamp(parent.closes_at), "closes": format_timestamp(ctx.now)}
+    polls.get_poll_row(ctx.tx, parent.id).closes_at = ctx.now
+    multipart.sync_items_with_parent(ctx.tx, parent.id)
+    log_poll_event(ctx, parent, "poll.closed_early", ctx.membership.participant_number, facts)
+    CLOSE_POLL_JOB.schedule(ctx.tx, parent, ctx.now)
+
+
+def continue_batched_count(ctx: Context, parent: Poll) -> bool:
+    """Count the next items or else the whole poll, and run the closing job again. Return False if all is counted."""
+    tx = ctx.tx
+    if not tally_next_item_batch(tx, parent):
+        if parent.result is not None:
+            return False
+        result = compute_result(tx, parent, objections.summarize_objections(tx, parent.id))
+        polls.get_poll_row(tx, parent.id).result = result
+    # The running job may have the same due time as its successor.
+    CLOSE_POLL_JOB.cancel(tx, parent)
+    CLOSE_POLL_JOB.schedule(tx, parent, ctx.now)
+    return True
 
 
 def tally_next_item_batch(tx: UnitOfWork, parent: Poll) -> bool:
@@ -23,12 +53,3 @@ def tally_next_item_batch(tx: UnitOfWork, parent: Poll) -> bool:
     for item in uncounted:
         item.result = compute_result(tx, item, objection_summary.filter_by_item(item.id))
     return bool(uncounted)
-
-
-def tally_parent_poll(tx: UnitOfWork, parent: Poll) -> bool:
-    """Store the overall result of a large multipart poll. Return False if it already had one."""
-    if not parent.result:
-        polls.get_poll_row(tx, parent.id).result = compute_result(
-            tx, parent, objections.summarize_objections(tx, parent.id)
-        )
-    return not parent.result

@@ -3,26 +3,32 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from hashlib import sha256
 
+from bot.errors import invalid_argument_error
 from bot.framework.events import PollEnded, PollEndReason
 from bot.i18n import Text
+from bot.i18n.catalog import translate_text
 from bot.models.audit_chain import AuditValue
-from bot.models.interactions import Reply
 from bot.models.polls.choices import parse_option_key
 from bot.models.polls.methods import VotingMethod
 from bot.models.polls.results import PollResult
 from bot.models.random_draw import draw_random_order, make_draw_key
+from bot.parse.draw_sources import are_numbers_of_announced_sources, parse_sources
 from commands.context import Context
-from commands.polls.models import BREAK_TIE_JOB, DRAW_MESSAGE_KIND
+from commands.polls.changes import DrawAnnounced
+from commands.polls.commands import BreakTie
+from commands.polls.models import BREAK_TIE_JOB, DRAW_MESSAGE_KIND, PollDetails
+from commands.polls.permissions import get_unbroken_tie
 from commands.polls.rules.draws import apply_draw, list_draw_option_keys
 from commands.polls.rules.totals import count_rankings
 from commands.polls.selectors import result_facts
 from commands.polls.selectors.details import build_poll_details, iter_ballot_counts
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing import binding_polls
-from commands.polls.views import draws
 from storage.engine import outbox
 from storage.groups import groups
+from storage.members import people
 from storage.polls import personnel, polls, ties
 from storage.polls.polls import Poll
 from storage.polls.ties import PollTie
@@ -44,13 +50,42 @@ def store_tie_if_any(tx: UnitOfWork, poll: Poll, result: PollResult) -> None:
             BREAK_TIE_JOB.schedule(tx, poll, poll.closes_at + DELAY_BEFORE_AUTOMATIC_DRAW)
 
 
-def post_draw_card(ctx: Context, poll: Poll) -> None:
+def submit_sources(ctx: Context, command: BreakTie) -> PollDetails | DrawAnnounced:
+    """Announce the sources of a draw or, if the caller gives their numbers, break the tie."""
+    poll = command.poll
+    tie = get_unbroken_tie(ctx, poll)
+    sources = parse_sources(command.sources)
+    if not sources:
+        example = Text("Friday’s EuroMillions draw")
+        raise invalid_argument_error(
+            "sources",
+            Text("Enter at least one public source of random numbers, such as {example}.", example=example),
+        )
+    if are_numbers_of_announced_sources(sources, tie.draw_sources, f"/poll tiebreak {poll.short_id}"):
+        _break_tie(ctx, poll, tie, sources, ctx.membership.participant_number)
+        return build_poll_details(ctx.tx, polls.get_by_key(ctx.tx, poll.key), ctx.group)
+    _announce_sources(ctx, poll, tie, sources)
+    return DrawAnnounced(build_poll_details(ctx.tx, poll, ctx.group))
+
+
+def draw_automatically(ctx: Context, poll: Poll, tie: PollTie) -> None:
+    """Break a tie by a draw from a random number that the bot generates."""
+    seed = int(sha256(ctx.generate_key().encode()).hexdigest()[:12], 16)
+    language = people.get_group(ctx.tx, poll.group_id).language
+    if not tie.draw_sources:
+        _post_draw_card(ctx, poll)
+    tie.previous_draw_sources = (*tie.draw_sources, *tie.previous_draw_sources)
+    tie.draw_sources = (translate_text(AUTOMATIC_DRAW_SOURCE_LABEL.source, language),)
+    _break_tie(ctx, poll, tie, (str(seed),), actor=None)
+
+
+def _post_draw_card(ctx: Context, poll: Poll) -> None:
     """Queue the message about a poll's draw for every channel of its group."""
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
         outbox.enqueue_card(ctx.tx, DRAW_MESSAGE_KIND, poll.key, channel, ctx.now)
 
 
-def announce_sources(ctx: Context, poll: Poll, tie: PollTie, sources: tuple[str, ...]) -> Reply:
+def _announce_sources(ctx: Context, poll: Poll, tie: PollTie, sources: tuple[str, ...]) -> None:
     """Record and post the sources of a draw.
 
     Earlier sources are named too, so that nobody can quietly wait for numbers that suit them.
@@ -63,13 +98,12 @@ def announce_sources(ctx: Context, poll: Poll, tie: PollTie, sources: tuple[str,
     log_poll_event(ctx, poll, "poll.draw_announced", ctx.membership.participant_number, facts)
     outbox.refresh_cards(tx, DRAW_MESSAGE_KIND, poll.key)
     if not tie.draw_sources:
-        post_draw_card(ctx, poll)
+        _post_draw_card(ctx, poll)
     tie.draw_sources = sources
     tie.previous_draw_sources = previous
-    return Reply(draws.render_draw_announcement(build_poll_details(tx, poll, ctx.group)))
 
 
-def break_tie(ctx: Context, poll: Poll, tie: PollTie, numbers: tuple[str, ...], actor: int | None) -> None:
+def _break_tie(ctx: Context, poll: Poll, tie: PollTie, numbers: tuple[str, ...], actor: int | None) -> None:
     """Break a tie by a draw from the given numbers, log it, store the new result and refresh the draw's message.
 
     `PollEnded` is emitted if the poll now passes, and a result that another feature acts on is carried out.

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from datetime import datetime, timedelta
 from functools import partial
 
+from bot.blocks import Button
 from bot.errors import CommandError
 from bot.framework.calls import button_for
 from bot.i18n import RelativeTime, Text
@@ -59,6 +60,12 @@ def move_deadline(ctx: Context, poll: Poll, until: datetime, *, extended: bool =
     return facts if rules == old_rules else {**facts, "rules": rules.to_json()}
 
 
+def keep_open_for(ctx: Context, poll: Poll, period: timedelta) -> Mapping[str, AuditValue]:
+    """Move a poll's deadline if less than `period` is left, and return any facts for the audit entry."""
+    until = ctx.now.replace(second=0, microsecond=0) + period
+    return move_deadline(ctx, poll, until) if until > poll.closes_at else {}
+
+
 def postpone_deadline_for_objection(ctx: Context, poll: Poll) -> None:
     """Postpone a poll's deadline, once, so that a late objection can get a response.
 
@@ -94,20 +101,13 @@ def require_time_to_read_edit(tx: UnitOfWork, edited_at: datetime, poll: Poll) -
     Raises:
         CommandError: The deadline is too close. The error offers an extension if one is possible.
     """
-    if poll.closes_at - edited_at < get_min_time_open_after_edit(tx, poll):
-        parent = polls.get_parent_poll(tx, poll)
-        buttons = (
-            ()
-            if parent.is_extended
-            else (button_for(Text("Extend deadline"), partial(ExtendPoll, poll=parent), parent.group_id),)
-        )
-        raise CommandError(
-            Text(
-                "This poll closes {closes}, so voters would not have enough time to consider a revised question.",
-                closes=RelativeTime(poll.closes_at),
-            ),
-            buttons=buttons,
-        )
+    if poll.closes_at - edited_at >= get_min_time_open_after_edit(tx, poll):
+        return
+    parent = polls.get_parent_poll(tx, poll)
+    if parent.is_extended:
+        raise _too_late_to_edit_error(poll)
+    extend = button_for(Text("Extend deadline"), partial(ExtendPoll, poll=parent), parent.group_id)
+    raise _too_late_to_edit_error(poll, extend)
 
 
 def extend_deadline_for_edit(ctx: Context, item: Poll, edited_at: datetime, reason: str) -> datetime | None:
@@ -137,12 +137,7 @@ def extend_deadline_for_edit(ctx: Context, item: Poll, edited_at: datetime, reas
         else max(DEFAULT_MIN_TIME_OPEN_AFTER_EDIT, policy.min_duration or DEFAULT_MIN_TIME_OPEN_AFTER_EDIT)
     )
     if policy.fixed_deadline or until - parent.opens_at > MAX_POLL_DURATION:
-        raise CommandError(
-            Text(
-                "This poll closes {closes}, so voters would not have enough time to consider a revised question.",
-                closes=RelativeTime(parent.closes_at),
-            )
-        )
+        raise _too_late_to_edit_error(parent)
     until = until.replace(second=0, microsecond=0)
     facts = move_deadline(ctx, parent, until)
     log_poll_event(
@@ -156,3 +151,11 @@ def extend_deadline_for_edit(ctx: Context, item: Poll, edited_at: datetime, reas
     )
     tx.write_deferred()  # Synchronise the items with the new deadline now.
     return until
+
+
+def _too_late_to_edit_error(poll: Poll, *buttons: Button) -> CommandError:
+    text = Text(
+        "This poll closes {closes}, so voters would not have enough time to consider a revised question.",
+        closes=RelativeTime(poll.closes_at),
+    )
+    return CommandError(text, buttons=buttons)

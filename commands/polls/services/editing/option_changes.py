@@ -3,30 +3,103 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import Final
 
-from bot.blocks import Block, Paragraph, StatusLine
-from bot.errors import FieldError, require_valid_fields
+from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error, require_valid_fields
 from bot.framework.feature import passes_guard
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
-from bot.models.interactions import Reply
-from bot.models.polls.choices import renumber_choice
+from bot.models.polls.choices import parse_option_key, renumber_choice
 from bot.models.polls.edits import PollEdit
+from bot.models.polls.methods import ABSTAIN, VotingMethod
 from bot.models.polls.poll_rules import PollRules
 from commands.context import Context
 from commands.polls import permissions
-from commands.polls.selectors.forecasts import render_edit_forecast
+from commands.polls.changes import OptionsAdded, OptionsRemoved
+from commands.polls.commands import AddPollOption, RemovePollOption
+from commands.polls.rules.options import InvalidChoiceError, is_reserved_label, list_matching_option_keys, parse_option
+from commands.polls.selectors.forecasts import forecast_edit
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.opening.method_options import check_choice_limit
-from commands.polls.services.opening.recurring import render_next_round_notice
-from commands.polls.services.opening.validation import check_poll_options
+from commands.polls.services.opening.recurring import find_next_round
+from commands.polls.services.opening.validation import check_poll_options, convert_options_to_stored_form
 from commands.polls.services.vote_invalidation import compute_text_versions
-from commands.polls.views import card, confirmations, edits
+from commands.polls.views import confirmations, labels
 from storage.account import delivery_log
 from storage.polls import ballots, poll_changes, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
 from storage.session import UnitOfWork
+
+MAX_OPTIONS_PER_VOTER: Final = 3
+"""How many options a voter can add to one poll, including those that were removed again."""
+MAX_OPTIONS_AFTER_ADDING: Final = 20
+
+
+def add_option(ctx: Context, command: AddPollOption) -> OptionsAdded | OptionsRemoved:
+    """Add an option at the end of a poll's list or, if the options are times, in chronological order."""
+    poll = command.poll
+    if len(poll.options) >= MAX_OPTIONS_AFTER_ADDING:
+        text = Text("No option can be added once a poll has {maximum}.", maximum=MAX_OPTIONS_AFTER_ADDING)
+        raise CommandError(text)
+    label = _parse_new_option(ctx, poll, command.option)
+    if not permissions.can_manage_poll(ctx, poll):
+        _require_voter_can_add(ctx, poll, label)
+    options = [*poll.options, label]
+    if poll.method == VotingMethod.AVAILABILITY:
+        options.sort()
+    return change_options(ctx, poll, tuple(options))
+
+
+def _parse_new_option(ctx: Context, poll: Poll, raw: str) -> str:
+    """Return an option in stored form, after checking that it takes no vote away from an existing choice."""
+    errors: list[FieldError] = []
+    stored = convert_options_to_stored_form(ctx, poll.method, (raw,), ctx.now, errors)
+    if errors:
+        raise invalid_argument_error("option", errors[0].text)
+    label = stored[0]
+    if matches := list_matching_option_keys(poll.options, label):
+        existing = labels.format_choice(poll.options, matches[0])
+        text = Text("“{option}” is already an option. Vote for it, or enter a different one.", option=existing)
+        raise invalid_argument_error("option", text)
+    if is_reserved_label(poll.options, label):
+        text = Text("“{input}” already has a meaning in a vote. Please reword the option.", input=raw)
+        raise invalid_argument_error("option", text)
+    return label
+
+
+def _require_voter_can_add(ctx: Context, poll: Poll, label: str) -> None:
+    voter_number = ctx.membership.participant_number
+    added_count = poll_changes.count_changes_by_actor(ctx.tx, poll.id, PollChangeKind.OPTIONS_ADDED, voter_number)
+    if added_count >= MAX_OPTIONS_PER_VOTER:
+        text = Text(
+            "Each voter can add at most {maximum} options. Ask the proposer to add this one.",
+            maximum=MAX_OPTIONS_PER_VOTER,
+        )
+        raise CommandError(text)
+    for change in poll_changes.list_changes(ctx.tx, poll.id):
+        if change.edit and list_matching_option_keys(change.edit.removed_options, label):
+            text = Text("This option was removed from the poll. Ask the proposer to add it again.")
+            raise invalid_argument_error("option", text)
+
+
+def remove_option(ctx: Context, command: RemovePollOption) -> OptionsAdded | OptionsRemoved:
+    """Remove an option, and ask those who chose it to vote again."""
+    poll = command.poll
+    if not poll.is_current_text(command.hash):
+        raise CommandError(
+            Text("The poll has just changed, so no option was removed. Please try again."), ErrorCode.CONFLICT
+        )
+    try:
+        choice = parse_option(poll.options, command.option)
+    except InvalidChoiceError as error:
+        raise invalid_argument_error("option", confirmations.explain_invalid_choice(poll, error)) from None
+    if choice == ABSTAIN:
+        raise invalid_argument_error("option", Text("Voters can always abstain. Choose one of the poll’s own options."))
+    if len(poll.options) == 2:
+        raise CommandError(Text("A poll needs at least two options. Add another before you remove this one."))
+    index = parse_option_key(choice)
+    return change_options(ctx, poll, (*poll.options[:index], *poll.options[index + 1 :]))
 
 
 def check_options(rules: PollRules, options: tuple[str, ...], *, field: str) -> Iterator[FieldError]:
@@ -54,7 +127,9 @@ def _is_appended(poll: Poll, options: tuple[str, ...]) -> bool:
     return options[: len(poll.options)] == poll.options
 
 
-def change_options(ctx: Context, poll: Poll, options: tuple[str, ...], reason: str = "") -> Reply:
+def change_options(
+    ctx: Context, poll: Poll, options: tuple[str, ...], reason: str = ""
+) -> OptionsAdded | OptionsRemoved:
     """Store a poll's longer or shorter list of options. Only votes that name a removed option stop counting.
 
     Ballots and buttons name options by number. Unless options are only appended, earlier buttons therefore expire,
@@ -81,17 +156,12 @@ def change_options(ctx: Context, poll: Poll, options: tuple[str, ...], reason: s
         removed_options=tuple(option for option in poll.options if option not in options),
     )
     seq = _log_change(ctx, edited, edit, reason)
-    next_round: tuple[Block, ...] = (
-        render_next_round_notice(tx, poll, was_edited=True) if permissions.can_manage_poll(ctx, poll) else ()
-    )
+    next_round = find_next_round(tx, poll) if permissions.can_manage_poll(ctx, poll) else None
     if edit.added_options:
-        status = StatusLine(Text("Option added:"), edits.format_quoted_options(edit.added_options))
-        controls: tuple[Block, ...] = card.render_vote_controls(edited) if permissions.can_vote(ctx, poll) else ()
-        return Reply((status, Paragraph(Text("Existing votes were not affected.")), *controls, *next_round))
+        return OptionsAdded(edited, edit.added_options, permissions.can_vote(ctx, poll), next_round)
     voter_count = _ask_to_vote_again(ctx, poll, edited, seq)
-    status = StatusLine(Text("Option removed:"), edits.format_quoted_options(edit.removed_options))
-    notified = render_edit_forecast(ctx, poll, voids_votes=True) if voter_count else ()
-    return Reply((status, *confirmations.render_edit_effect(poll, voter_count, 0), *notified, *next_round))
+    voters = forecast_edit(ctx, poll, invalidated_count=voter_count, valid_count=0)
+    return OptionsRemoved(edited, edit.removed_options, voters, next_round)
 
 
 def _renumber_ballots(tx: UnitOfWork, poll: Poll, edited: Poll) -> None:

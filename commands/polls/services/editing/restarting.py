@@ -6,7 +6,7 @@ from datetime import timedelta
 
 from commands.context import Context
 from commands.polls.services.audit_log import log_poll_event
-from commands.polls.services.editing.deadlines import move_deadline
+from commands.polls.services.editing.deadlines import keep_open_for
 from storage.account import delivery_log
 from storage.polls import ballots, participation, poll_items, secret_ballots
 from storage.polls.polls import Poll
@@ -20,8 +20,7 @@ def restart_voting(ctx: Context, poll: Poll) -> None:
     """Delete a poll's ballots, extend it if necessary, and ask its voters to vote again."""
     tx = ctx.tx
     voters = participation.list_roll_person_ids(tx, poll.id)
-    until = max(poll.closes_at, ctx.now.replace(second=0, microsecond=0) + MIN_TIME_OPEN_AFTER_RESTART)
-    facts = move_deadline(ctx, poll, until) if until > poll.closes_at else {}
+    facts = keep_open_for(ctx, poll, MIN_TIME_OPEN_AFTER_RESTART)
     ballots.delete_all_ballots(tx, poll.id)
     poll_items.delete_item_ballots(tx, poll.id)
     if poll.visibility == VoteVisibility.SECRET:

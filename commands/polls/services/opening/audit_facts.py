@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from storage.charters.charters import PollCharter
 from storage.polls import personnel, poll_items, voter_rolls
+from storage.polls.alternates import AvailableAlternate
 from storage.polls.polls import Poll
 from storage.polls.text_versions import ExtraPollTexts
 from storage.session import UnitOfWork
@@ -46,7 +49,18 @@ def make_poll_audit_facts(tx: UnitOfWork, poll: Poll, poll_charter: PollCharter)
     return facts
 
 
-def make_roll_facts(tx: UnitOfWork, poll: Poll) -> list[AuditValue]:
+def make_voter_facts(tx: UnitOfWork, poll: Poll, alternates: Sequence[AvailableAlternate]) -> dict[str, AuditValue]:
+    """Return who may vote in a poll that has just opened, as audit facts that only members may read."""
+    facts: dict[str, AuditValue] = {"roll": _make_roll_facts(tx, poll)}
+    if alternates:
+        facts["substitutes"] = [
+            {"participant": alternate.participant_number, "for": alternate.represented_participant_number}
+            for alternate in sorted(alternates, key=lambda alternate: alternate.participant_number)
+        ]
+    return facts
+
+
+def _make_roll_facts(tx: UnitOfWork, poll: Poll) -> list[AuditValue]:
     """Return the roll as audit facts: the participants of each stakeholder group, and which of them are away."""
     sections = {
         (name, is_available): numbers for name, is_available, numbers in voter_rolls.list_roll_sections(tx, poll.id)

@@ -5,12 +5,13 @@ from __future__ import annotations
 import re
 
 from bot.errors import CommandError, FieldError
-from bot.i18n import LazyText, Plural, ShortDateTime, Text
+from bot.i18n import Plural, ShortDateTime, Text
 from commands.context import Context
+from commands.polls.changes import UnansweredComments
 from commands.polls.commands import NewPollCommand
 from commands.polls.public_comment.lookup import list_periods_with_unanswered_comments, make_respond_buttons
 from commands.polls.services.opening.duplicates import normalize_for_comparison
-from storage.objections.comments import PollWithUnansweredComments
+from commands.polls.views.opening import format_unanswered
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
@@ -57,6 +58,14 @@ def validate_preceding_comment_period(ctx: Context, command: NewPollCommand) -> 
     return comment_period
 
 
+def find_unanswered_comments(ctx: Context) -> UnansweredComments | None:
+    """Return the group's first closed comment period in which a comment has no response."""
+    for period in list_periods_with_unanswered_comments(ctx.tx, ctx.group.id):
+        if period.closes_at <= ctx.now:
+            return UnansweredComments(period, make_respond_buttons(ctx.tx, period.group_id, period.poll_id))
+    return None
+
+
 def _is_similar(command: NewPollCommand, earlier: Poll | None) -> bool:
     """Return whether a new poll may concern the same text, by its link, background, short id or question.
 
@@ -73,13 +82,3 @@ def _is_similar(command: NewPollCommand, earlier: Poll | None) -> bool:
         for letters in map(normalize_for_comparison, (command.question, earlier.question))
     )
     return 2 * len(new & old) >= max(min(len(new), len(old)), _MIN_SHARED_TRIGRAMS)
-
-
-def format_unanswered(period: PollWithUnansweredComments) -> LazyText:
-    """Say how many comments on a text await a response."""
-    return Plural(
-        "{n} comment on “{question}” is still awaiting a response.",
-        "{n} comments on “{question}” are still awaiting a response.",
-        n=period.unanswered_count,
-        question=period.question,
-    )

@@ -1,19 +1,23 @@
-"""Cancelling scheduled polls that cannot open, or whose series nobody responds to."""
+"""Polls that open later, and their cancellation if they cannot open or nobody responds to their series."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.blocks import ButtonRow
-from bot.models.interactions import Reply
+from bot.models.polls.poll_rules import MIN_VOTES_FOR_SECRET_RESULT, RollSize, sum_roll_sizes
 from bot.models.polls.results import PollResult
 from bot.rendering.reply_json import serialize_reply
 from commands.context import Context
-from commands.polls.models import POLL_CARD_KIND
+from commands.polls.models import OPEN_POLL_JOB, POLL_CARD_KIND
+from commands.polls.selectors import charter_limits
+from commands.polls.selectors.charter_limits import CharterLimits
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.services.audit_log import log_poll_event
-from commands.polls.views.labels import make_repeat_poll_button
+from commands.polls.services.opening.audit_facts import make_poll_audit_facts
+from commands.polls.services.roll.eligibility import count_independent_voters
+from commands.polls.views.closing import render_restart_offer
 from storage.account import change_notices, notifications
+from storage.charters.charters import PollCharter
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
@@ -22,6 +26,29 @@ from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus
 
 MAX_UNANSWERED_ROUNDS = 3
+
+
+def schedule_opening(ctx: Context, poll: Poll, charter: PollCharter, actor: int | None) -> None:
+    """Schedule `jobs.open_scheduled_poll` for a stored poll, and log it. `actor` is None for a further round."""
+    OPEN_POLL_JOB.schedule(ctx.tx, poll, poll.opens_at)
+    log_poll_event(ctx, poll, "poll.scheduled", actor, make_poll_audit_facts(ctx.tx, poll, charter))
+
+
+def find_obstacle_to_opening(
+    ctx: Context, poll: Poll, limits: CharterLimits, roll: tuple[RollSize, ...]
+) -> PollChangeKind | None:
+    """Return why a scheduled poll cannot be held under the present charter and roll, or None if it can."""
+    rules = poll.rules
+    if not charter_limits.is_scheduled_poll_allowed(limits, poll, rules, poll.closes_at - ctx.now, roll):
+        return PollChangeKind.CHARTER_CONFLICT
+    if not sum_roll_sizes(roll).eligible_count:
+        return PollChangeKind.NO_VOTERS
+    if rules.is_secret:
+        if count_independent_voters(ctx.tx, poll.group_id, roll).total() < MIN_VOTES_FOR_SECRET_RESULT:
+            return PollChangeKind.TOO_FEW_FOR_SECRECY
+        if charter_limits.list_overrepresented_affiliations(ctx.tx, poll.group_id, rules.max_votes_per_affiliation):
+            return PollChangeKind.OVER_AFFILIATION_CAP
+    return None
 
 
 def finish_check_in_round(ctx: Context, poll: Poll, result: PollResult) -> None:
@@ -54,7 +81,7 @@ def finish_check_in_round(ctx: Context, poll: Poll, result: PollResult) -> None:
         seq,
         poll.question,
         proposer_ids,
-        serialize_reply(Reply((ButtonRow((make_repeat_poll_button(dropped),)),))),
+        serialize_reply(render_restart_offer(dropped)),
     )
 
 

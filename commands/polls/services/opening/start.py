@@ -5,26 +5,29 @@ from __future__ import annotations
 from typing import Any
 
 from bot.frozen import frozen
-from bot.models.audit_chain import AuditValue
 from bot.models.charters import PollPolicy
 from bot.models.members import GroupProfile
 from bot.models.polls.poll_rules import PollRules, RollSize, sum_roll_sizes
 from commands.context import Context
 from commands.polls.models import POLL_CARD_KIND
+from commands.polls.selectors import charter_limits
 from commands.polls.selectors.quorum import compute_rules_with_quorum
 from commands.polls.services import vote_invalidation
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing_jobs import schedule_closing_jobs
-from commands.polls.services.opening.audit_facts import make_poll_audit_facts, make_roll_facts
+from commands.polls.services.opening.audit_facts import make_poll_audit_facts, make_voter_facts
 from commands.polls.services.opening.recurring import schedule_next_round
-from commands.polls.services.opening.validation import PollDraft
-from commands.polls.services.roll.eligibility import add_alternates
+from commands.polls.services.opening.scheduled import cancel_unopenable_poll, find_obstacle_to_opening
+from commands.polls.services.opening.validation import MIN_POLL_DURATION, PollDraft
+from commands.polls.services.roll.eligibility import add_alternates, compute_current_roll_sizes
 from storage.account import delivery_log
+from storage.charters import charters
 from storage.charters.charters import PollCharter
 from storage.engine import outbox
 from storage.groups import groups
-from storage.members import sync_requests
+from storage.members import people, sync_requests
 from storage.polls import office_votes, poll_items, poll_series, polls, secret_ballots, voter_rolls
+from storage.polls.alternates import AvailableAlternate
 from storage.polls.office_votes import OfficeRoll
 from storage.polls.poll_series import PollRecurrence
 from storage.polls.polls import Poll
@@ -67,58 +70,73 @@ def start_voting(
         The poll in its open state.
     """
     tx = ctx.tx
-    opened_at = ctx.now
-    group_id = poll.group_id
-    closes_at = poll.closes_at
-    roll = plan.roll_sizes
-    office_roll = plan.office_roll
     versions = vote_invalidation.compute_text_versions(tx, poll, keeps_votes=False)
     opened = polls.update_poll(
         tx,
         poll.id,
-        opens_at=opened_at,
-        closes_at=closes_at,
+        opens_at=ctx.now,
+        closes_at=poll.closes_at,
         text_versions=versions.pop(poll.id),
         **get_opening_values(poll, plan),
     )
-    if office_roll:
-        office_votes.freeze_office_vote_roll(tx, poll, office_roll, opened_at, actor)
-    elif roll:
-        voter_rolls.freeze_roll(tx, poll.id, group_id, opened_at, closes_at, actor)
-    if alternates := add_alternates(ctx, poll, roll):
-        opened = polls.find_by_id(tx, poll.id) or opened  # They have changed the roll sizes.
+    alternates = _freeze_roll(ctx, poll, plan, actor)
+    if alternates:
+        opened = polls.get_by_key(tx, poll.key)  # They have changed the roll sizes.
     if poll.visibility == VoteVisibility.SECRET:
         secret_ballots.add_secret(tx, poll.id, ctx.generate_key())
-    schedule_closing_jobs(ctx, opened, closes_at)
+
+    schedule_closing_jobs(ctx, opened, poll.closes_at)
     if recurrence is not None:
         # Scheduled second, so that this poll closes first if both jobs are due together.
         schedule_next_round(ctx, poll, recurrence)
-    if poll.is_check_in:
-        for previous in poll_series.list_earlier_polls(tx, poll.id, 1):
-            outbox.refresh_cards(tx, POLL_CARD_KIND, previous.key)  # The previous round's card is deleted.
-    sync_requests.request_group_sync(tx, group_id, opened_at)
-    for channel in plan.channel_addresses:
-        outbox.enqueue_card(tx, POLL_CARD_KIND, poll.key, channel, opened_at)
-    if roll and not poll.is_binding:
-        delivery_log.schedule_email_only_notification_planning(tx, group_id, opened_at)
     if poll.item_count:
         poll_items.copy_parent_state_to_items(tx, poll.id)
         polls.set_text_versions(tx, versions)
-    member_facts: dict[str, AuditValue] = {"roll": make_roll_facts(tx, opened)}
-    if alternates:
-        member_facts["substitutes"] = [
-            {"participant": alternate.participant_number, "for": alternate.represented_participant_number}
-            for alternate in sorted(alternates, key=lambda alternate: alternate.participant_number)
-        ]
-    log_poll_event(
-        ctx,
-        opened,
-        "poll.opened",
-        actor,
-        make_poll_audit_facts(tx, opened, plan.charter),
-        member_facts=member_facts,
-    )
+    sync_requests.request_group_sync(tx, poll.group_id, ctx.now)
+    _announce_opening(ctx, poll, plan)
+
+    facts = make_poll_audit_facts(tx, opened, plan.charter)
+    log_poll_event(ctx, opened, "poll.opened", actor, facts, member_facts=make_voter_facts(tx, opened, alternates))
     return opened
+
+
+def _freeze_roll(ctx: Context, poll: Poll, plan: OpeningPlan, actor: int | None) -> list[AvailableAlternate]:
+    """Record who may vote, and return the alternates who take the place of absent members."""
+    if plan.office_roll:
+        office_votes.freeze_office_vote_roll(ctx.tx, poll, plan.office_roll, ctx.now, actor)
+    elif plan.roll_sizes:
+        voter_rolls.freeze_roll(ctx.tx, poll.id, poll.group_id, ctx.now, poll.closes_at, actor)
+    return add_alternates(ctx, poll, plan.roll_sizes)
+
+
+def _announce_opening(ctx: Context, poll: Poll, plan: OpeningPlan) -> None:
+    """Queue the poll's card for every channel. `notifications.render_poll_card` renders it when it is sent."""
+    tx = ctx.tx
+    if poll.is_check_in:
+        for previous in poll_series.list_earlier_polls(tx, poll.id, 1):
+            outbox.refresh_cards(tx, POLL_CARD_KIND, previous.key)  # The previous round's card is deleted.
+    for channel in plan.channel_addresses:
+        outbox.enqueue_card(tx, POLL_CARD_KIND, poll.key, channel, ctx.now)
+    if plan.roll_sizes and not poll.is_binding:  # In a binding poll, a job notifies all voters.
+        delivery_log.schedule_email_only_notification_planning(tx, poll.group_id, ctx.now)
+
+
+def start_scheduled_poll(ctx: Context, poll: Poll) -> None:
+    """Open a scheduled poll under the charter that is now in force, or cancel it if it can no longer be held."""
+    tx = ctx.tx
+    if poll.closes_at - ctx.now < MIN_POLL_DURATION:
+        # After downtime, voters still get the period that was announced.
+        poll = poll.model_copy(update={"closes_at": ctx.now + (poll.closes_at - poll.opens_at)})
+    limits = charter_limits.get_scheduled_poll_limits(tx, poll)
+    roll = compute_current_roll_sizes(tx, poll.group_id, ctx.now, poll.closes_at)
+    if obstacle := find_obstacle_to_opening(ctx, poll, limits, roll):
+        cancel_unopenable_poll(ctx, poll, obstacle)
+        return
+    applies = poll.rules.method in limits.supported_methods
+    charters.set_poll_charter(tx, poll.id, limits.stored_charter.id, limits.poll_kind, applies=applies)
+    group = people.get_group(tx, poll.group_id)
+    plan = plan_opening(ctx, group, poll, charters.get_poll_charter(tx, poll.id), roll)
+    start_voting(ctx, poll, plan, None, poll_series.find_recurrence(tx, poll.id))
 
 
 def plan_opening(

@@ -1,0 +1,120 @@
+"""The one extension that a poll's manager may make, and its undo."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from bot.errors import invalid_argument_error
+from bot.framework.buttons import undo_expired_error
+from bot.framework.undo import undo_conflict_error
+from bot.i18n import RelativeTime, Text
+from bot.models.polls.poll_rules import PollRules
+from commands.context import Context
+from commands.polls.changes import Extension, PollExtended
+from commands.polls.commands import ExtendPoll
+from commands.polls.models import BindingPollExtending
+from commands.polls.selectors.quorum import apply_decision_quorum, get_question_opened_or_edited_at
+from commands.polls.services.audit_log import log_poll_event
+from commands.polls.services.editing.deadlines import LATE_OBJECTION_PERIOD, move_deadline
+from commands.polls.services.notices import notify_proposer
+from commands.polls.services.opening.validation import MAX_POLL_DURATION
+from storage import audit
+from storage.account import change_notices
+from storage.objections import objections
+from storage.polls import poll_changes, polls
+from storage.polls.polls import Poll
+from storage.polls.states import PollChangeKind, PollStatus
+from storage.session import UnitOfWork
+
+
+def extend_poll(ctx: Context, command: ExtendPoll) -> PollExtended:
+    """Move a poll's deadline to a later time, which is possible once, log it, and notify the proposer.
+
+    Raises:
+        CommandError: The time is not later, or exceeds `MAX_POLL_DURATION`.
+    """
+    poll = command.poll
+    until = command.until
+    if until <= poll.closes_at:
+        deadline = RelativeTime(poll.closes_at)
+        raise invalid_argument_error(
+            "until", Text("This poll currently closes {closes}. Choose a later time.", closes=deadline)
+        )
+    if until - poll.opens_at > MAX_POLL_DURATION:
+        raise invalid_argument_error(
+            "until", Text("A poll can stay open for at most {maximum} days.", maximum=MAX_POLL_DURATION.days)
+        )
+    ctx.emit_event(BindingPollExtending(poll, until))
+    old_closes_at = poll.closes_at
+    facts = move_deadline(ctx, poll, until, extended=True)
+    seq = log_poll_event(
+        ctx,
+        poll,
+        "poll.extended",
+        ctx.membership.participant_number,
+        facts,
+        reason=command.reason,
+        change=PollChangeKind.EXTENDED,
+    )
+    extension = Extension(poll.key, old_closes_at, until, seq, poll.current_text_digest)
+    return PollExtended(poll, notify_proposer(ctx, poll, seq), extension)
+
+
+def undo_extension(ctx: Context, saved: Extension) -> None:
+    """Undo an extension while the original deadline has not passed. The poll can then be extended again.
+
+    Nothing that only the later deadline allowed may remain. A reduced quorum is raised again, and a later
+    edit, cancellation or late objection prevents the undo.
+    """
+    tx = ctx.tx
+    closes_at = saved.old_closes_at
+    poll = polls.find_in_any_group(tx, saved.poll_key)
+    if poll is None or poll.state != PollStatus.OPEN or poll.closes_at != saved.new_closes_at:
+        raise undo_conflict_error()
+    items = polls.list_poll_items(tx, poll.id)
+    _require_undoable(ctx, poll, items, saved)
+
+    facts = move_deadline(ctx, poll.model_copy(update={"is_extended": False}), closes_at)
+    if rules := _restore_quorum(tx, poll, closes_at):
+        facts = {**facts, "rules": rules.to_json()}
+    for item in items:
+        if item.ended_at is None and item.edited_at is not None:
+            _restore_quorum(tx, item, closes_at)
+    poll_changes.delete_change(tx, poll.id, saved.seq)
+    log_poll_event(ctx, poll, "poll.deadline_restored", ctx.membership.participant_number, facts)
+    change_notices.retract_change_notice(tx, poll.group_id, saved.seq, ctx.now)
+
+
+def _require_undoable(ctx: Context, poll: Poll, items: Sequence[Poll], saved: Extension) -> None:
+    """Check that nothing has happened since the extension that voters need the extra time for."""
+    tx = ctx.tx
+    if poll.current_text_digest != saved.text_digest or any(
+        change.seq > saved.seq for part in (poll, *items) for change in poll_changes.list_changes(tx, part.id)
+    ):
+        raise undo_conflict_error()
+    recounted = audit.find_latest_of_kind(tx, poll.group_id, poll.short_id, "poll.recounted")
+    # After a recount, the remaining voters need time to reconsider.
+    if recounted is not None and recounted.seq > saved.seq:
+        raise undo_conflict_error()
+    if saved.old_closes_at <= ctx.now:
+        raise undo_expired_error(Text("The extension cannot be undone, because the original deadline has passed."))
+    if any(
+        objection.raised_at > saved.old_closes_at - LATE_OBJECTION_PERIOD
+        for objection in objections.list_for_poll(tx, poll.id)
+    ):
+        raise undo_expired_error(
+            Text(
+                "The extension cannot be undone, because the original deadline would leave too little"
+                " time to respond to a recent objection."
+            )
+        )
+
+
+def _restore_quorum(tx: UnitOfWork, poll: Poll, closes_at: datetime) -> PollRules | None:
+    """Raise a quorum that only the later deadline had reduced. Return the new rules, or None if nothing changes."""
+    rules = apply_decision_quorum(tx, poll, poll.opens_at, closes_at, get_question_opened_or_edited_at(poll))
+    if rules.decision_quorum <= poll.rules.decision_quorum:
+        return None
+    polls.get_poll_row(tx, poll.id).rules = rules
+    return rules

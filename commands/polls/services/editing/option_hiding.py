@@ -1,0 +1,54 @@
+"""Hiding the wording of an option that a voter added, once it has been removed."""
+
+from __future__ import annotations
+
+from bot.errors import invalid_argument_error, permission_denied_error
+from bot.models.polls.edits import PollEdit
+from commands import moderation
+from commands.context import Context
+from commands.polls.changes import HiddenOption, OptionHidden
+from commands.polls.commands import HidePollOption
+from commands.polls.rules.options import list_matching_option_keys
+from commands.polls.selectors.added_options import AddedOption, list_hideable_options
+from commands.polls.views import edits
+from storage import audit
+from storage.polls import poll_changes, polls
+from storage.polls.polls import Poll
+from storage.polls.states import PollChangeKind
+
+
+def hide_option(ctx: Context, command: HidePollOption) -> OptionHidden:
+    """Stop quoting a removed option to those who had chosen it. No ballot or result changes."""
+    poll = command.poll
+    option = _get_hideable_option(ctx, poll, command.option)
+    facts = audit.make_affected_facts(ctx, [option.author_number])
+    seq = moderation.record_hiding(
+        ctx,
+        "poll.option_hidden",
+        poll,
+        facts,
+        author_number=option.author_number,
+        title=poll.question,
+        reason=command.reason,
+    )
+    edit = PollEdit(hidden_option=option.label)
+    poll_changes.add_change(ctx.tx, poll, seq, PollChangeKind.OPTION_HIDDEN, ctx.membership.participant_number, edit)
+    return OptionHidden(option.label, HiddenOption(poll.key, option.author_number, seq))
+
+
+def undo_hide_option(ctx: Context, saved: HiddenOption) -> None:
+    """Stop hiding the wording of an option, which stays removed."""
+    if saved.author_number != ctx.membership.participant_number and not ctx.membership.can_facilitate:
+        raise permission_denied_error(edits.OPTION_NOT_HIDEABLE_ERROR)
+    poll = polls.get_by_key(ctx.tx, saved.poll_key)
+    moderation.record_unhiding(
+        ctx, "poll.option_unhidden", poll, author_number=saved.author_number, hiding_seq=saved.seq
+    )
+    poll_changes.delete_change(ctx.tx, poll.id, saved.seq)
+
+
+def _get_hideable_option(ctx: Context, poll: Poll, text: str) -> AddedOption:
+    for option in list_hideable_options(ctx, poll):
+        if text == option.key or list_matching_option_keys([option.label], text):
+            return option
+    raise invalid_argument_error("option", edits.OPTION_NOT_HIDEABLE_ERROR)

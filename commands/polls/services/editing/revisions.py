@@ -1,0 +1,205 @@
+"""Validating an edit of a poll. Nothing is written here."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from fractions import Fraction
+from typing import Any
+
+from bot.errors import CommandError, FieldError, invalid_argument_error, require_change, require_valid_fields
+from bot.frozen import frozen
+from bot.i18n import Code, Text
+from bot.models.audit_chain import AuditValue
+from bot.models.polls.poll_rules import PollRules, sum_roll_sizes
+from bot.models.polls.thresholds import Threshold
+from bot.parse.urls import format_invalid_url, is_http_url
+from commands.context import Context
+from commands.polls.commands import EditPoll
+from commands.polls.rules.spelling import find_option_corrections, find_spelling_corrections
+from commands.polls.services import vote_invalidation
+from commands.polls.services.editing.option_changes import check_options
+from commands.polls.services.opening.method_options import check_choice_limit
+from commands.polls.services.opening.validation import convert_options_to_stored_form, convert_quorum_to_share
+from commands.polls.views.editing import format_current_quorum
+from storage.db.base import format_short_id
+from storage.polls import poll_changes
+from storage.polls.polls import Poll
+from storage.polls.states import PollChangeKind
+from storage.polls.text_versions import ExtraPollTexts
+from storage.session import UnitOfWork
+
+MAX_CORRECTED_WORDS = 5
+"""The limit for one spelling correction, because voters are told every word."""
+CLEAR_FIELD_INPUT = "-"
+"""What a user types to remove a text or a link."""
+
+
+@frozen(kw_only=True)
+class Revision:
+    """A valid edit of a poll."""
+
+    old_texts: Mapping[str, Any]
+    texts: Mapping[str, Any]
+    """The question, options, background and link after the edit, by column."""
+    old_rules: PollRules
+    rules: PollRules
+    is_correction: bool
+    """Whether the editor asks to keep the existing votes, because only the spelling changes."""
+    reason: str
+    extra_facts: Mapping[str, AuditValue]
+    """What the feature that asked for the edit adds to its audit entry."""
+
+    @property
+    def previous_values(self) -> dict[str, Any]:
+        """The old value of each text that changes."""
+        return {name: value for name, value in self.old_texts.items() if value != self.texts[name]}
+
+    @property
+    def changes_only_options(self) -> bool:
+        """Whether the options change, and nothing else does."""
+        return self.previous_values.keys() == {"options"} and self.rules == self.old_rules
+
+    @property
+    def changes_meaning(self) -> bool:
+        """Whether the texts differ by more than their spelling."""
+        return _find_corrections(self.old_texts, self.texts) is None
+
+    def preview(self, poll: Poll) -> Poll:
+        """Return an unsaved copy of the poll with the new texts and rules."""
+        return poll.model_copy(update={**self.texts, "rules": self.rules})
+
+
+def parse_revision(ctx: Context, command: EditPoll, extra_facts: Mapping[str, AuditValue]) -> Revision:
+    """Validate a request to edit a poll.
+
+    Raises:
+        CommandError: A value is invalid, nothing changes, or a rule would change after the first vote.
+    """
+    poll = command.poll
+    rules = _apply_choice_limit(ctx.tx, command)
+    old_texts = _get_texts(poll)
+    texts = _parse_texts(ctx, command, rules)
+    if texts == old_texts and command.quorum is None and rules == poll.rules:
+        raise CommandError(Text("No changes were made. Enter a new question to edit the poll."))
+
+    has_votes = vote_invalidation.has_votes_or_signatures(ctx.tx, poll)
+    if command.quorum is not None:
+        if has_votes:
+            text = Text("The quorum cannot be changed because votes have already been cast.")
+            raise invalid_argument_error("quorum", text)
+        rules = replace(rules, quorum_share=_raise_quorum(poll, command.quorum).quorum_share)
+    if texts == old_texts:
+        require_change(poll.rules, rules, format_current_quorum(poll))
+    return Revision(
+        old_texts=old_texts,
+        texts=texts,
+        old_rules=poll.rules,
+        rules=rules,
+        is_correction=command.spelling and has_votes and texts != old_texts,
+        reason=command.reason,
+        extra_facts=extra_facts,
+    )
+
+
+def _parse_texts(ctx: Context, command: EditPoll, rules: PollRules) -> dict[str, Any]:
+    """Return a poll's texts after an edit. Those that the command leaves out are kept."""
+    poll = command.poll
+    texts = _get_texts(poll)
+    texts["question"] = command.question or poll.question
+    for name, raw in ExtraPollTexts.extract(command).items():
+        if raw:
+            texts[name] = "" if raw == CLEAR_FIELD_INPUT else raw
+    if poll.is_scored and not poll.item_count:
+        texts["options"] = (texts["question"],)  # The only option is the proposal itself.
+    else:
+        texts["options"] = _validate_new_options(ctx, poll, rules, command.options)
+    if texts["link"] and not is_http_url(texts["link"]):
+        raise invalid_argument_error("link", format_invalid_url())
+    return texts
+
+
+def _get_texts(poll: Poll) -> dict[str, Any]:
+    return {"question": poll.question, **ExtraPollTexts.extract(poll), "options": poll.options}
+
+
+def _validate_new_options(ctx: Context, poll: Poll, rules: PollRules, requested: tuple[str, ...]) -> tuple[str, ...]:
+    """Return the options that the poll has after the edit, or raise `CommandError` if they are invalid."""
+    if not requested:
+        return poll.options
+    if not poll.options:
+        raise invalid_argument_error(
+            "options",
+            Text("This poll has fixed options. To use different ones, cancel it and create a new poll."),
+        )
+    errors: list[FieldError] = []
+    method = poll.method
+    options = convert_options_to_stored_form(ctx, method, requested, ctx.now, errors)
+    errors += check_options(rules, options, field="options")
+    require_valid_fields(errors)
+    return options
+
+
+def _apply_choice_limit(tx: UnitOfWork, command: EditPoll) -> PollRules:
+    """Return a poll's rules with the requested limit on choices, which can change only before the first vote."""
+    poll = command.poll
+    rules = poll.rules
+    if command.max_ is None or command.max_ == rules.max_choices:
+        return rules
+    require_valid_fields(check_choice_limit(rules.method, command.max_, command.options or poll.options, field="max"))
+    if vote_invalidation.has_votes_or_signatures(tx, poll):
+        raise invalid_argument_error("max", Text("The limit cannot be changed because votes have already been cast."))
+    return replace(rules, max_choices=command.max_)
+
+
+def _raise_quorum(poll: Poll, quorum: Fraction | int | Threshold) -> PollRules:
+    """Return a poll's rules with the given quorum, unless the current one is higher."""
+    if poll.parent_id is not None:
+        parent_code = Code(format_short_id("P", poll.number))
+        raise invalid_argument_error(
+            "quorum",
+            Text(
+                "The quorum is the same for all items in a poll. Edit the whole poll, {poll}, instead.",
+                poll=parent_code,
+            ),
+        )
+    errors: list[FieldError] = []
+    share = convert_quorum_to_share(quorum, sum_roll_sizes(poll.roll_sizes).available_count, errors)
+    require_valid_fields(errors)
+    old = poll.rules
+    return replace(old, quorum_share=max(share or old.quorum_share, old.quorum_share))
+
+
+def list_corrected_words(tx: UnitOfWork, poll: Poll, texts: Mapping[str, Any]) -> list[tuple[str, str]]:
+    """List the old and new form of each corrected word.
+
+    Raises:
+        CommandError: More than the spelling changes, in this edit or together with earlier corrections.
+    """
+    earlier = _get_texts(poll)
+    corrections_by_version = [_find_corrections(earlier, texts)]
+    for change in reversed(poll_changes.list_changes(tx, poll.id)):
+        edit = change.edit
+        if edit is None:
+            continue
+        if edit.item_number == poll.item_number and change.kind == PollChangeKind.AMENDED:
+            break
+        if edit.item_number == poll.item_number and change.kind == PollChangeKind.CORRECTED:
+            earlier |= edit.previous_values
+            corrections_by_version.append(_find_corrections(earlier, texts))
+    if (
+        corrections_by_version[0] is None
+        or None in corrections_by_version
+        or len(corrections_by_version[0]) > MAX_CORRECTED_WORDS
+    ):
+        text = Text("This is more than a spelling correction. Save the change and ask everyone to vote again?")
+        raise invalid_argument_error("spelling", text, (Text("Save and restart vote"), "no"))
+    return corrections_by_version[0]
+
+
+def _find_corrections(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[tuple[str, str]] | None:
+    question, text = (find_spelling_corrections(before[name], after[name]) for name in ("question", "text"))
+    options = find_option_corrections(before["options"], after["options"])
+    if question is None or text is None or options is None or before["link"] != after["link"]:
+        return None
+    return [*dict.fromkeys((*question, *options, *text))]

@@ -1,0 +1,34 @@
+"""Telling the proposer about a change to their poll, and reminding voters on request."""
+
+from __future__ import annotations
+
+from bot.models.delivery_log import Speed
+from commands.context import Context
+from commands.delivery.forecast import Forecast, make_forecast
+from commands.polls.selectors.forecasts import forecast_for_roll
+from commands.polls.services.audit_log import log_poll_event
+from storage.account import change_notices, delivery_log, notifications
+from storage.polls import participation, polls
+from storage.polls.polls import Poll
+from storage.session import UnitOfWork
+
+
+def list_proposer_ids(tx: UnitOfWork, poll: Poll) -> list[int]:
+    """List the person id of a poll's proposer, or nothing if they have left."""
+    return notifications.list_person_ids_for_participants(tx, poll.group_id, [poll.proposer_number])
+
+
+def notify_proposer(ctx: Context, poll: Poll, seq: int) -> Forecast:
+    """Tell the proposer about the audit entry `seq`, unless they are the caller."""
+    proposer_ids = list_proposer_ids(ctx.tx, poll)
+    change_notices.add_change_notice(ctx, seq, poll.question, proposer_ids)
+    return make_forecast(ctx, proposer_ids, Speed.DAILY)
+
+
+def remind_voters(ctx: Context, poll: Poll) -> Forecast:
+    """Put a poll into the next daily message of those who have not voted, or of everybody in a secret ballot."""
+    polls.get_poll_row(ctx.tx, poll.id).reminded_at = ctx.now
+    person_ids = set(participation.list_person_ids_to_remind(ctx.tx, poll)) - {ctx.person_id}
+    delivery_log.schedule_bulk_notification_planning(ctx.tx, sorted(person_ids), ctx.now, repeat=poll.key)
+    log_poll_event(ctx, poll, "poll.reminder_sent", ctx.membership.participant_number)
+    return forecast_for_roll(ctx, poll, Speed.DAILY)

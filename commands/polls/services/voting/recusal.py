@@ -1,0 +1,72 @@
+"""Recusing oneself from a poll, or from one of its items."""
+
+from __future__ import annotations
+
+from bot.errors import CommandError
+from bot.models.audit_chain import AuditValue
+from bot.models.polls.methods import OBJECT
+from bot.models.polls.poll_rules import remove_voter_from_sizes, substitute_alternate_in_sizes
+from commands.context import Context
+from commands.polls.changes import VoterRecused
+from commands.polls.services.audit_log import log_poll_event
+from commands.polls.services.roll.eligibility import reclaim_vote_from_alternate
+from commands.polls.services.voting.ballot_box import remove_vote, update_objection, update_parent_ballot
+from commands.polls.services.voting.proxies import void_proxy_votes
+from commands.polls.views.labels import RECUSED_NOTICE
+from storage.account import delivery_log
+from storage.polls import alternates, poll_items, polls, voter_rolls
+from storage.polls.polls import Poll, Voter
+from storage.polls.states import ExclusionReason
+
+
+def recuse_from_poll(ctx: Context, poll: Poll, reason: str) -> VoterRecused:
+    """Remove the caller from a poll's roll, quorum and threshold, and void the votes that they cast.
+
+    An alternate who was named before the poll opened takes over. A recusal cannot be undone, because a
+    returning voter would know more than the others.
+    """
+    tx = ctx.tx
+    if poll.voter is None:
+        poll = reclaim_vote_from_alternate(ctx, poll)
+    voter = poll.voter
+    if voter is None:
+        raise CommandError(RECUSED_NOTICE)
+    alternate = alternates.find_for_member(tx, poll, voter.membership_id, ctx.now) if poll.parent_id is None else None
+    roll_entry = voter_rolls.find_by_membership(tx, poll.id, voter.membership_id)
+    assert roll_entry is not None, "the voter is on the roll"
+    update_roll = substitute_alternate_in_sizes if alternate else remove_voter_from_sizes
+    roll = update_roll(poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available)
+    _void_votes(ctx, poll, voter)
+
+    size = next(roll_size for roll_size in roll if roll_size.stakeholder_name == roll_entry.stakeholder)
+    roll_facts: dict[str, AuditValue] = {
+        "stakeholder": size.stakeholder_name,
+        "seats": size.eligible_count,
+        "available": size.available_count,
+    }
+    facts: dict[str, AuditValue] = {"participant": voter.participant_number, "roll": roll_facts}
+    if alternate is not None:
+        facts["alternate"] = alternate.participant_number
+    seq = log_poll_event(ctx, poll, "poll.recused", voter.participant_number, facts, reason=reason)
+
+    if poll.parent_id is None:
+        alternates.exclude_voter(tx, poll.id, voter.membership_id, ExclusionReason.RECUSED, seq)
+    else:
+        poll_items.recuse_from_item(tx, poll.id, poll.parent_id, voter.membership_id, seq)
+        update_parent_ballot(ctx, polls.get_parent_poll(tx, poll), voter)
+    polls.get_poll_row(tx, poll.id).roll_sizes = roll
+    objection = update_objection(ctx, poll, voter, new_vote=None)
+    if alternate is not None:
+        alternates.add_alternate(tx, poll, alternate)
+        delivery_log.schedule_notification_planning(tx, alternate.person_id, ctx.now)
+    return VoterRecused(objection, alternate)
+
+
+def _void_votes(ctx: Context, poll: Poll, voter: Voter) -> None:
+    """Void the caller's objections to items, their own vote, and those that they cast by proxy."""
+    for item in polls.list_poll_items(ctx.tx, poll.id, ctx.person.id):
+        if item.voter is not None and item.voter.choice == OBJECT:
+            remove_vote(ctx, item, item.voter, "ballot.voided")
+            update_objection(ctx, item, item.voter, new_vote=None)
+    remove_vote(ctx, poll, voter, "ballot.voided")
+    void_proxy_votes(ctx, poll, voter.participant_number)

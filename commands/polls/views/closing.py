@@ -1,0 +1,115 @@
+"""Replies to the member who closes, cancels or reopens a poll. The message to the group is in `announcement`."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from bot.blocks import Button, ButtonRow, Paragraph, Part, StatusLine
+from bot.errors import CommandError
+from bot.framework.calls import button_for, undo_buttons_for, unparsed
+from bot.i18n import Code, Plural, RelativeTime, Text
+from bot.models.interactions import Reply
+from bot.rendering.phrases import join_sentences
+from commands.polls.changes import (
+    Cancellation,
+    CountPending,
+    DrawAnnounced,
+    ItemCanceled,
+    PollCanceled,
+    PostingUndone,
+    TimeChosen,
+)
+from commands.polls.commands import CancelPoll, ReopenPoll
+from commands.polls.models import PollDetails
+from commands.polls.views import draws, labels, lists
+from commands.polls.views.confirmations import render_saved_reason_notice
+from storage.polls.polls import Poll
+
+
+def render_outcome(closed: PollDetails | CountPending | DrawAnnounced) -> Reply:
+    """Render the outcome with any tie or draw, or say what it still waits for."""
+    match closed:
+        case PollDetails():
+            assert closed.outcome is not None, "the poll has ended"
+            return Reply.from_parts(closed.outcome.status_line, draws.render_tie_details(closed))
+        case CountPending():
+            return Reply.from_text(Text("Voting has ended. The result will be available shortly."))
+        case DrawAnnounced():
+            return Reply.from_parts(draws.render_draw_announcement(closed.details))
+
+
+def render_execution_failure(error: CommandError) -> Reply:
+    """Say why a result could not be put into effect."""
+    return Reply((Paragraph(error.text), ButtonRow(error.buttons)))
+
+
+def render_time_chosen(chosen: TimeChosen) -> Reply:
+    """Confirm the time of a scheduling poll, and name any meeting that was scheduled."""
+    title = Text("A time has been chosen.")
+    if chosen.meeting:
+        title = Text("Meeting {meeting} has been scheduled.", meeting=Code(chosen.meeting.short_id))
+    time = Text("It is on {time}. The poll is now closed.", time=labels.format_option(chosen.option))
+    return Reply.from_parts(title, time, list_item=chosen.meeting)
+
+
+def render_time_withdrawn(poll: Poll) -> Reply:
+    """Confirm that a scheduling poll is open again. A browser returns from the meeting's page to the poll's."""
+    return replace(render_poll_reopened(poll), list_item=lists.make_poll_list_item(poll))
+
+
+def render_poll_reopened(poll: Poll) -> Reply:
+    """Confirm that a poll or item is open again."""
+    return Reply.from_parts(StatusLine(Text("Reopened:", context="done"), poll.question))
+
+
+def render_cancellation(cancellation: Cancellation, reason: str) -> Reply:
+    """Confirm a cancellation, and warn if the proposer will not hear of it."""
+    match cancellation:
+        case PollCanceled():
+            reply = _render_poll_canceled(cancellation, reason)
+        case ItemCanceled():
+            reply = _render_item_canceled(cancellation, reason)
+        case PostingUndone(poll=poll):
+            status = StatusLine(Text("Undone:"), poll.question)
+            reply = Reply.from_parts(status, undo_button=labels.make_repeat_poll_button(poll))
+    return reply.followed_by(cancellation.forecast.render_warnings())
+
+
+def _render_poll_canceled(canceled: PollCanceled, reason: str) -> Reply:
+    poll = canceled.poll
+    repeat = labels.make_repeat_poll_button(poll)
+    parts: list[Part] = [StatusLine(Text("Cancelled:"), poll.question), render_saved_reason_notice(reason)]
+    if canceled.can_reopen:
+        parts.append(ButtonRow([*undo_buttons_for(partial(ReopenPoll, poll=poll), poll.group_id), repeat]))
+    if next_round := canceled.next_round:
+        parts.append(Text("The next round of this poll opens {opens}.", opens=RelativeTime(next_round.opens_at)))
+        parts.append(ButtonRow([make_stop_series_button(next_round.group_id, next_round.key)]))
+    return Reply.from_parts(parts, undo_button=repeat)
+
+
+def _render_item_canceled(canceled: ItemCanceled, reason: str) -> Reply:
+    item = canceled.item
+    objections = None
+    if canceled.open_objection_count:
+        objections = Plural(
+            "{n} objection to this item remains on record but no longer needs a response.",
+            "{n} objections to this item remain on record but no longer need a response.",
+            n=canceled.open_objection_count,
+        )
+    return Reply.from_parts(
+        StatusLine(Text("Cancelled:"), item.question),
+        render_saved_reason_notice(reason),
+        join_sentences(Text("The other items are not affected."), objections),
+        ButtonRow(undo_buttons_for(partial(ReopenPoll, poll=item), item.group_id)),
+    )
+
+
+def render_restart_offer(poll: Poll) -> Reply:
+    """Offer to restart a series that stopped because nobody responded."""
+    return Reply.from_parts(ButtonRow([labels.make_repeat_poll_button(poll)]))
+
+
+def make_stop_series_button(group_id: int, poll_key: str) -> Button:
+    """Build the button that cancels the scheduled round, and so ends the series."""
+    return button_for(Text("Stop repeating"), partial(CancelPoll, poll=unparsed(poll_key)), group_id, confirmed=True)

@@ -1,0 +1,109 @@
+"""Replies to the member who changes a poll's dates, reminds its voters, hands it over or steps aside."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from bot.blocks import Button, ButtonRow, StatusLine
+from bot.i18n import LazyText, RelativeTime, ShortDateTime, Text
+from bot.models.interactions import Reply
+from commands.delivery.forecast import Forecast
+from commands.polls.changes import (
+    PollExtended,
+    PollReassigned,
+    PollRescheduled,
+    SeriesEdited,
+    SeriesSchedule,
+    VoterRecused,
+)
+from commands.polls.commands import ExtendPoll
+from commands.polls.views.card import format_slot_before_deadline_warning
+from commands.polls.views.confirmations import render_saved_reason_notice
+from storage.polls.polls import Poll
+from storage.polls.states import VoteVisibility
+
+
+def render_poll_extended(extended: PollExtended, command: ExtendPoll, undo: Sequence[Button]) -> Reply:
+    """Confirm a poll's new deadline."""
+    return Reply.from_parts(
+        StatusLine(Text("New deadline:"), Text("{until}.", until=ShortDateTime(command.until))),
+        extended.poll.question,
+        render_saved_reason_notice(command.reason),
+        format_slot_before_deadline_warning(extended.poll, command.until),
+        extended.forecast.render_warnings(),
+        ButtonRow(undo),
+    )
+
+
+def format_new_deadline(closes_at: datetime) -> LazyText:
+    """Say when a poll closes after a change."""
+    return Text("This poll now closes {closes}.", closes=RelativeTime(closes_at))
+
+
+def render_poll_rescheduled(moved: PollRescheduled, undo: Sequence[Button]) -> Reply:
+    """Confirm that a scheduled poll has moved."""
+    return render_dates(moved.poll).followed_by(moved.forecast.render_warnings(), ButtonRow(undo))
+
+
+def render_dates(poll: Poll) -> Reply:
+    """Say when a scheduled poll now opens and closes."""
+    return Reply.from_parts(
+        StatusLine(Text("Updated:"), poll.question),
+        Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at)),
+        format_new_deadline(poll.closes_at),
+        format_slot_before_deadline_warning(poll, poll.closes_at),
+    )
+
+
+def render_series_edited(edited: SeriesEdited, now: datetime, undo: Sequence[Button]) -> Reply:
+    """Confirm the new schedule of a recurring poll."""
+    return Reply.from_parts(
+        StatusLine(Text("Updated:"), edited.poll.question),
+        describe_schedule(edited.schedule, now),
+        edited.forecast.render_warnings(),
+        ButtonRow(undo),
+    )
+
+
+def describe_schedule(schedule: SeriesSchedule, now: datetime) -> list[LazyText]:
+    """Say how a poll repeats, and when its next round opens."""
+    series = schedule.recurrence.series
+    today = series.get_day(now, schedule.recurrence.timezone)
+    return [
+        Text("Repeats {recurrence}.", recurrence=series.describe(today)),
+        Text("The next round of this poll opens {opens}.", opens=RelativeTime(schedule.next_opens_at)),
+    ]
+
+
+def render_reminder_forecast(poll: Poll, forecast: Forecast) -> Reply:
+    """Say by when the voters will be reminded, and who will not be."""
+    if not forecast.times:
+        return Reply.from_parts(forecast.render() or Text("There is no one else to remind."))
+    time = ShortDateTime(max(forecast.times.values()))
+    if poll.visibility == VoteVisibility.SECRET:
+        text = Text("This is a secret ballot, so all voters will be reminded by {time}.", time=time)
+    else:
+        text = Text("Those who have not voted will be reminded by {time}.", time=time)
+    return Reply.from_parts(text, forecast.format_warnings())
+
+
+def render_poll_reassigned(reassigned: PollReassigned) -> Reply:
+    """Confirm who now manages a poll, and say when they will hear of it."""
+    return Reply.from_parts(
+        StatusLine(Text("Reassigned to {name}:", name=reassigned.manager_name), reassigned.poll.question),
+        reassigned.manager_forecast.render(),
+        reassigned.former_manager_forecast.render_warnings(),
+    )
+
+
+def render_recusal(recused: VoterRecused) -> Reply:
+    """Confirm a recusal. The reply is stored, so it does not reveal whether the member had voted."""
+    alternate = None
+    if recused.alternate:
+        alternate = Text("Your alternate, {name}, will vote instead.", name=recused.alternate.name)
+    return Reply.from_parts(
+        Text("You have recused yourself from this poll. Any vote you had cast will not be counted."),
+        recused.objection_notice,
+        alternate,
+    )

@@ -1,0 +1,138 @@
+"""The reply to the member who has posted a poll."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from functools import partial
+
+from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
+from bot.framework.calls import button_for, undo_buttons_for, unparsed
+from bot.framework.payloads import PayloadTooLongError, encode_payload
+from bot.i18n import LazyText, Plural, RelativeTime, ShortDateTime, ShortDay, Text, join_and
+from bot.i18n.catalog import translate_text
+from bot.models.interactions import Reply
+from bot.models.polls.poll_rules import sum_roll_sizes
+from bot.rendering.phrases import join_lines, join_sentences
+from commands.delivery.forecast import Forecast
+from commands.polls.changes import CallPosted, NotEmailed, PollPosted
+from commands.polls.commands import CancelPoll, EditPoll, ExtendPoll
+from commands.polls.models import QuorumReduction
+from commands.polls.views import card, consultation, labels, lists
+from commands.polls.views.card import CHECK_IN_DECIDES_NOTHING_NOTICE, format_slot_before_deadline_warning
+from storage.objections.comments import PollWithUnansweredComments
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+
+SHORT_POLL_EXTENSION_REASON = Text("More time to vote")
+"""The reason in the audit log when a proposer extends a short poll right after posting it."""
+
+
+def render_poll_posted(posted: PollPosted, language: str) -> Reply:
+    """Tell the proposer what was saved, and who will hear of it. `language` is that of the group's audit log."""
+    poll = posted.poll
+    label = Text("Scheduled:") if poll.state == PollStatus.SCHEDULED else Text("Posted:")
+    buttons = [
+        *undo_buttons_for(partial(CancelPoll, poll=poll), poll.group_id),
+        button_for(Text("Edit"), partial(EditPoll, poll=poll), poll.group_id, open_form=True),
+    ]
+    if posted.quorum_reduction:
+        buttons.append(_make_extend_button(poll, posted.quorum_reduction.earliest_deadline, language))
+    return Reply.from_parts(
+        StatusLine(label, poll.question),
+        consultation.format_period(poll) if poll.is_open_call else _describe_vote(posted),
+        ButtonRow(buttons),
+        render_audience(posted.audience),
+        posted.prompts,
+        list_item=lists.make_poll_list_item(poll),
+    )
+
+
+def render_call_posted(call: CallPosted, language: str) -> Reply:
+    """Confirm a call like any other poll, and point out public comments that have no response."""
+    reply = render_poll_posted(call.posted, language)
+    if call.unanswered is None:
+        return reply
+    return reply.followed_by(format_unanswered(call.unanswered.period), ButtonRow(call.unanswered.respond_buttons))
+
+
+def render_audience(audience: Forecast | NotEmailed) -> tuple[Block, ...]:
+    """Say who will be notified of a new poll and when, and who will not be."""
+    if isinstance(audience, Forecast):
+        return audience.render()
+    if not audience.count:
+        return ()
+    text = Plural(
+        "{n} member takes part by email, and gets no separate email about this. You can send them the link.",
+        "{n} members take part by email, and get no separate email about this. You can send them the link.",
+        n=audience.count,
+    )
+    return (Paragraph(text),)
+
+
+def _describe_vote(posted: PollPosted) -> LazyText:
+    poll = posted.poll
+    lines: list[LazyText] = []
+    if poll.options:
+        lines.append(_format_options(poll))
+    if not poll.is_check_in:
+        lines.append(card.summarize_opening_rule(poll))
+    lines.append(_format_voting_period(poll))
+    if posted.series and not posted.quorum_reduction:
+        lines.append(Text("Repeats {recurrence}.", recurrence=posted.series.describe(posted.series.first_day)))
+    if poll.is_check_in:
+        lines.append(CHECK_IN_DECIDES_NOTHING_NOTICE)
+    lines += labels.format_choice_limit(poll)
+    lines += format_slot_before_deadline_warning(poll, poll.closes_at)
+    if reduction := posted.quorum_reduction:
+        full = Text("The full quorum of {n} applies because the voting period is short.", n=reduction.full_quorum)
+        lines[-1] = join_sentences(lines[-1], full)
+        lines.append(_format_reduced_quorum(reduction))
+    return join_lines(*lines)
+
+
+def _format_options(poll: Poll) -> LazyText:
+    options = [labels.format_option(option) for option in poll.options]
+    if card.has_separator_in_option(poll):
+        options = [Text("“{option}”", option=option) for option in options]
+    return Text("Options: {options}.", options=join_and(*options))
+
+
+def _format_voting_period(poll: Poll) -> LazyText:
+    if poll.state == PollStatus.SCHEDULED:
+        return Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at))
+    return Plural(
+        "{n} person can vote until {closes}.",
+        "{n} people can vote until {closes}.",
+        n=sum_roll_sizes(poll.roll_sizes).eligible_count,
+        closes=ShortDateTime(poll.closes_at),
+    )
+
+
+def _format_reduced_quorum(reduction: QuorumReduction) -> LazyText:
+    day = ShortDay(reduction.earliest_deadline)
+    if reduction.reduced_quorum == 1:
+        return Text("If the poll is extended to {day}, the quorum requires only one vote besides yours.", day=day)
+    return Text("If the poll is extended to {day}, the quorum drops to {n}.", n=reduction.reduced_quorum, day=day)
+
+
+def _make_extend_button(poll: Poll, deadline: datetime, language: str) -> Button:
+    label = Text("Extend deadline")
+    until = f"{deadline:%Y-%m-%dT%H:%MZ}"
+    reason = translate_text(SHORT_POLL_EXTENSION_REASON.source, language)
+    button = button_for(label, partial(ExtendPoll, poll=poll, until=unparsed(until), reason=reason), poll.group_id)
+    try:
+        encode_payload(button.path, button.values)
+    except PayloadTooLongError:
+        # With a long translation or group ID the reason does not fit, so the command asks for one.
+        return button_for(label, partial(ExtendPoll, poll=poll, until=unparsed(until)), poll.group_id)
+    return button
+
+
+def format_unanswered(period: PollWithUnansweredComments) -> LazyText:
+    """Say how many comments on a text await a response."""
+    return Plural(
+        "{n} comment on “{question}” is still awaiting a response.",
+        "{n} comments on “{question}” are still awaiting a response.",
+        n=period.unanswered_count,
+        question=period.question,
+    )
