@@ -32,7 +32,7 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.app.bootstrap import App, build_app
 from bot.frozen import frozen
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
-from bot.ports import EMAIL_ADDRESS_NAMESPACE, SentEmail
+from bot.ports import EMAIL_ADDRESS_NAMESPACE, TrackedEmail
 from bot.system import SystemClock, VirtualClock
 from storage.groups import groups
 from storage.polls import polls
@@ -113,7 +113,7 @@ def _post_on_list(tx: UnitOfWork, now: datetime) -> None:
     poll = polls.find_by_number(tx, 1, POLLS, None)
     assert poll is not None
     groups.add_channel(tx, poll.group_id, str(ChannelRef("web", "", LIST_ADDRESS)), now)
-    tx.save_sent_email(SentEmail(POST_ID, AccountRef("web", "", LIST_ADDRESS), (poll.key,), "", now, poll.closes_at))
+    tx.save_sent_email(TrackedEmail(POST_ID, AccountRef("web", "", LIST_ADDRESS), (poll.key,), "", now, poll.closes_at))
 
 
 async def _run_command(

@@ -62,7 +62,7 @@ class BenchGroup:
         for number in range(self.size):
             name = format_voter_name(number)
             person = tx.save(Person(name=name, language="", timezone="", created_at=START)).id
-            tx.add(Account(ref=str(make_console_account(name)), person_id=person))
+            tx.add(Account(ref=make_console_account(name), person_id=person))
             participants.append(
                 {"group_id": 1, "number": number + 2, "name": name, "normalized_name": name, "name_skeleton": name}
             )

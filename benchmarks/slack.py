@@ -21,7 +21,7 @@ from benchmarks.digests import make_busy_group
 from benchmarks.group_builder import temporary_folder
 from benchmarks.measure import Measurement, Throughput, compare_throughput, compare_to_limit
 from benchmarks.slack_load import SlackLoad, create_voters
-from bot.addresses import ChannelRef
+from bot.addresses import AccountRef, ChannelRef
 from storage.db.base import get_table
 from storage.engine.outbox import JobRow
 from storage.groups import groups
@@ -114,7 +114,7 @@ async def _prepare_database(folder: Path) -> None:
     group = await make_busy_group(folder)
 
     def move_to_slack(tx: UnitOfWork) -> None:
-        tx.add(Account(ref=f"slack:T1/{COORDINATOR}", person_id=1))
+        tx.add(Account(ref=AccountRef("slack", "T1", COORDINATOR), person_id=1))
         groups.add_channel(tx, 1, str(ChannelRef("slack", "T1", LARGE_CHANNEL)), group.clock.now())
         tx.exec(sa.delete(get_table(JobRow)))
 

@@ -41,7 +41,7 @@ from bot.i18n import LazyText, Plural, ShortDateArg, Text
 from bot.models.calendar_event import CalendarEvent
 from bot.models.interactions import MessageContent, UserLocale
 from bot.models.notifications import OPT_OUT_COMMAND
-from bot.ports import EMAIL_ADDRESS_NAMESPACE, CheckResult, Clock, MessageSearchUnsupportedError, SentEmail, T
+from bot.ports import EMAIL_ADDRESS_NAMESPACE, CheckResult, Clock, MessageSearchUnsupportedError, T, TrackedEmail
 from bot.rendering.formatter import format_plain_text, sanitize_text
 from bot.rendering.plain_text import list_numbered_buttons, render_push_notification_text
 from bot.rendering.truncation import truncate_text
@@ -359,7 +359,7 @@ class EmailGateway(Generic[T]):
         if self.can_receive_replies:
             now = self._clock.now()
             until = self._get_reply_deadline(content)
-            sent_email = SentEmail(
+            sent_email = TrackedEmail(
                 message_key,
                 account,
                 polls,

@@ -17,7 +17,7 @@ from bot.engine.platform import PlatformServices
 from bot.i18n import Text
 from bot.models.interactions import MessageContent
 from bot.models.members import GroupProfile
-from bot.ports import SentEmail, T
+from bot.ports import T, TrackedEmail
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_text, render_push_notification_text
 
@@ -32,11 +32,11 @@ class MailingListPostBuilder(Generic[T]):
 
     async def build_email(
         self, services: PlatformServices[T], channel: ChannelRef, content: MessageContent, until: datetime
-    ) -> tuple[EmailMessage, SentEmail]:
+    ) -> tuple[EmailMessage, TrackedEmail]:
         """Build a list post without its sender headers, and the record needed to match replies to it."""
         now = services.clock.now()
 
-        def load(tx: T) -> tuple[GroupProfile | None, SentEmail | None]:
+        def load(tx: T) -> tuple[GroupProfile | None, TrackedEmail | None]:
             parent = tx.find_sent_email(content.reply_to.message) if content.reply_to else None
             return tx.load_caller_info(None, channel, None).group, parent
 
@@ -62,7 +62,7 @@ class MailingListPostBuilder(Generic[T]):
             self._render_body(content, group, now, is_call_to_vote=parent is None and len(poll_keys) == 1)
         )
         list_account = AccountRef(WEB_PLATFORM, "", channel.channel)
-        return message, SentEmail(content.nonce, list_account, polls, "", now, until, subject)
+        return message, TrackedEmail(content.nonce, list_account, polls, "", now, until, subject)
 
     def _render_body(
         self, content: MessageContent, group: GroupProfile | None, now: datetime, *, is_call_to_vote: bool

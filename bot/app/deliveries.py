@@ -10,8 +10,8 @@ from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
-    from bot.ports import Outage
-    from storage.account.delivery_log import DeliveryLogEntry
+    from bot.ports import OutageStatus
+    from storage.account.delivery_log import NamedNotification
 
 HELP_TEXT: Final = "print the delivery log of reminders, digests and other notifications"
 DELIVERY_STATES: Final = ("held", "queued", "sent", "failed", "dropped")
@@ -69,7 +69,7 @@ def render_delivery_log(url: str, options: Namespace, now: datetime) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _read_log(url: str, since: datetime) -> tuple[Sequence[DeliveryLogEntry], Sequence[Outage]]:
+def _read_log(url: str, since: datetime) -> tuple[Sequence[NamedNotification], Sequence[OutageStatus]]:
     import asyncio
 
     from bot.ports import UnavailableError
@@ -88,7 +88,7 @@ def _read_log(url: str, since: datetime) -> tuple[Sequence[DeliveryLogEntry], Se
         store.close()
 
 
-def _is_selected(entry: DeliveryLogEntry, options: Namespace) -> bool:
+def _is_selected(entry: NamedNotification, options: Namespace) -> bool:
     return (
         entry.notification.state in (options.state or DELIVERY_STATES)
         and (options.person or "").casefold() in entry.person_name.casefold()
@@ -97,13 +97,13 @@ def _is_selected(entry: DeliveryLogEntry, options: Namespace) -> bool:
     )
 
 
-def _get_time(entry: DeliveryLogEntry) -> datetime:
+def _get_time(entry: NamedNotification) -> datetime:
     """Return when a held entry is due, or when any other reached its state."""
     notification = entry.notification
     return notification.send_at if notification.state == "held" else notification.updated_at or notification.send_at
 
 
-def _to_json(entry: DeliveryLogEntry) -> dict[str, str | None]:
+def _to_json(entry: NamedNotification) -> dict[str, str | None]:
     notification = entry.notification
     times = {
         "send_at": notification.send_at,
@@ -122,7 +122,7 @@ def _to_json(entry: DeliveryLogEntry) -> dict[str, str | None]:
     }
 
 
-def _format_table(entries: Sequence[DeliveryLogEntry]) -> list[str]:
+def _format_table(entries: Sequence[NamedNotification]) -> list[str]:
     from bot.rendering.delivery_log import REASON_LABELS
     from bot.rendering.formatter import sanitize_text
 

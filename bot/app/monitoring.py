@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable
 from datetime import datetime, timedelta
 
 from bot.engine.dispatcher import Engine
-from bot.ports import Clock, Outage, UnavailableError
+from bot.ports import Clock, OutageStatus, UnavailableError
 from storage.services import outages
 from storage.services.outages import QueueBacklog
 from storage.session import UnitOfWork
@@ -69,14 +69,14 @@ class Monitor:
         except (UnavailableError, OSError) as error:
             log.warning("cannot send alert: %s", error, extra={"action": "alert_failed"})
 
-    async def _read_backlog(self, before: datetime) -> tuple[QueueBacklog, list[Outage]]:
-        def read(tx: UnitOfWork) -> tuple[QueueBacklog, list[Outage]]:
+    async def _read_backlog(self, before: datetime) -> tuple[QueueBacklog, list[OutageStatus]]:
+        def read(tx: UnitOfWork) -> tuple[QueueBacklog, list[OutageStatus]]:
             return outages.get_queue_backlog(tx, before), outages.list_outages(tx)
 
         return await self._engine.store.read(read)
 
 
-def _format_outage_alert(outage: Outage) -> str:
+def _format_outage_alert(outage: OutageStatus) -> str:
     since = f"{outage.started_at:%Y-%m-%d %H:%M} UTC"
     return (
         f"{outage.platform_display_name} has not accepted messages"

@@ -20,7 +20,7 @@ from bot.framework.signature import UNDO_FLAG
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, replace_text_args
 from bot.models.interactions import CapabilityRegistry, Reply
-from bot.ports import Clock, Outage, PendingDelivery, QueuedMessage, Store, T, UnavailableError
+from bot.ports import Clock, OutageStatus, PendingDelivery, QueuedMessage, Store, T, UnavailableError
 
 MAX_DELIVERY_WAIT: Final = timedelta(seconds=1.5)
 """How long a reply waits to learn whether its messages were posted."""
@@ -87,7 +87,7 @@ class _DeliveryStatus:
 
     pending: Mapping[QueuedMessage, PendingDelivery]
     """The messages to channels that have not arrived."""
-    outages: Sequence[Outage]
+    outages: Sequence[OutageStatus]
     should_wait: bool
 
     @property
@@ -163,7 +163,7 @@ def _reword_as_saved(text: LazyText) -> LazyText:
 def add_undelivered_notes(
     reply: Reply,
     pending: Sequence[PendingDelivery],
-    outages: Sequence[Outage],
+    outages: Sequence[OutageStatus],
     now: datetime,
     capabilities: CapabilityRegistry,
     *,
@@ -208,7 +208,7 @@ def add_undelivered_notes(
 
 
 def _explain_delays(
-    waiting: Iterable[PendingDelivery], outages: Sequence[Outage], now: datetime, *, includes_short: bool
+    waiting: Iterable[PendingDelivery], outages: Sequence[OutageStatus], now: datetime, *, includes_short: bool
 ) -> list[Text]:
     """Return a note for each platform that is down, and for each channel that waits for another reason."""
     by_platform = {outage.platform_display_name: outage for outage in outages}
@@ -307,11 +307,11 @@ def can_be_posted_again(failure_reason: str, *, is_dead_letter: bool) -> bool:
     return failure not in _PERMANENT_FAILURES or (failure in RECOVERABLE_DELIVERY_FAILURES and is_dead_letter)
 
 
-def _find_outage(delivery: PendingDelivery, outages: Iterable[Outage]) -> Outage | None:
+def _find_outage(delivery: PendingDelivery, outages: Iterable[OutageStatus]) -> OutageStatus | None:
     return next((outage for outage in outages if delivery.address.startswith(outage.address_prefix)), None)
 
 
-def _format_outage_note(outage: Outage, now: datetime) -> Text:
+def _format_outage_note(outage: OutageStatus, now: datetime) -> Text:
     problem = Text(
         "{platform} is not responding. The message will be posted as soon as the service is available again.",
         platform=outage.platform_display_name,

@@ -30,7 +30,7 @@ from bot.ports import (
     JobQueue,
     MessageSearchUnsupportedError,
     NextDueTimes,
-    Outage,
+    OutageStatus,
     OutboxMessage,
     PartialDeliveryError,
     QueuePriority,
@@ -95,7 +95,7 @@ class OutboxDispatcher(Generic[T]):
         """When each rate-limited channel is free again."""
         self._paused: dict[tuple[str, QueuePriority], datetime] = {}
         """Until when nothing is claimed, by platform and priority."""
-        self._outages: dict[str, Outage] = {}
+        self._outages: dict[str, OutageStatus] = {}
         """Known outages, by address prefix."""
         self._blocked: dict[str, tuple[datetime, DeliveryFailure]] = {}
         """Channels in which the bot may not write: the time of the next attempt, and the reason."""
@@ -173,7 +173,7 @@ class OutboxDispatcher(Generic[T]):
 
     # Outages
 
-    async def _try_to_end_outages(self, platform: str, to_probe: Sequence[Outage], now: datetime) -> int:
+    async def _try_to_end_outages(self, platform: str, to_probe: Sequence[OutageStatus], now: datetime) -> int:
         """End outages where the platform answers and accepts a first batch. Return how many messages were claimed."""
         for outage in to_probe:
             await self._probe(self._gateways[platform], outage)
@@ -192,7 +192,7 @@ class OutboxDispatcher(Generic[T]):
                 await self._jobs.end_outage(outage)
         return len(messages)
 
-    async def _probe(self, gateway: Gateway, outage: Outage) -> None:
+    async def _probe(self, gateway: Gateway, outage: OutageStatus) -> None:
         """Check the platform with a harmless request, and extend the outage if it is still down.
 
         A real message is not used, because it might arrive without confirmation.
@@ -207,7 +207,7 @@ class OutboxDispatcher(Generic[T]):
             if error.is_outage:
                 await self._record_outage(outage.address_prefix, str(error), started_at)
 
-    async def _record_outage(self, prefix: str, reason: str, started_at: datetime) -> Outage:
+    async def _record_outage(self, prefix: str, reason: str, started_at: datetime) -> OutageStatus:
         if prefix not in self._outages:
             log.warning("%s is not accepting messages: %s", prefix, reason, extra={"action": "outage_started"})
         outage = await self._jobs.record_outage(prefix, reason, started_at, self._clock.now())

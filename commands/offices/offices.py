@@ -833,7 +833,7 @@ def make_previous_office_facts(member: Member) -> dict[str, str]:
 
 
 def _log_change(
-    ctx: Context, kind: str, member: Member, new: Office, actor: int | None = audit.CALLER_AS_ACTOR
+    ctx: Context, kind: str, member: Member, new: Office, actor: audit.Actor = audit.CALLER_AS_ACTOR
 ) -> None:
     facts = {"participant": member.participant_number, **new.audit_facts}
     if kind == APPOINTED_AUDIT_KIND:

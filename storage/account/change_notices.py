@@ -2,27 +2,35 @@
 
 from collections.abc import Iterable
 from datetime import datetime, timedelta
-from typing import Any, Final, Protocol
+from typing import ClassVar, Final, Protocol
 
 import sqlalchemy as sa
-from sqlmodel import Field, col, delete, func, select, update
+from sqlalchemy.orm import contains_eager, defer, joinedload
+from sqlmodel import Field, Relationship, col, delete, func, select, update
 
 from bot.i18n import Text
 from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, Speed
 from bot.models.members import GroupProfile, PersonProfile
 from storage.account import delivery_log
-from storage.account.notifications import NotifiedItemRow
+from storage.account.notifications import NotifiedItem
 from storage.audit import AuditEntry, make_personal_text_expression
-from storage.db.base import Model, ReadModel, RetainedText, datetime_column, enum_column, personal_column
+from storage.db.base import (
+    Model,
+    RetainedText,
+    datetime_column,
+    enum_column,
+    get_relationship,
+    map_expression,
+    personal_column,
+)
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
-from storage.members.memberships import make_participant_name_expression
 
 INBOX_DISPLAY_PERIOD: Final = timedelta(days=4)
 """How long the inbox shows a change. The planner sees it for `NEW_ITEM_NOTIFICATION_WINDOW`."""
 
 
-class ChangeNoticeRow(Model, table=True):
+class ChangeNotice(Model, table=True):
     """One person's notice of the audit entry `seq`, which says what happened, who did it and why."""
 
     __tablename__ = "change_notice"
@@ -32,11 +40,11 @@ class ChangeNoticeRow(Model, table=True):
     )
     entity_key: RetainedText = Field(primary_key=True, index=True)
     """The key under which the planner knows it, made of `group_id` and `seq`."""
-    group_id: int = Field(index=True)
+    group_id: int = Field(foreign_key="group.id", index=True)
     seq: int
     title: str = personal_column()
     """The title of what was changed."""
-    headline: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
+    headline: RetainedText = ""
     """A serialised reply whose paragraph replaces the audit log's wording and the title, or an empty string."""
     speed: Speed = enum_column(Speed)
     deadline: datetime | None = datetime_column(default=None)
@@ -46,27 +54,32 @@ class ChangeNoticeRow(Model, table=True):
     """A serialised reply whose buttons are shown below the notice, or an empty string."""
     created_at: datetime = datetime_column()
 
+    # Audit entries are inserted last, so `seq` can have no foreign key.
+    entry: AuditEntry = Relationship(
+        sa_relationship_kwargs={
+            "primaryjoin": "and_(ChangeNotice.group_id == AuditEntry.group_id,"
+            " foreign(ChangeNotice.seq) == AuditEntry.seq)",
+            "viewonly": True,
+        }
+    )
+    reason: ClassVar[str]
+    """What the actor wrote about the change, if anything."""
 
-class ChangeNotice(ReadModel):
-    """A notice with the kind, subject, actor's name and reason of its audit entry."""
-
-    entity_key: str
-    group_id: int
-    title: str
-    headline: str
-    speed: Speed
-    deadline: datetime | None
-    is_undone: bool
-    buttons: str
-    audit_kind: str
-    audit_subject: str
-    actor_number: int | None
-    actor_name: str
-    reason: str
+    @property
+    def actor_name(self) -> str:
+        """The name of whoever made the change, which is empty for the system."""
+        return self.entry.actor.name if self.entry.actor else ""
 
 
-CHANGE_NOTICE_INBOX_QUERY = select(ChangeNoticeRow.person_id).where(
-    ChangeNoticeRow.person_id == sa.bindparam("person", type_=sa.Integer)
+_REASONS = (
+    func.nullif(make_personal_text_expression(col(ChangeNotice.group_id), col(ChangeNotice.seq), field), "")
+    for field in ("reason", "ruling", "note", "answer")
+)
+map_expression(ChangeNotice, "reason", func.coalesce(*_REASONS, ""))
+
+
+CHANGE_NOTICE_INBOX_QUERY = select(ChangeNotice.person_id).where(
+    ChangeNotice.person_id == sa.bindparam("person", type_=sa.Integer)
 )
 """The inbox query for the person's notices."""
 
@@ -107,10 +120,10 @@ def add_change_notice(
     session = ctx.tx
     group_id = ctx.group.id
     expired = (
-        col(ChangeNoticeRow.group_id) == group_id,
-        col(ChangeNoticeRow.created_at) < ctx.now - NEW_ITEM_NOTIFICATION_WINDOW,
+        col(ChangeNotice.group_id) == group_id,
+        col(ChangeNotice.created_at) < ctx.now - NEW_ITEM_NOTIFICATION_WINDOW,
     )
-    session.exec(delete(ChangeNoticeRow).where(*expired))
+    session.exec(delete(ChangeNotice).where(*expired))
     notice = {
         "entity_key": f"{group_id}/{seq}",
         "group_id": group_id,
@@ -124,7 +137,7 @@ def add_change_notice(
         "created_at": ctx.now,
     }
     session.exec(
-        insert_or_ignore(session, ChangeNoticeRow, on=("person_id", "entity_key")),
+        insert_or_ignore(session, ChangeNotice, on=("person_id", "entity_key")),
         params=[{"person_id": person_id, **notice} for person_id in others],
     )
     delivery_log.schedule_bulk_notification_planning(session, others, ctx.now)
@@ -135,20 +148,20 @@ def retract_change_notice(session: Session, group_id: int, seq: int, now: dateti
 
     The notices of people who have not been notified yet are deleted, so they hear of neither.
     """
-    is_about = col(ChangeNoticeRow.entity_key) == f"{group_id}/{seq}"
+    is_about = col(ChangeNotice.entity_key) == f"{group_id}/{seq}"
     was_notified = sa.exists().where(
-        col(NotifiedItemRow.person_id) == ChangeNoticeRow.person_id,
-        col(NotifiedItemRow.entity_key) == ChangeNoticeRow.entity_key,
+        col(NotifiedItem.person_id) == ChangeNotice.person_id,
+        col(NotifiedItem.entity_key) == ChangeNotice.entity_key,
     )
-    session.exec(delete(ChangeNoticeRow).where(is_about, ~was_notified))
-    session.exec(update(ChangeNoticeRow).where(is_about).values(is_undone=True, speed=Speed.AT_ONCE))
-    notified = session.exec(select(ChangeNoticeRow.person_id).where(is_about)).all()
+    session.exec(delete(ChangeNotice).where(is_about, ~was_notified))
+    session.exec(update(ChangeNotice).where(is_about).values(is_undone=True, speed=Speed.AT_ONCE))
+    notified = session.exec(select(ChangeNotice.person_id).where(is_about)).all()
     delivery_log.schedule_bulk_notification_planning(session, notified, now)
 
 
 def delete_notices_of_entry(session: Session, group_id: int, seq: int) -> None:
     """Delete everybody's notice of the audit entry `seq`, so that its text is no longer shown or sent."""
-    session.exec(delete(ChangeNoticeRow).where(col(ChangeNoticeRow.entity_key) == f"{group_id}/{seq}"))
+    session.exec(delete(ChangeNotice).where(col(ChangeNotice.entity_key) == f"{group_id}/{seq}"))
 
 
 def delete_change_notices(
@@ -158,10 +171,10 @@ def delete_change_notices(
     entries = select(AuditEntry.seq).where(
         AuditEntry.group_id == group_id, AuditEntry.subject == subject, col(AuditEntry.kind).in_(kinds)
     )
-    query = select(ChangeNoticeRow).where(
-        ChangeNoticeRow.person_id == person_id,
-        ChangeNoticeRow.group_id == group_id,
-        col(ChangeNoticeRow.seq).in_(entries),
+    query = select(ChangeNotice).where(
+        ChangeNotice.person_id == person_id,
+        ChangeNotice.group_id == group_id,
+        col(ChangeNotice.seq).in_(entries),
     )
     notices = session.exec(query).all()
     for notice in notices:
@@ -171,37 +184,15 @@ def delete_change_notices(
 
 def list_change_notices(session: Session, person_id: int, since: datetime, limit: int) -> list[ChangeNotice]:
     """List up to `limit` of a person's notices from after `since`, newest first."""
-    texts = (
-        make_personal_text_expression(col(AuditEntry.group_id), col(AuditEntry.seq), field)
-        for field in ("reason", "ruling", "note", "answer")
-    )
-    reason = func.coalesce(*(func.nullif(text, "") for text in texts), "").label("reason")
-    name = func.coalesce(
-        make_participant_name_expression(col(AuditEntry.group_id), col(AuditEntry.actor_number)), ""
-    ).label("actor_name")
-    own = (
-        col(ChangeNoticeRow.entity_key),
-        col(ChangeNoticeRow.group_id),
-        col(ChangeNoticeRow.title),
-        col(ChangeNoticeRow.headline),
-        col(ChangeNoticeRow.speed),
-        col(ChangeNoticeRow.deadline),
-        col(ChangeNoticeRow.is_undone),
-        col(ChangeNoticeRow.buttons),
-    )
-    entry = (col(AuditEntry.group_id) == ChangeNoticeRow.group_id) & (col(AuditEntry.seq) == ChangeNoticeRow.seq)
-    query: sa.Select[*tuple[Any, ...]] = (
-        sa.select(
-            *own,
-            col(AuditEntry.kind).label("audit_kind"),
-            col(AuditEntry.subject).label("audit_subject"),
-            col(AuditEntry.actor_number),
-            name,
-            reason,
-        )
-        .join_from(ChangeNoticeRow, AuditEntry, entry)
-        .where(col(ChangeNoticeRow.person_id) == person_id, col(ChangeNoticeRow.created_at) > since)
-        .order_by(col(ChangeNoticeRow.created_at).desc())
+    entry = get_relationship(ChangeNotice.entry)
+    # An entry's changes can hold a whole voter roll.
+    with_actor = joinedload(get_relationship(AuditEntry.actor)), defer(get_relationship(AuditEntry.changes))
+    query = (
+        select(ChangeNotice)
+        .join(entry)
+        .options(contains_eager(entry).options(*with_actor))
+        .where(col(ChangeNotice.person_id) == person_id, col(ChangeNotice.created_at) > since)
+        .order_by(col(ChangeNotice.created_at).desc())
         .limit(limit)
     )
-    return [ChangeNotice.model_validate(row) for row in session.exec(query).all()]
+    return list(session.exec(query))

@@ -12,7 +12,7 @@ from sqlmodel import col
 from bot.addresses import AccountRef
 from bot.i18n import Text
 from storage.account import linking, revocations
-from storage.db.base import Model, personal_column
+from storage.db.base import Model, account_column
 from storage.db.session import Session
 from storage.groups.tables import HAS_ACCOUNT_CONDITION, Account, Membership
 
@@ -22,9 +22,7 @@ class Delegation(Model, table=True):
 
     __tablename__ = "delegation"
 
-    account: str = personal_column(Text("sign-in links created for you by a coordinator"), primary_key=True)
-    issuer_number: int
-    """The participant number of that coordinator."""
+    account: AccountRef = account_column(Text("sign-in links created for you by a coordinator"), primary_key=True)
 
 
 IS_DELEGATED_CONDITION = sa.exists().where(col(Delegation.account) == Account.ref).correlate_except(Delegation)
@@ -40,21 +38,15 @@ For a secret vote that has been cast, use `SecretVoter.is_final` instead, becaus
 """
 
 
-def add_delegation(session: Session, account: AccountRef, issuer_number: int) -> None:
+def add_delegation(session: Session, account: AccountRef) -> None:
     """Mark an account as delegated."""
-    session.add(Delegation(account=str(account), issuer_number=issuer_number))
-
-
-def find_issuer_number(session: Session, account: AccountRef) -> int | None:
-    """Return the coordinator's participant number, or None if the account is not delegated."""
-    # The identity map does not remember a missing row, and a list asks again for each of its items.
-    delegation = session.read_once((Delegation, account), lambda: session.get(Delegation, str(account)))
-    return delegation.issuer_number if delegation else None
+    session.add(Delegation(account=account))
 
 
 def is_delegated(session: Session, account: AccountRef) -> bool:
     """Return whether the link or code for this account was handed to a coordinator."""
-    return find_issuer_number(session, account) is not None
+    # The identity map does not remember a missing row, and a list asks again for each of its items.
+    return session.read_once((Delegation, account), lambda: session.get(Delegation, account)) is not None
 
 
 def list_undelegated_accounts(session: Session, person_id: int) -> list[AccountRef]:

@@ -8,7 +8,7 @@ from sqlmodel import Field, col, delete, select
 from bot.addresses import AccountRef
 from bot.i18n import Text
 from bot.models.auth import EMAIL_CHANGE_REVERT_PERIOD
-from storage.db.base import Model, datetime_column, personal_column
+from storage.db.base import Model, account_column, datetime_column
 from storage.db.session import Session
 from storage.engine.outbox import IS_CARD_CONDITION, OutboxRow
 
@@ -23,7 +23,7 @@ class EmailChange(Model, table=True):
 
     id: int = Field(default=None, primary_key=True)
     key: str = Field(unique=True)
-    account: str = personal_column(Text("recent changes to your email address"), index=True)
+    account: AccountRef = account_column(Text("recent changes to your email address"), index=True)
     changed_at: datetime = datetime_column(index=True)
 
     @property
@@ -34,7 +34,7 @@ class EmailChange(Model, table=True):
 
 def add_email_change(session: Session, key: str, account: AccountRef, now: datetime) -> None:
     """Record that the address of an account has changed."""
-    session.add(EmailChange(key=key, account=str(account), changed_at=now))
+    session.add(EmailChange(key=key, account=account, changed_at=now))
 
 
 def find_by_key(session: Session, key: str) -> EmailChange | None:
@@ -44,12 +44,12 @@ def find_by_key(session: Session, key: str) -> EmailChange | None:
 
 def find_latest_reversible_change_time(session: Session, account: AccountRef, now: datetime) -> datetime | None:
     """Return the time of the account's latest change, if it can still be reversed."""
-    query = select(EmailChange).where(EmailChange.account == str(account))
+    query = select(EmailChange).where(EmailChange.account == account)
     latest = session.exec(query.order_by(col(EmailChange.id).desc()).limit(1)).first()
     return latest.changed_at if latest and now < latest.expires_at else None
 
 
-def delete_this_and_later_changes(session: Session, account: str, first_id: int) -> None:
+def delete_this_and_later_changes(session: Session, account: AccountRef, first_id: int) -> None:
     """Delete a change and all later ones of its account."""
     changes = col(EmailChange.account) == account, col(EmailChange.id) >= first_id
     session.exec(delete(EmailChange).where(*changes))

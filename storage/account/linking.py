@@ -10,23 +10,22 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.frozen import frozen
 from bot.i18n import Text
-from storage.db.base import Model, datetime_column, personal_column
+from storage.db.base import Model, account_column, address_column, datetime_column, participant_key, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine.outbox import OutboxRow, OutboxState
 from storage.groups.tables import MEMBERSHIP_NOT_ENDED_CONDITION, Account, Membership
 
 
-class LinkCodeRow(Model, table=True):
+class LinkCode(Model, table=True):
     """A person's only link code. `account` requested it."""
 
     __tablename__ = "link_code"
 
     person_id: int = personal_column(Text("code for linking an account"), foreign_key="person.id", primary_key=True)
     hash: str = Field(unique=True)
-    account: str
+    account: AccountRef = address_column(AccountRef)
     expires_at: datetime = datetime_column()
 
 
@@ -35,18 +34,18 @@ class LinkAttempt(Model, table=True):
 
     __tablename__ = "link_attempt"
 
-    account: str = personal_column(Text("failed attempts to link an account"), primary_key=True)
+    account: AccountRef = account_column(Text("failed attempts to link an account"), primary_key=True)
     failure_count: int
     attempted_at: datetime = datetime_column()
 
 
-class LinkedAccountRow(Model, table=True):
+class LinkedAccount(Model, table=True):
     """An account that was linked with a code from `issuer_account`. `name` is its person's former name."""
 
     __tablename__ = "linked_account"
 
-    account: str = personal_column(Text("linked accounts"), primary_key=True)
-    issuer_account: str
+    account: AccountRef = account_column(Text("linked accounts"), primary_key=True)
+    issuer_account: AccountRef = address_column(AccountRef)
     name: str
     linked_at: datetime = datetime_column()
 
@@ -55,29 +54,13 @@ class LinkedParticipant(Model, table=True):
     """A participant that an account's person was when the account was linked."""
 
     __tablename__ = "linked_participant"
+    __table_args__ = (participant_key("number"),)
 
-    account: str = personal_column(
+    account: AccountRef = account_column(
         Text("group memberships that were merged when you linked your accounts"), primary_key=True
     )
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     number: int = Field(primary_key=True)
-
-
-@frozen
-class LinkCode:
-    """The person and the account that requested a valid code."""
-
-    person_id: int
-    account: AccountRef
-
-
-@frozen
-class LinkedAccount:
-    """A `LinkedAccountRow` with parsed account references."""
-
-    account: AccountRef
-    issuer_account: AccountRef
-    former_person_name: str
 
 
 # Private conversations
@@ -85,12 +68,12 @@ class LinkedAccount:
 
 def find_private_conversation_id(session: Session, account: AccountRef) -> str | None:
     """Return the stored id of the private conversation with an account."""
-    return session.exec(select(Account.conversation_id).where(Account.ref == str(account))).first()
+    return session.exec(select(Account.conversation_id).where(Account.ref == account)).first()
 
 
 def set_private_conversation_id(session: Session, account: AccountRef, conversation_id: str) -> None:
     """Store the id of the private conversation with an account, if the account is known."""
-    statement = sa.update(Account).where(col(Account.ref) == str(account))
+    statement = sa.update(Account).where(col(Account.ref) == account)
     session.exec(statement.values(conversation_id=conversation_id))
 
 
@@ -99,92 +82,86 @@ def set_private_conversation_id(session: Session, account: AccountRef, conversat
 
 def save_code(session: Session, person_id: int, code_hash: str, account: AccountRef, expires_at: datetime) -> None:
     """Store a person's code, replacing any earlier one."""
-    code = {"person_id": person_id, "hash": code_hash, "account": str(account), "expires_at": expires_at}
-    session.exec(upsert(session, LinkCodeRow), params=code)
+    code = {"person_id": person_id, "hash": code_hash, "account": account, "expires_at": expires_at}
+    session.exec(upsert(session, LinkCode), params=code)
 
 
 def find_code(session: Session, code_hash: str, now: datetime) -> LinkCode | None:
     """Return the code with this hash, if it is still valid."""
-    code = session.exec(select(LinkCodeRow).where(LinkCodeRow.hash == code_hash, LinkCodeRow.expires_at > now)).first()
-    return LinkCode(code.person_id, AccountRef.parse(code.account)) if code else None
+    query = select(LinkCode).where(LinkCode.hash == code_hash, LinkCode.expires_at > now)
+    return session.exec(query.execution_options(populate_existing=True)).first()
 
 
 def delete_code(session: Session, person_id: int) -> None:
     """Delete the person's unused code, if there is one."""
-    session.exec(sa.delete(LinkCodeRow).where(col(LinkCodeRow.person_id) == person_id))
+    session.exec(sa.delete(LinkCode).where(col(LinkCode.person_id) == person_id))
 
 
 def delete_codes_for_everyone(session: Session) -> None:
     """Delete every unused code on this server."""
-    session.exec(sa.delete(LinkCodeRow))
+    session.exec(sa.delete(LinkCode))
 
 
 def find_failed_attempts(session: Session, account: AccountRef) -> tuple[int, datetime] | None:
     """Return the number of consecutive wrong codes from an account and the time of the last one, or None."""
-    attempts = session.get(LinkAttempt, str(account))
+    attempts = session.get(LinkAttempt, account)
     return (attempts.failure_count, attempts.attempted_at) if attempts else None
 
 
 def set_failed_attempts(session: Session, account: AccountRef, failures: int, now: datetime) -> None:
     """Record that an account has entered `failures` consecutive wrong codes."""
     session.exec(
-        upsert(session, LinkAttempt), params={"account": str(account), "failure_count": failures, "attempted_at": now}
+        upsert(session, LinkAttempt), params={"account": account, "failure_count": failures, "attempted_at": now}
     )
 
 
 def reset_failed_attempts(session: Session, account: AccountRef) -> None:
     """Reset an account's count of wrong codes."""
-    session.exec(sa.delete(LinkAttempt).where(col(LinkAttempt.account) == str(account)))
+    session.exec(sa.delete(LinkAttempt).where(col(LinkAttempt.account) == account))
 
 
 def purge_expired(session: Session, before: datetime) -> None:
     """Delete the codes that expired, and the failed attempts that were made, before a given time."""
-    session.exec(sa.delete(LinkCodeRow).where(col(LinkCodeRow.expires_at) < before))
+    session.exec(sa.delete(LinkCode).where(col(LinkCode.expires_at) < before))
     session.exec(sa.delete(LinkAttempt).where(col(LinkAttempt.attempted_at) < before))
 
 
 # Accounts
 
-_LINKS = select(LinkedAccountRow).join(Account, col(Account.ref) == LinkedAccountRow.account)
-
-
-def _parse_link(link: LinkedAccountRow) -> LinkedAccount:
-    return LinkedAccount(AccountRef.parse(link.account), AccountRef.parse(link.issuer_account), link.name)
+_LINKS = select(LinkedAccount).join(Account, col(Account.ref) == LinkedAccount.account)
 
 
 def list_linked_accounts(session: Session, person_id: int) -> list[LinkedAccount]:
     """List the accounts that were linked to a person, the oldest first."""
     query = _LINKS.where(Account.person_id == person_id).order_by(col(Account.id))
-    return [_parse_link(link) for link in session.exec(query).all()]
+    return list(session.exec(query))
 
 
 def find_linked_account(session: Session, account: AccountRef) -> LinkedAccount | None:
     """Return how an account was linked, or None if it is its person's first."""
-    link = session.exec(_LINKS.where(LinkedAccountRow.account == str(account))).first()
-    return _parse_link(link) if link else None
+    return session.exec(_LINKS.where(LinkedAccount.account == account)).first()
 
 
 def list_accounts(session: Session, person_id: int) -> list[AccountRef]:
     """List a person's accounts, starting with the one that receives private messages."""
-    query = select(Account.ref).where(Account.person_id == person_id)
-    refs = session.exec(query.order_by(col(Account.is_preferred).desc(), col(Account.id))).all()
-    return [AccountRef.parse(ref) for ref in refs]
+    query = select(col(Account.ref)).where(Account.person_id == person_id)
+    return list(session.exec(query.order_by(col(Account.is_preferred).desc(), col(Account.id))))
 
 
 def list_participant_accounts(session: Session, group_id: int, number: int) -> list[AccountRef]:
     """List the accounts of a current member."""
     query = (
-        select(Account.ref)
+        select(col(Account.ref))
         .join(Membership, col(Membership.person_id) == Account.person_id)
         .where(Membership.group_id == group_id, Membership.number == number, MEMBERSHIP_NOT_ENDED_CONDITION)
     )
-    return [AccountRef.parse(ref) for ref in session.exec(query).all()]
+    return list(session.exec(query))
 
 
 def set_preferred_account(session: Session, person_id: int, account: AccountRef) -> None:
     """Send a person's private messages to this one of their accounts from now on."""
     statement = sa.update(Account).where(col(Account.person_id) == person_id)
-    session.exec(statement.values(is_preferred=col(Account.ref) == str(account)))
+    session.exec(statement.values(is_preferred=col(Account.ref) == account))
 
 
 def redirect_pending_messages(session: Session, person_id: int, account: AccountRef, not_before: datetime) -> None:

@@ -14,7 +14,7 @@ from bot.models.delivery_log import DeliveryReason
 from bot.models.members import InvitationStatus
 from bot.models.notifications import MemberState, NotificationFrequency
 from storage.account import notifications
-from storage.account.notifications import NotificationSettings, NotificationSettingsRow
+from storage.account.notifications import NotificationPreferences, NotificationSettings
 from storage.db.session import Session
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
@@ -72,7 +72,7 @@ def _list_mention_routes(session: Session, query: sa.Select[*tuple[Any, ...]], *
     """List a route for each membership: the group's oldest channel that one of the member's accounts has not left."""
     routes: dict[tuple[int, int], MentionRoute] = {}
     for row in session.read_all(query, **params):
-        presence = AccountPresence(AccountRef.parse(row.ref), row.left_channels)
+        presence = AccountPresence(row.ref, row.left_channels)
         channel = ChannelRef.parse(row.address)
         can_mention = channel.is_on_chat_platform and session.capabilities.get(channel).has_mentions
         if can_mention and presence.can_access_workspace(channel) and not presence.has_left(channel):
@@ -189,8 +189,8 @@ def may_need_mention_condition(session: Session) -> sa.ColumnElement[bool]:
     lacks_consent = notifications.make_missing_consent_conditions(session.capabilities.list_opt_in_platforms())
     is_closed = sa.or_(col(Account.refused_at).is_not(None), *lacks_consent)
     return ~HAS_ACCOUNT_CONDITION.where(REACHABLE_ACCOUNT_CONDITION, ~is_closed) | sa.exists().where(
-        col(NotificationSettingsRow.person_id) == Membership.person_id,
-        col(NotificationSettingsRow.frequency) == NotificationFrequency.CHANNEL_ONLY.value,
+        col(NotificationPreferences.person_id) == Membership.person_id,
+        col(NotificationPreferences.frequency) == NotificationFrequency.CHANNEL_ONLY,
     )
 
 
@@ -203,8 +203,8 @@ def list_person_ids_in_doubt(session: Session, group_id: int, *, includes_invite
     if not includes_invitees:
         is_invited &= col(Membership.invitation_status).not_in((InvitationStatus.QUEUED, InvitationStatus.SENT))
     is_off = sa.exists().where(
-        col(NotificationSettingsRow.person_id) == Membership.person_id,
-        col(NotificationSettingsRow.frequency) == NotificationFrequency.OFF.value,
+        col(NotificationPreferences.person_id) == Membership.person_id,
+        col(NotificationPreferences.frequency) == NotificationFrequency.OFF,
     )
     is_in_doubt = may_need_mention_condition(session) | is_off | is_invited
     query = sa.select(col(Membership.person_id)).where(_IN_GROUP, MEMBERSHIP_NOT_ENDED_CONDITION, is_in_doubt)

@@ -13,7 +13,7 @@ from bot.addresses import AccountRef
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from bot.ports import TokenGrant
-from storage.db.base import Model, datetime_column, enum_column, personal_column
+from storage.db.base import Model, account_column, datetime_column, enum_column
 from storage.db.session import Session
 from storage.groups.tables import Account
 
@@ -31,7 +31,7 @@ class ApiToken(Model, table=True):
     __tablename__ = "api_token"
 
     key: str = Field(primary_key=True)
-    account: str = personal_column(Text("API tokens"), index=True)
+    account: AccountRef = account_column(Text("API tokens"), index=True)
     name: str
     hash: str = Field(unique=True)
     created_at: datetime = datetime_column()
@@ -58,7 +58,7 @@ def add_token(
 ) -> None:
     """Store a token. Only the hash of `secret` is kept."""
     token = ApiToken(
-        key=key, account=str(account), name=name, hash=_hash(secret), created_at=now, scope=scope, expires_at=expires_at
+        key=key, account=account, name=name, hash=_hash(secret), created_at=now, scope=scope, expires_at=expires_at
     )
     session.add(token)
 
@@ -73,7 +73,7 @@ def find_token_grant(session: Session, secret: str, now: datetime) -> TokenGrant
     if (token := session.exec(query).first()) is None:
         return None
     auth = AuthLevel.WRITE_TOKEN if token.scope is TokenScope.WRITE else AuthLevel.READ_TOKEN
-    return TokenGrant(token.key, AccountRef.parse(token.account), auth, token.last_used_at)
+    return TokenGrant(token.key, token.account, auth, token.last_used_at)
 
 
 def set_token_last_used_at(session: Session, key: str, now: datetime) -> None:

@@ -103,7 +103,7 @@ def claim_sync_requests(session: Session, platform: str, now: datetime) -> list[
         return []
     # Members who left the channel may be back, and former members may return through a role.
     query = (
-        select(Account.ref)
+        select(col(Account.ref))
         .join(Membership, col(Membership.person_id) == Account.person_id)
         .where(
             Membership.group_id == row.group_id,
@@ -112,7 +112,7 @@ def claim_sync_requests(session: Session, platform: str, now: datetime) -> list[
         )
         .order_by(col(Membership.id))
     )
-    accounts = tuple(dict.fromkeys(map(AccountRef.parse, session.exec(query).all())))
+    accounts = tuple(dict.fromkeys(session.exec(query)))
     channel = ChannelRef.parse(row.address)
     roles = tuple(
         mapping.platform_role_id
@@ -139,7 +139,7 @@ def list_account_sync_requests(
     in which the person's membership or office depends on a platform role.
     """
     channels: dict[str, ChannelRef] = {}
-    for address, has_left in session.exec(_CHANNELS_TO_VERIFY, params={"account": str(account)}).all():
+    for address, has_left in session.exec(_CHANNELS_TO_VERIFY, params={"account": account}).all():
         channel = ChannelRef.parse(address)
         needs_check = deactivated if has_left else by_role
         if channel.platform == account.platform and needs_check:

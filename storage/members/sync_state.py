@@ -56,7 +56,7 @@ def _list_accounts(session: Session, person_id: int) -> list[Account]:
 
 def set_channel_presence(session: Session, account: AccountRef, channel: ChannelRef, *, is_present: bool) -> None:
     """Record that an account is in a channel, or has left it. A reference without a channel means the workspace."""
-    row = session.exec(select(Account).where(Account.ref == str(account))).first()
+    row = session.exec(select(Account).where(Account.ref == account)).first()
     if row is None or (not is_present and str(channel) in row.left_channels):
         return
     left = row.left_channels
@@ -76,7 +76,7 @@ def update_platform_roles(
     session: Session, person_id: int, account: AccountRef, held: set[str], lost: set[str]
 ) -> set[str]:
     """Record the platform roles that an account has or has lost, and return those that changed."""
-    query = select(Account).where(Account.person_id == person_id, Account.ref == str(account))
+    query = select(Account).where(Account.person_id == person_id, Account.ref == account)
     row = session.exec(query).one()
     before = set(row.platform_role_ids)
     after = (before - lost) | held
@@ -101,9 +101,7 @@ def has_left_group(session: Session, person_id: int, group_id: int, ignored_addr
         for address in groups.list_channel_addresses(session, group_id)
         if address != ignored_address
     ]
-    known = [
-        AccountPresence(AccountRef.parse(row.ref), row.left_channels) for row in _list_accounts(session, person_id)
-    ]
+    known = [AccountPresence(row.ref, row.left_channels) for row in _list_accounts(session, person_id)]
     left = False
     blocked = set[str]()
     if len(channels) > 1:  # Nobody can follow the group in a channel where the bot cannot post.

@@ -14,8 +14,8 @@ from sqlalchemy.orm import Mapped
 from sqlmodel import col, func, select
 
 from bot.addresses import AccountRef, ChannelRef
-from storage.account.delivery_log import NotificationRow
-from storage.account.linking import LinkCodeRow, LinkedAccountRow, LinkedParticipant
+from storage.account.delivery_log import DeliveryLogEntry
+from storage.account.linking import LinkCode, LinkedAccount, LinkedParticipant
 from storage.db.base import get_column
 from storage.engine.outbox import OutboxRow
 from storage.groups.tables import Account, GroupChannel, Membership, address_prefix_condition
@@ -32,14 +32,14 @@ _CHANNEL_COLUMNS: Final = (
     col(GroupChannel.address),
     col(OutboxRow.address),
     col(OutboxRow.message_ref),
-    col(NotificationRow.address),
+    col(DeliveryLogEntry.address),
     col(Reminder.alert_address),
 )
 _LINK_COLUMNS: Final = (
-    col(LinkedAccountRow.account),
-    col(LinkedAccountRow.issuer_account),
+    col(LinkedAccount.account),
+    col(LinkedAccount.issuer_account),
     col(LinkedParticipant.account),
-    col(LinkCodeRow.account),
+    col(LinkCode.account),
 )
 
 
@@ -108,7 +108,7 @@ def change_account_id(session: Session, old: AccountRef, new: AccountRef) -> Non
     """Move an account and its private conversation to a new id."""
     for column in (col(Account.ref), *_LINK_COLUMNS):
         session.exec(_replace_address(column, str(old), str(new)))
-    session.exec(sa.update(Account).where(col(Account.ref) == str(new)).values(platform_user_id=new.user))
+    session.exec(sa.update(Account).where(col(Account.ref) == new).values(platform_user_id=new.user))
     for channel_column in _CHANNEL_COLUMNS:
         session.exec(
             _replace_address(
@@ -122,6 +122,8 @@ def change_account_id(session: Session, old: AccountRef, new: AccountRef) -> Non
 def list_workspace_accounts(session: Session, address_prefix: str) -> list[AccountRef]:
     """List the known accounts of a workspace, given the prefix of its addresses."""
     query = (
-        select(Account.ref).where(address_prefix_condition(col(Account.ref), address_prefix)).order_by(col(Account.id))
+        select(col(Account.ref))
+        .where(address_prefix_condition(col(Account.ref), address_prefix))
+        .order_by(col(Account.id))
     )
-    return [AccountRef.parse(ref) for ref in session.exec(query)]
+    return list(session.exec(query))

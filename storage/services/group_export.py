@@ -275,7 +275,7 @@ def _select_rows(group_id: int) -> Conditions:
 
 
 def _select_unlinked_rows(group_id: int) -> Conditions:
-    """Return the conditions for the exported tables that have no foreign key towards a group."""
+    """Return the conditions for the exported tables that have no required foreign key towards a group."""
     membership = _TABLES["membership"]
     account = _TABLES["account"]
     # Former members and public commenters are part of the record, and must be able to erase their data.
@@ -286,10 +286,9 @@ def _select_unlinked_rows(group_id: int) -> Conditions:
         conditions[_TABLES[name]] = _TABLES[name].c.person_id.in_(people)
     for name in ("delegation", "linked_account"):
         conditions[_TABLES[name]] = _TABLES[name].c.account.in_(accounts)
-    for name in ("change_notice", "notification"):
-        columns = _TABLES[name].c
-        is_known = columns.person_id.is_(None) | columns.person_id.in_(people)
-        conditions[_TABLES[name]] = (columns.group_id == group_id) & is_known
+    notification = _TABLES["notification"]
+    is_known = notification.c.person_id.is_(None) | notification.c.person_id.in_(people)
+    conditions[notification] = (notification.c.group_id == group_id) & is_known
     for name in ("job", "outbox", "vault"):  # `_GroupRows.transform` filters these by their subjects.
         conditions[_TABLES[name]] = sa.true()
     return conditions

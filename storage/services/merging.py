@@ -16,10 +16,10 @@ from bot.frozen import frozen
 from bot.models.delivery_log import DeliveryState
 from bot.models.members import GroupStatus
 from storage.account import linking
-from storage.account.change_notices import ChangeNoticeRow
-from storage.account.delivery_log import NotificationRow
-from storage.account.linking import LinkCode, LinkCodeRow, LinkedAccount, LinkedAccountRow, LinkedParticipant
-from storage.account.notifications import NotificationSettingsRow, NotifiedItemRow
+from storage.account.change_notices import ChangeNotice
+from storage.account.delivery_log import DeliveryLogEntry
+from storage.account.linking import LinkCode, LinkedAccount, LinkedParticipant
+from storage.account.notifications import NotificationPreferences, NotifiedItem
 from storage.db.base import get_table, make_short_id_expression, make_synchronized_delete
 from storage.db.row_changes import update_rows
 from storage.db.session import Session
@@ -33,12 +33,12 @@ from storage.services.sent_emails import InvitationQuota
 
 PER_PERSON_TABLES = (
     get_table(RetentionCountdown),
-    get_table(NotificationSettingsRow),
-    get_table(NotifiedItemRow),
+    get_table(NotificationPreferences),
+    get_table(NotifiedItem),
     get_table(DigestSubscription),
-    get_table(LinkCodeRow),
-    get_table(ChangeNoticeRow),
-    get_table(NotificationRow),
+    get_table(LinkCode),
+    get_table(ChangeNotice),
+    get_table(DeliveryLogEntry),
     get_table(InvitationQuota),
 )
 """Personal settings and state. The first person's rows are kept, and the second's deleted after `_move_notices`."""
@@ -106,25 +106,29 @@ def list_polls_with_both_on_roll(session: Session, first_id: int, second_id: int
 
 
 def link_account(
-    session: Session, code: LinkCode, second_id: int | None, account: AccountRef, name: str, now: datetime
+    session: Session,
+    first_id: int,
+    issuer: AccountRef,
+    second_id: int | None,
+    account: AccountRef,
+    name: str,
+    now: datetime,
 ) -> None:
-    """Give an account, with its person's memberships, to the person who requested a link code.
+    """Give an account, with its person's memberships, to the person `first_id`, who asked from `issuer`.
 
     `second_id` is the account's person, who is deleted, or None if the account is new. `name` is what they were called.
     """
-    first_id = code.person_id
-    ref = str(account)
     preferred = linking.list_accounts(session, first_id)[0]
     either = col(Membership.person_id).in_([first_id] if second_id is None else [first_id, second_id])
     session.exec(sa.update(Membership).where(either, IS_EMAIL_ONLY_CONDITION).values(started_by_email=True))
-    session.add(LinkedAccountRow(account=ref, issuer_account=str(code.account), name=name, linked_at=now))
+    session.add(LinkedAccount(account=account, issuer_account=issuer, name=name, linked_at=now))
     if second_id is None:
         people.add_account(session, first_id, account)
     else:
         brought = select(Membership.group_id, Membership.number).where(Membership.person_id == second_id).distinct()
         for group_id, number in session.exec(brought).all():
-            session.add(LinkedParticipant(account=ref, group_id=group_id, number=number))
-        _move_account(session, ref, first_id)
+            session.add(LinkedParticipant(account=account, group_id=group_id, number=number))
+        _move_account(session, account, first_id)
         _merge_into(session, first_id, second_id)
     linking.delete_code(session, first_id)
     linking.set_preferred_account(session, first_id, preferred)
@@ -142,18 +146,18 @@ def unlink_account(session: Session, person_id: int, linked: LinkedAccount, now:
     Its link record and link code are deleted. If it received the private messages, a remaining account does
     from now on.
     """
-    ref = str(linked.account)
+    account = linked.account
     preferred = linking.list_accounts(session, person_id)[0]
-    new_person_id = people.add_placeholder_person(session, linked.former_person_name, now)
+    new_person_id = people.add_placeholder_person(session, linked.name, now)
     was_brought = sa.exists().where(
-        col(LinkedParticipant.account) == ref,
+        col(LinkedParticipant.account) == account,
         col(LinkedParticipant.group_id) == Membership.group_id,
         col(LinkedParticipant.number) == Membership.number,
     )
     update_rows(session, Membership, col(Membership.person_id) == person_id, was_brought, person_id=new_person_id)
-    _move_account(session, ref, new_person_id)
-    for table in (get_table(LinkedParticipant), get_table(LinkedAccountRow), get_table(LinkCodeRow)):
-        session.exec(make_synchronized_delete(table).where(table.c.account == ref))
+    _move_account(session, account, new_person_id)
+    for table in (get_table(LinkedParticipant), get_table(LinkedAccount), get_table(LinkCode)):
+        session.exec(make_synchronized_delete(table).where(table.c.account == account))
     if preferred == linked.account:
         remaining = linking.list_accounts(session, person_id)
         linking.set_preferred_account(
@@ -182,16 +186,16 @@ def _move_notices(session: Session, first_id: int, second_id: int) -> None:
         is_new = table.c.entity_key.not_in(sa.select(kept.c.entity_key).where(kept.c.person_id == first_id))
         return sa.update(table).where(table.c.person_id == second_id, is_new).values(person_id=first_id)
 
-    session.send(move(get_table(ChangeNoticeRow)))
+    session.send(move(get_table(ChangeNotice)))
     # A queued message is dropped with its recipient, so its items must be planned again.
-    queued = select(NotificationRow.entity_key).where(
-        NotificationRow.person_id == second_id, NotificationRow.state == DeliveryState.QUEUED
+    queued = select(DeliveryLogEntry.entity_key).where(
+        DeliveryLogEntry.person_id == second_id, DeliveryLogEntry.state == DeliveryState.QUEUED
     )
-    items = get_table(NotifiedItemRow)
+    items = get_table(NotifiedItem)
     session.send(move(items).where(items.c.entity_key.not_in(queued)).values(position=None))
 
 
-def _move_account(session: Session, ref: str, person_id: int) -> None:
+def _move_account(session: Session, ref: AccountRef, person_id: int) -> None:
     account = session.exec(select(Account).where(Account.ref == ref)).one()
     account.person_id = person_id
     account.is_preferred = False

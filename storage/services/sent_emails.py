@@ -1,15 +1,23 @@
 """Sent emails, for matching replies and bounces; responses to inbound email; and quotas for new addresses."""
 
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, date, datetime, timedelta
 from typing import Final
 
 from sqlmodel import Field, col, delete, func, select
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.i18n import Text
-from bot.ports import MAX_INVITATIONS_PER_DAY, EmailQuota, SentEmail
+from bot.ports import MAX_INVITATIONS_PER_DAY, EmailQuota, TrackedEmail
 from storage.account import delivery_log
-from storage.db.base import Model, RetainedStrings, RetainedText, datetime_column, json_column, personal_column
+from storage.db.base import (
+    Model,
+    RetainedStrings,
+    RetainedText,
+    account_column,
+    datetime_column,
+    json_column,
+    personal_column,
+)
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
 from storage.engine import outbox
@@ -21,18 +29,18 @@ RESPONSE_MESSAGE_KIND: Final = "email response"
 EMAIL_RESPONSE_RETENTION: Final = timedelta(days=30)
 
 
-class SentEmailRow(Model, table=True):
-    """A sent email. `SentEmail` describes the columns."""
+class SentEmail(Model, table=True):
+    """A sent email. Adapters cannot import storage, and use the `TrackedEmail` that describes the columns."""
 
     __tablename__ = "sent_email"
 
     message_id: RetainedText = Field(primary_key=True)
     """The part of its Message-ID before the `@`."""
-    account: str = personal_column(Text("emails sent to you"), index=True)
+    account: AccountRef = account_column(Text("emails sent to you"), index=True)
     poll_keys: RetainedStrings = json_column(tuple[str, ...], default=())
     unsubscribe_command: RetainedText
-    subject: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
-    digest: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
+    subject: RetainedText = ""
+    quoted_poll_hash: RetainedText = ""
     sent_at: datetime = datetime_column()
     expires_at: datetime = datetime_column(index=True)
 
@@ -43,7 +51,7 @@ class EmailResponse(Model, table=True):
     __tablename__ = "email_response"
 
     key: RetainedText = Field(primary_key=True)
-    account: str = personal_column(Text("automatic replies to your emails"), index=True)
+    account: AccountRef = account_column(Text("automatic replies to your emails"), index=True)
     in_reply_to: str = personal_column()
     """The Message-ID of the inbound email. Empty if there was none."""
     reply: str = personal_column()
@@ -57,7 +65,7 @@ class ServerEmailQuota(Model, table=True):
     __tablename__ = "server_email_quota"
 
     kind: RetainedText = Field(primary_key=True)
-    day: RetainedText
+    day: date
     sent_count: int
 
 
@@ -67,43 +75,43 @@ class InvitationQuota(Model, table=True):
     __tablename__ = "invitation_quota"
 
     person_id: int = personal_column(Text("number of invitations you sent"), foreign_key="person.id", primary_key=True)
-    day: str
+    day: date
     sent_count: int
 
 
-def save_sent_email(session: Session, email: SentEmail) -> None:
+def save_sent_email(session: Session, email: TrackedEmail) -> None:
     """Store a sent email, replacing the record of an earlier attempt to send it."""
     values = {
         "message_id": email.message_id,
-        "account": str(email.account),
+        "account": email.account,
         "poll_keys": email.poll_keys,
         "unsubscribe_command": email.unsubscribe_command,
         "subject": email.subject,
-        "digest": email.quoted_poll_hash,
+        "quoted_poll_hash": email.quoted_poll_hash,
         "sent_at": email.sent_at,
         "expires_at": email.expires_at,
     }
-    session.exec(upsert(session, SentEmailRow), params=values)
+    session.exec(upsert(session, SentEmail), params=values)
 
 
-def find_sent_email(session: Session, message_id: str) -> SentEmail | None:
+def find_sent_email(session: Session, message_id: str) -> TrackedEmail | None:
     """Return the sent email whose Message-ID begins with `message_id`."""
-    row = session.get(SentEmailRow, message_id, populate_existing=True)
+    row = session.get(SentEmail, message_id, populate_existing=True)
     if row is None:
         return None
-    return SentEmail(
+    return TrackedEmail(
         message_id=row.message_id,
-        account=AccountRef.parse(row.account),
+        account=row.account,
         poll_keys=row.poll_keys,
         unsubscribe_command=row.unsubscribe_command,
         sent_at=row.sent_at,
         expires_at=row.expires_at,
         subject=row.subject,
-        quoted_poll_hash=row.digest,
+        quoted_poll_hash=row.quoted_poll_hash,
     )
 
 
-def record_bounce(session: Session, email: SentEmail, now: datetime) -> None:
+def record_bounce(session: Session, email: TrackedEmail, now: datetime) -> None:
     """Mark an email's notifications as bounced, and schedule the job that handles a refused message."""
     address = str(ChannelRef.for_private_conversation(email.account))
     entries = delivery_log.mark_bounced(session, address, email.sent_at, now)
@@ -113,7 +121,7 @@ def record_bounce(session: Session, email: SentEmail, now: datetime) -> None:
 
 def delete_sent_email(session: Session, message_id: str) -> None:
     """Delete a sent email, so that replies to it are no longer accepted."""
-    session.exec(delete(SentEmailRow).where(col(SentEmailRow.message_id) == message_id))
+    session.exec(delete(SentEmail).where(col(SentEmail.message_id) == message_id))
 
 
 # Responses to inbound email
@@ -122,7 +130,7 @@ def delete_sent_email(session: Session, message_id: str) -> None:
 def enqueue_response(session: Session, response: EmailResponse) -> None:
     """Store a response and queue it. It is queued as a card, because an outage summary never replaces cards."""
     session.add(response)
-    address = str(ChannelRef.for_private_conversation(AccountRef.parse(response.account)))
+    address = str(ChannelRef.for_private_conversation(response.account))
     outbox.enqueue_card(session, RESPONSE_MESSAGE_KIND, response.key, address, response.created_at)
 
 
@@ -131,7 +139,7 @@ def find_response(session: Session, key: str) -> EmailResponse | None:
     return session.get(EmailResponse, key)
 
 
-def count_responses_since(session: Session, account: str, since: datetime) -> int:
+def count_responses_since(session: Session, account: AccountRef, since: datetime) -> int:
     """Count the emails from an account that were answered after a given time."""
     query = select(func.count()).where(
         EmailResponse.account == account, EmailResponse.in_reply_to != "", EmailResponse.created_at > since
@@ -141,7 +149,7 @@ def count_responses_since(session: Session, account: str, since: datetime) -> in
 
 def purge_expired(session: Session, now: datetime) -> None:
     """Purge the sent emails that can no longer be replied to, and old responses with their outbox rows."""
-    session.exec(delete(SentEmailRow).where(col(SentEmailRow.expires_at) < now))
+    session.exec(delete(SentEmail).where(col(SentEmail.expires_at) < now))
     has_expired = col(EmailResponse.created_at) < now - EMAIL_RESPONSE_RETENTION
     keys = select(EmailResponse.key).where(has_expired)
     cards = col(OutboxRow.kind) == RESPONSE_MESSAGE_KIND, col(OutboxRow.subject).in_(keys), IS_CARD_CONDITION
@@ -159,7 +167,7 @@ def spend_email_quota(
 
     The server's quota always applies, and the person's too unless `person_id` is None.
     """
-    today = now.astimezone(UTC).date().isoformat()
+    today = now.astimezone(UTC).date()
     if person_id is None:
         return _spend_server_quota(session, quota, today, requested)
     session.exec(
@@ -177,7 +185,7 @@ def spend_email_quota(
     return granted
 
 
-def _spend_server_quota(session: Session, server_quota: EmailQuota, today: str, requested: int) -> int:
+def _spend_server_quota(session: Session, server_quota: EmailQuota, today: date, requested: int) -> int:
     # The row must exist before it can be locked, and another instance may be inserting it too.
     session.exec(
         insert_or_ignore(session, ServerEmailQuota, on=("kind",)),

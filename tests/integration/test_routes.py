@@ -11,7 +11,7 @@ from sqlmodel import col, select
 from bot.delivery_failures import DeliveryFailure
 from bot.errors import GatewayError
 from bot.models.notifications import MemberState
-from bot.ports import SentEmail
+from bot.ports import TrackedEmail
 from storage.account import reach
 from storage.groups.tables import Account, Membership
 from storage.polls.voter_rolls import RollEntry
@@ -126,7 +126,7 @@ async def test_refused_message_moves_to_email_and_then_to_a_mention(tea: ChatAnd
     def link_to_dev(tx: UnitOfWork) -> None:
         person_id = tx.list_matching_people(1, "dev", None)[0].person_id
         assert person_id is not None
-        tx.exec(select(Account).where(Account.ref == str(email))).one().person_id = person_id
+        tx.exec(select(Account).where(Account.ref == email)).one().person_id = person_id
 
     await tea.world.app.store.write(link_to_dev)
     tea.chat.queue_failures(REFUSAL, channel="@dev")
@@ -176,7 +176,7 @@ async def test_email_that_bounces_later_has_notified_nobody(tea: ChatAndEmailWor
     await tea.world.advance(days=1, hours=1)
     assert "fay" in await read_notified(tea)
     (message,) = tea.list_messages("fay", "Adopt?")
-    email = SentEmail("id", tea.email_accounts["fay"], (), "", message.received_at, tea.now)
+    email = TrackedEmail("id", tea.email_accounts["fay"], (), "", message.received_at, tea.now)
     await tea.world.app.store.write(lambda tx: tx.record_bounce(email, tea.now))
     assert "fay" not in await read_notified(tea)
 

@@ -21,7 +21,7 @@ from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
 from bot import __version__
 from bot.addresses import WEB_PLATFORM, AccountRef
-from bot.ports import EmailQuota, SentEmail
+from bot.ports import EmailQuota, TrackedEmail
 from storage.account import delegations, email_changes, revocations
 from storage.db.database import Database
 from storage.groups import mailing_lists
@@ -71,7 +71,7 @@ async def _add_remaining_rows(world: World) -> None:
     )
     await world.app.store.write(lambda tx: retention.save_countdown(tx, kept))
     reader, until = AccountRef(WEB_PLATFORM, "", "1da"), world.now + timedelta(days=30)
-    letter = SentEmail("m4rk", reader, (), "", world.now, until)
+    letter = TrackedEmail("m4rk", reader, (), "", world.now, until)
     await world.app.store.write(lambda tx: sent_emails.save_sent_email(tx, letter))
     invitation = InviteeEmail(
         group_id=1,
@@ -82,12 +82,12 @@ async def _add_remaining_rows(world: World) -> None:
         queued_at=world.now,
     )
     await world.app.store.write(lambda tx: tx.add(invitation))
-    answer = sent_emails.EmailResponse(key="k3y", account=str(reader), in_reply_to="", reply="", created_at=world.now)
+    answer = sent_emails.EmailResponse(key="k3y", account=reader, in_reply_to="", reply="", created_at=world.now)
     await world.app.store.write(lambda tx: sent_emails.enqueue_response(tx, answer))
     await world.app.store.write(
         lambda tx: sent_emails.spend_email_quota(tx, EmailQuota.REQUESTED_LINKS, world.now, 1, 1)
     )
-    await world.app.store.write(lambda tx: delegations.add_delegation(tx, reader, 1))
+    await world.app.store.write(lambda tx: delegations.add_delegation(tx, reader))
     await world.app.store.write(lambda tx: email_changes.add_email_change(tx, "ch4nge", reader, world.now))
     await world.app.store.write(lambda tx: revocations.revoke_account_links_and_sessions(tx, reader, world.now))
 

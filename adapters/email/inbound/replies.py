@@ -24,7 +24,7 @@ from bot.addresses import WEB_PLATFORM, ChannelRef, fold_email_case, is_same_ema
 from bot.engine.platform import PlatformServices
 from bot.errors import ErrorCode
 from bot.models.interactions import Reply, Request, RequestSource, SystemActor
-from bot.ports import EMAIL_ADDRESS_NAMESPACE, SentEmail, T, UnavailableError
+from bot.ports import EMAIL_ADDRESS_NAMESPACE, T, TrackedEmail, UnavailableError
 
 log = logging.getLogger(__name__)
 
@@ -85,7 +85,7 @@ class EmailReplyHandler(Generic[T]):
             await self._submit_comment(sent_email, email)
         return MailboxAction.DELETE
 
-    def _load_context(self, tx: T, email: InboundEmail) -> tuple[list[SentEmail], bool, bool]:
+    def _load_context(self, tx: T, email: InboundEmail) -> tuple[list[TrackedEmail], bool, bool]:
         """Return the sent emails that it refers to, whether it went to a group's list, and whether it is ours."""
         lists = (ChannelRef(WEB_PLATFORM, "", address) for address in email.recipient_addresses)
         return (
@@ -94,7 +94,7 @@ class EmailReplyHandler(Generic[T]):
             any(map(tx.find_sent_email, list_own_message_id_local_parts(email.message_id, self._own_address))),
         )
 
-    async def _submit_reply(self, sent_email: SentEmail, email: InboundEmail) -> None:
+    async def _submit_reply(self, sent_email: TrackedEmail, email: InboundEmail) -> None:
         known_address = await self._vault.get(EMAIL_ADDRESS_NAMESPACE, str(sent_email.account)) or ""
         is_from_recipient = (
             is_same_email_address(known_address, email.sender_address) and not email.has_failed_sender_check
@@ -110,7 +110,7 @@ class EmailReplyHandler(Generic[T]):
         }
         await self._execute(PROCESS_EMAIL_REPLY_COMMAND_PATH, sent_email, email.message_id, arguments)
 
-    async def _submit_comment(self, sent_email: SentEmail, email: InboundEmail) -> None:
+    async def _submit_comment(self, sent_email: TrackedEmail, email: InboundEmail) -> None:
         """Submit a reply on a mailing list as a comment by its claimed author.
 
         The author is found even if the list has put its own address in `From`.
@@ -131,12 +131,12 @@ class EmailReplyHandler(Generic[T]):
                 {"text": email.unquoted_text, "name": name, "sender": address},
             )
 
-    async def _report_exposed(self, sent_emails: Sequence[SentEmail]) -> None:
+    async def _report_exposed(self, sent_emails: Sequence[TrackedEmail]) -> None:
         """Report personal emails whose Message-IDs and links have reached a mailing list's archive."""
         for sent_email in sent_emails:
             await self._execute(REPORT_LEAKED_EMAIL_COMMAND_PATH, sent_email, "", {})
 
-    async def _execute(self, path: str, sent_email: SentEmail, message_id: str, arguments: dict[str, str]) -> None:
+    async def _execute(self, path: str, sent_email: TrackedEmail, message_id: str, arguments: dict[str, str]) -> None:
         """Execute a command once, even if the email arrives twice or is read by two instances.
 
         Raises:

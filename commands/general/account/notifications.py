@@ -231,7 +231,7 @@ def list_change_notice_items(ctx: Context) -> Iterable[InboxItem]:
     for notice in change_notices.list_change_notices(ctx.tx, ctx.person_id, ctx.now - period, limit):
         group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, notice.group_id)
         group_button = button_for(Text("View group"), ShowGroup, notice.group_id)
-        page = notice.audit_subject if ctx.registry.find_page_command(notice.audit_subject) else group_button
+        page = notice.entry.subject if ctx.registry.find_page_command(notice.entry.subject) else group_button
         yield inbox.make_change_notice_item(
-            notice, ctx.registry.audit.descriptions[notice.audit_kind], group_name, page
+            notice, ctx.registry.audit.descriptions[notice.entry.kind], group_name, page
         )

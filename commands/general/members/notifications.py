@@ -450,9 +450,7 @@ def render_account_linked(context: MessageContext[UnitOfWork]) -> MessageContent
         return None
     person = people.find_person(context.tx, person_id)
     assert person is not None
-    return MessageContent(
-        account_views.render_link_code_used_notice(account, linked.former_person_name), resolve_locale(person)
-    )
+    return MessageContent(account_views.render_link_code_used_notice(account, linked.name), resolve_locale(person))
 
 
 def render_office_changes(context: MessageContext[UnitOfWork]) -> MessageContent:

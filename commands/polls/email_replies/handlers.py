@@ -30,7 +30,7 @@ from bot.models.interactions import (
 )
 from bot.models.members import PersonProfile, Role, resolve_locale
 from bot.models.notifications import DAY
-from bot.ports import EmailQuota, SentEmail
+from bot.ports import EmailQuota, TrackedEmail
 from bot.rendering.disclosure_labels import format_ai_notices
 from bot.rendering.phrases import join_lines
 from commands.context import Context
@@ -115,13 +115,13 @@ def receive_reply(ctx: Context, command: ReceiveReply) -> Reply:
         reply = replace(reply, blocks=(*reply.blocks, Paragraph(Text("Attachments are ignored."))))
     if (
         is_counted
-        or sent_emails.count_responses_since(ctx.tx, str(email.account), ctx.now - DAY) < MAX_DAILY_RESPONSES_PER_PERSON
+        or sent_emails.count_responses_since(ctx.tx, email.account, ctx.now - DAY) < MAX_DAILY_RESPONSES_PER_PERSON
     ):
         queue_response(ctx, key, email.account, reply, email.unsubscribe_command, command.message)
     return Reply(())
 
 
-def _process_reply(ctx: Context, email: SentEmail, command: ReceiveReply) -> tuple[Reply, bool]:
+def _process_reply(ctx: Context, email: TrackedEmail, command: ReceiveReply) -> tuple[Reply, bool]:
     """Act on a reply. Return the response, and whether a vote was counted."""
     revoked_at = ctx.tx.find_access_revoked_at(email.account, is_link=False)
     if revoked_at is not None and email.sent_at <= revoked_at:
@@ -155,7 +155,7 @@ def _process_reply(ctx: Context, email: SentEmail, command: ReceiveReply) -> tup
     return reply, reply.is_successful
 
 
-def _find_obstacle(ctx: Context, email: SentEmail, poll: Poll) -> Reply | None:
+def _find_obstacle(ctx: Context, email: TrackedEmail, poll: Poll) -> Reply | None:
     """Return the response if no reply to this email can be a vote, whatever it says."""
     if poll.state != PollStatus.OPEN or ctx.now >= poll.closes_at:
         return views.render_poll_ended_response(
@@ -195,7 +195,7 @@ def _cast_email_vote(ctx: Context, poll: Poll, choice: str, reason: str, digest:
     return views.render_vote_counted(poll, choice, reason, names[0] if names else "")
 
 
-def _unsubscribe(ctx: Context, email: SentEmail) -> Reply:
+def _unsubscribe(ctx: Context, email: TrackedEmail) -> Reply:
     button = parse_button(Text("Unsubscribe"), email.unsubscribe_command)
     arguments = dict(button.values)
     member_ctx = _make_account_context(ctx, email.account, int(arguments["group"]) if "group" in arguments else None)
@@ -224,7 +224,7 @@ def revoke_email_leaked_to_list(ctx: Context, command: RevokeEmailLeakedToList) 
     return Reply(())
 
 
-def _get_sent_email(ctx: Context, command: InboundEmailCommand) -> SentEmail:
+def _get_sent_email(ctx: Context, command: InboundEmailCommand) -> TrackedEmail:
     if (email := ctx.tx.find_sent_email(command.email_id)) is None:
         raise not_found_error(Text("The original email could not be found."))
     return email

@@ -43,7 +43,7 @@ def queue_response(
     serialized = serialize_reply(Reply((*reply.blocks, unsubscribe)))
     sent_emails.enqueue_response(
         ctx.tx,
-        EmailResponse(key=key, account=str(account), in_reply_to=replies_to, reply=serialized, created_at=ctx.now),
+        EmailResponse(key=key, account=account, in_reply_to=replies_to, reply=serialized, created_at=ctx.now),
     )
 
 

@@ -8,7 +8,7 @@ import pytest
 
 from bot.errors import DeliveryOutcome
 from bot.jobs.outbox_dispatcher import MAX_SEND_ATTEMPTS
-from bot.ports import Outage
+from bot.ports import OutageStatus
 from storage.services import outages
 from tests.support.chat.flaky_gateway import ResponseLostError, make_outage_error
 from tests.support.chat.outbox_harness import OutboxHarness
@@ -17,7 +17,7 @@ from tests.support.harness import START
 TWO_DAYS_SECONDS = 2 * 24 * 3600
 
 
-async def list_outages(outbox: OutboxHarness) -> list[Outage]:
+async def list_outages(outbox: OutboxHarness) -> list[OutageStatus]:
     return await outbox.app.store.read(outages.list_outages)
 
 

@@ -8,7 +8,7 @@ from typing import Any, Final
 import sqlalchemy as sa
 from sqlmodel import AutoString
 
-from storage.account.delivery_log import NotificationRow
+from storage.account.delivery_log import DeliveryLogEntry
 from storage.db.base import get_table
 from storage.db.database import Database
 from storage.db.registry import metadata
@@ -16,7 +16,7 @@ from storage.engine.outbox import JobRow, OutboxRow
 from storage.polls.polls import PollRow
 
 _REFERENCE_COLUMNS: Final = {
-    get_table(NotificationRow).c.entity_key,
+    get_table(DeliveryLogEntry).c.entity_key,
     get_table(OutboxRow).c.subject,
     get_table(OutboxRow).c.address,
     get_table(PollRow).c.result_message_subject,

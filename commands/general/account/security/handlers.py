@@ -131,7 +131,7 @@ def revert_email_change(ctx: Context, command: RevertEmailChange) -> Reply:
     )
     if web is None or change is None or ctx.now >= change.expires_at:
         raise expired
-    account = AccountRef.parse(change.account)
+    account = change.account
     person_id = people.find_person_id(tx, account)
     assert person_id is not None, "an erasure deletes the changes"
     merging.lock_people(tx, person_id)

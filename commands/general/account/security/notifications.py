@@ -38,7 +38,7 @@ def render_email_changed(context: MessageContext[UnitOfWork]) -> MessageContent 
     change = email_changes.find_by_key(tx, context.subject)
     if web is None or change is None:
         return None
-    account = AccountRef.parse(change.account)
+    account = change.account
     previous = web.find_previous_email_address(tx, account, change.key, change.expires_at)
     if previous is None:
         return None

@@ -212,7 +212,7 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
     """
     text: LazyText = with_label(Text("{event}:", event=event_label), format_text_or_erased_placeholder(notice.title))
     # The channel already sees action items. Other notices can be about something private.
-    public_line = text if notice.audit_kind.startswith("action.") and not notice.is_undone else None
+    public_line = text if notice.entry.kind.startswith("action.") and not notice.is_undone else None
     if notice.headline:
         (paragraph,) = deserialize_reply(notice.headline).blocks
         assert isinstance(paragraph, Paragraph)
@@ -240,11 +240,11 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
         buttons,
         is_informational=True,
         public_line=public_line,
-        depends_on_vote=notice.audit_kind == "poll.cancelled",
+        depends_on_vote=notice.entry.kind == "poll.cancelled",
         speed=notice.speed,
         expires_at=notice.deadline,
         ignores_holiday=notice.speed is Speed.AT_ONCE,  # These include recalls and rulings on appeals.
-        sender_number=notice.actor_number,
+        sender_number=notice.entry.actor_number,
         entity_key_override=notice.entity_key,
         group_id_override=notice.group_id,
         web_link_target=page,

@@ -20,7 +20,6 @@ from commands.general.members.notifications import INVITATION_CLAIM_MESSAGE
 from commands.general.members.views import invitations as views
 from commands.offices import offices
 from storage.account import linking
-from storage.account.linking import LinkCode
 from storage.engine import outbox
 from storage.members import memberships
 from storage.members.memberships import Member
@@ -121,9 +120,7 @@ def _merge_memberships(ctx: Context, participant: int) -> Reply:
                 " One of the accounts must leave that group first."
             )
         )
-    merging.link_account(
-        tx, LinkCode(joined.person_id, chat_account), invited.person_id, ctx.account, invited.name, ctx.now
-    )
+    merging.link_account(tx, joined.person_id, chat_account, invited.person_id, ctx.account, invited.name, ctx.now)
     ctx.emit_event(MemberLeft(joined.participant_number))
     ctx.emit_event(MembersChanged((invited.participant_number,)))
     return Reply.from_text(

@@ -119,7 +119,7 @@ def _issue_member_link(ctx: Context, person_ref: PersonRef) -> Reply:
     offices.require_can_reassign_membership(ctx, member)
     delegations.revoke_delegations(tx, member.person_id, ctx.now)
     account = people.add_account(tx, member.person_id, AccountRef.from_email_account_key(ctx.generate_key()))
-    delegations.add_delegation(tx, account, ctx.membership.participant_number)
+    delegations.add_delegation(tx, account)
     changes.log_member_event(ctx, "member.link_issued", member.participant_number)
     return views.render_member_sign_in_link(
         member.name, ctx.web_links.make_sign_in_url(account), _create_code(ctx, member.person_id, account)
@@ -206,8 +206,8 @@ def _redeem_code(ctx: Context, command: LinkAccount) -> Reply:
             link=Code(f"/{LinkAccount.path}"),
         )
         return replace(Reply.from_text(text), error_code=ErrorCode.NOT_FOUND)
-    issuer = delegations.find_issuer_number(tx, link_code.account)
-    if issuer is not None and (caller_id is not None or not account.is_email_account):
+    is_delegated = delegations.is_delegated(tx, link_code.account)
+    if is_delegated and (caller_id is not None or not account.is_email_account):
         text = Text(
             "This is a sign-in code from a coordinator, so it cannot be used to link accounts. Use it to"
             " sign in at {address}",
@@ -228,10 +228,10 @@ def _redeem_code(ctx: Context, command: LinkAccount) -> Reply:
     previous_name = name if caller_id is None else people.get_person_name(tx, caller_id)
     for duplicate in duplicates:
         memberships.end_membership(tx, duplicate.membership_id, ctx.now)
-    merging.link_account(tx, link_code, caller_id, account, previous_name, ctx.now)
+    merging.link_account(tx, link_code.person_id, link_code.account, caller_id, account, previous_name, ctx.now)
     rotations.schedule_replanning_for_person(tx, link_code.person_id, ctx.now)
-    if issuer is not None:
-        delegations.add_delegation(tx, account, issuer)
+    if is_delegated:
+        delegations.add_delegation(tx, account)
     delivery_log.schedule_notification_planning(tx, link_code.person_id, ctx.now)
     linking.reset_failed_attempts(tx, account)
     accounts = linking.list_accounts(tx, link_code.person_id)

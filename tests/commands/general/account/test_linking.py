@@ -12,7 +12,7 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.errors import ErrorCode
 from bot.models.interactions import PlatformInfo, Request, RequestSource
 from storage.account import linking as stored
-from storage.account.linking import LinkCodeRow
+from storage.account.linking import LinkCode
 from storage.db.base import get_table
 from storage.engine.idempotency import HandledRequest
 from storage.members.people import find_person_id
@@ -132,7 +132,7 @@ async def test_only_the_hash_of_a_code_is_stored(world: World) -> None:
 
     def query(tx: UnitOfWork) -> str:
         return json.dumps(
-            [*list(tx.exec(get_table(LinkCodeRow).select())), *list(tx.exec(get_table(HandledRequest).select()))],
+            [*list(tx.exec(get_table(LinkCode).select())), *list(tx.exec(get_table(HandledRequest).select()))],
             default=str,
         )
 
@@ -141,9 +141,9 @@ async def test_only_the_hash_of_a_code_is_stored(world: World) -> None:
     await world.advance(days=3)
     await request_link_code(ana)
     await world.app.job_queue.purge_expired(world.now)
-    assert await world.read_db(lambda tx: len(list(tx.exec(get_table(LinkCodeRow).select())))) == 1
+    assert await world.read_db(lambda tx: len(list(tx.exec(get_table(LinkCode).select())))) == 1
     await world.app.job_queue.purge_expired(world.now.replace(year=2027))
-    assert not await world.read_db(lambda tx: list(tx.exec(get_table(LinkCodeRow).select())))
+    assert not await world.read_db(lambda tx: list(tx.exec(get_table(LinkCode).select())))
 
 
 async def test_repeated_link_and_unlink_requests_are_idempotent(world: World) -> None:
