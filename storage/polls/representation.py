@@ -10,13 +10,11 @@ from typing import TYPE_CHECKING
 import sqlalchemy as sa
 from sqlmodel import col, select
 
-from storage.db.row_changes import update_rows
 from storage.members import memberships, role_mappings, sync_state
 from storage.members.role_mappings import RoleMapping
 from storage.polls.ballots import Ballot, SecretVoter
 from storage.polls.polls import PollRow
 from storage.polls.states import PollStatus
-from storage.polls.voter_rolls import RollEntry, participant_entry_condition
 
 if TYPE_CHECKING:
     from storage.db.session import Session
@@ -46,17 +44,3 @@ def list_selectable_role_mappings(session: Session, group_id: int, membership_id
         for mapping in role_mappings.list_for_group(session, group_id)
         if mapping.platform_role_id in others and mapping.stakeholder
     ]
-
-
-def _match_entry(poll_id: int, number: int) -> sa.ColumnElement[bool]:
-    return (col(RollEntry.poll_id) == poll_id) & participant_entry_condition(poll_id, number)
-
-
-def get_roll_entry_platform_roles(session: Session, poll_id: int, number: int) -> tuple[str, ...]:
-    """Return the platform roles that a voter had when the poll opened."""
-    return session.scalar(select(RollEntry.platform_role_ids).where(_match_entry(poll_id, number))) or ()
-
-
-def set_roll_stakeholder(session: Session, poll_id: int, number: int, stakeholder: str) -> None:
-    """Change a voter's stakeholder group on the roll of an open poll."""
-    update_rows(session, RollEntry, _match_entry(poll_id, number), stakeholder=stakeholder)

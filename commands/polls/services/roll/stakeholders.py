@@ -14,7 +14,7 @@ from bot.rendering.phrases import join_lines
 from commands.context import Context
 from commands.polls.selectors.details import list_open_votable_polls
 from commands.polls.services.audit_log import log_poll_event
-from storage.polls import polls, representation, voter_rolls
+from storage.polls import polls, voter_rolls
 
 
 def move_voter_to_stakeholder(ctx: Context, event: StakeholderChosen) -> LazyText | None:
@@ -32,9 +32,7 @@ def move_voter_to_stakeholder(ctx: Context, event: StakeholderChosen) -> LazyTex
         if roll_entry.stakeholder == stakeholder:
             continue
         is_fixed = poll.has_record_date or ctx.group.status is not GroupStatus.FORMING
-        if is_fixed and event.platform_role_name not in representation.get_roll_entry_platform_roles(
-            tx, poll.id, roll_entry.number
-        ):
+        if is_fixed and event.platform_role_name not in roll_entry.platform_role_ids:
             unchanged.append(
                 Text(
                     "In {poll}, your stakeholder group is still {stakeholder}, because that poll opened"
@@ -44,9 +42,9 @@ def move_voter_to_stakeholder(ctx: Context, event: StakeholderChosen) -> LazyTex
                 )
             )
             continue
-        representation.set_roll_stakeholder(tx, poll.id, event.participant_number, stakeholder)
         roll = remove_voter_from_sizes(poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available)
         roll = add_voter_to_sizes(roll, stakeholder, available=roll_entry.is_available)
+        roll_entry.stakeholder = stakeholder
         polls.get_poll_row(tx, poll.id).roll_sizes = roll
         facts: dict[str, AuditValue] = {"participant": event.participant_number, "stakeholder": stakeholder}
         log_poll_event(ctx, poll, "poll.stakeholder_changed", None, facts)
