@@ -133,8 +133,8 @@ class SummaryItem:
     """The message kind and the entity key of the card that shows it."""
     label: LazyText | None = None
     """What precedes `text` if there is no `title`: "Facilitator until Sun 13 Dec"."""
-    agenda_short_ids: str = ""
-    """The short ids, separated by spaces, that identify it as one agenda item. An agenda lists it only once."""
+    agenda_short_ids: tuple[str, ...] = ()
+    """The short ids that identify it as one agenda item. An agenda lists it only once."""
     short_id: str = ""
     """The short id of the page that its title links to, in an email or on a page."""
     opened_at: datetime | None = None

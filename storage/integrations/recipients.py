@@ -24,9 +24,6 @@ from storage.groups.tables import (
 )
 from storage.integrations.webhooks import Webhook
 
-NO_OWNER_NUMBER: Final = 0
-"""The owner after a restore. The backup cannot tell whether a recipient was removed later."""
-
 
 class RecipientKind(StrEnum):
     """What sends the data."""
@@ -41,12 +38,13 @@ class ExternalRecipient(NamedTuple):
     kind: str
     key: str
     name: str
-    owner_number: int
+    owner_number: int | None
+    """None after a restore, because the backup cannot tell whether the recipient was removed later."""
     is_owner_active_member: bool
 
     def is_paused(self, group: GroupProfile, now: datetime) -> bool:
         """Return whether nothing may be sent. The data of a public group needs no owner to vouch for it."""
-        return self.owner_number == NO_OWNER_NUMBER or not (self.is_owner_active_member or group.was_public_at(now))
+        return self.owner_number is None or not (self.is_owner_active_member or group.was_public_at(now))
 
 
 class _Source(NamedTuple):
@@ -121,4 +119,4 @@ def set_owner(session: Session, kind: RecipientKind, key: str, owner_number: int
 def pause_for_all_groups(session: Session) -> None:
     """Pause every recipient on this server."""
     for source in _SOURCES.values():
-        session.exec(sa.update(source.model).values(owner_number=NO_OWNER_NUMBER))
+        session.exec(sa.update(source.model).values(owner_number=None))

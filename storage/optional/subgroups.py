@@ -7,15 +7,14 @@ further, so that no group becomes visible through what a third group agrees to.
 from collections.abc import Collection
 from datetime import datetime
 from enum import StrEnum
-from typing import Any
 
 import sqlalchemy as sa
-from sqlalchemy.orm import aliased
-from sqlmodel import Field, col, func, select
+from sqlalchemy.orm import aliased, contains_eager
+from sqlmodel import Field, Relationship, col, func, select
 
 from bot.frozen import frozen
 from bot.models.members import GroupProfile, GroupStatus
-from storage.db.base import Model, ReadModel, RetainedText, datetime_column, enum_column, list_columns
+from storage.db.base import Model, RetainedText, datetime_column, enum_column, get_relationship
 from storage.db.session import Session
 from storage.groups.modules import select_records
 from storage.groups.tables import IS_COORDINATOR_CONDITION, Group, Membership
@@ -31,8 +30,10 @@ class ParentLinkStatus(StrEnum):
     """Also a proposal that was declined or withdrawn."""
 
 
-class ParentLinkBase(Model):
-    """The columns of a link from the subgroup `group_id` to the parent group `parent_id`."""
+class ParentLink(Model, table=True):
+    """A proposed, current or former link from a subgroup to a parent group. Its dates are in the parent's time zone."""
+
+    __tablename__ = "parent_link"
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     parent_id: int = Field(foreign_key="group.id", primary_key=True, index=True)
@@ -41,23 +42,12 @@ class ParentLinkBase(Model):
     """When the subgroup's mandate ends."""
     reason: RetainedText = ""
     """Why the parent group last changed the mandate."""
-    changed_by_group_id: int
+    changed_by_group_id: int = Field(foreign_key="group.id")
     """The id of the group that changed it last."""
     changed_at: datetime = datetime_column()
 
-
-class ParentLinkRow(ParentLinkBase, table=True):
-    """A proposed, current or former link."""
-
-    __tablename__ = "parent_link"
-
-
-class ParentLink(ParentLinkBase, ReadModel):
-    """A link with the names of both groups and the parent's time zone, in which its dates are shown."""
-
-    subgroup_name: str
-    parent_name: str
-    timezone: str
+    subgroup: Group = Relationship(sa_relationship_kwargs={"foreign_keys": "ParentLink.group_id"})
+    parent: Group = Relationship(sa_relationship_kwargs={"foreign_keys": "ParentLink.parent_id"})
 
     @property
     def key(self) -> str:
@@ -70,7 +60,7 @@ class ParentLink(ParentLinkBase, ReadModel):
 
     def get_other_group_name(self, group_id: int) -> str:
         """Return the name of the group at the other end."""
-        return self.parent_name if group_id == self.group_id else self.subgroup_name
+        return self.parent.name if group_id == self.group_id else self.subgroup.name
 
     def has_ended(self, now: datetime) -> bool:
         """Return whether the mandate is over."""
@@ -90,34 +80,33 @@ class LiaisonTargetGroup:
 
 _SUBGROUP = aliased(Group, name="subgroup")
 _PARENT = aliased(Group, name="parent")
-_LINKS = (
-    sa.select(
-        *list_columns(ParentLinkRow),
-        col(_SUBGROUP.name).label("subgroup_name"),
-        col(_PARENT.name).label("parent_name"),
-        col(_PARENT.timezone),
-    )
-    .join(_SUBGROUP, col(_SUBGROUP.id) == ParentLinkRow.group_id)
-    .join(_PARENT, col(_PARENT.id) == ParentLinkRow.parent_id)
+_BETWEEN_OPEN_GROUPS = (
+    select(ParentLink)
+    .join(_SUBGROUP, col(_SUBGROUP.id) == ParentLink.group_id)
+    .join(_PARENT, col(_PARENT.id) == ParentLink.parent_id)
     .where(col(_SUBGROUP.status) != GroupStatus.CLOSED, col(_PARENT.status) != GroupStatus.CLOSED)
 )
 """A link ends when either group is closed."""
-_IS_ACTIVE = col(ParentLinkRow.state) != ParentLinkStatus.ENDED
+_LINKS = _BETWEEN_OPEN_GROUPS.options(
+    contains_eager(get_relationship(ParentLink.subgroup).of_type(_SUBGROUP)),
+    contains_eager(get_relationship(ParentLink.parent).of_type(_PARENT)),
+)
+_IS_ACTIVE = col(ParentLink.state) != ParentLinkStatus.ENDED
 _COORDINATED = select(Membership.id).where(
     Membership.person_id == sa.bindparam("person", type_=sa.Integer), IS_COORDINATOR_CONDITION
 )
 PARENT_LINK_INBOX_QUERIES = tuple(
-    _COORDINATED.join(ParentLinkRow, end == col(Membership.group_id))
-    for end in (col(ParentLinkRow.group_id), col(ParentLinkRow.parent_id))
+    _COORDINATED.join(ParentLink, end == col(Membership.group_id))
+    for end in (col(ParentLink.group_id), col(ParentLink.parent_id))
 )
 """The inbox queries for links of the groups that the person coordinates."""
 
 
 def propose_parent_link(
     session: Session, subgroup_id: int, parent_id: int, ends_at: datetime | None, now: datetime
-) -> ParentLinkRow:
+) -> ParentLink:
     """Store a subgroup's proposal, replacing any earlier link between the two groups."""
-    link = ParentLinkRow(
+    link = ParentLink(
         group_id=subgroup_id,
         parent_id=parent_id,
         state=ParentLinkStatus.PROPOSED,
@@ -126,56 +115,43 @@ def propose_parent_link(
         changed_by_group_id=subgroup_id,
         changed_at=now,
     )
-    return session.merge(link)
-
-
-def get_row_for_edit(session: Session, link: ParentLink, group_id: int, now: datetime) -> ParentLinkRow:
-    """Return the row behind a link, marked as changed by one of its groups. `link` stays as it was."""
-    row = session.get_one(ParentLinkRow, (link.group_id, link.parent_id))
-    row.changed_by_group_id = group_id
-    row.changed_at = now
-    return row
-
-
-def _list_links(session: Session, query: sa.Select[*tuple[Any, ...]]) -> list[ParentLink]:
-    return [ParentLink.model_validate(row) for row in session.exec(query).all()]
+    return session.save(session.merge(link))
 
 
 def find_link(session: Session, subgroup_id: int, parent_id: int) -> ParentLink | None:
     """Return the link from a subgroup to a parent group, in any state."""
-    query = _LINKS.where(col(ParentLinkRow.group_id) == subgroup_id, col(ParentLinkRow.parent_id) == parent_id)
-    return next(iter(_list_links(session, query)), None)
+    query = _LINKS.where(col(ParentLink.group_id) == subgroup_id, col(ParentLink.parent_id) == parent_id)
+    return session.exec(query).first()
 
 
-_TO_PARENT = _LINKS.where(col(ParentLinkRow.group_id) == sa.bindparam("group_id"), _IS_ACTIVE)
+_TO_PARENT = _LINKS.where(col(ParentLink.group_id) == sa.bindparam("group_id"), _IS_ACTIVE)
 
 
 def find_agreed_or_proposed_parent_link(session: Session, group_id: int) -> ParentLink | None:
     """Return a group's agreed or proposed link to its parent."""
-    row = session.exec(_TO_PARENT, params={"group_id": group_id}).first()
-    return ParentLink.model_validate(row) if row else None
+    return session.exec(_TO_PARENT, params={"group_id": group_id}).first()
 
 
 def list_subgroup_links(session: Session, group_id: int) -> list[ParentLink]:
     """List a group's agreed and proposed links to subgroups, by name."""
-    query = _LINKS.where(col(ParentLinkRow.parent_id) == group_id, _IS_ACTIVE)
-    return _list_links(session, query.order_by(col(_SUBGROUP.normalized_name), col(_SUBGROUP.id)))
+    query = _LINKS.where(col(ParentLink.parent_id) == group_id, _IS_ACTIVE)
+    return list(session.exec(query.order_by(col(_SUBGROUP.normalized_name), col(_SUBGROUP.id))))
 
 
 def select_linked_group_ids(group_id: int | sa.BindParameter[int]) -> list[sa.Select[int]]:
     """Build the queries for the id of a group's parent and for those of its subgroups, if their links are agreed."""
-    agreed = _LINKS.where(col(ParentLinkRow.state) == ParentLinkStatus.AGREED)
+    agreed = _BETWEEN_OPEN_GROUPS.where(col(ParentLink.state) == ParentLinkStatus.AGREED)
     return [
-        agreed.with_only_columns(col(ParentLinkRow.parent_id)).where(col(ParentLinkRow.group_id) == group_id),
-        agreed.with_only_columns(col(ParentLinkRow.group_id)).where(col(ParentLinkRow.parent_id) == group_id),
+        agreed.with_only_columns(col(ParentLink.parent_id)).where(col(ParentLink.group_id) == group_id),
+        agreed.with_only_columns(col(ParentLink.group_id)).where(col(ParentLink.parent_id) == group_id),
     ]
 
 
 def list_parent_and_subgroup_links(session: Session, group_id: int, ended_after: datetime) -> list[ParentLink]:
     """List a group's links in both directions, including those that ended after a given time."""
-    is_own = (col(ParentLinkRow.group_id) == group_id) | (col(ParentLinkRow.parent_id) == group_id)
-    query = _LINKS.where(is_own, _IS_ACTIVE | (col(ParentLinkRow.changed_at) > ended_after))
-    return _list_links(session, query.order_by(col(ParentLinkRow.changed_at)))
+    is_own = (col(ParentLink.group_id) == group_id) | (col(ParentLink.parent_id) == group_id)
+    query = _LINKS.where(is_own, _IS_ACTIVE | (col(ParentLink.changed_at) > ended_after))
+    return list(session.exec(query.order_by(col(ParentLink.changed_at))))
 
 
 def get_groups(session: Session, group_ids: Collection[int]) -> dict[int, GroupProfile]:
@@ -187,9 +163,9 @@ def get_groups(session: Session, group_ids: Collection[int]) -> dict[int, GroupP
 def count_recent_link_proposals(session: Session, parent_id: int, since: datetime) -> int:
     """Count the links to a parent group that changed after a given time and are not agreed."""
     query = select(func.count()).where(
-        ParentLinkRow.parent_id == parent_id,
-        ParentLinkRow.state != ParentLinkStatus.AGREED,
-        ParentLinkRow.changed_at > since,
+        ParentLink.parent_id == parent_id,
+        ParentLink.state != ParentLinkStatus.AGREED,
+        ParentLink.changed_at > since,
     )
     return session.exec(query).one()
 
@@ -204,8 +180,8 @@ def list_related_groups(session: Session, group_id: int) -> list[GroupProfile]:
     """List a group's agreed parent, subgroups and sibling groups that are not closed, by name."""
     link = find_agreed_parent_link(session, group_id)
     parents = [group_id, link.parent_id] if link else [group_id]
-    subgroups = select(ParentLinkRow.group_id).where(
-        col(ParentLinkRow.parent_id).in_(parents), ParentLinkRow.state == ParentLinkStatus.AGREED
+    subgroups = select(ParentLink.group_id).where(
+        col(ParentLink.parent_id).in_(parents), ParentLink.state == ParentLinkStatus.AGREED
     )
     ids = [*parents, *session.exec(subgroups)]
     is_related = (col(Group.id).in_(ids), col(Group.id) != group_id, col(Group.status) != GroupStatus.CLOSED)
@@ -213,5 +189,5 @@ def list_related_groups(session: Session, group_id: int) -> list[GroupProfile]:
     return [GroupProfile(*row) for row in session.exec(query).all()]
 
 
-RECORD_QUERIES = (select_records(col(ParentLinkRow.group_id)), select_records(col(ParentLinkRow.parent_id)))
+RECORD_QUERIES = (select_records(col(ParentLink.group_id)), select_records(col(ParentLink.parent_id)))
 """A group's links to parent groups and to subgroups."""

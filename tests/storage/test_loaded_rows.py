@@ -102,7 +102,7 @@ async def test_changing_the_owner_of_a_recipient_updates_its_loaded_row(world: W
         recipients.set_owner(tx, RecipientKind.WEBHOOK, webhook.key, BEN)
         assert webhook.owner_number == BEN
         recipients.pause_for_all_groups(tx)
-        assert webhook.owner_number == recipients.NO_OWNER_NUMBER
+        assert webhook.owner_number is None
 
     await create_group(world, members={"ana": "", "ben": GOVERNMENT})
     await world.app.store.write(check)

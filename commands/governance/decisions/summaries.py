@@ -60,7 +60,9 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
     """Yield agenda suggestions for polls without an outcome and decisions that are due for review."""
     for pending in pending_outcomes.list_for_group(context.tx, context.group.id):
         text = Text("The outcome of this poll is due to be determined {due}.", due=RelativeTime(pending.due_at))
-        yield SummaryItem(pending.pending_since, text, title=pending.question, agenda_short_ids=pending.poll_short_id)
+        yield SummaryItem(
+            pending.pending_since, text, title=pending.question, agenda_short_ids=(pending.poll_short_id,)
+        )
     for decision in decisions.list_with_upcoming_challenge_or_review(context.tx, context.group.id, context.since):
         review_at = decision.review_at
         if review_at is not None and review_at < context.until and decision.is_in_force:
@@ -68,7 +70,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
                 review_at,
                 Text("Due for review {due}.", due=RelativeTime(review_at)),
                 title=decision.poll.question,
-                agenda_short_ids=decision.poll.short_id,
+                agenda_short_ids=(decision.poll.short_id,),
             )
 
 
@@ -139,7 +141,9 @@ def list_implementation_report_lines(context: SummaryContext[UnitOfWork]) -> Ite
         text = (
             Text("{word} {text}", word=outcome.label_as_sentence, text=status) if status else outcome.label_as_sentence
         )
-        yield SummaryItem(decision.decided_at, text, title=decision.poll.question, agenda_short_ids=decision.short_id)
+        yield SummaryItem(
+            decision.decided_at, text, title=decision.poll.question, agenda_short_ids=(decision.short_id,)
+        )
 
 
 def list_decision_count_report_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:

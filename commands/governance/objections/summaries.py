@@ -45,7 +45,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
             text,
             title=first.question,
             card_kind_and_key=card,
-            agenda_short_ids=first.poll_short_id,
+            agenda_short_ids=(first.poll_short_id,),
         )
     for poll in comments.list_polls_with_unanswered_comments(context.tx, context.group.id):
         text = public_comments.format_unanswered_count(poll.unanswered_count)
@@ -55,7 +55,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
             text,
             title=poll.question,
             card_kind_and_key=card,
-            agenda_short_ids=f"P-{poll.poll_number}",
+            agenda_short_ids=(f"P-{poll.poll_number}",),
         )
 
 

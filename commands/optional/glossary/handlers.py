@@ -4,8 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from datetime import datetime
 from functools import partial
 from typing import Any, Final
+
+from pydantic import BaseModel
 
 from bot.blocks import Block, Button, ButtonRow, FieldList, Footnote, Heading, Paragraph, StatusLine, render_button_row
 from bot.errors import CommandError, invalid_argument_error, require_change
@@ -44,7 +47,7 @@ from storage import audit
 from storage.db.normalize import contains_words, normalize_name, normalize_term
 from storage.groups import groups
 from storage.optional import glossary
-from storage.optional.glossary import GlossaryEntry, GlossaryEntryBase, Resource
+from storage.optional.glossary import GlossaryEntry
 from storage.session import UnitOfWork
 
 router = CommandRouter()
@@ -147,7 +150,19 @@ def edit_glossary_entry(ctx: Context, command: EditGlossaryEntry) -> Reply:
     """Change the meaning or the link of a glossary term."""
     link = "" if ctx.request.arguments.get("link") == "" else command.link or command.term.link
     require_change((command.term.definition, command.term.link), (command.meaning, link))
-    return _save_entry(ctx, EditGlossaryEntry, command.term.key, command.term.term, command.meaning, link, command.term)
+    before = EntrySnapshot.model_validate(command.term)
+    return _save_entry(ctx, EditGlossaryEntry, before.key, before.term, command.meaning, link, before)
+
+
+class EntrySnapshot(BaseModel, frozen=True, from_attributes=True):
+    """A copy of an entry's values."""
+
+    key: str
+    term: str
+    definition: str
+    link: str
+    author_number: int
+    updated_at: datetime
 
 
 @frozen
@@ -155,7 +170,7 @@ class GlossaryChange:
     """What Undo needs to reverse a change to an entry."""
 
     term: str
-    old_entry: GlossaryEntryBase | None
+    old_entry: EntrySnapshot | None
     """None if the entry was added."""
     new_content: tuple[str, str] | None
     """The definition and the link, or None if the entry was removed."""
@@ -168,7 +183,7 @@ def _save_entry(
     word: str,
     meaning: str,
     link: str,
-    before: GlossaryEntry | None,
+    before: EntrySnapshot | None,
 ) -> Reply:
     if link and not is_secure_url(link):
         raise invalid_argument_error(
@@ -196,8 +211,8 @@ def _save_entry(
 @router.command(guards={"term": require_can_edit_entry}, undo=undo_glossary_change)
 def remove_glossary_entry(ctx: Context, command: RemoveGlossaryEntry) -> Reply:
     """Remove a term from the glossary, and offer to undo it."""
-    entry = command.term
-    glossary.delete_entry(ctx.tx, entry.key)
+    entry = EntrySnapshot.model_validate(command.term)
+    ctx.tx.delete(command.term)
     _log_change(ctx, "glossary.removed", entry.term, "", "")
     undo_buttons = make_undo_buttons(ctx, RemoveGlossaryEntry, GlossaryChange(entry.term, entry, new_content=None))
     return Reply(render_undoable_change(Text("Removed:"), verbatim_text(entry.term), buttons=undo_buttons))
@@ -286,10 +301,10 @@ def show_library(ctx: Context, command: ListResources) -> Reply:
     return Reply((*blocks, *render_button_row(buttons)))
 
 
-def format_contributor(resource: Resource, group_id: int) -> LazyText:
+def format_contributor(resource: GlossaryEntry, group_id: int) -> LazyText:
     """Format who shared a resource, for readers in a group. Members of other groups are not named."""
     is_own = resource.group_id == group_id
-    name = format_name_or_placeholder(resource.author_name) if is_own else resource.group_name
+    name = format_name_or_placeholder(resource.author.name) if is_own else resource.group.name
     if resource.author_affiliation:
         return Text("Shared by {organisation} ({name})", organisation=resource.author_affiliation, name=name)
     return Text("Shared by {name}", name=name)
@@ -333,5 +348,5 @@ def list_definitions(ctx: Context) -> Iterable[Definition]:
         label = Text("In {group}:", group=group_name)
         for entry in glossary.list_entries(ctx.tx, group_id, ctx.visible_since):
             text = with_label(label, format_text_or_erased_placeholder(entry.definition_with_link))
-            author = Text("Definition added by {name}.", name=format_name_or_placeholder(entry.author_name))
+            author = Text("Definition added by {name}.", name=format_name_or_placeholder(entry.author.name))
             yield Definition(entry.term, (Paragraph(text), Footnote(author)))

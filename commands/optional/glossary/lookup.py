@@ -14,7 +14,7 @@ from commands.context import Context
 from commands.optional.glossary.commands import ListGlossaryEntries
 from storage.db.normalize import contains_words, filter_matches, normalize_name
 from storage.optional import glossary
-from storage.optional.glossary import GlossaryEntry, Resource
+from storage.optional.glossary import GlossaryEntry
 
 
 def get_glossary_entry(ctx: Context, text: str, *, is_key: bool) -> GlossaryEntry:
@@ -43,7 +43,7 @@ def suggest_glossary_entries(ctx: Context, text: str, is_suitable: SuggestionFil
     return [Suggestion(entry.term, verbatim_text(entry.term)) for entry in matches[:MAX_MENU_OPTIONS]]
 
 
-def search_resources(ctx: Context, text: str) -> list[Resource]:
+def search_resources(ctx: Context, text: str) -> list[GlossaryEntry]:
     """List the resources in the group's library whose title, description or organisation matches the text."""
     return [
         resource

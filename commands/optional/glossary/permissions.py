@@ -15,5 +15,5 @@ def require_can_edit_entry(ctx: Context, entry: GlossaryEntry) -> None:
     membership = ctx.membership_or_none
     if membership is None or (membership.participant_number != entry.author_number and not membership.can_facilitate):
         raise permission_denied_error(
-            Text("Only {name} or a facilitator can change this glossary term.", name=entry.author_name)
+            Text("Only {name} or a facilitator can change this glossary term.", name=entry.author.name)
         )

@@ -22,7 +22,7 @@ def list_library_resources(
             title=ctx.localize(verbatim_text(row.term)),
             description=ctx.localize(verbatim_text(row.definition)),
             link=row.link,
-            group_name=row.group_name,
+            group_name=row.group.name,
             organisation=row.author_affiliation or None,
             attribution=ctx.localize(handlers.format_contributor(row, ctx.group.id)),
             updated_at=row.updated_at,

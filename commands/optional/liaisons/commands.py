@@ -18,7 +18,7 @@ from bot.framework.commands import (
 from bot.framework.params import BoolParam, DateTimeParam, EntityParam, IntParam, LongTextParam, TextParam
 from bot.i18n import Text
 from commands.action_items.commands import MediationCommand
-from storage.optional.liaisons import LiaisonRecipient, LiaisonRequest
+from storage.optional.liaisons import LiaisonRecipient, LiaisonSide
 from storage.optional.subgroups import LiaisonTargetGroup
 from storage.polls.polls import Poll
 
@@ -97,7 +97,7 @@ class LiaisonRequestCommand(Command):
     A member who claimed an open offer needs no higher role to work on it.
     """
 
-    request: Annotated[LiaisonRequest, EntityParam("liaison", description=Text("the liaison request, such as Q-1"))]
+    request: Annotated[LiaisonSide, EntityParam("liaison", description=Text("the liaison request, such as Q-1"))]
 
 
 class ShowLiaisonRequest(LiaisonRequestCommand):

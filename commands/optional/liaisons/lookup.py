@@ -21,7 +21,7 @@ from storage.db.normalize import filter_matches, normalize_name
 from storage.members import memberships, people
 from storage.members.memberships import Member
 from storage.optional import liaisons, subgroups
-from storage.optional.liaisons import LiaisonEvent, LiaisonRecipient, LiaisonRequest, LiaisonSide
+from storage.optional.liaisons import LiaisonEvent, LiaisonRecipient, LiaisonSide
 from storage.polls import polls
 from storage.session import UnitOfWork
 
@@ -31,7 +31,7 @@ MAX_REQUESTS_COUNTED_IN_TOTALS = 1000
 """The maximum number of open requests that the totals above a list take into account."""
 
 
-def get_request(ctx: Context, text: str, *, is_key: bool) -> LiaisonRequest:
+def get_request(ctx: Context, text: str, *, is_key: bool) -> LiaisonSide:
     """Return the request that a short id or key refers to, as the caller's group sees it.
 
     A job gets the sender's view, and locks the sending group.
@@ -41,21 +41,22 @@ def get_request(ctx: Context, text: str, *, is_key: bool) -> LiaisonRequest:
     """
     tx = ctx.tx
     if ctx.request.actor is SystemActor.SCHEDULER:
-        if request := liaisons.find_sender_view_by_key(tx, text):
-            people.lock_group(tx, request.sender_group_id)
-            request = liaisons.find_sender_view_by_key(tx, text)
+        if side := liaisons.find_sender_side(tx, text):
+            people.lock_group(tx, side.request.sender_group_id)
+            tx.refresh(side)
+            tx.refresh(side.request)
     elif is_key:
-        request = liaisons.find_by_key(tx, ctx.group.id, text)
+        side = liaisons.find_by_key(tx, ctx.group.id, text)
     else:
-        request = liaisons.find_by_number(tx, ctx.group.id, parse_short_id_number(text, "q"))
-    if request is None:
+        side = liaisons.find_by_number(tx, ctx.group.id, parse_short_id_number(text, "q"))
+    if side is None:
         raise not_found_error(
             Text(
                 "That liaison request was not found in this group. To view all requests, use {list}",
                 list=Code("/liaison list"),
             )
         )
-    return request
+    return side
 
 
 def suggest_requests(ctx: Context, text: str, is_suitable: SuggestionFilter) -> Sequence[Suggestion]:
@@ -63,21 +64,21 @@ def suggest_requests(ctx: Context, text: str, is_suitable: SuggestionFilter) -> 
     if ctx.group_or_none is None:
         return ()
     requests = (
-        request
+        side
         for is_open in (True, False)
-        for request in liaisons.list_requests(ctx.tx, ctx.group.id, 4 * MAX_MENU_OPTIONS, is_open=is_open)
+        for side in liaisons.list_requests(ctx.tx, ctx.group.id, 4 * MAX_MENU_OPTIONS, is_open=is_open)
     )
-    matches = filter_matches(requests, text, is_suitable, lambda request: f"{request.short_id} {request.text}")
-    return [Suggestion(request.short_id, views.format_menu_label(request)) for request in matches[:MAX_MENU_OPTIONS]]
+    matches = filter_matches(requests, text, is_suitable, lambda side: f"{side.short_id} {side.request.text}")
+    return [Suggestion(side.short_id, views.format_menu_label(side)) for side in matches[:MAX_MENU_OPTIONS]]
 
 
-def get_time_for_public_visibility_check(request: LiaisonRequest) -> datetime:
+def get_time_for_public_visibility_check(side: LiaisonSide) -> datetime:
     """Return the time that decides whether the public may see a request.
 
     Requests from private groups and unsolicited requests get the earliest possible time, which keeps them
     off public pages.
     """
-    return request.received_at if request.is_public and not request.is_unsolicited else datetime.min.replace(tzinfo=UTC)
+    return side.received_at if side.request.is_public and not side.is_unsolicited else datetime.min.replace(tzinfo=UTC)
 
 
 def get_recipient(ctx: Context, text: str, *, is_key: bool) -> LiaisonRecipient:
@@ -97,8 +98,9 @@ def suggest_recipients(ctx: Context, text: str, is_suitable: SuggestionFilter) -
     )
 
 
-def find_offering_member(tx: UnitOfWork, request: LiaisonRequest) -> Member | None:
+def find_offering_member(tx: UnitOfWork, side: LiaisonSide) -> Member | None:
     """Return the member who offers help, or None if it is not such an offer or they have left."""
+    request = side.request
     if not request.helper_number:
         return None
     return memberships.find_by_number(tx, request.sender_group_id, request.helper_number)
@@ -107,25 +109,23 @@ def find_offering_member(tx: UnitOfWork, request: LiaisonRequest) -> Member | No
 # Visibility
 
 
-def make_liaison_view_for_caller(
-    ctx: Context, request: LiaisonRequest, *, with_events: bool = False
-) -> LiaisonRequestView:
+def make_liaison_view_for_caller(ctx: Context, side: LiaisonSide, *, with_events: bool = False) -> LiaisonRequestView:
     """Return what the caller may see of a request."""
-    return make_liaison_view(ctx.tx, request, ctx.now, public=ctx.sees_only_public_content, with_events=with_events)
+    return make_liaison_view(ctx.tx, side, ctx.now, public=ctx.sees_only_public_content, with_events=with_events)
 
 
-def list_liaison_views_for_caller(ctx: Context, requests: Sequence[LiaisonRequest]) -> list[LiaisonRequestView]:
+def list_liaison_views_for_caller(ctx: Context, requests: Sequence[LiaisonSide]) -> list[LiaisonRequestView]:
     """Return what the caller may see of each request, without its history."""
-    sides = liaisons.list_request_sides(ctx.tx, *(request.id for request in requests))
+    parties = liaisons.list_request_sides(ctx.tx, *(side.request_id for side in requests))
     return [
-        make_liaison_view(ctx.tx, request, ctx.now, public=ctx.sees_only_public_content, loaded_sides=sides)
-        for request in requests
+        make_liaison_view(ctx.tx, side, ctx.now, public=ctx.sees_only_public_content, loaded_sides=parties)
+        for side in requests
     ]
 
 
 def make_liaison_view(
     tx: UnitOfWork,
-    request: LiaisonRequest,
+    side: LiaisonSide,
     now: datetime,
     *,
     public: bool = False,
@@ -138,66 +138,69 @@ def make_liaison_view(
     All rendering is based on this view alone. A private group is named only to its related groups and to
     those that it deals with directly. The public sees neither its name nor its words.
     """
-    sides = {
-        side.group_id: side
-        for side in loaded_sides or liaisons.list_request_sides(tx, request.id)
-        if side.request_id == request.id
+    request = side.request
+    parties = {
+        party.group_id: party
+        for party in loaded_sides or liaisons.list_request_sides(tx, side.request_id)
+        if party.request_id == side.request_id
     }
-    known = {request.group_id}
+    known: set[int | None] = {side.group_id}
     if not public:
         known |= {
-            request.from_group_id,
-            *(side.group_id for side in sides.values() if side.from_group_id == request.group_id),
+            side.from_group_id,
+            *(party.group_id for party in parties.values() if party.from_group_id == side.group_id),
         }
-        if sides.keys() - known:
+        if parties.keys() - known:
             related = tx.read_once(
-                (make_liaison_view, request.group_id),
-                lambda: subgroups.list_related_groups(tx, request.group_id),
+                (make_liaison_view, side.group_id),
+                lambda: subgroups.list_related_groups(tx, side.group_id),
             )
             known |= {group.id for group in related}
     names = {
-        side.group_id: verbatim_text(side.group_name)
-        for side in sides.values()
-        if side.group_id in known or side.was_public(now)
+        party.group_id: verbatim_text(party.group.name)
+        for party in parties.values()
+        if party.group_id in known or party.was_public(now)
     }
     text = request.text
-    if request.is_unsolicited:  # Any group can call itself "Board of ICANN".
-        names[request.sender_group_id] = with_badge(sides[request.sender_group_id].group_name, Text("unverified name"))
+    if side.is_unsolicited:  # Any group can call itself "Board of ICANN".
+        names[request.sender_group_id] = with_badge(
+            parties[request.sender_group_id].group.name, Text("unverified name")
+        )
         text = prevent_url_autolinking(text)
-    events = liaisons.list_events(tx, request.id) if with_events else loaded_events
+    events = liaisons.list_events(tx, side.request_id) if with_events else loaded_events
     event_views = (
-        _make_event_view(tx, event, sides.get(event.group_id), request, public=public)
+        _make_event_view(tx, event, parties.get(event.group_id), side, public=public)
         for event in events
-        if event.request_id == request.id and event.id <= (request.last_visible_event_id or event.id)
+        if event.request_id == side.request_id and event.id <= (side.last_visible_event_id or event.id)
     )
-    assignee = sides.get(request.assigned_group_id)
+    assignee = parties.get(request.assigned_group_id) if request.assigned_group_id else None
     helper = (
         memberships.find_latest_by_number(tx, request.sender_group_id, request.helper_number)
         if request.helper_number and not public
         else None
     )
     return LiaisonRequestView(
-        request,
+        side,
         text,
         names,
         tuple(event_views),
         now,
         is_assigned_group_closed=assignee is not None and assignee.is_group_closed,
         helper_name=helper.name
-        if helper and helper.ended_at is None and request.group_id == request.sender_group_id
+        if helper and helper.ended_at is None and side.group_id == request.sender_group_id
         else "",
         helper_affiliation=helper.affiliation if helper else "",
     )
 
 
 def _make_event_view(
-    tx: UnitOfWork, event: LiaisonEvent, side: LiaisonSide | None, request: LiaisonRequest, *, public: bool
+    tx: UnitOfWork, event: LiaisonEvent, party: LiaisonSide | None, side: LiaisonSide, *, public: bool
 ) -> LiaisonEventView:
-    poll = polls.find_in_any_group(tx, event.poll_key) if event.poll_key else None
+    poll = polls.find_in_any_group(tx, event.poll.key) if event.poll else None
     written_at = poll.opens_at if poll else event.created_at
-    if public and (side is None or not side.was_public(written_at)):
+    if public and (party is None or not party.was_public(written_at)):
         return LiaisonEventView(event, None)
-    text: LazyText = verbatim_text(prevent_url_autolinking(event.text) if request.is_unsolicited else event.text)
+    text: LazyText = verbatim_text(prevent_url_autolinking(event.text) if side.is_unsolicited else event.text)
     if poll is not None and poll.ended_at is not None:
         # All groups see the same outcome, without individual votes.
         outcome = get_outcome(tx, poll, public=True)
@@ -210,7 +213,7 @@ def _make_event_view(
     return LiaisonEventView(event, text if event.text else None)
 
 
-def list_visible_requests(ctx: Context, *, is_open: bool, limit: int, offset: int = 0) -> list[LiaisonRequest]:
+def list_visible_requests(ctx: Context, *, is_open: bool, limit: int, offset: int = 0) -> list[LiaisonSide]:
     """List the group's open or finished requests that the caller may see."""
     return liaisons.list_requests(
         ctx.tx, ctx.group.id, limit, offset, ctx.visible_since, is_open=is_open, public=ctx.sees_only_public_content

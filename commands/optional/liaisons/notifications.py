@@ -21,11 +21,11 @@ from commands.context import Context
 from commands.optional.liaisons import views
 from commands.optional.liaisons.lookup import make_liaison_view
 from commands.optional.liaisons.permissions import list_allowed_buttons
-from commands.optional.liaisons.rules import DUE_SOON_OR_RECENT_CHANGE_PERIOD, LiaisonEventKind
+from commands.optional.liaisons.rules import DUE_SOON_OR_RECENT_CHANGE_PERIOD
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.optional import liaisons
-from storage.optional.liaisons import LiaisonStatus, PersonLiaisonRequest
+from storage.optional.liaisons import LiaisonEventKind, LiaisonSide, LiaisonStatus
 from storage.session import UnitOfWork
 
 
@@ -40,15 +40,21 @@ def list_liaison_inbox_items(ctx: Context) -> Iterable[InboxItem]:
 
     @cache
     def load_details() -> tuple[list[liaisons.LiaisonSide], list[liaisons.LiaisonEvent]]:
-        ids = {request.id for request in requests}
+        ids = {side.request_id for side, _ in requests}
         return liaisons.list_request_sides(tx, *ids), liaisons.list_events(tx, *ids)
 
-    def make_view(request: PersonLiaisonRequest) -> views.LiaisonRequestView:
-        sides, events = load_details()
-        return make_liaison_view(tx, request, ctx.now, loaded_sides=sides, loaded_events=events)
+    def make_view(side: LiaisonSide) -> views.LiaisonRequestView:
+        parties, events = load_details()
+        return make_liaison_view(tx, side, ctx.now, loaded_sides=parties, loaded_events=events)
 
     return islice(
-        filter(None, (_make_inbox_item(ctx, request, make_view) for request in requests)),
+        filter(
+            None,
+            (
+                _make_inbox_item(ctx, side, make_view, is_responsible=is_responsible)
+                for side, is_responsible in requests
+            ),
+        ),
         MAX_ITEMS_FOR_NOTIFICATION_PLANNING if ctx.is_planning_notifications else ctx.inbox_limit,
     )
 
@@ -59,17 +65,20 @@ def _get_new_window(ctx: Context) -> timedelta:
 
 def _make_inbox_item(
     ctx: Context,
-    request: PersonLiaisonRequest,
-    make_view: Callable[[PersonLiaisonRequest], views.LiaisonRequestView],
+    side: LiaisonSide,
+    make_view: Callable[[LiaisonSide], views.LiaisonRequestView],
+    *,
+    is_responsible: bool,
 ) -> InboxItem | None:
+    request = side.request
     tx = ctx.tx
     now = ctx.now
     state = request.state
-    group_id = request.group_id
-    is_recent = request.changed_at > now - _get_new_window(ctx)
+    group_id = side.group_id
+    is_recent = side.changed_at > now - _get_new_window(ctx)
     is_sender = request.sender_group_id == group_id
     # Members without a chat do not see the offer's card.
-    is_offered = state == LiaisonStatus.OFFERED and request.changed_at > now - NEWS_PERIOD
+    is_offered = state == LiaisonStatus.OFFERED and side.changed_at > now - NEWS_PERIOD
     is_offered = is_offered and people.is_email_only(tx, ctx.person_id)
     is_urgent = (
         state in (LiaisonStatus.WAITING, LiaisonStatus.DISPUTED)
@@ -77,24 +86,24 @@ def _make_inbox_item(
     )
     must_respond = request.needs_response and request.assigned_group_id == group_id and is_urgent
     must_review = is_sender and state == LiaisonStatus.ANSWERED
-    is_overdue = is_sender and request.is_overdue(now)
-    if request.last_visible_event_id or not (
-        is_offered or (request.is_responsible and (must_respond or must_review or is_overdue or is_recent))
+    is_overdue = is_sender and side.is_overdue(now)
+    if side.last_visible_event_id or not (
+        is_offered or (is_responsible and (must_respond or must_review or is_overdue or is_recent))
     ):
         return None
-    view = make_view(request)
+    view = make_view(side)
     last = view.events[-1]
     due = None
-    buttons: tuple[Button, ...] = (views.make_details_button(request),)
+    buttons: tuple[Button, ...] = (views.make_details_button(side),)
     is_ended_here = (
         last.event.kind in (LiaisonEventKind.WITHDRAWN, LiaisonEventKind.ACCEPTED)
         and request.assigned_group_id == group_id
     )
     by_others = last.event.group_id != group_id or last.event.kind == LiaisonEventKind.LAPSED or is_ended_here
-    is_bystander = request.is_unsolicited or (request.is_offer and not is_sender and request.assigned_group_id == 0)
-    if is_offered and not (is_sender and request.is_responsible and not request.helper_number):
+    is_bystander = side.is_unsolicited or (request.is_offer and not is_sender and request.assigned_group_id is None)
+    if is_offered and not (is_sender and is_responsible and not request.helper_number):
         text = views.format_response_needed_notice(view)
-        buttons = (views.make_claim_button(request),)
+        buttons = (views.make_claim_button(side),)
     elif must_respond or must_review:
         group_ctx = ctx.for_group(
             tx.read_once(
@@ -103,7 +112,7 @@ def _make_inbox_item(
             )
         )
         text = views.format_response_needed_notice(view) if must_respond else views.format_event_notice(view, last)
-        buttons = tuple(list_allowed_buttons(group_ctx, request)[: 4 if must_respond else 2])
+        buttons = tuple(list_allowed_buttons(group_ctx, side)[: 4 if must_respond else 2])
         due = request.due_at if must_respond else None
     elif is_recent and by_others and not is_bystander:
         text = views.format_event_notice(view, last)
@@ -114,20 +123,20 @@ def _make_inbox_item(
         return None
     other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, group_id)
     # The same person may facilitate in two of the request's groups.
-    key = request.key if must_respond or must_review else f"{request.key} {group_id}"
+    key = side.key if must_respond or must_review else f"{side.key} {group_id}"
     # A page shows the title above the item. Anyone who has to respond still needs the full text.
     page_text = (
         text if must_respond or is_offered else join_lines(views.format_event(view, last), views.format_status(view))
     )
     list_item = replace(views.render_list_item(view), text=with_group_name(other_group, page_text))
-    if request.is_unsolicited and ctx.is_planning_notifications:
+    if side.is_unsolicited and ctx.is_planning_notifications:
         due = None  # The deadline of an unsolicited request must not make anything urgent.
     return InboxItem(
         with_group_name(other_group, text),
         buttons,
         due_at=due,
         # Strangers must not get their words into the channel.
-        public_line=UNNAMED_ITEM_LINE if request.is_unsolicited else None,
+        public_line=UNNAMED_ITEM_LINE if side.is_unsolicited else None,
         entity_key_override=key,
         web_link_target=list_item,
     )
@@ -145,8 +154,8 @@ def list_response_email_updates(context: SummaryContext[UnitOfWork]) -> Iterable
         member.person_id == context.person_id for member in memberships.list_facilitators(tx, group_id)
     ):
         return
-    for request in changed:
-        view = make_liaison_view(tx, request, context.now, with_events=True)
+    for side in changed:
+        view = make_liaison_view(tx, side, context.now, with_events=True)
         for event_view in view.events:
             if (
                 event_view.event.kind == LiaisonEventKind.RESPONDED
@@ -156,15 +165,15 @@ def list_response_email_updates(context: SummaryContext[UnitOfWork]) -> Iterable
                 title = verbatim_text(view.excerpt)
                 line = views.format_event(view, event_view)
                 yield EmailUpdate(
-                    deduplication_key=f"{request.key}/{event_view.event.id}",
+                    deduplication_key=f"{side.key}/{event_view.event.id}",
                     occurred_at=event_view.event.created_at,
                     title=title,
                     subject=title,
                     essential_content=line,
                     blocks=(Paragraph(line),),
-                    show_entity_button=views.make_details_button(request),
+                    show_entity_button=views.make_details_button(side),
                     group_id=group_id,
-                    short_id=request.short_id,
+                    short_id=side.short_id,
                 )
 
 
@@ -173,10 +182,10 @@ def _find_channel_view(
 ) -> tuple[views.LiaisonRequestView, UserLocale] | None:
     """Return the request as the channel's group sees it, with that group's locale."""
     group = groups.find_by_channel(context.tx, context.address)
-    request = liaisons.find_by_key(context.tx, group.id, key) if group else None
-    if group is None or request is None:
+    side = liaisons.find_by_key(context.tx, group.id, key) if group else None
+    if group is None or side is None:
         return None
-    return make_liaison_view(context.tx, request, context.now, with_events=True), group.locale
+    return make_liaison_view(context.tx, side, context.now, with_events=True), group.locale
 
 
 def render_offer_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:

@@ -23,125 +23,128 @@ from commands.optional.liaisons.rules import (
     WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED,
 )
 from storage.optional import liaisons, subgroups
-from storage.optional.liaisons import LiaisonRequest, LiaisonStatus
+from storage.optional.liaisons import LiaisonSide, LiaisonStatus
 from storage.optional.subgroups import LiaisonTargetGroup
 
 _MAX_OFFERS_SCANNED = 1000
 
 
-def _make_status_error(ctx: Context, request: LiaisonRequest, text: Text) -> CommandError:
+def _make_status_error(ctx: Context, side: LiaisonSide, text: Text) -> CommandError:
     """Make an error that includes the request's status, which tells who has to act next."""
-    status = views.format_status(make_liaison_view_for_caller(ctx, request))
+    status = views.format_status(make_liaison_view_for_caller(ctx, side))
     return CommandError(
-        Text("{notice} {sentence}", notice=text, sentence=status), buttons=(views.make_details_button(request),)
+        Text("{notice} {sentence}", notice=text, sentence=status), buttons=(views.make_details_button(side),)
     )
 
 
-def _require_representative(ctx: Context, request: LiaisonRequest) -> None:
+def _require_representative(ctx: Context, side: LiaisonSide) -> None:
     has_claimed = (
-        request.assigned_group_id == ctx.group.id and request.claimant_number == ctx.membership.participant_number
+        side.request.assigned_group_id == ctx.group.id
+        and side.request.claimant_number == ctx.membership.participant_number
     )
     if not has_claimed and not ctx.membership.can_facilitate:
         raise permission_denied_error(explain_required_role(ctx, Role.FACILITATOR))
 
 
-def require_can_respond(ctx: Context, request: LiaisonRequest) -> None:
+def require_can_respond(ctx: Context, side: LiaisonSide) -> None:
     """Check that the caller may respond for the assigned group, or for one that referred the request.
 
     A group that refers a request remains responsible for it.
     The request must still need a response, and the caller must be a facilitator or have claimed it.
     """
+    request = side.request
     is_recipient = request.assigned_group_id == ctx.group.id or request.sender_group_id != ctx.group.id
-    if request.last_visible_event_id or not request.needs_response or not is_recipient:
-        raise _make_status_error(ctx, request, Text("This request is not awaiting a response from your group."))
-    _require_representative(ctx, request)
+    if side.last_visible_event_id or not request.needs_response or not is_recipient:
+        raise _make_status_error(ctx, side, Text("This request is not awaiting a response from your group."))
+    _require_representative(ctx, side)
 
 
-def require_assigned_to_callers_group(ctx: Context, request: LiaisonRequest) -> None:
+def require_assigned_to_callers_group(ctx: Context, side: LiaisonSide) -> None:
     """Check that the request awaits the response of the caller's group, to which it is assigned.
 
     The caller must be a facilitator or have claimed it, and its history must be below the event limit.
     """
-    require_can_respond(ctx, request)
-    if request.assigned_group_id != ctx.group.id:
-        raise _make_status_error(ctx, request, Text("This request is not awaiting a response from your group."))
-    require_below_event_limit(ctx, request)
+    require_can_respond(ctx, side)
+    if side.request.assigned_group_id != ctx.group.id:
+        raise _make_status_error(ctx, side, Text("This request is not awaiting a response from your group."))
+    require_below_event_limit(ctx, side)
 
 
-def require_below_event_limit(ctx: Context, request: LiaisonRequest) -> None:
+def require_below_event_limit(ctx: Context, side: LiaisonSide) -> None:
     """Check that the request's history has not reached `MAX_EVENTS_PER_REQUEST`."""
-    if len(liaisons.list_events(ctx.tx, request.id)) >= MAX_EVENTS_PER_REQUEST:
+    if len(liaisons.list_events(ctx.tx, side.request_id)) >= MAX_EVENTS_PER_REQUEST:
         raise CommandError(Text("This request has reached the maximum number of updates. Close it and send a new one."))
 
 
-def require_can_decline(ctx: Context, request: LiaisonRequest) -> None:
+def require_can_decline(ctx: Context, side: LiaisonSide) -> None:
     """Check that the caller may decline the request. A subgroup's request has to be answered.
 
     Everything that `require_assigned_to_callers_group` checks applies too.
     """
-    require_assigned_to_callers_group(ctx, request)
-    if request.is_from_subgroup:
+    require_assigned_to_callers_group(ctx, side)
+    if side.is_from_subgroup:
         text = Text(
             "A request from one of your subgroups cannot be declined. Send a response, even if the answer is no."
         )
-        raise CommandError(text, buttons=(views.make_respond_button(request),))
+        raise CommandError(text, buttons=(views.make_respond_button(side),))
 
 
-def require_can_claim(ctx: Context, request: LiaisonRequest) -> None:
+def require_can_claim(ctx: Context, side: LiaisonSide) -> None:
     """Check that the request is an open offer that the caller's group can claim.
 
     It is also refused if the group's mandate has ended or the request has reached the event limit. Nobody can
     request their own offer of help, or that of a member who has left.
     """
+    request = side.request
     if request.helper_number:
-        if request.state != LiaisonStatus.OFFERED or find_offering_member(ctx.tx, request) is None:
+        if request.state != LiaisonStatus.OFFERED or find_offering_member(ctx.tx, side) is None:
             raise CommandError(Text("This offer is no longer available."))
-        if _is_callers_offer(ctx, request):
+        if _is_callers_offer(ctx, side):
             raise CommandError(Text("You cannot request your own offer."))
-    if request.last_visible_event_id or request.state != LiaisonStatus.OFFERED:
+    if side.last_visible_event_id or request.state != LiaisonStatus.OFFERED:
         raise _make_status_error(
-            ctx, request, Text("This liaison request is no longer on offer, so your group cannot claim it.")
+            ctx, side, Text("This liaison request is no longer on offer, so your group cannot claim it.")
         )
     require_subgroup_mandate_not_ended(ctx, ctx.group.id)
-    require_below_event_limit(ctx, request)
+    require_below_event_limit(ctx, side)
 
 
-def _is_callers_offer(ctx: Context, request: LiaisonRequest) -> bool:
-    return (request.sender_group_id, request.helper_number) == (
+def _is_callers_offer(ctx: Context, side: LiaisonSide) -> bool:
+    return (side.request.sender_group_id, side.request.helper_number) == (
         ctx.group.id,
         ctx.membership.participant_number,
     )
 
 
-def require_can_withdraw(ctx: Context, request: LiaisonRequest) -> None:
+def require_can_withdraw(ctx: Context, side: LiaisonSide) -> None:
     """Check that the request is unfinished, and that the caller facilitates in the sending group or offered it."""
-    if not _is_callers_offer(ctx, request) and not ctx.membership.can_facilitate:
+    if not _is_callers_offer(ctx, side) and not ctx.membership.can_facilitate:
         raise permission_denied_error(explain_required_role(ctx, Role.FACILITATOR))
-    if request.sender_group_id != ctx.group.id:
-        raise _make_status_error(ctx, request, Text("Only the group that sent the request can do this."))
-    if request.is_finished:
-        raise _make_status_error(ctx, request, Text("This request has been closed."))
+    if side.request.sender_group_id != ctx.group.id:
+        raise _make_status_error(ctx, side, Text("Only the group that sent the request can do this."))
+    if side.request.is_finished:
+        raise _make_status_error(ctx, side, Text("This request has been closed."))
 
 
-def require_can_accept_response(ctx: Context, request: LiaisonRequest) -> None:
+def require_can_accept_response(ctx: Context, side: LiaisonSide) -> None:
     """Check that the caller's group sent the request, and that there is a response to accept."""
-    require_can_withdraw(ctx, request)
-    if request.state not in (LiaisonStatus.ANSWERED, LiaisonStatus.DISPUTED):
-        raise _make_status_error(ctx, request, Text("There has been no response to this request yet."))
+    require_can_withdraw(ctx, side)
+    if side.request.state not in (LiaisonStatus.ANSWERED, LiaisonStatus.DISPUTED):
+        raise _make_status_error(ctx, side, Text("There has been no response to this request yet."))
 
 
-def require_can_dispute_response(ctx: Context, request: LiaisonRequest) -> None:
+def require_can_dispute_response(ctx: Context, side: LiaisonSide) -> None:
     """Check that there is a new response to dispute, from a group that is not closed.
 
     The caller's group must have sent the request, which must be unfinished and below the event limit.
     """
-    require_can_accept_response(ctx, request)
-    require_below_event_limit(ctx, request)
-    if make_liaison_view_for_caller(ctx, request).is_assigned_group_closed:
-        raise CommandError(Text("The group has been closed."), buttons=(views.make_details_button(request),))
-    if request.state == LiaisonStatus.DISPUTED:
+    require_can_accept_response(ctx, side)
+    require_below_event_limit(ctx, side)
+    if make_liaison_view_for_caller(ctx, side).is_assigned_group_closed:
+        raise CommandError(Text("The group has been closed."), buttons=(views.make_details_button(side),))
+    if side.request.state == LiaisonStatus.DISPUTED:
         raise _make_status_error(
-            ctx, request, Text("There has been no new response since your group disputed the last one.")
+            ctx, side, Text("There has been no new response since your group disputed the last one.")
         )
 
 
@@ -154,8 +157,8 @@ def require_subgroup_mandate_not_ended(ctx: Context, group_id: int) -> None:
     if link is not None and link.ends_at is not None and link.has_ended(ctx.now):
         text = Text(
             "The mandate of {group} ended on {day}. Its parent group can extend the mandate.",
-            group=link.subgroup_name,
-            day=ShortDay(link.ends_at, link.timezone),
+            group=link.subgroup.name,
+            day=ShortDay(link.ends_at, link.parent.timezone),
         )
         raise CommandError(text)
 
@@ -173,9 +176,9 @@ def would_request_be_unsolicited(ctx: Context, other: LiaisonTargetGroup) -> boo
         return not liaisons.list_between_groups(ctx.tx, other.group.id, ctx.group.id, 1)
     return (
         recent[0].is_unsolicited
-        or recent[0].state == LiaisonStatus.DECLINED
-        or any(request.state == LiaisonStatus.DECLINED and request.changed_at > ctx.now - WEEK for request in recent)
-        or [request.state for request in recent[:WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED]]
+        or recent[0].request.state == LiaisonStatus.DECLINED
+        or any(side.request.state == LiaisonStatus.DECLINED and side.changed_at > ctx.now - WEEK for side in recent)
+        or [side.request.state for side in recent[:WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED]]
         == [LiaisonStatus.WITHDRAWN] * WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED
     )
 
@@ -209,13 +212,13 @@ def require_can_send(ctx: Context, other: LiaisonTargetGroup) -> None:
         raise CommandError(Text("Your group has reached the daily limit for liaison requests. Try again tomorrow."))
     if not would_request_be_unsolicited(ctx, other):
         return
-    if recent and recent[0].is_open and recent[0].state == LiaisonStatus.WAITING:
+    if recent and recent[0].is_open and recent[0].request.state == LiaisonStatus.WAITING:
         text = Text(
             "{group} has not yet acted on your previous liaison request. Wait until it does before sending another.",
             group=group.name,
         )
         raise CommandError(text, buttons=buttons)
-    ended = [request.changed_at for request in recent if not request.is_open]
+    ended = [side.changed_at for side in recent if not side.is_open]
     if ended and (allowed_at := max(ended) + WEEK) > ctx.now:
         raise CommandError(
             Text(
@@ -233,22 +236,22 @@ def require_can_send(ctx: Context, other: LiaisonTargetGroup) -> None:
         raise CommandError(text)
 
 
-def require_can_offer_to_related_groups(ctx: Context, helper_number: int) -> None:
+def require_can_offer_to_related_groups(ctx: Context, helper_number: int | None) -> None:
     """Check the limits on a group's open requests or, with `helper_number`, on that member's offers of help.
 
     Each posts a card in every channel of the related groups.
     """
     sender_id = ctx.group.id
     posted = [
-        request
+        side
         for is_open in (True, False)
-        for request in liaisons.list_requests(
+        for side in liaisons.list_requests(
             ctx.tx, sender_id, _MAX_OFFERS_SCANNED if is_open else MAX_DAILY_REQUESTS_PER_RECIPIENT, is_open=is_open
         )
-        if request.is_offer and request.sender_group_id == sender_id
+        if side.request.is_offer and side.request.sender_group_id == sender_id
     ]
-    own = [request for request in posted if request.helper_number == helper_number]
-    if sum(request.state == LiaisonStatus.OFFERED for request in own) >= MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT:
+    own = [side for side in posted if side.request.helper_number == helper_number]
+    if sum(side.request.state == LiaisonStatus.OFFERED for side in own) >= MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT:
         text = Text(
             "Your group already has {maximum} liaison requests waiting for a related group to claim them."
             " Withdraw one before sending another.",
@@ -262,8 +265,8 @@ def require_can_offer_to_related_groups(ctx: Context, helper_number: int) -> Non
         raise CommandError(text, buttons=(button_for(Text("View liaison requests"), ListLiaisonRequests, sender_id),))
     day_start = get_quota_day_start(ctx)
     if ctx.registry.enforces_quotas and (
-        sum(request.sent_at >= day_start for request in own) >= MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT
-        or sum(request.sent_at >= day_start for request in posted) >= MAX_DAILY_REQUESTS_PER_RECIPIENT
+        sum(side.request.sent_at >= day_start for side in own) >= MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT
+        or sum(side.request.sent_at >= day_start for side in posted) >= MAX_DAILY_REQUESTS_PER_RECIPIENT
     ):
         raise CommandError(
             Text("The daily limit for offers has been reached. Try again tomorrow.")
@@ -272,16 +275,16 @@ def require_can_offer_to_related_groups(ctx: Context, helper_number: int) -> Non
         )
 
 
-def list_allowed_buttons(ctx: Context, request: LiaisonRequest) -> list[Button]:
+def list_allowed_buttons(ctx: Context, side: LiaisonSide) -> list[Button]:
     """List the buttons for everything that the caller can do with the request now."""
     if ctx.membership_or_none is None:
         return []
     handlers = ctx.registry.commands
     allowed = [
         button
-        for button in views.make_all_request_buttons(request)
+        for button in views.make_all_request_buttons(side)
         if can_use_command(ctx, get_signature(handlers[button.path].command))
-        and handlers[button.path].is_applicable_to_entity(ctx, "request", request)
+        and handlers[button.path].is_applicable_to_entity(ctx, "request", side)
     ]
-    offers_mediation = allowed and request.state == LiaisonStatus.DISPUTED
-    return [*allowed, views.make_mediation_button(request)] if offers_mediation else allowed
+    offers_mediation = allowed and side.request.state == LiaisonStatus.DISPUTED
+    return [*allowed, views.make_mediation_button(side)] if offers_mediation else allowed

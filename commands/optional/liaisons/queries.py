@@ -19,8 +19,6 @@ from commands.optional.liaisons.lookup import (
     make_liaison_view_for_caller,
 )
 from commands.optional.liaisons.permissions import list_allowed_buttons
-from commands.optional.liaisons.rules import LiaisonEventKind
-from storage.optional.liaisons import LiaisonStatus
 
 _NO_LIMIT = 2**31 - 1
 
@@ -33,7 +31,7 @@ def list_requests(
     """List the open requests in the order of their due dates, or the closed ones, latest first."""
     limit = _NO_LIMIT if filters.cursor else PAGE_SIZE + 1
     listed = list_visible_requests(ctx, is_open=not filters.closed, limit=limit)
-    rows = list_after_cursor(listed, filters.cursor, lambda request: request.number)
+    rows = list_after_cursor(listed, filters.cursor, lambda side: side.number)
     open_rows = list_visible_requests(ctx, is_open=True, limit=MAX_REQUESTS_COUNTED_IN_TOTALS)
     new = button_for(Text("New liaison request"), commands.SendLiaisonRequest, ctx.group.id)
     return schemas.LiaisonRequestPage(
@@ -54,7 +52,7 @@ def get_request(ctx: Context, command: commands.ShowLiaisonRequest) -> schemas.L
         **dict(_make_list_item(ctx, view)),
         events=[
             schemas.LiaisonEvent(
-                kind=LiaisonEventKind(entry.event.kind),
+                kind=entry.event.kind,
                 created_at=entry.event.created_at,
                 description=ctx.localize(views.format_event(view, entry)),
             )
@@ -65,23 +63,24 @@ def get_request(ctx: Context, command: commands.ShowLiaisonRequest) -> schemas.L
 
 
 def _make_list_item(ctx: Context, view: views.LiaisonRequestView) -> schemas.LiaisonRequestListItem:
-    request = view.request
+    side = view.side
+    request = side.request
     # A group that passed a request on learns nothing of what happened afterwards.
-    state = None if request.last_visible_event_id else LiaisonStatus(request.state)
+    state = None if side.last_visible_event_id else request.state
     assignee = view.get_group_name(request.assigned_group_id) if state and request.assigned_group_id else None
     return schemas.LiaisonRequestListItem(
-        id=request.short_id,
+        id=side.short_id,
         text=ctx.localize(verbatim_text(view.request_text)),
         is_offer_of_help=bool(request.helper_number),
         state=state,
-        state_label=ctx.localize(views.get_status_label(request)[0] if state else Text("No longer assigned")),
+        state_label=ctx.localize(views.get_status_label(side)[0] if state else Text("No longer assigned")),
         summary=ctx.localize(views.format_status(view)),
         sender_name=ctx.localize(view.get_group_name(request.sender_group_id)),
         assignee_name=ctx.localize(assignee) if assignee else None,
-        is_overdue=state is not None and request.is_overdue(ctx.now),
+        is_overdue=state is not None and side.is_overdue(ctx.now),
         due_at=request.due_at if state else None,
-        created_at=request.received_at,
-        ended_at=None if request.is_open else request.changed_at,
+        created_at=side.received_at,
+        ended_at=None if side.is_open else side.changed_at,
     )
 
 

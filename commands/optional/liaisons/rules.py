@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import datetime, timedelta
-from enum import StrEnum
 from typing import Final
 
 WEEK: Final = timedelta(days=7)
@@ -19,23 +18,6 @@ WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED: Final = 3
 """After this many withdrawals in a row, requests to an unrelated group count as unsolicited again."""
 MAX_EVENTS_PER_REQUEST: Final = 100
 """After this many events, a request can only get a final response or be closed."""
-
-
-class LiaisonEventKind(StrEnum):
-    """The kind of an event in a request's history. Each is also an audit kind, such as `liaison.sent`."""
-
-    SENT = "sent"
-    OFFERED = "offered"
-    HELP_OFFERED = "help_offered"
-    CLAIMED = "claimed"
-    REFERRED = "referred"
-    INTERIM_RESPONSE = "progress_reported"
-    RESPONDED = "responded"
-    DISPUTED = "disputed"
-    ACCEPTED = "accepted"
-    DECLINED = "declined"
-    WITHDRAWN = "withdrawn"
-    LAPSED = "lapsed"
 
 
 def get_next_reminder_time(due_at: datetime, after: datetime) -> datetime:

@@ -5,8 +5,7 @@ from __future__ import annotations
 from pydantic import AwareDatetime
 
 from bot.models.schemas import Action, CsvCell, CursorPage, FeedEntry, Filters, Listable, Schema
-from commands.optional.liaisons.rules import LiaisonEventKind
-from storage.optional.liaisons import LiaisonStatus
+from storage.optional.liaisons import LiaisonEventKind, LiaisonStatus
 
 
 class LiaisonRequestListItem(Listable):

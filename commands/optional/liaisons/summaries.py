@@ -35,7 +35,7 @@ def list_overview_sections(ctx: Context) -> Iterable[OverviewSection]:
             OverviewEntry(
                 text=ctx.localize(verbatim_text(view.excerpt)),
                 note=ctx.localize(views.format_status(view)),
-                page=view.request.short_id,
+                page=view.side.short_id,
             )
             for view in list_liaison_views_for_caller(ctx, open_requests[: views.MAX_REQUESTS_OR_EVENTS_IN_PREVIEW])
         ],
@@ -49,12 +49,12 @@ def summarize_pending_requests(context: SummaryContext[UnitOfWork]) -> Iterable[
 
     Unsolicited requests are left out, and an open offer has a card of its own.
     """
-    for request in liaisons.list_requests(context.tx, context.group.id, MAX_REQUESTS_ON_PINNED_CARD, is_open=True):
-        if request.needs_response and not request.is_unsolicited:
-            text = views.format_pinned_card_line(make_liaison_view(context.tx, request, context.now))
+    for side in liaisons.list_requests(context.tx, context.group.id, MAX_REQUESTS_ON_PINNED_CARD, is_open=True):
+        if side.request.needs_response and not side.is_unsolicited:
+            text = views.format_pinned_card_line(make_liaison_view(context.tx, side, context.now))
             yield SummaryItem(
-                request.due_at,
+                side.request.due_at,
                 text,
-                is_urgent=request.is_overdue(context.now),
-                agenda_short_ids=request.short_id,
+                is_urgent=side.is_overdue(context.now),
+                agenda_short_ids=(side.short_id,),
             )

@@ -39,8 +39,7 @@ from commands.optional.liaisons.commands import (
     ShowLiaisonRequest,
     WithdrawLiaisonRequest,
 )
-from commands.optional.liaisons.rules import LiaisonEventKind
-from storage.optional.liaisons import LiaisonEvent, LiaisonRequest, LiaisonStatus
+from storage.optional.liaisons import LiaisonEvent, LiaisonEventKind, LiaisonSide, LiaisonStatus
 
 _EXCERPT_LENGTH: Final = 100
 """Characters of a request's text that are shown in lists."""
@@ -62,7 +61,7 @@ class LiaisonEventView:
 class LiaisonRequestView:
     """A request as one viewer may see it at a given time."""
 
-    request: LiaisonRequest
+    side: LiaisonSide
     request_text: str
     group_names_by_id: Mapping[int, LazyText]
     """The names of the parties that the viewer may see, by group id."""
@@ -75,8 +74,10 @@ class LiaisonRequestView:
     helper_affiliation: str = ""
     """Their organisation, which the public does not see."""
 
-    def get_group_name(self, group_id: int) -> LazyText:
+    def get_group_name(self, group_id: int | None) -> LazyText:
         """Return a party's name, or "Another group" if the viewer may not see it."""
+        if group_id is None:
+            return _ANONYMOUS_GROUP
         return self.group_names_by_id.get(group_id, _ANONYMOUS_GROUP)
 
     @property
@@ -89,9 +90,9 @@ def _truncate(text: str) -> str:
     return text if len(text) <= _EXCERPT_LENGTH else text[:_EXCERPT_LENGTH].rstrip() + "…"
 
 
-def format_menu_label(request: LiaisonRequest) -> LazyText:
+def format_menu_label(side: LiaisonSide) -> LazyText:
     """Format a request's short id and shortened text for a menu."""
-    return Text("{action} {text}", action=request.short_id, text=_truncate(request.text))
+    return Text("{action} {text}", action=side.short_id, text=_truncate(side.request.text))
 
 
 # Status
@@ -109,8 +110,9 @@ STATUS_LABELS: Final[Mapping[LiaisonStatus, tuple[Text, Tone]]] = {
 }
 
 
-def get_status_label(request: LiaisonRequest) -> tuple[Text, Tone]:
+def get_status_label(side: LiaisonSide) -> tuple[Text, Tone]:
     """Return the label and the tone of a request's status. An offer of help stays available when it is requested."""
+    request = side.request
     if request.helper_number and request.state == LiaisonStatus.OFFERED:
         return Text("Help on offer"), Tone.OPEN
     if request.helper_number and request.state == LiaisonStatus.LAPSED:
@@ -119,39 +121,40 @@ def get_status_label(request: LiaisonRequest) -> tuple[Text, Tone]:
 
 
 def _format_offer_terms(view: LiaisonRequestView) -> LazyText:
-    request = view.request
-    day = ShortDay(request.due_at)
+    side = view.side
+    day = ShortDay(side.request.due_at)
     if view.helper_name:
         return Text("Offered by {name} until {day}.", name=view.helper_name, day=day)
     return Text(
         "Offered by a member of {group} until {day}.",
-        group=view.get_group_name(request.sender_group_id),
+        group=view.get_group_name(side.request.sender_group_id),
         day=day,
     )
 
 
 def _render_status_line(view: LiaisonRequestView) -> StatusLine:
-    request = view.request
+    side = view.side
+    request = side.request
     sender = view.get_group_name(request.sender_group_id)
     due = ShortDay(request.due_at)
-    if request.last_visible_event_id:
+    if side.last_visible_event_id:
         return StatusLine(
             Text("This request is no longer assigned to this group."),
             Text("From: {group}.", group=sender),
             Tone.NEUTRAL,
         )
-    status_label, tone = get_status_label(request)
-    if request.helper_number and request.is_open:
+    status_label, tone = get_status_label(side)
+    if request.helper_number and side.is_open:
         return StatusLine(Text("{word}.", word=status_label), _format_offer_terms(view), tone)
     parts: list[LazyText] = [Text("From: {group}.", group=sender)]
     if request.assigned_group_id:
         parts.append(Text("To: {group}.", group=view.get_group_name(request.assigned_group_id)))
-    if request.is_open and view.is_assigned_group_closed:
+    if side.is_open and view.is_assigned_group_closed:
         parts.append(Text("The group has been closed."))
-    elif request.is_overdue(view.now):
+    elif side.is_overdue(view.now):
         parts.append(Text("Overdue since {day}.", day=due))
         tone = Tone.WARNING
-    elif request.is_open and request.state != LiaisonStatus.ANSWERED:
+    elif side.is_open and request.state != LiaisonStatus.ANSWERED:
         parts.append(Text("Response due by {day}.", day=due))
     text = reduce(lambda earlier, sentence: Text("{notice} {sentence}", notice=earlier, sentence=sentence), parts)
     return StatusLine(Text("{word}.", word=status_label), text, tone)
@@ -167,7 +170,7 @@ def format_event(view: LiaisonRequestView, event_view: LiaisonEventView) -> Lazy
     event = event_view.event
     group = view.get_group_name(event.group_id)
     due = ShortDay(event.due_at)
-    match LiaisonEventKind(event.kind):
+    match event.kind:
         case LiaisonEventKind.SENT:
             action = Text(
                 "{group} sent the request to {other}.",
@@ -178,9 +181,9 @@ def format_event(view: LiaisonRequestView, event_view: LiaisonEventView) -> Lazy
             action = Text("{group} offered the request to all related groups.", group=group)
         case LiaisonEventKind.HELP_OFFERED:
             action = Text("A member of {group} posted the offer.", group=group)
-        case LiaisonEventKind.WITHDRAWN if view.request.helper_number:
+        case LiaisonEventKind.WITHDRAWN if view.side.request.helper_number:
             action = Text("The offer was withdrawn.")
-        case LiaisonEventKind.LAPSED if view.request.helper_number:
+        case LiaisonEventKind.LAPSED if view.side.request.helper_number:
             action = Text("The offer has expired.")
         case LiaisonEventKind.CLAIMED:
             action = Text("{group} claimed the request.", group=group)
@@ -210,20 +213,20 @@ def format_event(view: LiaisonRequestView, event_view: LiaisonEventView) -> Lazy
 # Buttons
 
 
-def make_details_button(request: LiaisonRequest) -> Button:
+def make_details_button(side: LiaisonSide) -> Button:
     """Make the button that shows a request."""
-    return button_for(Text("Details"), partial(ShowLiaisonRequest, request=request), request.group_id)
+    return button_for(Text("Details"), partial(ShowLiaisonRequest, request=side), side.group_id)
 
 
-def make_respond_button(request: LiaisonRequest) -> Button:
+def make_respond_button(side: LiaisonSide) -> Button:
     """Make the button that responds to a request."""
-    return button_for(Text("Respond"), partial(RespondToLiaisonRequest, request=request), request.group_id)
+    return button_for(Text("Respond"), partial(RespondToLiaisonRequest, request=side), side.group_id)
 
 
-def make_claim_button(request: LiaisonRequest) -> Button:
+def make_claim_button(side: LiaisonSide) -> Button:
     """Make the button that claims an open request, or requests help that is on offer."""
-    label = Text("Request this") if request.helper_number else Text("Claim request")
-    return button_for(label, partial(ClaimLiaisonRequest, request=request), request.group_id)
+    label = Text("Request this") if side.request.helper_number else Text("Claim request")
+    return button_for(label, partial(ClaimLiaisonRequest, request=side), side.group_id)
 
 
 def make_offer_help_button(group_id: int) -> Button:
@@ -231,21 +234,21 @@ def make_offer_help_button(group_id: int) -> Button:
     return button_for(Text("Offer help"), OfferHelp, group_id)
 
 
-def make_mediation_button(request: LiaisonRequest) -> Button:
+def make_mediation_button(side: LiaisonSide) -> Button:
     """Make the button that asks for a mediator in a dispute."""
-    return button_for(Text("Request mediation"), partial(RequestLiaisonMediation, request=request), request.group_id)
+    return button_for(Text("Request mediation"), partial(RequestLiaisonMediation, request=side), side.group_id)
 
 
-def make_all_request_buttons(request: LiaisonRequest) -> tuple[Button, ...]:
+def make_all_request_buttons(side: LiaisonSide) -> tuple[Button, ...]:
     """Make a button for each action on a request, commonest first. The guards decide which are shown."""
     return (
-        make_claim_button(request),
-        button_for(Text("Accept response"), partial(AcceptResponse, request=request), request.group_id),
-        button_for(Text("Dispute response"), partial(DisputeResponse, request=request), request.group_id),
-        make_respond_button(request),
-        button_for(Text("Decline request"), partial(DeclineLiaisonRequest, request=request), request.group_id),
-        button_for(Text("Refer request"), partial(ReferLiaisonRequest, request=request), request.group_id),
-        button_for(Text("Withdraw"), partial(WithdrawLiaisonRequest, request=request), request.group_id),
+        make_claim_button(side),
+        button_for(Text("Accept response"), partial(AcceptResponse, request=side), side.group_id),
+        button_for(Text("Dispute response"), partial(DisputeResponse, request=side), side.group_id),
+        make_respond_button(side),
+        button_for(Text("Decline request"), partial(DeclineLiaisonRequest, request=side), side.group_id),
+        button_for(Text("Refer request"), partial(ReferLiaisonRequest, request=side), side.group_id),
+        button_for(Text("Withdraw"), partial(WithdrawLiaisonRequest, request=side), side.group_id),
     )
 
 
@@ -255,7 +258,7 @@ def make_all_request_buttons(request: LiaisonRequest) -> tuple[Button, ...]:
 def render_request(view: LiaisonRequestView, buttons: Sequence[Button]) -> tuple[Block, ...]:
     """Render a request with its status and its latest events."""
     events = view.events[-MAX_REQUESTS_OR_EVENTS_IN_PREVIEW:]
-    timezone = view.request.timezone
+    timezone = view.side.request.sender.timezone
     history = (
         Text("{day}: {text}", day=ShortDay(event.event.created_at, timezone), text=format_event(view, event))
         for event in events
@@ -270,12 +273,12 @@ def render_request(view: LiaisonRequestView, buttons: Sequence[Button]) -> tuple
 
 def render_list_item(view: LiaisonRequestView) -> ListItem:
     """Render a request as an item of a list."""
-    request = view.request
+    side = view.side
     return ListItem(
-        request.short_id,
+        side.short_id,
         verbatim_text(ensure_full_stop(view.excerpt)),
         format_status(view),
-        request.received_at,
+        side.received_at,
     )
 
 
@@ -288,34 +291,34 @@ def render_request_change_confirmation(
         StatusLine(label, verbatim_text(ensure_full_stop(view.excerpt))),
         *quoted,
         *render_button_row(buttons),
-        Footnote(format_status(view), view.request.short_id),
+        Footnote(format_status(view), view.side.short_id),
     )
 
 
 def format_request_text(view: LiaisonRequestView) -> LazyText:
     """Format the sender's name and the full text of the request or offer."""
-    if view.request.helper_number:
-        name = view.helper_affiliation or view.helper_name or view.get_group_name(view.request.sender_group_id)
+    if view.side.request.helper_number:
+        name = view.helper_affiliation or view.helper_name or view.get_group_name(view.side.request.sender_group_id)
         return with_label(Text("{name} offers:", name=name), view.request_text)
     return with_label(
-        Text("Liaison request from {group}:", group=view.get_group_name(view.request.sender_group_id)),
+        Text("Liaison request from {group}:", group=view.get_group_name(view.side.request.sender_group_id)),
         view.request_text,
     )
 
 
 def format_response_needed_notice(view: LiaisonRequestView) -> LazyText:
     """Format the inbox text that asks for a response, with the latest event if it adds anything."""
-    request = view.request
+    side = view.side
     last = view.events[-1]
-    if request.helper_number:
+    if side.request.helper_number:
         return join_lines(format_request_text(view), _format_offer_terms(view))
-    due = DueDate(request.due_at)
+    due = DueDate(side.request.due_at)
     when = (
         Text("The response was due {due}.", due=due)
-        if request.is_overdue(view.now)
+        if side.is_overdue(view.now)
         else Text("A response is due {due}.", due=due)
     )
-    is_news = last.event.group_id != request.group_id and last.event.kind != LiaisonEventKind.SENT
+    is_news = last.event.group_id != side.group_id and last.event.kind != LiaisonEventKind.SENT
     return join_lines(format_request_text(view), *((format_event(view, last),) if is_news else ()), when)
 
 
@@ -331,10 +334,11 @@ def format_overdue_notice(view: LiaisonRequestView) -> LazyText:
 
 def format_pinned_card_line(view: LiaisonRequestView) -> LazyText:
     """Format a request for the pinned card, whose heading tells whether it is overdue."""
-    request = view.request
+    side = view.side
+    request = side.request
     text = ensure_full_stop(view.excerpt)
     due = DueDate(request.due_at)
-    if request.assigned_group_id == request.group_id:
+    if request.assigned_group_id == side.group_id:
         return Text(
             "{text} Requested by {group}, due {due}",
             text=text,
@@ -347,29 +351,30 @@ def format_pinned_card_line(view: LiaisonRequestView) -> LazyText:
 
 def render_offer_card(view: LiaisonRequestView) -> tuple[Block, ...]:
     """Render an offer with its claim button, or with the event that closed it."""
-    request = view.request
-    if request.state == LiaisonStatus.OFFERED and not request.last_visible_event_id:
+    side = view.side
+    request = side.request
+    if request.state == LiaisonStatus.OFFERED and not side.last_visible_event_id:
         due = Text("A response is due {due}.", due=DueDate(request.due_at))
         return (
             Paragraph(format_request_text(view)),
-            ButtonRow((make_claim_button(request),)),
-            Footnote(_format_offer_terms(view) if request.helper_number else due, request.short_id),
+            ButtonRow((make_claim_button(side),)),
+            Footnote(_format_offer_terms(view) if request.helper_number else due, side.short_id),
         )
     closing_kinds = (LiaisonEventKind.CLAIMED, LiaisonEventKind.WITHDRAWN, LiaisonEventKind.LAPSED)
     last = next((event for event in reversed(view.events) if event.event.kind in closing_kinds), view.events[-1])
     return Paragraph(format_request_text(view)), Footnote(
-        format_event(view, LiaisonEventView(last.event, None)), request.short_id
+        format_event(view, LiaisonEventView(last.event, None)), side.short_id
     )
 
 
 # Lists
 
 
-def format_totals(open_rows: Sequence[LiaisonRequest], now: datetime) -> LazyText:
+def format_totals(open_rows: Sequence[LiaisonSide], now: datetime) -> LazyText:
     """Format the totals by status: "38 open requests. Pending: 7. In progress: 31."."""
-    requests = [request for request in open_rows if not request.helper_number]
-    counts = Counter(request.state for request in requests)
-    totals = [(Text("Overdue", context="request"), sum(request.is_overdue(now) for request in requests))]
+    requests = [side for side in open_rows if not side.request.helper_number]
+    counts = Counter(side.request.state for side in requests)
+    totals = [(Text("Overdue", context="request"), sum(side.is_overdue(now) for side in requests))]
     totals += [(word, counts[stage]) for stage, (word, _) in STATUS_LABELS.items()]
     totals.append((Text("Offers of help"), len(open_rows) - len(requests)))
     text: LazyText = Text("{text}", text=Bold(Plural("{n} open request.", "{n} open requests.", n=len(requests))))
@@ -380,7 +385,7 @@ def format_totals(open_rows: Sequence[LiaisonRequest], now: datetime) -> LazyTex
 
 def render_request_list(
     request_views: Sequence[LiaisonRequestView],
-    open_requests: Sequence[LiaisonRequest],
+    open_requests: Sequence[LiaisonSide],
     now: datetime,
     buttons: Sequence[Button],
     *,
@@ -398,11 +403,11 @@ def render_request_list(
         yield Paragraph(format_totals(open_requests, now))
     yield from map(render_list_item, request_views)
     if request_views:
-        options = ((format_menu_label(view.request), view.request.key) for view in request_views)
+        options = ((format_menu_label(view.side), view.side.key) for view in request_views)
         yield select_for(
             Text("Choose a request"),
             partial(ShowLiaisonRequest, request=SELECTED),
-            request_views[0].request.group_id,
+            request_views[0].side.group_id,
             options,
         )
     yield ButtonRow(tuple(buttons))

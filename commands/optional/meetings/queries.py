@@ -16,7 +16,6 @@ from bot.models.schemas import PAGE_SIZE, CursorPage, make_series_details
 from bot.rendering.phrases import format_text_or_erased_placeholder, split_lines
 from commands.context import Context
 from commands.optional.meetings import commands, schemas
-from commands.optional.meetings.commands import RsvpResponse
 from commands.optional.meetings.handlers import agenda, show
 from commands.optional.meetings.handlers.in_session import load_running_meeting_view
 from commands.optional.meetings.handlers.minutes import compile_visible_minutes
@@ -28,7 +27,7 @@ from commands.optional.meetings.views.in_session import MAX_WAITING_SPEAKERS_NAM
 from storage.members.references import get_person_refs
 from storage.optional.meetings import agenda_items, meetings
 from storage.optional.meetings.agenda_items import AgendaItem
-from storage.optional.meetings.meetings import Meeting, MeetingStatus
+from storage.optional.meetings.meetings import Meeting, MeetingStatus, RsvpResponse
 
 _STATE_LABELS: Final = {
     MeetingStatus.PLANNED: Text("Scheduled", context="meeting"),
@@ -106,9 +105,7 @@ def _describe_planned(ctx: Context, meeting: Meeting) -> dict[str, object]:
     )
     actions = list_allowed_actions(ctx, buttons)
     return fields | {
-        "rsvps": [
-            schemas.Rsvp(person=people[row.participant_number], response=RsvpResponse(row.rsvp)) for row in rsvps
-        ],
+        "rsvps": [schemas.Rsvp(person=people[row.participant_number], response=row.rsvp) for row in rsvps if row.rsvp],
         "rsvp_actions": [action for action in actions if action.command == commands.SendRsvp.path],
         "actions": [action for action in actions if action.command != commands.SendRsvp.path],
     }
@@ -141,8 +138,8 @@ def _describe_running(ctx: Context, meeting: Meeting) -> dict[str, object]:
         present_count=view.present_count,
         speakers=[
             schemas.Speaker(
-                name=ctx.localize_optional(speech.name),
-                is_guest=speech.is_guest,
+                name=ctx.localize_optional(speech.speaker.name),
+                is_guest=speech.speaker.is_guest,
                 is_point_of_order=speech.is_point_of_order,
                 has_floor=speech is queue.current_speech,
             )
@@ -201,14 +198,14 @@ def _make_planned_item(ctx: Context, entry: agenda.AgendaEntry) -> schemas.Agend
 
 
 def _make_generated_item(
-    ctx: Context, title: LazyText, short_ids: str = "", detail: LazyText | None = None
+    ctx: Context, title: LazyText, short_ids: tuple[str, ...] = (), detail: LazyText | None = None
 ) -> schemas.AgendaItem:
     return schemas.AgendaItem(
         title=ctx.localize(title),
         detail=ctx.localize(detail) if detail else None,
         author_name=None,
         duration_minutes=None,
-        related_ids=short_ids.split(),
+        related_ids=list(short_ids),
         is_current=False,
     )
 
@@ -218,9 +215,9 @@ def _make_stored_item(ctx: Context, item: AgendaItem) -> schemas.AgendaItem:
     return schemas.AgendaItem(
         title=ctx.localize(cards.format_item_title(item)),
         detail=None,
-        author_name=ctx.localize_optional(item.author_name) if item.author_number else None,
-        duration_minutes=item.duration_minutes or None if item.author_number else None,
-        related_ids=item.short_ids.split(),
+        author_name=ctx.localize_optional(item.author.name) if item.author else None,
+        duration_minutes=item.duration_minutes,
+        related_ids=list(item.short_ids),
         is_current=False,
     )
 

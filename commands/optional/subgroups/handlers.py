@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
-from bot.blocks import Block, ButtonRow, Heading, Paragraph
+from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
 from bot.errors import CommandError, permission_denied_error, require_change
 from bot.framework.calls import button_for
 from bot.framework.router import CommandRouter
@@ -30,15 +30,12 @@ from commands.optional.subgroups.commands import (
     ListRelatedGroups,
 )
 from commands.optional.subgroups.notifications import MANDATE_END_WARNING_PERIOD, notify_coordinators
-from commands.optional.subgroups.permissions import (
-    require_can_approve_subgroup,
-    require_can_extend_mandate,
-)
+from commands.optional.subgroups.permissions import require_can_approve_subgroup, require_can_extend_mandate
 from storage import audit
 from storage.digests import pinned_card
 from storage.members import memberships
 from storage.optional import subgroups
-from storage.optional.subgroups import ParentLink, ParentLinkBase, ParentLinkStatus
+from storage.optional.subgroups import ParentLink, ParentLinkStatus
 from storage.session import UnitOfWork
 
 router = CommandRouter()
@@ -110,9 +107,8 @@ def apply_to_parent_group(ctx: Context, command: ApplyToParentGroup) -> Reply:
             )
             raise CommandError(text)
     until = resolve_due_date(ctx, "until", command.until, parent.timezone) if command.until else None
-    link = _publish_link_change(
-        ctx, subgroups.propose_parent_link(tx, group.id, parent.id, until, ctx.now), "subgroup.proposed"
-    )
+    link = subgroups.propose_parent_link(tx, group.id, parent.id, until, ctx.now)
+    _publish_link_change(ctx, link, "subgroup.proposed")
     coordinates_parent = any(
         coordinator.person_id == ctx.person.id for coordinator in memberships.list_coordinators(tx, parent.id)
     )
@@ -151,9 +147,8 @@ def approve_subgroup(ctx: Context, command: ApproveSubgroup) -> Reply:
         text = Text("The proposed end date has changed. {notice}", notice=views.format_link_status(link, ctx.now))
         raise CommandError(text, buttons=views.make_link_buttons(link, ctx.group.id))
     _require_can_link(ctx.tx, link)
-    row = subgroups.get_row_for_edit(ctx.tx, link, ctx.group.id, ctx.now)
-    row.state = ParentLinkStatus.AGREED
-    link = _publish_link_change(ctx, row, "subgroup.approved")
+    link.state = ParentLinkStatus.AGREED
+    _publish_link_change(ctx, link, "subgroup.approved")
     return Reply(
         (
             Paragraph(views.format_link_status(link, ctx.now)),
@@ -179,10 +174,9 @@ def undo_link_change(ctx: Context, saved: LinkChange) -> Reply:
     Raises:
         CommandError: The link has changed since, or an ended link can no longer be established.
     """
-    previous = saved.before
     tx = ctx.tx
-    link = subgroups.find_link(tx, previous.group_id, previous.parent_id)
-    current_link = subgroups.find_agreed_or_proposed_parent_link(tx, previous.group_id)
+    link = subgroups.find_link(tx, saved.group_id, saved.parent_id)
+    current_link = subgroups.find_agreed_or_proposed_parent_link(tx, saved.group_id)
     if link is None or (link.changed_by_group_id, link.changed_at) != (
         ctx.group.id,
         saved.changed_at,
@@ -192,11 +186,11 @@ def undo_link_change(ctx: Context, saved: LinkChange) -> Reply:
         if current_link is not None:
             raise undo_conflict_error()
         _require_can_link(tx, link)
-    row = subgroups.get_row_for_edit(tx, link, ctx.group.id, ctx.now)
-    row.state = previous.state
-    row.reason = previous.reason
-    row.ends_at = previous.ends_at
-    return Reply.from_text(views.format_link_status(_publish_link_change(ctx, row, "subgroup.undone"), ctx.now))
+    link.state = saved.state
+    link.reason = saved.reason
+    link.ends_at = saved.ends_at
+    _publish_link_change(ctx, link, "subgroup.undone")
+    return Reply.from_text(views.format_link_status(link, ctx.now))
 
 
 @router.command(guards={"subgroup": require_can_extend_mandate}, undo=undo_link_change)
@@ -204,49 +198,51 @@ def extend_mandate(ctx: Context, command: ExtendMandate) -> Reply:
     """Change the end of a subgroup's mandate, with a reason that both groups see, as W3C does for charters."""
     until = resolve_due_date(ctx, "until", command.until, ctx.group.timezone)
     require_change(command.subgroup.ends_at, until, views.format_link_status(command.subgroup, ctx.now))
-    row = subgroups.get_row_for_edit(ctx.tx, command.subgroup, ctx.group.id, ctx.now)
-    row.ends_at = until
-    row.reason = command.reason
-    return _reply_with_undo(ctx, ExtendMandate, command.subgroup, _publish_link_change(ctx, row, "subgroup.extended"))
+    link = command.subgroup
+    undo_buttons = _make_undo_buttons(ctx, ExtendMandate, link)
+    link.ends_at = until
+    link.reason = command.reason
+    _publish_link_change(ctx, link, "subgroup.extended")
+    return Reply.from_text(views.format_link_status(link, ctx.now), *undo_buttons)
 
 
 @router.command(undo=undo_link_change)
 def end_subgroup_link(ctx: Context, command: EndSubgroupLink) -> Reply:
     """End, decline or withdraw a link, from either side. Open liaison requests are not affected."""
-    row = subgroups.get_row_for_edit(ctx.tx, command.other, ctx.group.id, ctx.now)
-    row.state = ParentLinkStatus.ENDED
-    return _reply_with_undo(ctx, EndSubgroupLink, command.other, _publish_link_change(ctx, row, "subgroup.removed"))
+    link = command.other
+    undo_buttons = _make_undo_buttons(ctx, EndSubgroupLink, link)
+    link.state = ParentLinkStatus.ENDED
+    _publish_link_change(ctx, link, "subgroup.removed")
+    return Reply.from_text(views.format_link_status(link, ctx.now), *undo_buttons)
 
 
 @frozen
 class LinkChange:
     """A link as it was before a change, which Undo restores."""
 
-    before: ParentLinkBase
+    group_id: int
+    parent_id: int
+    state: ParentLinkStatus
+    ends_at: datetime | None
+    reason: str
     changed_at: datetime
 
 
-def _reply_with_undo(
-    ctx: Context,
-    command: type[ExtendMandate | EndSubgroupLink],
-    before: ParentLink,
-    after: ParentLink,
-) -> Reply:
-    return Reply(
-        (
-            Paragraph(views.format_link_status(after, ctx.now)),
-            ButtonRow(make_undo_buttons(ctx, command, LinkChange(before, ctx.now))),
-        )
-    )
+def _make_undo_buttons(
+    ctx: Context, command: type[ExtendMandate | EndSubgroupLink], link: ParentLink
+) -> tuple[Button, ...]:
+    """Make the button that restores a link as it is now."""
+    saved = LinkChange(link.group_id, link.parent_id, link.state, link.ends_at, link.reason, ctx.now)
+    return make_undo_buttons(ctx, command, saved)
 
 
-def _publish_link_change(ctx: Context, row: ParentLinkBase, audit_kind: str) -> ParentLink:
+def _publish_link_change(ctx: Context, link: ParentLink, audit_kind: str) -> None:
     """Log a changed link in both groups, notify the other group's coordinators, and reschedule its jobs."""
     tx = ctx.tx
     group_id = ctx.group.id
-    link = subgroups.find_link(tx, row.group_id, row.parent_id)
-    assert link is not None, "the link was just saved"
-    facts: dict[str, AuditValue] = {"subgroup": link.subgroup_name, "parent": link.parent_name}
+    link.changed_by_group_id = group_id
+    link.changed_at = ctx.now
+    facts: dict[str, AuditValue] = {"subgroup": link.subgroup.name, "parent": link.parent.name}
     if link.ends_at is not None:
         facts["until"] = audit_chain.format_timestamp(link.ends_at)
     if audit_kind == "subgroup.extended":
@@ -267,7 +263,6 @@ def _publish_link_change(ctx: Context, row: ParentLinkBase, audit_kind: str) -> 
         for due_at in (link.ends_at - MANDATE_END_WARNING_PERIOD, link.ends_at):
             if due_at > ctx.now:
                 ANNOUNCE_MANDATE_END_JOB.schedule(tx, link, due_at)
-    return link
 
 
 @router.command()

@@ -14,7 +14,7 @@ def require_can_approve_subgroup(ctx: Context, link: ParentLink) -> None:
     if link.state == ParentLinkStatus.AGREED:
         raise CommandError(views.format_link_status(link, ctx.now))
     if link.parent_id != ctx.group.id:
-        raise permission_denied_error(Text("Only {group} can approve this application.", group=link.parent_name))
+        raise permission_denied_error(Text("Only {group} can approve this application.", group=link.parent.name))
 
 
 def require_can_extend_mandate(ctx: Context, link: ParentLink) -> None:
@@ -23,7 +23,7 @@ def require_can_extend_mandate(ctx: Context, link: ParentLink) -> None:
         raise permission_denied_error(
             Text(
                 "Only {group} can change the mandate. To ask for a change, send that group a liaison request.",
-                group=link.parent_name,
+                group=link.parent.name,
             )
         )
     if link.state != ParentLinkStatus.AGREED:

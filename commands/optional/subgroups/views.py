@@ -21,7 +21,7 @@ def _format_mandate(link: ParentLink, now: datetime) -> LazyText | None:
     """Return a sentence about the end of the mandate, or None if it has no end date."""
     if link.ends_at is None:
         return None
-    day = ShortDay(link.ends_at, link.timezone)
+    day = ShortDay(link.ends_at, link.parent.timezone)
     return (
         Text("The mandate ended on {day}.", day=day)
         if link.has_ended(now)
@@ -31,8 +31,8 @@ def _format_mandate(link: ParentLink, now: datetime) -> LazyText | None:
 
 def format_link_status(link: ParentLink, now: datetime, *, with_reason: bool = True) -> LazyText:
     """Describe the status and mandate of a link, in the same words for both groups."""
-    subgroup = verbatim_text(link.subgroup_name)
-    parent = verbatim_text(link.parent_name)
+    subgroup = verbatim_text(link.subgroup.name)
+    parent = verbatim_text(link.parent.name)
     match ParentLinkStatus(link.state):
         case ParentLinkStatus.PROPOSED:
             return _join_sentences(

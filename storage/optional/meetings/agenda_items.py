@@ -1,102 +1,118 @@
 """Agenda items and notes in the minutes. The text that people wrote is stored with audit entries."""
 
 from datetime import datetime
-from typing import NamedTuple
+from typing import ClassVar, NamedTuple
 
 import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
 from bot.i18n import Text
 from storage.audit import AuditEntry, make_personal_text_expression
-from storage.db.base import Model, ReadModel, RetainedText, datetime_column, list_columns, personal_column
+from storage.db.base import (
+    Model,
+    RetainedStrings,
+    RetainedText,
+    datetime_column,
+    json_column,
+    map_expression,
+    participant_key,
+    participant_relationship,
+    personal_column,
+)
 from storage.db.session import Session
+from storage.groups.tables import Participant
 from storage.members.memberships import make_participant_name_expression
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
 
 
-class AgendaItemBase(Model):
-    """The columns of an agenda item.
+class AgendaItem(Model, table=True):
+    """An item on the agenda of a meeting.
 
     An item that a member added has its text in the audit entry `text_seq`. An item that was generated when the
-    meeting began has a `title`, and the short ids of what it concerns in `short_ids`, separated by spaces. "Any other
-    business" has neither.
+    meeting began has a `title`, and the short ids of what it concerns in `short_ids`. "Any other business" has neither.
     """
 
+    __tablename__ = "agenda_item"
+    __table_args__ = (participant_key("author_number"),)
+
     id: int = Field(default=None, primary_key=True)
-    group_id: int = Field(index=True)
+    group_id: int = Field(foreign_key="group.id", index=True)
     meeting_id: int = Field(foreign_key="meeting.id", index=True)
     position: int = 0
     """The position on the agenda, from 1. Before the meeting it is 0, or negative if the items were reordered."""
-    author_number: int = personal_column(Text("agenda items you added"), survives_erasure=True, default=0)
-    text_seq: int = 0
+    author_number: int | None = personal_column(Text("agenda items you added"), survives_erasure=True, default=None)
+    text_seq: int | None = None
     title: RetainedText = ""
-    short_ids: RetainedText = ""
-    duration_minutes: int = 0
-    """The time allotted to it, or 0."""
+    short_ids: RetainedStrings = json_column(tuple[str, ...], default=())
+    duration_minutes: int | None = None
+    """The time allotted to it."""
     taken_up_at: datetime | None = datetime_column(default=None, nullable=True)
     """When the meeting took it up."""
 
-
-class AgendaItemRow(AgendaItemBase, table=True):
-    """An agenda item."""
-
-    __tablename__ = "agenda_item"
-
-
-class AgendaItem(AgendaItemBase, ReadModel):
-    """An agenda item with its `text`, which is empty once erased, and the name of the member who added it."""
-
-    author_name: str
-    text: str
-    added_at: datetime | None
+    author: Participant | None = participant_relationship("AgendaItem.author_number")
+    author_text: ClassVar[str | None]
+    """What its author wrote. It is empty for a generated item and once erased, and None in a redacted copy."""
+    added_at: ClassVar[datetime | None]
     """None for a generated item."""
-    is_hidden: bool = False
-    """Whether the reader may not see it."""
+
+    @property
+    def text(self) -> str:
+        """Its title, whether generated or written by a member."""
+        return self.title or self.author_text or ""
+
+    @property
+    def is_hidden(self) -> bool:
+        """Whether this is a redacted copy."""
+        return self.author_text is None
 
     @property
     def is_other_business(self) -> bool:
         """Whether it is "Any other business"."""
-        return not self.title and not self.text_seq
+        return not self.is_hidden and not self.title and self.text_seq is None
+
+    def make_redacted_copy(self) -> "AgendaItem":
+        """Return an unsaved copy that has only its place in the meeting, for a reader who may not see it."""
+        return AgendaItem(
+            id=self.id,
+            group_id=self.group_id,
+            meeting_id=self.meeting_id,
+            position=self.position,
+            taken_up_at=self.taken_up_at,
+        )
 
 
-_TEXT = sa.case(
-    (col(AgendaItemRow.title) != "", col(AgendaItemRow.title)),
-    else_=make_personal_text_expression(col(AgendaItemRow.group_id), col(AgendaItemRow.text_seq), "text"),
-)
 _ADDED_AT = select(AuditEntry.created_at).where(
-    AuditEntry.group_id == AgendaItemRow.group_id, AuditEntry.seq == AgendaItemRow.text_seq
+    AuditEntry.group_id == AgendaItem.group_id, AuditEntry.seq == AgendaItem.text_seq
 )
-_AGENDA_ITEMS = sa.select(
-    *list_columns(AgendaItemRow),
-    make_participant_name_expression(col(AgendaItemRow.group_id), col(AgendaItemRow.author_number)).label(
-        "author_name"
-    ),
-    _TEXT.label("text"),
-    _ADDED_AT.correlate(AgendaItemRow).scalar_subquery().label("added_at"),
-).select_from(AgendaItemRow)
+map_expression(AgendaItem, "added_at", _ADDED_AT.correlate_except(AuditEntry).scalar_subquery())
+map_expression(
+    AgendaItem, "author_text", make_personal_text_expression(col(AgendaItem.group_id), col(AgendaItem.text_seq), "text")
+)
 # Ordering by the bare column would make the database read the whole audit log instead of the index on subjects.
 _ENTRY_ORDER = col(AuditEntry.seq) + 0
 
 
 def list_for_meeting(session: Session, meeting_id: int) -> list[AgendaItem]:
     """List a meeting's agenda items in order."""
-    query = _AGENDA_ITEMS.where(col(AgendaItemRow.meeting_id) == meeting_id).order_by(
-        col(AgendaItemRow.position), col(AgendaItemRow.id)
+    query = (
+        select(AgendaItem)
+        .where(col(AgendaItem.meeting_id) == meeting_id)
+        .order_by(col(AgendaItem.position), col(AgendaItem.id))
     )
-    return [AgendaItem.model_validate(row) for row in session.exec(query).all()]
+    return list(session.exec(query))
 
 
 def list_carried_over(session: Session, group_id: int) -> list[AgendaItem]:
     """List up to 50 items that members added to ended or cancelled meetings and that were never taken up."""
     has_ended = col(Meeting.state).in_([MeetingStatus.ENDED, MeetingStatus.CANCELLED])
     is_untaken = (
-        col(AgendaItemRow.group_id) == group_id,
-        col(AgendaItemRow.author_number) != 0,
-        col(AgendaItemRow.taken_up_at).is_(None),
+        col(AgendaItem.group_id) == group_id,
+        col(AgendaItem.author_number).is_not(None),
+        col(AgendaItem.taken_up_at).is_(None),
     )
-    query = _AGENDA_ITEMS.join(Meeting, col(Meeting.id) == AgendaItemRow.meeting_id)
-    statement = query.where(*is_untaken, has_ended).order_by(col(AgendaItemRow.id)).limit(50)
-    return [AgendaItem.model_validate(row) for row in session.exec(statement).all()]
+    query = select(AgendaItem).join(Meeting, col(Meeting.id) == AgendaItem.meeting_id)
+    statement = query.where(*is_untaken, has_ended).order_by(col(AgendaItem.id)).limit(50)
+    return list(session.exec(statement))
 
 
 class MinuteNote(NamedTuple):

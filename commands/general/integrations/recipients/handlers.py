@@ -39,6 +39,7 @@ def show_external_recipients(ctx: Context, command: ListRecipients) -> Reply:
                 ButtonRow(make_resume_and_remove_buttons(group.id, recipient)),
             )
         else:
+            assert recipient.owner_number is not None, "a recipient without an owner is paused"
             owner = audit.find_participant_name(tx, group.id, recipient.owner_number) or ""
             text = Text(
                 "{recipient}: active, set up by {name}.",

@@ -29,7 +29,7 @@ from storage.session import UnitOfWork
 def explain_why_recipient_is_paused(tx: UnitOfWork, group_id: int, recipient: ExternalRecipient) -> LazyText:
     """Return why a recipient is paused: a backup was restored, or its owner has left the group."""
     label = format_recipient_label(recipient)
-    if recipient.owner_number == recipients.NO_OWNER_NUMBER:
+    if recipient.owner_number is None:
         return Text(
             "{recipient}: paused as a precaution because Convenor was restored from a backup. Resume delivery?",
             recipient=label,

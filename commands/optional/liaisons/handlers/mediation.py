@@ -14,7 +14,7 @@ from bot.rendering.formatter import format_plain_text
 from commands.action_items.api import add_mediation
 from commands.context import Context
 from commands.optional.liaisons.commands import RequestLiaisonMediation
-from storage.optional.liaisons import LiaisonRequest
+from storage.optional.liaisons import LiaisonSide
 
 router = CommandRouter()
 
@@ -46,8 +46,8 @@ def request_mediation(ctx: Context, command: RequestLiaisonMediation) -> Reply:
     return add_mediation(ctx, command)
 
 
-def _describe_dispute(ctx: Context, request: LiaisonRequest) -> Text:
+def _describe_dispute(ctx: Context, side: LiaisonSide) -> Text:
     # The action item would publish the text of a private request.
-    if ctx.group.public_from is not None and not request.is_public:
-        return Text("Mediate the dispute over {id}", id=request.short_id)
-    return Text("Mediate the dispute over {id}: {text}", id=request.short_id, text=request.text[:_MAX_QUOTED_LENGTH])
+    if ctx.group.public_from is not None and not side.request.is_public:
+        return Text("Mediate the dispute over {id}", id=side.short_id)
+    return Text("Mediate the dispute over {id}: {text}", id=side.short_id, text=side.request.text[:_MAX_QUOTED_LENGTH])

@@ -34,9 +34,9 @@ CHAT_PAGE_SIZE = 10
 @router.command()
 def show_request(ctx: Context, command: ShowLiaisonRequest) -> Reply:
     """Show a request with its history and the buttons that the caller can use."""
-    request = command.request
-    view = make_liaison_view_for_caller(ctx, request, with_events=True)
-    blocks = views.render_request(view, list_allowed_buttons(ctx, request))
+    side = command.request
+    view = make_liaison_view_for_caller(ctx, side, with_events=True)
+    blocks = views.render_request(view, list_allowed_buttons(ctx, side))
     return Reply(blocks, list_item=views.render_list_item(view))
 
 
@@ -73,5 +73,5 @@ def show_request_list(ctx: Context, command: ListLiaisonRequests) -> Reply:
         buttons.append(button_for(Text("New liaison request"), SendLiaisonRequest, group_id))
     if can_use_command(ctx, get_signature(OfferHelp)):
         buttons.append(views.make_offer_help_button(group_id))
-    request_views = [make_liaison_view_for_caller(ctx, request) for request in requests[:page_size]]
+    request_views = [make_liaison_view_for_caller(ctx, side) for side in requests[:page_size]]
     return Reply(tuple(views.render_request_list(request_views, open_requests, ctx.now, buttons, closed=closed)))

@@ -29,7 +29,7 @@ from commands.optional.meetings.views import cards
 from storage import audit
 from storage.engine import outbox
 from storage.optional.meetings import agenda_items, meetings
-from storage.optional.meetings.agenda_items import AgendaItem, AgendaItemRow
+from storage.optional.meetings.agenda_items import AgendaItem
 from storage.optional.meetings.meetings import Meeting
 from storage.session import UnitOfWork
 
@@ -49,7 +49,7 @@ class AgendaEntry:
     text: LazyText
     stored_item: AgendaItem | None = None
     suggested_item_title: str = ""
-    related_short_ids: str = ""
+    related_short_ids: tuple[str, ...] = ()
     status: LazyText | None = None
     """What a feature reports about suggested business."""
 
@@ -118,14 +118,14 @@ def _make_summary_context(
     )
 
 
-def is_item_visible(ctx: Context, short_ids: str, added_at: datetime | None) -> bool:
+def is_item_visible(ctx: Context, short_ids: Sequence[str], added_at: datetime | None) -> bool:
     """Return whether the caller may see an agenda item.
 
     An item about entities is visible if they all are. Otherwise it depends on when the item was added,
     which may have been for an earlier meeting.
     """
     if short_ids:
-        return all(visibility.is_short_id_visible(ctx, short_id) for short_id in short_ids.split())
+        return all(visibility.is_short_id_visible(ctx, short_id) for short_id in short_ids)
     return added_at is None or added_at >= ctx.visible_since
 
 
@@ -133,7 +133,7 @@ def redact_agenda_item_for_caller(ctx: Context, item: AgendaItem) -> AgendaItem:
     """Return an agenda item as the caller may see it. A hidden item keeps only its number."""
     if is_item_visible(ctx, item.short_ids, item.added_at):
         return item
-    return item.model_copy(update={"is_hidden": True, "short_ids": "", "author_number": 0})
+    return item.make_redacted_copy()
 
 
 def format_entry_or_hidden_placeholder(ctx: Context, entry: AgendaEntry) -> LazyText:
@@ -172,9 +172,9 @@ def store_agenda_at_meeting_start(ctx: Context, group: GroupProfile, meeting: Me
     position = 0
     for position, entry in enumerate(list_agenda_entries(ctx.registry, tx, group, meeting, ctx.now), 1):
         if entry.stored_item is not None:
-            row = tx.get_one(AgendaItemRow, entry.stored_item.id)
+            row = entry.stored_item
         else:
-            row = AgendaItemRow(
+            row = AgendaItem(
                 group_id=group.id,
                 meeting_id=meeting.id,
                 title=entry.suggested_item_title,
@@ -183,9 +183,9 @@ def store_agenda_at_meeting_start(ctx: Context, group: GroupProfile, meeting: Me
         row.position = position
         row.meeting_id = meeting.id
         tx.add(row)
-    tx.add(AgendaItemRow(group_id=group.id, meeting_id=meeting.id, position=position + 1))
+    tx.add(AgendaItem(group_id=group.id, meeting_id=meeting.id, position=position + 1))
     first, *_ = agenda_items.list_for_meeting(tx, meeting.id)
-    tx.get_one(AgendaItemRow, first.id).taken_up_at = ctx.now
+    first.taken_up_at = ctx.now
 
 
 def find_current_agenda_item(items: Sequence[AgendaItem]) -> AgendaItem | None:
@@ -196,7 +196,7 @@ def find_current_agenda_item(items: Sequence[AgendaItem]) -> AgendaItem | None:
 
 def validate_new_item(items: Sequence[AgendaItem], text: str) -> None:
     """Check that the agenda is not full and has no item with the same text."""
-    if sum(item.author_number != 0 for item in items) >= MAX_AGENDA_ITEMS:
+    if sum(item.author_number is not None for item in items) >= MAX_AGENDA_ITEMS:
         raise CommandError(
             Text(
                 "The agenda has reached the limit of {maximum} items. Schedule another meeting for further items.",
@@ -224,16 +224,16 @@ def add_agenda_item(ctx: Context, command: AddAgendaItem) -> Reply:
         position = items[-1].position + 1
     elif other_business is not None:
         position = other_business.position
-        tx.get_one(AgendaItemRow, other_business.id).position = position + 1
+        other_business.position = position + 1
     seq = audit.log_event(ctx, "meeting.agenda_item_added", meeting, text=command.text)
     tx.add(
-        AgendaItemRow(
+        AgendaItem(
             group_id=meeting.group_id,
             meeting_id=meeting.id,
             position=position,
             author_number=ctx.membership.participant_number,
             text_seq=seq,
-            duration_minutes=command.minutes,
+            duration_minutes=command.minutes or None,
         )
     )
     meetings.refresh_card(tx, meeting)
@@ -249,7 +249,9 @@ def make_agenda_view(
         meeting=meeting,
         group_name=group.name,
         agenda_item_texts=[entry.text for entry in entries],
-        total_agenda_item_minutes=sum(entry.stored_item.duration_minutes for entry in entries if entry.stored_item),
+        total_agenda_item_minutes=sum(
+            entry.stored_item.duration_minutes or 0 for entry in entries if entry.stored_item
+        ),
         facilitator_names=list_facilitator_names(tx, meeting),
         rsvps=meetings.list_attendance(tx, meeting.id),
         change_reason=agenda_items.get_meeting_change_reason(tx, meeting),

@@ -63,6 +63,7 @@ def save_approved_minutes(
     for item in agenda_items.list_for_meeting(tx, meeting.id):
         if item.text_seq:
             placeholders[item.text] = f"{_PLACEHOLDER_PREFIX}text {item.text_seq}"
+    assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
     for personal in audit.iter_personal_values(tx, meeting.group_id, meeting.began_seq):
         if personal.value in texts:
             placeholders[personal.value] = f"{_PLACEHOLDER_PREFIX}{personal.field} {personal.seq}"

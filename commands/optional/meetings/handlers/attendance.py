@@ -17,13 +17,7 @@ from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.parse.matchers import SELF_KEYWORDS
 from commands.context import Context
-from commands.optional.meetings.commands import (
-    MAX_GUEST_NAME_LENGTH,
-    RequestToSpeak,
-    RsvpResponse,
-    SendApologies,
-    SendRsvp,
-)
+from commands.optional.meetings.commands import MAX_GUEST_NAME_LENGTH, RequestToSpeak, SendApologies, SendRsvp
 from commands.optional.meetings.permissions import can_chair_meeting, is_in_session, require_can_rsvp
 from commands.optional.meetings.views import cards
 from storage import audit
@@ -31,7 +25,7 @@ from storage.account import delivery_log
 from storage.db.normalize import normalize_name
 from storage.members import memberships, people
 from storage.optional.meetings import meetings
-from storage.optional.meetings.meetings import Attendance, Meeting, MeetingStatus
+from storage.optional.meetings.meetings import Attendance, Meeting, MeetingStatus, RsvpResponse
 
 router = CommandRouter()
 
@@ -75,7 +69,7 @@ def _record_response(ctx: Context, meeting: Meeting, response: RsvpResponse, who
     tx = ctx.tx
     (participant, name) = get_or_add_attendee(ctx, meeting, who)
     if meeting.state == MeetingStatus.PLANNED:
-        meetings.set_attendance(tx, meeting, participant, response.value, None)
+        meetings.set_attendance(tx, meeting, participant, response, None)
         delivery_log.schedule_participant_notification_planning(tx, meeting.group_id, [participant], ctx.now)
         return Reply(cards.render_rsvp_saved(meeting, response, name))
     if response is RsvpResponse.ATTENDING:
@@ -100,7 +94,7 @@ def _mark_absent(ctx: Context, meeting: Meeting, participant: int, name: str) ->
 
     People can be removed by themselves, by whoever named them, or by the chair.
     """
-    before = _find_attendance(ctx, meeting, participant)
+    before = ctx.tx.get(Attendance, (meeting.id, participant))
     caller = _resolve_caller(ctx)
     if before is None or before.arrived_at is None:
         if ctx.is_undo or (name and not can_chair_meeting(ctx, meeting)):
@@ -111,13 +105,13 @@ def _mark_absent(ctx: Context, meeting: Meeting, participant: int, name: str) ->
             participant,
             RsvpResponse.APOLOGIES,
             None,
-            before.marked_by_number if before else 0,
+            before.marked_by_number if before else None,
         )
         return Reply(cards.render_apologies_saved(name))
     needs_chair = caller not in (participant, before.marked_by_number)
     if needs_chair and not can_chair_meeting(ctx, meeting):
         raise permission_denied_error(Text("Only {name} or a facilitator can change their attendance.", name=name))
-    meetings.set_attendance(ctx.tx, meeting, participant, before.rsvp, None, 0 if ctx.is_undo else caller)
+    meetings.set_attendance(ctx.tx, meeting, participant, before.rsvp, None, None if ctx.is_undo else caller)
     kind = "meeting.attendee_removed" if needs_chair else "meeting.missed"
     audit.log_event(ctx, kind, meeting, member_facts={"participant": participant})
     return Reply(cards.render_marked_absent(name))
@@ -129,32 +123,21 @@ def mark_present(ctx: Context, meeting: Meeting, participant: int) -> bool:
     Returns:
         False if the participant has declared themselves absent, which nobody else can override.
     """
-    before = _find_attendance(ctx, meeting, participant)
+    before = ctx.tx.get(Attendance, (meeting.id, participant))
     caller = _resolve_caller(ctx)
     if before:
         is_present = before.arrived_at is not None
         marked_by = before.marked_by_number
     else:
         is_present = False
-        marked_by = 0
+        marked_by = None
     if (is_present and (caller != participant or marked_by == caller)) or (
         caller != participant and marked_by == participant
     ):
         return is_present
-    meetings.set_attendance(ctx.tx, meeting, participant, before.rsvp if before else "", ctx.now, caller)
+    meetings.set_attendance(ctx.tx, meeting, participant, before.rsvp if before else None, ctx.now, caller)
     audit.log_event(ctx, ATTENDED_AUDIT_KIND, meeting, member_facts={"participant": participant})
     return True
-
-
-def _find_attendance(ctx: Context, meeting: Meeting, participant: int) -> Attendance | None:
-    return next(
-        (
-            attendee
-            for attendee in meetings.list_attendance(ctx.tx, meeting.id)
-            if attendee.participant_number == participant
-        ),
-        None,
-    )
 
 
 def get_or_add_attendee(ctx: Context, meeting: Meeting, who: PersonRef | None) -> tuple[int, str]:
@@ -177,10 +160,11 @@ def get_or_add_attendee(ctx: Context, meeting: Meeting, who: PersonRef | None) -
     matches = (
         attendee
         for attendee in attendees
-        if name == f"#{attendee.participant_number}" or normalize_name(attendee.name) == normalize_name(name)
+        if name == f"#{attendee.participant_number}"
+        or normalize_name(attendee.participant.name) == normalize_name(name)
     )
     if (match := next(matches, None)) is not None:
-        return match.participant_number, match.name
+        return match.participant_number, match.participant.name
     _validate_guest_names([who])
     if not normalize_name(name):
         raise invalid_argument_error("who", Text("The name must contain letters or numbers."))

@@ -58,7 +58,7 @@ def load_running_meeting_view(tx: UnitOfWork, group: GroupProfile, meeting: Meet
         group_name=group.name,
         agenda_items=items,
         current_item=item,
-        present_count=sum(attendee.arrived_at is not None for attendee in meetings.list_attendance(tx, meeting.id)),
+        present_count=meetings.count_present(tx, meeting.id),
         speaker_queue=make_speaker_queue(speakers.list_speeches(tx, meeting.id), order, item.position),
     )
 

@@ -14,7 +14,6 @@ from bot.framework import hooks, visibility
 from bot.framework.registry import Registry
 from bot.i18n import LazyText
 from commands.context import Context
-from commands.optional.meetings.commands import RsvpResponse
 from commands.optional.meetings.handlers import agenda, approval
 from commands.optional.meetings.lookup import find_facilitator_rotation_turn
 from commands.optional.meetings.models import (
@@ -25,13 +24,14 @@ from commands.optional.meetings.models import (
     NOTE_RESTORED_AUDIT_KIND,
     NOTE_STRUCK_AUDIT_KIND,
 )
+from commands.optional.meetings.rules.speaking_order import list_delivered_speeches
 from commands.optional.meetings.views import minutes_text
 from commands.optional.meetings.views.minutes_text import MinuteEntry, MinutesView
 from storage import audit
 from storage.members import memberships, people
 from storage.optional.meetings import agenda_items, meetings, speakers
 from storage.optional.meetings.agenda_items import AgendaItem, MinuteNote
-from storage.optional.meetings.meetings import Attendance, Meeting
+from storage.optional.meetings.meetings import Attendance, Meeting, RsvpResponse
 from storage.session import UnitOfWork
 
 AUDIT_ENTRY_BATCH_SIZE: Final = 1000
@@ -100,6 +100,7 @@ def compile_visible_minutes(ctx: Context, meeting: Meeting) -> MinutesView:
 
 
 def _iter_audit_entries(tx: UnitOfWork, meeting: Meeting) -> Iterator[audit.AuditEntry]:
+    assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
     after = meeting.began_seq
     before = (meeting.ended_seq or _MAX_SEQ) + 1
     while batch := audit.list_non_ballot_entries_between(tx, meeting.group_id, after, before, AUDIT_ENTRY_BATCH_SIZE):
@@ -115,7 +116,9 @@ def _list_apologies(tx: UnitOfWork, meeting: Meeting, attendees: Sequence[Attend
     )
     names = {member.participant_number: member.name for member in away if member}
     names |= {
-        attendee.participant_number: attendee.name for attendee in attendees if attendee.rsvp == RsvpResponse.APOLOGIES
+        attendee.participant_number: attendee.participant.name
+        for attendee in attendees
+        if attendee.rsvp == RsvpResponse.APOLOGIES
     }
     present = {attendee.participant_number for attendee in attendees if attendee.arrived_at}
     return sorted((name for number, name in names.items() if number not in present), key=str.casefold)
@@ -140,21 +143,16 @@ def _list_minute_lines(
         for by_kind in registry.get_hooks(hooks.minutes_lines_hook)
         for kind, make_line in by_kind.items()
     }
-    positions = {short_id: item.position for item in items for short_id in item.short_ids.split() if item.taken_up_at}
+    positions = {short_id: item.position for item in items for short_id in item.short_ids if item.taken_up_at}
     present = {attendee.participant_number for attendee in attendees}
-    speeches = iter(
-        sorted(
-            (speech for speech in speakers.list_speeches(tx, meeting.id) if speech.speaking_order),
-            key=lambda speech: speech.speaking_order,
-        )
-    )
+    speeches = iter(list_delivered_speeches(speakers.list_speeches(tx, meeting.id)))
     notes = {note.seq: (note, text) for note, text in _format_notes(tx, meeting)}
     for entry in entries:
         if entry.kind == ITEM_TAKEN_UP_AUDIT_KIND and entry.subject == meeting.short_id:
             current_position = _parse_facts(entry.body)["topic"]
         elif entry.kind == FLOOR_GIVEN_AUDIT_KIND and entry.subject == meeting.short_id:
             if (speech := next(speeches, None)) and speech.is_point_of_order:
-                yield MinuteEntry(current_position, minutes_text.format_point_of_order(speech.name))
+                yield MinuteEntry(current_position, minutes_text.format_point_of_order(speech.speaker.name))
         elif entry.seq in notes:
             yield MinuteEntry(_parse_facts(entry.body).get("topic", current_position), notes.pop(entry.seq)[1])
         elif entry.kind in line_makers:
@@ -183,7 +181,12 @@ def _format_notes(tx: UnitOfWork, meeting: Meeting) -> Iterator[tuple[MinuteNote
         if note.seq in struck:
             yield note, minutes_text.format_struck_note(number, note, struck[note.seq])
         else:
-            yield note, minutes_text.format_note(number, note, is_correction=0 < meeting.ended_seq < note.seq)
+            yield (
+                note,
+                minutes_text.format_note(
+                    number, note, is_correction=meeting.ended_seq is not None and meeting.ended_seq < note.seq
+                ),
+            )
 
 
 def list_meeting_notes(tx: UnitOfWork, meeting: Meeting) -> list[MinuteNote]:

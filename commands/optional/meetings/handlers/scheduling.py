@@ -7,6 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final
 
+from bot.addresses import ChannelRef
 from bot.blocks import Block, Button, Paragraph
 from bot.dates.series import Series
 from bot.dates.timezones import get_timezone
@@ -35,7 +36,6 @@ from commands.optional.meetings.commands import (
     CancelMeeting,
     EditMeeting,
     EditMeetingSeries,
-    RsvpResponse,
     ScheduleMeeting,
 )
 from commands.optional.meetings.handlers.show import show_next_meeting
@@ -76,7 +76,7 @@ from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
 from storage.optional.meetings import meetings
-from storage.optional.meetings.meetings import Meeting, MeetingSnapshot, MeetingStatus
+from storage.optional.meetings.meetings import Meeting, MeetingSnapshot, MeetingStatus, RsvpResponse
 
 router = CommandRouter()
 
@@ -157,7 +157,7 @@ def schedule_meeting_from_poll_result(ctx: Context, event: PollEnded) -> None:
     result = find_time_to_schedule(ctx.tx, event.poll_key) if event.end_reason is not PollEndReason.CANCELLED else None
     if result is None or result.time.starts_at <= ctx.now:
         return
-    scheduling_poll = meetings.find_scheduling_poll(ctx.tx, event.poll_key)
+    scheduling_poll = ctx.tx.get(meetings.SchedulingPoll, result.poll.id)
     if scheduling_poll is None and "meetings" not in ctx.tx.get_group(event.group_id).modules:
         return
     if result.time.is_all_day:
@@ -205,7 +205,7 @@ def _add_meeting(
     duration_minutes: int,
     series: Series | None,
     created_by: int,
-    event_address: str | None,
+    event_address: ChannelRef | None,
 ) -> Meeting:
     meeting = Meeting(
         key=ctx.generate_key(),
@@ -503,7 +503,7 @@ class MeetingChange:
     before: MeetingSnapshot
     after: MeetingSnapshot
     changed_at: datetime
-    cleared_rsvps: Sequence[tuple[int, str]] | None
+    cleared_rsvps: Sequence[tuple[int, RsvpResponse | None]] | None
     next_meeting_key: str
     """The meeting that the change scheduled, or ""."""
 
@@ -513,7 +513,7 @@ def _make_undo_buttons(
     command: type[Command],
     before: MeetingSnapshot,
     meeting: Meeting,
-    rsvps: Sequence[tuple[int, str]] | None,
+    rsvps: Sequence[tuple[int, RsvpResponse | None]] | None,
     next_meeting: Meeting | None = None,
 ) -> tuple[Button, ...]:
     """Make the Undo button for an edit or cancellation.

@@ -26,7 +26,7 @@ from commands.optional.meetings.views.in_session import RunningMeetingView
 from storage import audit
 from storage.optional.meetings import meetings
 from storage.optional.meetings.meetings import Meeting
-from storage.optional.meetings.speakers import Speech, SpeechRow
+from storage.optional.meetings.speakers import Speech
 
 router = CommandRouter()
 
@@ -68,23 +68,24 @@ def _join_queue(
     clicked_again = queued is not None and not name and ctx.request.source is RequestSource.CLICK
     if ctx.is_undo or clicked_again:
         if queued is not None:
-            tx.delete(tx.get_one(SpeechRow, queued.id))
+            tx.delete(queued)
             _lock_in_next_speaker(ctx, meeting)
         return Reply(in_session.render_queue_left(name))
     if queued is None:
         position = session.current_item.position
         tx.add(
-            SpeechRow(
+            Speech(
                 meeting_id=meeting.id,
                 agenda_position=position,
-                participant=participant,
+                group_id=meeting.group_id,
+                speaker_number=participant,
                 is_point_of_order=is_point_of_order,
                 subject=subject,
             )
         )
         mark_present(ctx, meeting, participant)
     elif subject:
-        tx.get_one(SpeechRow, queued.id).subject = subject
+        queued.subject = subject
     session = _lock_in_next_speaker(ctx, meeting)
     speech = _find_queued(session, participant, is_point_of_order=is_point_of_order)
     assert speech is not None, "the row was just saved"
@@ -105,7 +106,7 @@ def _find_queued(session: RunningMeetingView, participant: int, *, is_point_of_o
     matches = (
         speech
         for speech in session.speaker_queue.waiting_speeches
-        if (speech.participant, speech.is_point_of_order) == (participant, is_point_of_order)
+        if (speech.speaker_number, speech.is_point_of_order) == (participant, is_point_of_order)
     )
     return next(matches, None)
 
@@ -118,7 +119,7 @@ def _lock_in_next_speaker(ctx: Context, meeting: Meeting) -> RunningMeetingView:
     session = load_running_meeting_view(ctx.tx, ctx.group, meeting)
     first = next((speech for speech in session.speaker_queue.waiting_speeches if not speech.is_point_of_order), None)
     if first is not None and not first.is_next_speaker:
-        ctx.tx.get_one(SpeechRow, first.id).is_next_speaker = True
+        first.is_next_speaker = True
     meetings.refresh_card(ctx.tx, meeting)
     return session
 
@@ -139,21 +140,21 @@ def give_floor(ctx: Context, command: GiveFloor) -> Reply:
     if not command.who and not floor.waiting_speeches:
         return Reply(render_chair_controls(ctx, meeting))  # The controls say that the queue is empty.
     participant = (
-        get_or_add_attendee(ctx, meeting, command.who)[0] if command.who else floor.waiting_speeches[0].participant
+        get_or_add_attendee(ctx, meeting, command.who)[0] if command.who else floor.waiting_speeches[0].speaker_number
     )
-    queued = next((speech for speech in floor.waiting_speeches if speech.participant == participant), None)
+    queued = next((speech for speech in floor.waiting_speeches if speech.speaker_number == participant), None)
     if queued is not None:
-        row = tx.get_one(SpeechRow, queued.id)
-        row.speaking_order = speaking_order
-        row.is_next_speaker = False
-    elif floor.current_speech is not None and floor.current_speech.participant == participant:
+        queued.speaking_order = speaking_order
+        queued.is_next_speaker = False
+    elif floor.current_speech is not None and floor.current_speech.speaker_number == participant:
         return Reply(render_chair_controls(ctx, meeting))  # The controls say that they have the floor.
     else:
         tx.add(
-            SpeechRow(
+            Speech(
                 meeting_id=meeting.id,
                 agenda_position=session.current_item.position,
-                participant=participant,
+                group_id=meeting.group_id,
+                speaker_number=participant,
                 speaking_order=speaking_order,
             )
         )

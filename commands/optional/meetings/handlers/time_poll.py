@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 from typing import Final
 
+from bot.addresses import ChannelRef
 from bot.blocks import Button
 from bot.dates.parser import EARLY_MORNING_TIME_PATTERN
 from bot.dates.predicates import is_date
@@ -23,7 +24,6 @@ from commands.context import Context
 from commands.optional.meetings.commands import DEFAULT_DURATION_MINUTES, ScheduleMeeting
 from commands.optional.meetings.views import cards
 from commands.polls.api import opening
-from storage.optional.meetings import meetings
 from storage.optional.meetings.meetings import SchedulingPoll
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
@@ -124,14 +124,13 @@ def list_scheduling_poll_options(
 
 
 def open_scheduling_poll(
-    ctx: Context, command: ScheduleMeeting, times: Sequence[tuple[date, date | None]], event_address: str | None
+    ctx: Context, command: ScheduleMeeting, times: Sequence[tuple[date, date | None]], event_address: ChannelRef | None
 ) -> Reply:
     """Open a poll to choose the time, and store the meeting's other details until it ends."""
     question = command.about_ or translate_text(DEFAULT_SCHEDULING_QUESTION.source, ctx.group.language)
-    poll_key, reply = opening.open_availability_poll(ctx, question, times)
+    poll, reply = opening.open_availability_poll(ctx, question, times)
     scheduling_poll = SchedulingPoll(
-        poll_key=poll_key,
-        group_id=ctx.group.id,
+        poll_id=poll.id,
         title=command.about_,
         link=command.link,
         duration_minutes=command.duration,
@@ -152,7 +151,7 @@ class MeetingDetails:
 
 def get_meeting_details(tx: UnitOfWork, poll: Poll, time: opening.OfferedTime) -> MeetingDetails:
     """Return the details of a meeting at one of a poll's times. The option's own length takes precedence."""
-    if stored := meetings.find_scheduling_poll(tx, poll.key):
+    if stored := tx.get(SchedulingPoll, poll.id):
         return MeetingDetails(stored.title, poll.link or stored.link, time.duration_minutes or stored.duration_minutes)
     return MeetingDetails(poll.question, poll.link, time.duration_minutes or DEFAULT_DURATION_MINUTES)
 

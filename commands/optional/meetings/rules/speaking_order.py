@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Sequence
 from enum import Enum
+from operator import attrgetter
 
 from bot.frozen import frozen
 from bot.models.members import SpeakerOrder
@@ -48,12 +49,12 @@ def make_speaker_queue(speeches: Sequence[Speech], order: SpeakerOrder, item_pos
         order: The group's setting for the order of speakers.
         item_position: The position of the current agenda item.
     """
-    delivered = [speech for speech in speeches if speech.speaking_order]
+    delivered = list_delivered_speeches(speeches)
     heard = Counter(_list_counter_keys(delivered))
 
     def priority(speech: Speech) -> tuple[bool, int]:
         """Return the priority, lowest first. Those ahead in the queue count as having spoken."""
-        return heard[speech.participant] > 0, heard[speech.stakeholder]
+        return heard[speech.speaker_number] > 0, heard[speech.speaker.stakeholder_name]
 
     def sort_key(speech: Speech) -> tuple[object, ...]:
         fair = priority(speech) if order is SpeakerOrder.FAIR else ()
@@ -66,15 +67,23 @@ def make_speaker_queue(speeches: Sequence[Speech], order: SpeakerOrder, item_pos
         waiting.append(min(pending, key=sort_key))
         pending.remove(waiting[-1])
         heard.update(_list_counter_keys(waiting[-1:]))
-    last = max(delivered, key=lambda speech: speech.speaking_order, default=None)
+    last = delivered[-1] if delivered else None
     current = last if last is not None and last.agenda_position == item_position else None
-    return SpeakerQueue(current, waiting, reason, last.speaking_order if last else 0)
+    return SpeakerQueue(current, waiting, reason, len(delivered))
 
 
-def _list_counter_keys(speeches: Sequence[Speech]) -> list[int | str]:
-    """List the participant and stakeholder group of each speech. "" stands for no stakeholder group."""
+def list_delivered_speeches(speeches: Sequence[Speech]) -> list[Speech]:
+    """List the speeches of those who were given the floor, in that order."""
+    return sorted((speech for speech in speeches if speech.speaking_order), key=attrgetter("speaking_order"))
+
+
+def _list_counter_keys(speeches: Sequence[Speech]) -> list[int | str | None]:
+    """List the participant and stakeholder group of each speech. None stands for no stakeholder group."""
     return [
-        key for speech in speeches if not speech.is_point_of_order for key in (speech.participant, speech.stakeholder)
+        key
+        for speech in speeches
+        if not speech.is_point_of_order
+        for key in (speech.speaker_number, speech.speaker.stakeholder_name)
     ]
 
 

@@ -24,7 +24,6 @@ from commands.optional.meetings.commands import (
     OpenConsensusCallFromMeeting,
     RaisePointOfOrder,
     RequestToSpeak,
-    RsvpResponse,
     ShowMeeting,
     TakeUpAgendaItem,
 )
@@ -32,7 +31,7 @@ from commands.optional.meetings.rules.speaking_order import SpeakerPriorityReaso
 from commands.optional.meetings.views import cards
 from commands.optional.meetings.views.cards import format_item_title
 from storage.optional.meetings.agenda_items import AgendaItem
-from storage.optional.meetings.meetings import Meeting
+from storage.optional.meetings.meetings import Meeting, RsvpResponse
 from storage.optional.meetings.speakers import Speech
 
 MAX_AGENDA_ITEMS_IN_MENU: Final = 24
@@ -154,7 +153,7 @@ class RunningMeetingView:
 
     def _make_action_item_buttons(self) -> Iterator[blocks.Button]:
         # The item covers several overdue action items, which its title does not name.
-        if " " in self.current_item.short_ids:
+        if len(self.current_item.short_ids) > 1:
             yield button_for(Text("View action items"), ListActionItems, self.meeting.group_id)
         yield button_for(
             Text("Add action item"), partial(AddActionItem, meeting=self.meeting.key), self.meeting.group_id
@@ -195,7 +194,9 @@ class RunningMeetingView:
 
         `target` is the number of the chosen agenda item, or the keyword that adjourns.
         """
-        names = join_and(*(format_name_or_placeholder(speech.name) for speech in self.speaker_queue.waiting_speeches))
+        names = join_and(
+            *(format_name_or_placeholder(speech.speaker.name) for speech in self.speaker_queue.waiting_speeches)
+        )
         text = Plural(
             "{names} is still in the speaker queue. Close this agenda item?",
             "{names} are still in the speaker queue. Close this agenda item?",
@@ -257,9 +258,9 @@ class RunningMeetingView:
 
 def _format_speaker(speech: Speech) -> LazyText:
     name = (
-        with_badge(format_name_or_placeholder(speech.name), Text("guest"))
-        if speech.is_guest
-        else format_name_or_placeholder(speech.name)
+        with_badge(format_name_or_placeholder(speech.speaker.name), Text("guest"))
+        if speech.speaker.is_guest
+        else format_name_or_placeholder(speech.speaker.name)
     )
     return with_badge(name, Text("point of order")) if speech.is_point_of_order else name
 
@@ -270,7 +271,7 @@ def _truncate(name: LazyText, text: str) -> LazyText:
 
 def _format_priority_reason(first: Speech, reason: SpeakerPriorityReason) -> LazyText:
     """Format why a speaker is next, for the chair to read aloud after their name."""
-    group = first.stakeholder
+    group = first.speaker.stakeholder_name
     match reason:
         case SpeakerPriorityReason.POINT_OF_ORDER:
             return Text("Points of order take priority.")
@@ -315,7 +316,7 @@ def render_queue_joined(
         notice = Text("Anyone who asks to speak is named in the minutes, which are public.")
     subject = (Text("Subject: {text}", text=speech.subject),) if speech.subject else ()
     if not speech.is_point_of_order:
-        who = by_number(speech.participant) if name else None
+        who = by_number(speech.speaker_number) if name else None
         undo = undo_buttons_for(partial(RequestToSpeak, meeting=meeting, who=who), meeting.group_id)
     else:
         undo = undo_buttons_for(partial(RaisePointOfOrder, meeting=meeting), meeting.group_id)

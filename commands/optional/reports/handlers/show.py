@@ -149,7 +149,7 @@ def _list_result_lines(context: SummaryContext[UnitOfWork]) -> Iterable[LazyText
     for item in statistics.list_summary_items_in_section(context, SummarySection.IMPLEMENTATION):
         yield Text(
             "{id} {question} {result}",
-            id=item.agenda_short_ids,
+            id=" ".join(item.agenda_short_ids),
             question=ensure_full_stop(item.title),
             result=item.text,
         )

@@ -11,6 +11,7 @@ from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from bot.models.members import SpeakerOrder
 from commands.optional.meetings.rules.speaking_order import make_speaker_queue
+from storage.groups.tables import Membership, Participant, StakeholderGroup
 from storage.optional.meetings.speakers import Speech
 from tests.support.harness import Expectation, InteractionResult, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
@@ -192,20 +193,23 @@ async def test_backup_chairs_while_the_facilitator_is_absent(world: World) -> No
 
 
 def test_announced_next_speaker_is_not_overtaken() -> None:
-    def make_speech(number: int, group: str, *, turn: int = 0, is_next: bool = False) -> Speech:
+    def make_speech(number: int, group: str, *, turn: int | None = None, is_next: bool = False) -> Speech:
+        stakeholder = StakeholderGroup(name=group, normalized_name=group, position=1)
         return Speech(
             id=number,
             meeting_id=1,
-            participant=number,
+            group_id=1,
+            speaker_number=number,
             agenda_position=1,
             is_next_speaker=is_next,
             speaking_order=turn,
-            name="",
-            stakeholder=group,
+            speaker=Participant(latest_membership=Membership(number=number, stakeholder=stakeholder)),
         )
 
     speeches = [make_speech(1, "a", turn=1), make_speech(2, "a", is_next=True), make_speech(3, "b")]
-    assert [speech.participant for speech in make_speaker_queue(speeches, SpeakerOrder.FAIR, 1).waiting_speeches] == [
+    assert [
+        speech.speaker_number for speech in make_speaker_queue(speeches, SpeakerOrder.FAIR, 1).waiting_speeches
+    ] == [
         2,
         3,
     ]
