@@ -16,7 +16,7 @@ from bot.dates.recurrence import Recurrence
 from bot.dates.series import Series
 from storage.db.base import get_table
 from storage.engine.outbox import JobRow
-from storage.reminders import Reminder
+from storage.reminders import AudienceKind, Reminder
 from storage.session import UnitOfWork
 from tests.support.harness import START
 
@@ -64,12 +64,12 @@ def _insert_reminders(tx: UnitOfWork, begin: int, end: int) -> None:
                 "number": number + 1,
                 "author_number": number % MEMBERS + 2,
                 "text": "Send the agenda",
-                "is_for_group": False,
+                "audience": AudienceKind.AUTHOR,
                 "series": Series(Recurrence("FREQ=WEEKLY;BYDAY=WE;BYHOUR=9;BYMINUTE=0"), due.date()),
                 "timezone": "Europe/Berlin",
                 "due_at": due,
                 "fired_at": None,
-                "message_subject": "",
+                "message_subject": None,
             }
         )
         jobs.append(

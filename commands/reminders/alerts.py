@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from bot.addresses import ChannelRef
 from bot.blocks import Footnote
 from bot.i18n import Text
 from bot.models.interactions import ChannelAlert
@@ -16,11 +15,11 @@ def authorize_alert(ctx: Context, reminder: Reminder) -> None:
 
     Call this whenever somebody chooses its text, time or audience, so that nobody borrows its author's permission.
     """
-    address = str(ctx.request.channel.without_thread)
+    address = ctx.request.channel.without_thread
     is_allowed = (
         reminder.alert is not None
         and ctx.request.platform_info.can_alert_channel
-        and address in groups.list_channel_addresses(ctx.tx, reminder.group_id)
+        and str(address) in groups.list_channel_addresses(ctx.tx, reminder.group_id)
     )
     reminder.alert_address = address if is_allowed else None
 
@@ -35,7 +34,7 @@ def render_alert_note(reminder: Reminder) -> Footnote:
                 " everyone."
             )
         )
-    channel = ChannelRef.parse(reminder.alert_address)
+    channel = reminder.alert_address
     if reminder.alert is ChannelAlert.HERE:
         return Footnote(Text("It will alert everyone who is online in {channel}.", channel=channel))
     return Footnote(Text("It will alert everyone in {channel}.", channel=channel))

@@ -7,8 +7,8 @@ from bot.framework.member_events import PersonTimezoneChanged
 from bot.models.members import resolve_locale
 from commands.context import Context
 from commands.reminders import rules
-from commands.reminders.handlers.changes import log_group_reminder
 from commands.reminders.jobs import schedule_reminder
+from commands.reminders.services import log_group_reminder
 from storage import reminders
 from storage.account import notifications
 from storage.members import people

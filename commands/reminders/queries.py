@@ -104,7 +104,7 @@ def _to_schema(ctx: Context, row: reminders.Reminder) -> schemas.Reminder:
         id=row.short_id,
         text=row.text,
         is_for_group=row.is_for_group,
-        recipients=ctx.localize(audiences.describe_recipients(ctx.tx, row)) if row.is_for_others else None,
+        recipients=ctx.localize(audiences.describe_recipients(row)) if row.is_for_others else None,
         series=make_series_details(row.series) if row.series else None,
         timezone=row.timezone,
         due_at=row.due_at,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
@@ -14,15 +14,17 @@ from bot.blocks import (
     ButtonStyle,
     Footnote,
     Heading,
+    ListItem,
     Paragraph,
+    Part,
     StatusLine,
-    render_button_row,
 )
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
 from bot.i18n import LazyText, RelativeTime, ShortDateTime, Text, verbatim_text
 from bot.models.delivery_log import Speed
+from bot.models.interactions import Reply
 from bot.models.invitations import InviteeTopic
 from bot.rendering.phrases import join_lines, with_group_name, with_label
 from commands.reminders.commands import (
@@ -34,7 +36,7 @@ from commands.reminders.commands import (
     MuteReminder,
     SnoozeReminder,
 )
-from storage.reminders import Reminder
+from storage.reminders import Reminder, ReminderSnapshot
 
 MAX_REMINDERS_PER_MESSAGE = 8
 """The maximum number of reminders in one message. Discord allows 40 components in a message."""
@@ -55,7 +57,9 @@ def make_edit_button(reminder: Reminder) -> Button:
 
 def make_recipient_buttons(reminder: Reminder, *, can_cancel: bool) -> tuple[Button, ...]:
     """Build the buttons that stop a reminder which the viewer cannot edit."""
-    buttons = [make_mute_button(reminder)] if reminder.is_for_others else []
+    buttons = []
+    if reminder.is_for_others:
+        buttons.append(make_mute_button(reminder))
     if can_cancel:
         call = partial(CancelReminder, reminder=reminder)
         buttons.append(
@@ -96,36 +100,45 @@ def _format_next_time(reminder: Reminder) -> LazyText:
     return Text("{due}", due=RelativeTime(reminder.due_at))
 
 
-def _render_next_occurrence(reminder: Reminder) -> tuple[Block, ...]:
+def _render_next_occurrence(reminder: Reminder) -> Footnote | None:
     if reminder.series is None or reminder.due_at is None:
-        return ()
-    return (Footnote(Text("The next reminder is due {due}.", due=RelativeTime(reminder.due_at))),)
+        return None
+    return Footnote(Text("The next reminder is due {due}.", due=RelativeTime(reminder.due_at)))
 
 
-def render_added(reminder: Reminder, viewer_timezone: str, now: datetime) -> tuple[Block, ...]:
+def render_added(reminder: Reminder, viewer_timezone: str, now: datetime) -> Reply:
     """Render the confirmation of a new reminder, whose Undo button cancels it."""
-    return render_saved(
-        reminder, viewer_timezone, now, undo_buttons_for(partial(CancelReminder, reminder=reminder), reminder.group_id)
+    undo = undo_buttons_for(partial(CancelReminder, reminder=reminder), reminder.group_id)
+    return Reply.from_parts(
+        _render_schedule(reminder, viewer_timezone, now, undo),
+        list_item=ListItem(reminder.short_id, verbatim_text(reminder.text), Text("Reminder"), now),
     )
 
 
-def render_saved(
-    reminder: Reminder, viewer_timezone: str, now: datetime, undo: tuple[Button, ...]
-) -> tuple[Block, ...]:
-    """Render the schedule of a new or edited reminder, with Undo and Edit buttons."""
-    confirmation = _render_confirmation(reminder, format_schedule(reminder, viewer_timezone, now))
-    return confirmation, *_render_next_occurrence(reminder), ButtonRow((*undo, make_edit_button(reminder)))
+def render_edited(
+    reminder: Reminder, before: ReminderSnapshot, viewer_timezone: str, now: datetime, undo: Sequence[Button]
+) -> Reply:
+    """Render the confirmation of an edit, which points out if it has ended a series."""
+    warning = None
+    if before.series is not None and reminder.series is None:
+        warning = Text("This reminder no longer repeats.")
+    return Reply.from_parts(warning, _render_schedule(reminder, viewer_timezone, now, undo))
 
 
-def render_next_due_time(
-    reminder: Reminder, viewer_timezone: str, now: datetime, undo: tuple[Button, ...] = ()
-) -> tuple[Block, ...]:
+def _render_schedule(reminder: Reminder, viewer_timezone: str, now: datetime, undo: Sequence[Button]) -> list[Part]:
+    return [
+        _render_confirmation(reminder, format_schedule(reminder, viewer_timezone, now)),
+        _render_next_occurrence(reminder),
+        ButtonRow([*undo, make_edit_button(reminder)]),
+    ]
+
+
+def render_next_due_time(reminder: Reminder, viewer_timezone: str, now: datetime, undo: Sequence[Button] = ()) -> Reply:
     """Render the due time of a snoozed or restored reminder, and its series if it has one."""
-    blocks: list[Block] = [_render_confirmation(reminder, _format_next_time(reminder))]
+    repetition = None
     if reminder.series is not None:
-        schedule = format_schedule(reminder, viewer_timezone, now)
-        blocks.append(Footnote(Text("Repeats {recurrence}.", recurrence=schedule)))
-    return *blocks, *render_button_row(undo)
+        repetition = Footnote(Text("Repeats {recurrence}.", recurrence=format_schedule(reminder, viewer_timezone, now)))
+    return Reply.from_parts(_render_confirmation(reminder, _format_next_time(reminder)), repetition, ButtonRow(undo))
 
 
 def _render_confirmation(reminder: Reminder, due: LazyText) -> Paragraph:
@@ -136,24 +149,21 @@ def _render_confirmation(reminder: Reminder, due: LazyText) -> Paragraph:
     return Paragraph(Text("You will be reminded {due}: “{text}”", due=due, text=reminder.text))
 
 
-def render_completed(reminder: Reminder, undo: tuple[Button, ...] = ()) -> tuple[Block, ...]:
+def render_completed(reminder: Reminder, undo: Sequence[Button] = ()) -> Reply:
     """Render the confirmation that a reminder has been marked as done, and when its series continues."""
-    status = StatusLine(Text("Completed:"), verbatim_text(reminder.text))
-    return status, *_render_next_occurrence(reminder), *render_button_row(undo)
+    return Reply.from_parts(
+        StatusLine(Text("Completed:"), reminder.text), _render_next_occurrence(reminder), ButtonRow(undo)
+    )
 
 
-def render_due_reminders(
-    reminders: Sequence[Reminder], author_names: Mapping[int, str], now: datetime
-) -> tuple[Block, ...]:
-    """Render reminders that have fired as one message, giving the due time of those that are late.
-
-    `author_names` has the authors who are named, by participant number.
-    """
+def render_due_reminders(reminders: Sequence[Reminder], now: datetime) -> tuple[Block, ...]:
+    """Render reminders that have fired as one message, giving the due time of those that are late."""
     blocks: list[Block] = []
     for reminder in reminders:
-        author = author_names.get(reminder.author_number)
-        label = Text("Reminder from {name}:", name=author) if author else Text("Reminder:")
-        blocks.append(StatusLine(label, Text("{text}", text=reminder.text)))
+        label = Text("Reminder:")
+        if reminder.is_for_group and reminder.author.membership is not None:
+            label = Text("Reminder from {name}:", name=reminder.author.name)
+        blocks.append(StatusLine(label, reminder.text))
         if reminder.fired_at is not None and now - reminder.fired_at > LATE_DELIVERY_THRESHOLD:
             blocks.append(Footnote(Text("This reminder was due {due}.", due=ShortDateTime(reminder.fired_at))))
         if not reminder.is_for_group:  # A group reminder is not one person's to complete or snooze.
@@ -176,10 +186,12 @@ def make_inbox_item(reminder: Reminder, lifetime: timedelta) -> InboxItem:
     )
 
 
-def make_received_inbox_item(reminder: Reminder, author: LazyText, group_name: str, now: datetime) -> InboxItem:
+def make_received_inbox_item(reminder: Reminder, group_name: str, now: datetime) -> InboxItem:
     """Build a recipient's inbox item for a reminder that has fired. `group_name` is empty for the current group."""
     assert reminder.fired_at is not None
-    text: LazyText = Text("{name} asked Convenor to remind you: “{text}”", name=author, text=reminder.text)
+    text: LazyText = Text(
+        "{name} asked Convenor to remind you: “{text}”", name=reminder.author.name, text=reminder.text
+    )
     if now - reminder.fired_at > LATE_DELIVERY_THRESHOLD:
         text = join_lines(text, Text("This reminder was due {due}.", due=ShortDateTime(reminder.fired_at)))
     return InboxItem(
@@ -192,7 +204,7 @@ def make_received_inbox_item(reminder: Reminder, author: LazyText, group_name: s
         sender_number=reminder.author_number,
         change_fingerprint=reminder.fired_at.isoformat(),
         invitee_topic=InviteeTopic.REMINDER,
-        public_line=Text("You have a reminder from {name}.", name=author),
+        public_line=Text("You have a reminder from {name}.", name=reminder.author.name),
         web_link_target=button_for(Text("Details"), ListReminders, reminder.group_id),
     )
 
@@ -208,27 +220,27 @@ class ListEntry:
     """Who set it and for whom, if it is a reminder for others."""
 
 
-def render_reminder_list(entries: Sequence[ListEntry], viewer_timezone: str, now: datetime) -> tuple[Block, ...]:
+def render_reminder_list(entries: Sequence[ListEntry], viewer_timezone: str, now: datetime) -> Reply:
     """Render as many upcoming reminders as fit into a message, in the given order."""
     if not entries:
-        return (Paragraph(Text("You have no reminders.")),)
-    blocks: list[Block] = [Heading(Text("My reminders"))]
+        return Reply.from_text(Text("You have no reminders."))
+    parts: list[Part] = [Heading(Text("My reminders"))]
     for entry in entries[:MAX_REMINDERS_PER_MESSAGE]:
-        blocks += _render_list_entry(entry, viewer_timezone, now)
+        parts += _render_list_entry(entry, viewer_timezone, now)
     if len(entries) > MAX_REMINDERS_PER_MESSAGE:
-        blocks.append(Paragraph(Text("Some reminders are not shown.")))
-    return tuple(blocks)
+        parts.append(Text("Some reminders are not shown."))
+    return Reply.from_parts(parts)
 
 
-def _render_list_entry(entry: ListEntry, viewer_timezone: str, now: datetime) -> Iterator[Block]:
+def _render_list_entry(entry: ListEntry, viewer_timezone: str, now: datetime) -> Iterator[Part]:
     reminder = entry.reminder
     schedule = format_schedule(reminder, viewer_timezone, now)
     yield Paragraph(Text("“{text}” is due {due}.", text=reminder.text, due=schedule))
-    yield from _render_next_occurrence(reminder)
+    yield _render_next_occurrence(reminder)
     if entry.parties is not None:
         yield Footnote(entry.parties)
     if entry.is_editable:
         stop = button_for(Text("Stop"), partial(CancelReminder, reminder=reminder), reminder.group_id)
         yield ButtonRow((stop, make_edit_button(reminder)))
     else:
-        yield from render_button_row(make_recipient_buttons(reminder, can_cancel=entry.is_cancellable))
+        yield ButtonRow(make_recipient_buttons(reminder, can_cancel=entry.is_cancellable))

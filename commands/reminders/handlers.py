@@ -1,0 +1,192 @@
+"""The handlers of the reminder commands."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from bot.blocks import Button
+from bot.errors import CommandError, FormRequired
+from bot.framework.buttons import undo_expired_error
+from bot.framework.commands import Command
+from bot.framework.error_replies import no_group_error
+from bot.framework.payloads import ENTITY_KEY_PREFIX
+from bot.framework.router import CommandRouter
+from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
+from bot.frozen import frozen
+from bot.i18n import Text, verbatim_text
+from bot.models.interactions import Reply
+from commands.context import Context
+from commands.reminders import recipients, services, views
+from commands.reminders.commands import (
+    AddReminder,
+    CancelReminder,
+    CompleteReminder,
+    DismissReminder,
+    EditReminder,
+    ListReminders,
+    MuteReminder,
+    SnoozeReminder,
+)
+from commands.reminders.forms import customize_add_form, customize_edit_form
+from commands.reminders.lookup import iter_group_contexts
+from commands.reminders.models import AUTHOR
+from commands.reminders.permissions import (
+    can_cancel,
+    can_edit,
+    require_can_cancel_or_receive,
+    require_can_edit,
+    require_can_edit_or_receive,
+    require_recipient,
+)
+from commands.reminders.recipients import render_delivery_notes
+from commands.reminders.services import ReminderChange
+from storage import reminders
+
+router = CommandRouter()
+
+
+@router.command(customize_form=customize_add_form)
+def add_reminder(ctx: Context, command: AddReminder) -> Reply:
+    """Add a reminder, and say when it will reach whom."""
+    ctx = _choose_group(ctx, command)
+    reminder = services.add_reminder(ctx, command)
+    return views.render_added(reminder, ctx.locale.timezone, ctx.now).followed_by(render_delivery_notes(ctx, reminder))
+
+
+def _choose_group(ctx: Context, command: AddReminder) -> Context:
+    """Return a context with a group. A personal reminder from a private message goes to the caller's first."""
+    if ctx.group_or_none is not None:
+        return ctx
+    if command.to == AUTHOR and (first := next(iter_group_contexts(ctx), None)):
+        return first
+    raise no_group_error(ctx, "")
+
+
+@router.command()
+def list_reminders(ctx: Context, command: ListReminders) -> Reply:
+    """List the upcoming reminders that the caller can see, earliest first.
+
+    Outside a group, the list covers all of the caller's groups.
+    """
+    contexts = iter_group_contexts(ctx) if ctx.group_or_none is None else (ctx,)
+    entries = [entry for group_ctx in contexts for entry in _iter_entries(group_ctx)]
+    entries.sort(key=lambda entry: entry.reminder.due_at or ctx.now)
+    return views.render_reminder_list(entries, ctx.locale.timezone, ctx.now)
+
+
+def _iter_entries(ctx: Context) -> Iterator[views.ListEntry]:
+    limit = views.MAX_REMINDERS_PER_MESSAGE + 1  # The extra one shows that the list is incomplete.
+    for reminder in reminders.list_upcoming(ctx.tx, ctx.group.id, ctx.membership.participant_number, limit):
+        parties = recipients.describe_parties(reminder) if reminder.is_for_others else None
+        yield views.ListEntry(
+            reminder, is_editable=can_edit(ctx, reminder), is_cancellable=can_cancel(ctx, reminder), parties=parties
+        )
+
+
+def undo_reminder_change(ctx: Context, saved: ReminderChange) -> Reply:
+    """Undo an edit, a snooze, a completion or a cancellation."""
+    reminder = services.undo_change(ctx, saved)
+    reply = views.render_next_due_time(reminder, ctx.locale.timezone, ctx.now)
+    return reply.followed_by(render_delivery_notes(ctx, reminder))
+
+
+def _offer_undo(ctx: Context, command: Command, change: ReminderChange | None) -> tuple[Button, ...]:
+    """Return the Undo button, unless the reminder had no other due time to restore."""
+    if change is None or change.before.due_at is None:
+        return ()
+    return make_undo_buttons(ctx, type(command), change)
+
+
+@router.command(guards={"reminder": require_can_edit}, customize_form=customize_edit_form, undo=undo_reminder_change)
+def edit_reminder(ctx: Context, command: EditReminder) -> Reply:
+    """Change the given values of a reminder. Without any, ask for them."""
+    reminder = command.reminder
+    if ctx.is_typed_command and command == EditReminder(reminder=reminder):
+        raise FormRequired(EditReminder.path, {"reminder": ENTITY_KEY_PREFIX + reminder.key})
+    change = services.edit_reminder(ctx, command)
+    reply = views.render_edited(
+        reminder, change.before, ctx.locale.timezone, ctx.now, _offer_undo(ctx, command, change)
+    )
+    return reply.followed_by(render_delivery_notes(ctx, reminder))
+
+
+@router.command(guards={"reminder": require_can_edit}, undo=undo_reminder_change)
+def snooze_reminder(ctx: Context, command: SnoozeReminder) -> Reply:
+    """Silence a reminder until the chosen time, and send it then. A series continues afterwards.
+
+    Raises:
+        CommandError: The caller lacks permission, or the time is not within the next year.
+    """
+    reminder = command.reminder
+    change = services.snooze_reminder(ctx, reminder, command.until)
+    reply = views.render_next_due_time(reminder, ctx.locale.timezone, ctx.now, _offer_undo(ctx, command, change))
+    return reply.followed_by(render_delivery_notes(ctx, reminder))
+
+
+@router.command(guards={"reminder": require_can_edit_or_receive}, undo=undo_reminder_change)
+def complete_reminder(ctx: Context, command: CompleteReminder) -> Reply:
+    """Mark one occurrence as done, so that it is not sent if it is still to come. A series continues.
+
+    Raises:
+        CommandError: The caller can neither edit nor receive it.
+    """
+    reminder = command.reminder
+    if not can_edit(ctx, reminder):  # A recipient acts only for themselves.
+        return dismiss_reminder(ctx, DismissReminder(reminder=reminder))
+    change = services.complete_reminder(ctx, reminder, was_sent=command.sent)
+    return views.render_completed(reminder, _offer_undo(ctx, command, change))
+
+
+@router.command(guards={"reminder": require_can_cancel_or_receive}, undo=undo_reminder_change)
+def cancel_reminder(ctx: Context, command: CancelReminder) -> Reply:
+    """Cancel a reminder and all its future occurrences.
+
+    Raises:
+        CommandError: The caller can neither cancel nor receive it, or the reminder fired before an Undo.
+    """
+    reminder = command.reminder
+    if not can_cancel(ctx, reminder):  # A recipient acts only for themselves.
+        return mute_reminder(ctx, MuteReminder(reminder=reminder))
+    if ctx.is_undo and reminder.fired_at is not None:
+        raise undo_expired_error(Text("This cannot be undone, because the reminder has already been sent."))
+    change = services.cancel_reminder(ctx, reminder, command.reason)
+    undo = _offer_undo(ctx, command, change)
+    return Reply(render_undoable_change(Text("Cancelled:"), verbatim_text(reminder.text), command.reason, undo))
+
+
+@router.command(guards={"reminder": require_recipient})
+def dismiss_reminder(ctx: Context, command: DismissReminder) -> Reply:
+    """Mark the last occurrence of somebody's reminder as done for the caller alone."""
+    recipient = require_recipient(ctx, command.reminder)
+    if not recipient.is_pending:
+        raise CommandError(
+            Text("This reminder is not in your inbox."), buttons=(views.make_mute_button(command.reminder),)
+        )
+    recipient.is_pending = False
+    return views.render_completed(command.reminder)
+
+
+@frozen
+class MutedReminder:
+    """What Undo needs to let a recipient get a reminder again."""
+
+    reminder_key: str
+
+
+def undo_mute(ctx: Context, saved: MutedReminder) -> Reply:
+    """Let the caller get the further occurrences of a reminder again."""
+    reminder = reminders.find_by_key(ctx.tx, saved.reminder_key)
+    if reminder is None:
+        raise undo_conflict_error()
+    require_recipient(ctx, reminder).is_muted = False
+    return Reply.from_text(Text("This reminder is no longer stopped for you."))
+
+
+@router.command(guards={"reminder": require_recipient}, undo=undo_mute)
+def mute_reminder(ctx: Context, command: MuteReminder) -> Reply:
+    """Stop somebody's reminder for the caller alone. Its author cannot restart it for them."""
+    recipient = require_recipient(ctx, command.reminder)
+    recipient.is_muted = True
+    recipient.is_pending = False
+    undo = make_undo_buttons(ctx, MuteReminder, MutedReminder(command.reminder.key))
+    return Reply(render_undoable_change(Text("Stopped for you:"), verbatim_text(command.reminder.text), buttons=undo))

@@ -1,0 +1,280 @@
+"""Adding and changing reminders. Each change checks its quota, reschedules the job, and is logged if it is public."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from bot.dates.predicates import is_time_only
+from bot.errors import CommandError, invalid_argument_error, require_change
+from bot.framework.undo import undo_conflict_error
+from bot.frozen import frozen
+from bot.i18n import Code, Text
+from bot.parse.schedule import complete_reschedule_phrase, parse_schedule
+from bot.parse.series import change_time_of_day, edit_series, get_next_occurrence, make_series
+from bot.parse.values import ArgumentConversionError
+from commands import moderation
+from commands.context import Context
+from commands.reminders import recipients, rules
+from commands.reminders.alerts import authorize_alert
+from commands.reminders.commands import NEW_TIME_PARAM, AddReminder, EditReminder
+from commands.reminders.forms import format_time_field
+from commands.reminders.jobs import schedule_reminder
+from commands.reminders.permissions import (
+    can_cancel,
+    require_at_most_daily,
+    require_can_change_audience,
+    require_can_edit,
+    require_can_remind_audience,
+    require_reminder_quota,
+)
+from storage import audit, reminders
+from storage.account import change_notices, notifications
+from storage.db.base import copy_row
+from storage.db.short_ids import allocate_number
+from storage.reminders import AudienceKind, Reminder, ReminderSnapshot
+
+MAX_SNOOZE_DURATION = timedelta(days=366)
+"""The longest time for which a reminder can be snoozed."""
+
+
+@frozen
+class ReminderChange:
+    """What Undo needs to reverse a change to a reminder."""
+
+    reminder_key: str
+    before: ReminderSnapshot
+    after: ReminderSnapshot
+    notice_seq: int | None
+    """The audit entry of the change, or None if the change was private."""
+
+
+def add_reminder(ctx: Context, command: AddReminder) -> Reminder:
+    """Store and schedule a reminder.
+
+    Raises:
+        CommandError: The caller lacks permission or quota, or the schedule is invalid.
+    """
+    timezone = ctx.group.timezone if command.to.kind is AudienceKind.GROUP else ctx.locale.timezone
+    schedule = parse_schedule(ctx, command.when, timezone)
+    reminder = Reminder(
+        key=ctx.generate_key(),
+        group_id=ctx.group.id,
+        number=allocate_number(ctx.tx, ctx.group.id, "reminder"),
+        author_number=ctx.membership.participant_number,
+        text=command.text,
+        series=schedule.series,
+        timezone=timezone,
+        due_at=schedule.due_at,
+    )
+    command.to.apply_to(ctx.tx, reminder)
+    authorize_alert(ctx, reminder)
+    require_reminder_quota(ctx)
+    require_can_remind_audience(ctx, reminder)
+    if not reminder.is_personal and schedule.series is not None:
+        require_at_most_daily(schedule.series)
+        reminder.due_at = get_next_occurrence(schedule.series, ctx.now, timezone, ctx.group.holiday, field="when")
+
+    ctx.tx.save(reminder)
+    schedule_reminder(ctx, reminder)
+    if reminder.is_for_others:
+        recipients.update_recipients(ctx, reminder)
+        audit.log_event(ctx, "reminder.addressed", reminder)
+    elif reminder.is_for_group:
+        log_group_reminder(ctx, "reminder.added", reminder)
+    return reminder
+
+
+def edit_reminder(ctx: Context, command: EditReminder) -> ReminderChange:
+    """Change the given values of a reminder. The others stay, and so do a snooze and what was done in advance.
+
+    Raises:
+        CommandError: The caller lacks permission, the schedule is invalid, or the reminder would never be sent.
+    """
+    reminder = command.reminder
+    if reminder.due_at is None:  # Restarting a reminder counts like adding one.
+        require_reminder_quota(ctx)
+    before = ReminderSnapshot.model_validate(reminder)
+    edited = _make_edited_copy(ctx, command)
+    authorize_alert(ctx, edited)
+    after = ReminderSnapshot.model_validate(edited)
+    require_change(before, after)
+    is_readdressed = command.to is not None and not command.to.is_audience_of(reminder)
+    if is_readdressed:
+        require_can_change_audience(ctx, reminder)
+    if is_readdressed or before.due_at is None or (edited.is_for_others and after.due_at != before.due_at):
+        _spend_audience_quota(ctx, edited)
+
+    after.apply_to(ctx.tx, reminder)
+    recipients.update_recipients(ctx, reminder)
+    return _save_change(ctx, reminder, before)
+
+
+def _make_edited_copy(ctx: Context, command: EditReminder) -> Reminder:
+    """Validate an edit by applying it to a copy that is never saved."""
+    original = command.reminder
+    edited = copy_row(original)
+    edited.addressees = list(original.addressees)
+    edited.text = command.text or original.text
+    if command.to is not None:
+        command.to.apply_to(ctx.tx, edited)
+    if command.when not in ("", format_time_field(ctx, original)):
+        _apply_schedule(ctx, edited, command.when)
+    elif command.every is not None and edited.series is None:
+        edited.series = make_series(ctx, command.every, edited.timezone, field="every")
+
+    if edited.series is not None:
+        edited.series = edit_series(ctx, edited.series, command, edited.timezone)
+        if not edited.is_personal:
+            require_at_most_daily(edited.series)
+        if (edited.series, edited.is_personal) != (original.series, original.is_personal):
+            edited.due_at = rules.find_next_due_time(edited, ctx.group, ctx.now)
+    elif command.edited_series_fields:
+        example = Code(Text("every tuesday"))
+        text = Text(
+            "This reminder does not repeat. Change its date to a schedule first, such as {example}.", example=example
+        )
+        raise invalid_argument_error(command.edited_series_fields[0], text)
+    if edited.due_at is None:
+        raise invalid_argument_error("when", Text("This reminder would not be sent again. Enter a later date."))
+    return edited
+
+
+def _apply_schedule(ctx: Context, reminder: Reminder, text: str) -> None:
+    """Apply a new time or recurrence. A time of day alone keeps the day, or the days of a series."""
+    if reminder.series is None:
+        reminder.timezone = ctx.group.timezone if reminder.is_for_group else ctx.locale.timezone
+        try:
+            text = complete_reschedule_phrase(ctx, NEW_TIME_PARAM, text, reminder)
+        except ArgumentConversionError as error:
+            raise invalid_argument_error("when", error.text, *error.suggestions) from error
+    elif is_time_only(text):
+        reminder.series = change_time_of_day(reminder.series, text, field="when")
+        return
+    schedule = parse_schedule(ctx, text, reminder.timezone, reminder.series)
+    if schedule.series is None or reminder.series is None:
+        reminder.due_at = schedule.due_at
+        reminder.snoozed_until = None
+        reminder.completed_until = None
+    reminder.series = schedule.series
+
+
+def snooze_reminder(ctx: Context, reminder: Reminder, until: datetime) -> ReminderChange:
+    """Silence a reminder until a given time, and send it then.
+
+    Raises:
+        CommandError: The time is not within the next year, or the caller's quota is used up.
+    """
+    if not ctx.now < until <= ctx.now + MAX_SNOOZE_DURATION:
+        raise invalid_argument_error("until", Text("Choose a time within the next year."))
+    require_change(reminder.snooze_from, until)
+    if reminder.is_for_others:
+        _spend_audience_quota(ctx, reminder)
+    before = ReminderSnapshot.model_validate(reminder)
+    rules.mark_snoozed(reminder, until)
+    authorize_alert(ctx, reminder)
+    return _save_change(ctx, reminder, before)
+
+
+def complete_reminder(ctx: Context, reminder: Reminder, *, was_sent: bool) -> ReminderChange | None:
+    """Mark one occurrence as done. Return None if it had been sent, so that the due time stays."""
+    before = ReminderSnapshot.model_validate(reminder)
+    rules.mark_completed(reminder, ctx.group, ctx.now, was_sent=was_sent or rules.was_sent_recently(reminder, ctx.now))
+    if reminder.due_at == before.due_at:
+        return None
+    return _save_change(ctx, reminder, before)
+
+
+def cancel_reminder(ctx: Context, reminder: Reminder, reason: str) -> ReminderChange:
+    """End a reminder for everybody. The reason is recorded if the caller is not its author."""
+    if reminder.author_number != ctx.membership.participant_number:
+        return _cancel_as_facilitator(ctx, reminder, reason)
+    before = ReminderSnapshot.model_validate(reminder)
+    rules.mark_cancelled(reminder)
+    return _save_change(ctx, reminder, before)
+
+
+def _spend_audience_quota(ctx: Context, reminder: Reminder) -> None:
+    """Treat a change that can cause a further message like a new reminder."""
+    require_can_remind_audience(ctx, reminder)
+    if reminder.is_for_others:
+        audit.log_event(ctx, "reminder.addressed", reminder)
+
+
+def _save_change(ctx: Context, reminder: Reminder, before: ReminderSnapshot) -> ReminderChange:
+    """Reschedule a changed reminder, log the change, and tell its author if somebody else made it."""
+    schedule_reminder(ctx, reminder)
+    after = ReminderSnapshot.model_validate(reminder)
+    seq = _log_change(ctx, reminder, before)
+    if seq is not None:
+        authors = notifications.list_person_ids_for_participants(ctx.tx, reminder.group_id, [reminder.author_number])
+        change_notices.add_change_notice(ctx, seq, reminder.text, authors)
+    return ReminderChange(reminder.key, before, after, seq)
+
+
+def _cancel_as_facilitator(ctx: Context, reminder: Reminder, reason: str) -> ReminderChange:
+    """Cancel somebody else's reminder on the record. It also leaves all inboxes."""
+    if reminder.due_at is None and reminder.fired_at is None:
+        raise CommandError(Text("This reminder has already ended."))
+    before = ReminderSnapshot.model_validate(reminder)
+    rules.mark_cancelled(reminder)
+    schedule_reminder(ctx, reminder)
+    facts = audit.make_affected_facts(ctx, [reminder.author_number])
+    seq = moderation.record_hiding(
+        ctx,
+        "reminder.cancelled",
+        reminder,
+        facts,
+        author_number=reminder.author_number,
+        title=reminder.text,
+        reason=reason,
+    )
+    after = ReminderSnapshot.model_validate(reminder)
+    return ReminderChange(reminder.key, before, after, seq)
+
+
+def undo_change(ctx: Context, saved: ReminderChange) -> Reminder:
+    """Undo an edit, a snooze, a completion or a cancellation. If the restored time has passed, it fires at once.
+
+    Raises:
+        CommandError: The reminder has changed again, a holiday now covers its time, or the caller lacks permission.
+    """
+    reminder = reminders.find_by_key(ctx.tx, saved.reminder_key)
+    if reminder is None or ReminderSnapshot.model_validate(reminder) != saved.after:
+        raise undo_conflict_error()
+    if saved.after.due_at is not None or not can_cancel(ctx, reminder):
+        require_can_edit(ctx, reminder)
+    before = saved.before
+    restored = copy_row(
+        reminder, audience=before.audience, series=before.series, timezone=before.timezone, due_at=before.due_at
+    )
+    if _is_in_holiday(ctx, restored):
+        raise undo_conflict_error()
+    before.apply_to(ctx.tx, reminder)
+    recipients.update_recipients(ctx, reminder)
+    schedule_reminder(ctx, reminder)
+    _log_change(ctx, reminder, saved.after)
+    if saved.notice_seq is not None:
+        if saved.after.due_at is None and reminder.is_for_others:  # The log has a facilitator's cancellation.
+            audit.log_event(ctx, "reminder.addressed", reminder)
+        change_notices.retract_change_notice(ctx.tx, reminder.group_id, saved.notice_seq, ctx.now)
+    return reminder
+
+
+def _is_in_holiday(ctx: Context, reminder: Reminder) -> bool:
+    holiday = rules.find_holiday(reminder, ctx.group)
+    if holiday is None or reminder.series is None or reminder.due_at is None:
+        return False
+    return reminder.series.get_day(reminder.due_at, reminder.timezone) in holiday
+
+
+def log_group_reminder(ctx: Context, kind: str, reminder: Reminder) -> int:
+    """Write an audit entry about a group reminder, and return its sequence number."""
+    return audit.log_event(ctx, kind, reminder, audit.make_affected_facts(ctx, [reminder.author_number]))
+
+
+def _log_change(ctx: Context, reminder: Reminder, before: ReminderSnapshot) -> int | None:
+    """Log what a change means for the whole group. Other reminders are private, and return None."""
+    was_upcoming = before.audience is AudienceKind.GROUP and before.due_at is not None
+    if reminder.is_for_group and reminder.due_at is not None:
+        return log_group_reminder(ctx, "reminder.edited" if was_upcoming else "reminder.added", reminder)
+    return log_group_reminder(ctx, "reminder.cancelled", reminder) if was_upcoming else None
