@@ -8,10 +8,10 @@ from bot.framework.events import GroupCreated, GroupTimezoneChanged
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.digests import handlers, jobs, lookup, overview, queries
+from commands.digests import handlers, jobs, listeners, lookup, overview, queries
 from commands.digests.notifications import issues, personal, pinned_card
 from storage.digests import pinned_card as pinned_card_storage
-from storage.digests import subscriptions
+from storage.digests import schedules, subscriptions
 from storage.engine import outbox
 from storage.session import UnitOfWork
 
@@ -20,7 +20,7 @@ feature = Feature[UnitOfWork](
     description=Text("Digests of the group’s activity"),
     resources=queries.RESOURCES,
     commands=collect_handlers(handlers.router),
-    jobs=(handle_job(jobs.SEND_DIGEST_JOB, jobs.send_digest),),
+    jobs=(handle_job(schedules.SEND_DIGEST_JOB, jobs.send_digest),),
     entity_lookups=(
         EntityLookup(
             "digest",
@@ -40,8 +40,8 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(outbox.DELETION_MESSAGE_KIND, lambda context: None),
     ),
     listeners=(
-        listen_for(GroupCreated, handlers.schedule_default_digests),
-        listen_for(GroupTimezoneChanged, handlers.reschedule_digests_for_timezone),
+        listen_for(GroupCreated, listeners.schedule_default_digests),
+        listen_for(GroupTimezoneChanged, listeners.reschedule_digests_for_timezone),
     ),
     hooks=(
         hooks.make_inbox_hook(personal.list_issue_items, precheck=(subscriptions.ISSUES_INBOX_QUERY,)),

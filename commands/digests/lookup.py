@@ -8,10 +8,9 @@ from bot.addresses import ChannelRef
 from bot.errors import not_found_error
 from bot.i18n import Text
 from commands.context import Context
-from commands.digests.commands import DigestAudience
-from storage.account import notifications
+from storage.account import notifications, reach
 from storage.digests import schedules, subscriptions
-from storage.digests.schedules import DigestSchedule
+from storage.digests.schedules import DigestSchedule, ScheduleAudience
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.session import UnitOfWork
@@ -31,7 +30,7 @@ def get_schedule_and_lock_group(ctx: Context, key: str, *, is_key: bool) -> Dige
     return schedule
 
 
-def find_schedule(tx: UnitOfWork, group_id: int, audience: str) -> DigestSchedule | None:
+def find_schedule(tx: UnitOfWork, group_id: int, audience: ScheduleAudience) -> DigestSchedule | None:
     """Return a group's schedule for an audience. Its channels have none until a coordinator sets one."""
     return next(
         (schedule for schedule in schedules.list_schedules(tx, group_id) if schedule.audience == audience), None
@@ -40,7 +39,7 @@ def find_schedule(tx: UnitOfWork, group_id: int, audience: str) -> DigestSchedul
 
 def get_personal_schedule(tx: UnitOfWork, group_id: int) -> DigestSchedule:
     """Return the schedule for a group's coordinators and subscribers."""
-    schedule = find_schedule(tx, group_id, DigestAudience.COORDINATORS)
+    schedule = find_schedule(tx, group_id, ScheduleAudience.COORDINATORS)
     assert schedule is not None, "it is added with the group"
     return schedule
 
@@ -57,3 +56,10 @@ def list_chat_channels(tx: UnitOfWork, group_id: int) -> list[str]:
     """List the addresses of a group's channels, without its web page and its mailing lists."""
     channels = map(ChannelRef.parse, groups.list_channel_addresses(tx, group_id))
     return [str(channel) for channel in channels if channel.is_on_chat_platform]
+
+
+def list_unreached_names(ctx: Context) -> list[str]:
+    """List the names of the coordinators and subscribers whom no digest can reach."""
+    person_ids = [settings.person_id for settings in list_recipient_settings(ctx.tx, ctx.group.id)]
+    recipients = reach.get_member_reach(ctx.tx, ctx.group.id, ctx.now, person_ids).values()
+    return [recipient.settings.name for recipient in recipients if not recipient.state.is_notified]

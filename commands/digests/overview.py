@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
-from bot.blocks import Block, ButtonRow, FieldList, Paragraph, render_button_row
+from bot.blocks import Block, ButtonRow, FieldList, Paragraph
 from bot.framework.calls import button_for
 from bot.framework.summaries import SummarySection
 from bot.i18n import Bold, Text
@@ -26,14 +26,15 @@ def render_overview(ctx: Context, group: GroupProfile) -> Iterator[Block]:
     if facts := tuple((item.label, item.text) for item in list_items(SummarySection.OVERVIEW_FACTS) if item.label):
         yield FieldList(facts)
     if polls := list_items(SummarySection.OVERVIEW_POLLS):
-        yield Paragraph(Text("{title}", title=Bold(Text("Open polls"))))
+        yield Paragraph(Bold(Text("Open polls")))
     for poll in polls:
         yield Paragraph(poll.text)
-        yield from render_button_row(poll.buttons)
+        if poll.buttons:
+            yield ButtonRow(poll.buttons)
         if poll.turnout:
             yield poll.turnout
     if decisions := [item.text for item in list_items(SummarySection.RECENT_DECISIONS)]:
-        yield Paragraph(join_lines(Text("{title}", title=Bold(Text("Recent decisions"))), *decisions))
+        yield Paragraph(join_lines(Bold(Text("Recent decisions")), *decisions))
     yield ButtonRow(
         (
             button_for(Text("Polls"), ListPolls, group.id),

@@ -7,7 +7,6 @@ from dataclasses import replace
 from functools import partial
 
 from bot.blocks import Breakdown
-from bot.dates.recurrence import Recurrence
 from bot.errors import not_found_error
 from bot.framework.calls import button_for, unparsed
 from bot.framework.permissions import list_allowed_actions
@@ -22,6 +21,7 @@ from commands.digests.lookup import find_schedule, get_personal_schedule, list_c
 from commands.digests.models import DigestItem
 from commands.digests.summaries import collect_archived_issue, collect_digest, make_caller_context
 from storage.digests import schedules, subscriptions
+from storage.digests.schedules import ScheduleAudience
 
 _AUDIENCE_LABELS: dict[DigestAudience, Text] = {
     DigestAudience.COORDINATORS: Text("Coordinators and subscribers"),
@@ -127,11 +127,11 @@ def list_digest_schedules(ctx: Context, command: ShowDigest) -> schemas.DigestSc
 
 
 def _make_schedule(ctx: Context, audience: DigestAudience) -> schemas.DigestSchedule:
-    schedule = find_schedule(ctx.tx, ctx.group.id, audience)
-    rule = schedule.recurrence if schedule else ""
-    label = Text("Change") if rule else Text("Turn on")
+    schedule = find_schedule(ctx.tx, ctx.group.id, ScheduleAudience(audience))
+    recurrence = schedule.recurrence if schedule else None
+    label = Text("Change") if recurrence else Text("Turn on")
     buttons = [button_for(label, partial(ScheduleDigest, to=audience), ctx.group.id)]
-    if rule:
+    if recurrence:
         turn_off = partial(ScheduleDigest, every=unparsed("never"), to=audience)
         buttons.append(button_for(Text("Turn off"), turn_off, ctx.group.id))
     if audience is DigestAudience.COORDINATORS and not ctx.is_coordinator:
@@ -140,8 +140,8 @@ def _make_schedule(ctx: Context, audience: DigestAudience) -> schemas.DigestSche
     return schemas.DigestSchedule(
         audience=audience,
         audience_label=ctx.localize(_AUDIENCE_LABELS[audience]),
-        recurrence=rule or None,
-        recurrence_label=ctx.localize(Recurrence(rule).describe() if rule else Text("Turned off")),
+        recurrence=recurrence.rule if recurrence else None,
+        recurrence_label=ctx.localize(recurrence.describe() if recurrence else Text("Turned off")),
         next_at=schedule.due_at if schedule else None,
         actions=list_allowed_actions(ctx, buttons),
     )

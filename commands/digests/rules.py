@@ -9,20 +9,18 @@ from bot.dates.rrule import Frequency
 from bot.framework.summaries import SummaryItem
 from storage.digests.schedules import DigestSchedule
 
-DEFAULT_RECURRENCE_RULE = "FREQ=WEEKLY;BYDAY=MO;BYHOUR=9;BYMINUTE=0"
-"""The recurrence rule (RFC 5545) of a new group's digests: Mondays at 09:00."""
+DEFAULT_RECURRENCE = Recurrence("FREQ=WEEKLY;BYDAY=MO;BYHOUR=9;BYMINUTE=0")
+"""The recurrence of a new group's digests: Mondays at 09:00."""
 WEEK = timedelta(days=7)
-WEEKLY_AUDIENCE = "weekly"
-"""The audience of the fixed Monday schedule, which serves mailing lists, members by email and the pinned card."""
 MAX_LINES_PER_SECTION = 5
 """The number of lines that a message shows in each section. The rest are counted."""
 
 
 def is_weekly(schedule: DigestSchedule) -> bool:
     """Return whether a digest is sent once a week. One that is turned off also counts as weekly."""
-    if not schedule.recurrence:
+    if schedule.recurrence is None:
         return True
-    rule = Recurrence(schedule.recurrence).parsed_rule
+    rule = schedule.recurrence.parsed_rule
     return rule.freq is Frequency.WEEKLY and rule.interval == 1 and len(rule.weekdays) <= 1
 
 

@@ -78,33 +78,50 @@ def collect_digest(
     deadlines = [*list_items(SummarySection.OPEN), *list_items(SummarySection.UPCOMING)]
     urgent = [item for item in deadlines if item.is_urgent and context.is_for_coordinator]
     upcoming = sorted((item for item in deadlines if not item.is_urgent), key=lambda item: item.timestamp)
-    daily_keys = {item.entity_key for item in daily_items}
-    others = [item for item in _list_inbox_items(context) if item.entity_key not in daily_keys]
-    inbox = sorted((*daily_items, *others), key=lambda item: item.sort_key)
-    shown = [item for item in (*inbox[:MAX_LINES_PER_SECTION], *daily_items) if item.group_id == context.group.id]
-    needs_you: list[DigestItem] = [*inbox, *_drop_repeated(urgent, [*shown, *others])]
     candidates = (*overdue, *finished, *due_soon, *unconfirmed_turns, *updates, *key_dates, *urgent, *upcoming)
-    unconfirmed_turns = _drop_repeated(unconfirmed_turns, shown)
-    unconfirmed_ids = {item.short_id for item in unconfirmed_turns[:MAX_LINES_PER_SECTION]}
-    return DigestContent(
+    has_news = bool(decided or undecided) or any(
+        is_news(item, context.since, end, context.until) for item in candidates
+    )
+    content = DigestContent(
         group=context.group,
         since=context.since,
         end=end,
-        needs_you=tuple(needs_you),
-        daily_items=tuple(daily_items),
         decided=decided,
         undecided=undecided,
-        low_turnout=() if context.person_id is None else list_items(SummarySection.LOW_TURNOUT),
         overdue=overdue,
         finished=finished,
-        due_soon=_drop_repeated(due_soon, shown),
+        due_soon=due_soon,
         unconfirmed_turns=unconfirmed_turns,
         member_states=list_items(SummarySection.MEMBER_STATES),
         updates=updates,
-        key_dates=tuple(item for item in key_dates if item.short_id not in unconfirmed_ids),
-        upcoming=_drop_repeated(upcoming, shown),
-        has_news=bool(decided or undecided)
-        or any(is_news(item, context.since, end, context.until) for item in candidates),
+        key_dates=key_dates,
+        upcoming=tuple(upcoming),
+        has_news=has_news,
+    )
+    if context.person_id is not None:
+        content = replace(content, low_turnout=list_items(SummarySection.LOW_TURNOUT))
+    return _add_needs_you(content, _list_inbox_items(context), daily_items, urgent)
+
+
+def _add_needs_you(
+    content: DigestContent, inbox: Sequence[InboxItem], daily_items: Sequence[InboxItem], urgent: Sequence[SummaryItem]
+) -> DigestContent:
+    """Put what needs the reader first, and remove from each later section what an earlier one shows."""
+    daily_keys = {item.entity_key for item in daily_items}
+    others = [item for item in inbox if item.entity_key not in daily_keys]
+    pending = sorted((*daily_items, *others), key=lambda item: item.sort_key)
+    shown = [item for item in (*pending[:MAX_LINES_PER_SECTION], *daily_items) if item.group_id == content.group.id]
+    needs_you: list[DigestItem] = [*pending, *_drop_repeated(urgent, [*shown, *others])]
+    unconfirmed_turns = _drop_repeated(content.unconfirmed_turns, shown)
+    unconfirmed_ids = {item.short_id for item in unconfirmed_turns[:MAX_LINES_PER_SECTION]}
+    return replace(
+        content,
+        needs_you=tuple(needs_you),
+        daily_items=tuple(daily_items),
+        due_soon=_drop_repeated(content.due_soon, shown),
+        unconfirmed_turns=unconfirmed_turns,
+        key_dates=tuple(item for item in content.key_dates if item.short_id not in unconfirmed_ids),
+        upcoming=_drop_repeated(content.upcoming, shown),
     )
 
 

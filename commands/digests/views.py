@@ -13,10 +13,12 @@ from bot.framework.email_updates import link_title_to_entity_page
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryItem
 from bot.i18n import Bold, LazyText, Plural, ShortDateTime, ShortDay, Text, TimezoneCity, join_and, verbatim_text
+from bot.models.interactions import Reply
+from bot.models.members import GroupProfile
 from bot.models.notifications import DAY
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
 from bot.rendering.phrases import join_lines, join_with_overflow_count
-from commands.digests.commands import SubscribeToDigest, UnsubscribeFromDigest
+from commands.digests.commands import ScheduleDigest, SubscribeToDigest, UnsubscribeFromDigest
 from commands.digests.models import DigestContent, DigestItem
 from commands.digests.rules import MAX_LINES_PER_SECTION, WEEK
 
@@ -178,11 +180,11 @@ def make_subscription_button(group_id: int, *, is_subscribed: bool) -> Button:
     return button_for(Text("Subscribe"), SubscribeToDigest, group_id)
 
 
-def format_schedule(rule: str) -> LazyText:
-    """Say when a digest is sent. `rule` follows RFC 5545, and is empty if the digest is turned off."""
-    if not rule:
+def format_schedule(recurrence: Recurrence | None) -> LazyText:
+    """Say when a digest is sent. None means that it is turned off."""
+    if recurrence is None:
         return Text("This digest is sent only on request.")
-    return Text("This digest is sent {recurrence}, if there is news.", recurrence=Recurrence(rule).describe())
+    return Text("This digest is sent {recurrence}, if there is news.", recurrence=recurrence.describe())
 
 
 def format_channel_confirmation(recurrence: Recurrence | None, due_at: datetime | None) -> LazyText:
@@ -198,11 +200,11 @@ def format_channel_confirmation(recurrence: Recurrence | None, due_at: datetime 
 
 def render_schedule_confirmation(
     recurrence: Recurrence | None, timezone: str, due_at: datetime | None, unreached: Sequence[str]
-) -> tuple[Block, ...]:
+) -> Reply:
     """Render the confirmation of a new schedule, naming the recipients whom the digest cannot reach."""
     changed = Bold(Text("Updated:"))
     if recurrence is None or due_at is None:
-        return (Paragraph(Text("{changed} the digest has been turned off.", changed=changed)),)
+        return Reply.from_text(Text("{changed} the digest has been turned off.", changed=changed))
     texts = [
         Text("{changed} the digest will be sent {recurrence}.", changed=changed, recurrence=recurrence.describe()),
         Text(
@@ -219,4 +221,30 @@ def render_schedule_confirmation(
                 names=names,
             )
         )
-    return (Paragraph(join_lines(*texts)),)
+    return Reply.from_text(join_lines(*texts))
+
+
+def render_subscribed(group: GroupProfile, recurrence: Recurrence | None, *, is_reachable: bool) -> Reply:
+    """Confirm a subscription, and say when the digest arrives or why it will not."""
+    delivery = format_schedule(recurrence)
+    if not is_reachable:
+        delivery = Text("It will not arrive while Convenor cannot send you direct messages. Check your settings.")
+    return Reply.from_parts(
+        Text("You are subscribed to the digest of {group}.", group=group.name),
+        delivery,
+        ButtonRow([make_subscription_button(group.id, is_subscribed=True)]),
+    )
+
+
+def render_unsubscribed(group: GroupProfile, *, was_subscribed: bool) -> Reply:
+    """Confirm that the reader has no subscription now."""
+    text = Text("You have no subscription to the digest of {group}.", group=group.name)
+    if was_subscribed:
+        text = Text("You have unsubscribed from the digest of {group}.", group=group.name)
+    return Reply.from_text(text, make_subscription_button(group.id, is_subscribed=False))
+
+
+def render_coordinator_subscription(group_id: int) -> Reply:
+    """Explain why a coordinator can neither subscribe nor unsubscribe."""
+    text = Text("Coordinators receive the digest without a subscription. You can change its schedule, or turn it off.")
+    return Reply.from_text(text, button_for(Text("Digest schedule"), ScheduleDigest, group_id))

@@ -1,12 +1,27 @@
 """The schedules of a group's digests, and the digests that were sent."""
 
 from datetime import datetime
+from enum import StrEnum
+from typing import Final
 
 import sqlalchemy as sa
-from sqlmodel import Field, col, delete, select
+from sqlmodel import Field, Relationship, col, delete, select
 
-from storage.db.base import Model, RetainedStrings, RetainedText, datetime_column, json_column
+from bot.dates.recurrence import Recurrence
+from storage.db.base import Model, RetainedStrings, RetainedText, datetime_column, enum_column, json_column
 from storage.db.session import Session
+from storage.engine.outbox import JobType
+
+
+class ScheduleAudience(StrEnum):
+    """Whom a schedule serves."""
+
+    WEEKLY = "weekly"
+    """Mailing lists, members by email and the pinned card. This schedule is fixed to Mondays."""
+    CHANNEL = "channel"
+    """The group's chat channels."""
+    COORDINATORS = "coordinators"
+    """Its coordinators and subscribers."""
 
 
 class DigestSchedule(Model, table=True):
@@ -21,14 +36,14 @@ class DigestSchedule(Model, table=True):
     id: int = Field(default=None, primary_key=True)
     key: RetainedText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
-    audience: RetainedText
-    recurrence: RetainedText
-    """The recurrence (RFC 5545), counted from `starts_at`. Empty if it is turned off; `due_at` is then None."""
+    audience: ScheduleAudience = enum_column(ScheduleAudience)
+    recurrence: Recurrence | None = json_column(Recurrence, default=None)
+    """When it is sent, counted from `starts_at`. This and `due_at` are None if it is turned off."""
     starts_at: datetime = datetime_column()
     due_at: datetime | None = datetime_column(default=None, nullable=True)
     period_end: datetime = datetime_column()
     """Where the next issue begins."""
-    issue_count: int
+    issue_count: int = 0
     """The number of issues so far."""
 
 
@@ -44,22 +59,18 @@ class DigestIssue(Model, table=True):
     result_poll_keys: RetainedStrings = json_column(tuple[str, ...], default=())
     """The keys of the polls whose results it reports."""
 
+    schedule: DigestSchedule = Relationship()
+
 
 def add_schedule(
-    session: Session, key: str, group_id: int, audience: str, rule: str, now: datetime, due_at: datetime | None
+    session: Session, key: str, group_id: int, audience: ScheduleAudience, now: datetime
 ) -> DigestSchedule:
-    """Add a schedule. Its first issue covers the time from `now`, inclusive."""
-    digest = DigestSchedule(
-        key=key,
-        group_id=group_id,
-        audience=audience,
-        recurrence=rule,
-        starts_at=now,
-        due_at=due_at,
-        period_end=now - datetime.resolution,
-        issue_count=0,
+    """Add a schedule that is turned off. Its first issue covers the time from `now`, inclusive."""
+    return session.save(
+        DigestSchedule(
+            key=key, group_id=group_id, audience=audience, starts_at=now, period_end=now - datetime.resolution
+        )
     )
-    return session.save(digest)
 
 
 def list_schedules(session: Session, group_id: int) -> list[DigestSchedule]:
@@ -75,11 +86,6 @@ _BY_KEY = select(DigestSchedule).where(DigestSchedule.key == sa.bindparam("key")
 def find_by_key(session: Session, key: str) -> DigestSchedule | None:
     """Return the schedule with this key, of any group."""
     return session.exec(_BY_KEY, params={"key": key}).first()
-
-
-def get_by_id(session: Session, digest_id: int) -> DigestSchedule:
-    """Return a schedule that is known to exist."""
-    return session.get_one(DigestSchedule, digest_id)
 
 
 def add_digest_issue(
@@ -123,3 +129,6 @@ def purge_issues(session: Session, digest_id: int, before: datetime) -> None:
     """Delete a digest's issues whose period ended before a given time."""
     expired = col(DigestIssue.digest_id) == digest_id, col(DigestIssue.period_end) < before
     session.exec(delete(DigestIssue).where(*expired))
+
+
+SEND_DIGEST_JOB: Final = JobType[DigestSchedule]("digest send", "digest")

@@ -9,7 +9,7 @@ from bot.i18n import Text
 from bot.models.members import GroupStatus
 from storage.db.base import Model, personal_column
 from storage.db.session import Session
-from storage.digests.schedules import DigestIssue, DigestSchedule
+from storage.digests.schedules import DigestIssue, DigestSchedule, ScheduleAudience
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
     HAS_JOINED_CONDITION,
@@ -70,7 +70,7 @@ ISSUES_INBOX_QUERY = (
     select(DigestSchedule, DigestIssue)
     .join_from(Membership, DigestSchedule, col(DigestSchedule.group_id) == Membership.group_id)
     .join(DigestIssue, col(DigestIssue.digest_id) == DigestSchedule.id)
-    .where(_IS_OWN_MEMBERSHIP, _RECEIVES_ISSUES, DigestSchedule.audience == "coordinators")
+    .where(_IS_OWN_MEMBERSHIP, _RECEIVES_ISSUES, DigestSchedule.audience == ScheduleAudience.COORDINATORS)
 )
 """The inbox query for the issues of the groups that a person coordinates or subscribes to."""
 WEEKLY_INBOX_QUERY = select(Membership).where(

@@ -9,12 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from bot.addresses import ChannelRef
-from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph
+from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, Part, to_blocks
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
 from bot.framework.joining import render_join_control, render_participation_policy
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
-from bot.i18n import Bold, Link, Text, join_and, verbatim_text
+from bot.frozen import frozen
+from bot.i18n import Bold, LazyText, Link, Text, join_and, to_text
 from bot.models.interactions import MessageContent
 from bot.models.members import GroupProfile, GroupStatus, JoinPolicy
 from bot.rendering.phrases import join_lines
@@ -36,15 +37,47 @@ MAX_POLLS_SHOWN = 3
 MAX_ASSIGNMENTS_SHOWN = 3
 
 
+@frozen(kw_only=True)
+class OpenBusiness:
+    """What the features contribute to the card. The lists with a heading are shortened and linked already."""
+
+    serving: list[LazyText]
+    serving_next: list[LazyText]
+    polls: list[LazyText]
+    nominations: list[LazyText]
+    action_items: list[LazyText]
+    overdue: list[LazyText]
+    to_do: list[LazyText]
+    report_buttons: list[Button]
+
+
 def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render a group's pinned card, or return None if the group is closed.
 
     A new group with nothing to show gets a welcome that explains how to join.
     """
-    tx = context.tx
-    group = people.get_group(tx, int(context.subject))
+    group = people.get_group(context.tx, int(context.subject))
     if group.status is GroupStatus.CLOSED:
         return None
+    business = _collect_business(context, group)
+    sections = to_blocks(_render_sections(business))
+
+    parts: list[Part] = [Heading(group.name)]
+    if group.status is GroupStatus.FORMING and not sections and not business.report_buttons:
+        push_text = Text("{group} uses this channel to make decisions.", group=group.name)
+        parts.append(_render_welcome(context.tx, group))
+    else:
+        push_text = Text("This week in {group}", group=group.name)
+        parts.append(sections or Text("There are no open items."))
+        parts.append(ButtonRow([*_make_buttons(group), *business.report_buttons]))
+    if url := make_audit_log_url(context.registry, context.tx, group):
+        count, _ = audit.get_chain_head(context.tx, group.id)
+        parts.append(Footnote(to_text(Link(Text("Audit log entry {n}", n=count), url))))
+    return MessageContent(to_blocks(parts), group.locale, notification_text=push_text, is_silent=True, is_pinned=True)
+
+
+def _collect_business(context: MessageContext[UnitOfWork], group: GroupProfile) -> OpenBusiness:
+    tx = context.tx
     channel = ChannelRef.parse(context.address)
     channels = list_same_platform_channels(groups.list_channel_addresses(tx, group.id), channel)
     summary_context = SummaryContext(
@@ -61,44 +94,42 @@ def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | 
     def list_items(section: SummarySection) -> list[SummaryItem]:
         return list_section_items(context.registry, summary_context, section)
 
-    def render_section(title: Text, items: Sequence[SummaryItem], limit: int) -> list[Paragraph]:
-        texts = make_lines_with_card_links(tx, items[:limit], channels)
+    def make_lines(items: Sequence[SummaryItem], limit: int) -> list[LazyText]:
+        lines = make_lines_with_card_links(tx, items[:limit], channels)
         if len(items) > limit:
-            texts.append(Text("and {count} more", count=len(items) - limit))
-        return [Paragraph(join_lines(Text("{title}", title=Bold(title)), *texts))] if texts else []
+            lines.append(Text("and {count} more", count=len(items) - limit))
+        return lines
 
     open_items = list_items(SummarySection.OPEN)
-    polls = [item for item in open_items if not item.is_call_for_nominations]
-    nominations = [item for item in open_items if item.is_call_for_nominations]
     assignments = list_items(SummarySection.ASSIGNMENTS)
     overdue = [item for item in assignments if item.is_urgent]
     to_do = [item for item in assignments if not item.is_urgent]
-    overdue_shown = min(len(overdue), MAX_ASSIGNMENTS_SHOWN - bool(to_do))
-    serving = [item.text for item in list_items(SummarySection.CURRENT_TURNS)]
-    blocks: list[Block] = [
-        *([Paragraph(join_lines(*serving))] if serving else []),
-        *(Footnote(item.text) for item in list_items(SummarySection.NEXT_TURNS)),
-        *render_section(Text("Vote now"), polls, MAX_POLLS_SHOWN),
-        *render_section(Text("Nominations"), nominations, MAX_POLLS_SHOWN),
-        *(Paragraph(item.text) for item in list_items(SummarySection.ACTION_ITEMS)),
-        *render_section(Text("Overdue"), overdue, overdue_shown),
-        *render_section(Text("To do"), to_do, MAX_ASSIGNMENTS_SHOWN - overdue_shown),
-    ]
-    push_text = Text("This week in {group}", group=group.name)
-    report_buttons = [button for item in list_items(SummarySection.REPORTS) for button in item.buttons]
-    if not blocks and not report_buttons and group.status is GroupStatus.FORMING:
-        blocks = [*_render_welcome(tx, group)]
-        push_text = Text("{group} uses this channel to make decisions.", group=group.name)
-    else:
-        blocks = [
-            *(blocks or [Paragraph(Text("There are no open items."))]),
-            ButtonRow((*_make_buttons(group), *report_buttons)),
-        ]
-    if url := make_audit_log_url(context.registry, tx, group):
-        count, _ = audit.get_chain_head(tx, group.id)
-        blocks.append(Footnote(Text("{command}", command=Link(Text("Audit log entry {n}", n=count), url))))
-    heading = Heading(verbatim_text(group.name))
-    return MessageContent((heading, *blocks), group.locale, notification_text=push_text, is_silent=True, is_pinned=True)
+    overdue_limit = min(len(overdue), MAX_ASSIGNMENTS_SHOWN - bool(to_do))
+    return OpenBusiness(
+        serving=[item.text for item in list_items(SummarySection.CURRENT_TURNS)],
+        serving_next=[item.text for item in list_items(SummarySection.NEXT_TURNS)],
+        polls=make_lines([item for item in open_items if not item.is_call_for_nominations], MAX_POLLS_SHOWN),
+        nominations=make_lines([item for item in open_items if item.is_call_for_nominations], MAX_POLLS_SHOWN),
+        action_items=[item.text for item in list_items(SummarySection.ACTION_ITEMS)],
+        overdue=make_lines(overdue, overdue_limit),
+        to_do=make_lines(to_do, MAX_ASSIGNMENTS_SHOWN - overdue_limit),
+        report_buttons=[button for item in list_items(SummarySection.REPORTS) for button in item.buttons],
+    )
+
+
+def _render_sections(business: OpenBusiness) -> Iterator[Part]:
+    if business.serving:
+        yield join_lines(*business.serving)
+    yield [Footnote(line) for line in business.serving_next]
+    yield _format_section(Text("Vote now"), business.polls)
+    yield _format_section(Text("Nominations"), business.nominations)
+    yield business.action_items
+    yield _format_section(Text("Overdue"), business.overdue)
+    yield _format_section(Text("To do"), business.to_do)
+
+
+def _format_section(title: Text, lines: Sequence[LazyText]) -> LazyText | None:
+    return join_lines(Bold(title), *lines) if lines else None
 
 
 def _render_welcome(tx: UnitOfWork, group: GroupProfile) -> Iterator[Block]:
@@ -109,7 +140,7 @@ def _render_welcome(tx: UnitOfWork, group: GroupProfile) -> Iterator[Block]:
                 roles=join_and(*role_mappings.list_voting_role_names(tx, group.id)),
             )
         )
-        yield ButtonRow(tuple(_make_buttons(group)))
+        yield ButtonRow(_make_buttons(group))
     else:
         yield Paragraph(Text("{group} uses this channel to make decisions. Join the group to vote.", group=group.name))
         yield render_join_control(tx, group.id, Text("Join as"))
