@@ -8,7 +8,7 @@ from functools import partial
 from itertools import islice
 from typing import Final
 
-from bot.blocks import Block, ButtonRow, Footnote, Heading, Paragraph, Quote
+from bot.blocks import Block, ButtonRow, Footnote, Heading, Paragraph, Part, Quote, to_blocks
 from bot.errors import ErrorCode
 from bot.framework.calls import button_for
 from bot.framework.email_updates import link_title_to_entity_page
@@ -67,15 +67,16 @@ def render_poll_text(poll: Poll, items: Sequence[Poll], max_words: int, *, allow
     is_complete = shown == full_text
     if not allow_links:
         shown = prevent_url_autolinking(shown)
-    blocks: list[Block] = [Quote(verbatim_text(shown))] if shown else []
+    blocks: list[Part] = []
+    if shown:
+        blocks.append(Quote(shown))
     if slots := [
         Text("{number}. {label}", number=number, label=voting.format_option(option))
         for number, option in enumerate(poll.options, 1)
         if voting.is_time_slot(option)
     ]:
         blocks.append(Paragraph(join_lines(*slots)))
-    blocks += map(Paragraph, voting.format_choice_limit(poll))
-    blocks += map(Paragraph, voting.format_non_binding_notice(poll))
+    blocks += [voting.format_choice_limit(poll), voting.format_non_binding_notice(poll)]
     if not is_complete:
         link = link_title_to_entity_page(Text("Read more"), poll.group_id, poll.short_id)
         blocks.append(Paragraph(Text("{link}", link=link)))
@@ -84,7 +85,7 @@ def render_poll_text(poll: Poll, items: Sequence[Poll], max_words: int, *, allow
     answers = voting.make_answer_buttons(poll)
     if 0 < len(answers) <= _MAX_LISTED_CHOICES:
         blocks.append(ButtonRow(answers))
-    return tuple(blocks)
+    return to_blocks(blocks)
 
 
 def _truncate_words(full_text: str, max_words: int) -> str:
@@ -108,7 +109,7 @@ def _format_voting_hint(poll: Poll, choices: Sequence[str]) -> LazyText:
 
 def _render_response(subject: LazyText, message: LazyText, label: LazyText, poll: Poll) -> Reply:
     button = button_for(label, partial(ShowPoll, poll=poll), poll.group_id)
-    return Reply((Heading(subject), Paragraph(message), ButtonRow((button,))), ErrorCode.INCOMPLETE)
+    return Reply.from_parts(Heading(subject), message, ButtonRow((button,)), error_code=ErrorCode.INCOMPLETE)
 
 
 def _render_form_prompt(
@@ -121,7 +122,7 @@ def _render_form_prompt(
     if choice:
         call = partial(call, choice=choice)
     button = button_for(label, call, poll.group_id, open_form=True)
-    return Reply((Heading(subject), Paragraph(message), ButtonRow((button,))), ErrorCode.INCOMPLETE)
+    return Reply.from_parts(Heading(subject), message, ButtonRow((button,)), error_code=ErrorCode.INCOMPLETE)
 
 
 def render_vote_counted(poll: Poll, choice: str, reason: str, coordinator: str) -> Reply:
@@ -135,7 +136,7 @@ def render_vote_counted(poll: Poll, choice: str, reason: str, coordinator: str) 
         warning = Text("If you did not send this vote, please change it.")
     button = button_for(Text("Change vote"), partial(ShowPoll, poll=poll), poll.group_id)
     subject = Text("Vote recorded: {vote}", vote=vote)
-    return Reply((Heading(subject), Paragraph(join_lines(text, change, warning)), ButtonRow((button,))))
+    return Reply.from_parts(Heading(subject), join_lines(text, change, warning), ButtonRow((button,)))
 
 
 def render_vote_refused(poll: Poll, reason: LazyText) -> Reply:
@@ -226,7 +227,7 @@ def render_no_single_poll_response() -> Reply:
     message = join_lines(
         Text("Convenor could not tell which poll your reply refers to."), Text("No vote has been counted.")
     )
-    return Reply((Heading(Text("Please respond on the web page")), Paragraph(message), _INBOX_BUTTON))
+    return Reply.from_parts(Heading(Text("Please respond on the web page")), message, _INBOX_BUTTON)
 
 
 def render_email_revoked() -> Reply:
@@ -235,18 +236,13 @@ def render_email_revoked() -> Reply:
         Text("The email that you replied to can no longer be used for voting."),
         Text("No vote has been counted."),
     )
-    return Reply((Heading(Text("Please respond on the web page")), Paragraph(message), _INBOX_BUTTON))
+    return Reply.from_parts(Heading(Text("Please respond on the web page")), message, _INBOX_BUTTON)
 
 
 def render_unsubscribed(blocks: Sequence[Block]) -> Reply:
     """Render the response to an unsubscribe request, from the paragraphs of that command's reply."""
-    return Reply(
-        (
-            Heading(Text("Unsubscribed")),
-            *(block for block in blocks if isinstance(block, Paragraph)),
-            _INBOX_BUTTON,
-        )
-    )
+    paragraphs = [block for block in blocks if isinstance(block, Paragraph)]
+    return Reply.from_parts(Heading(Text("Unsubscribed")), paragraphs, _INBOX_BUTTON)
 
 
 def render_leaked_email_warning() -> Reply:
@@ -259,7 +255,7 @@ def render_leaked_email_warning() -> Reply:
         ),
         Text("Please check that your votes are correct."),
     )
-    return Reply((Heading(Text("Your new sign-in link")), Paragraph(message), _INBOX_BUTTON))
+    return Reply.from_parts(Heading(Text("Your new sign-in link")), message, _INBOX_BUTTON)
 
 
 def _make_excerpt(text: str) -> str:

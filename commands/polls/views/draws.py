@@ -56,19 +56,17 @@ def render_draw_announcement(details: PollDetails) -> tuple[Block, ...]:
     return status_line, FieldList(_list_announcement_fields(details, tie)), Paragraph(_NEXT_STEP_NOTICE)
 
 
-def format_draw_for_minutes(details: PollDetails) -> tuple[LazyText, ...]:
-    """Describe a completed draw for the minutes. The result is empty if there was none."""
+def format_draw_for_minutes(details: PollDetails) -> LazyText | None:
+    """Describe a completed draw for the minutes. The result is None if there was none."""
     tie = details.tie
     if tie is None or not tie.drawn_order:
-        return ()
-    return (
-        Text(
-            "The tie was broken by a random draw (RFC 3797) based on {sources}, with the numbers"
-            " {values}. The order drawn was {order}.",
-            sources=join_and(*tie.draw_sources),
-            values=join_and(*(Code(value) for value in tie.draw_values)),
-            order=join_and(*(labels.format_choice(details.poll.options, choice) for choice in tie.drawn_order)),
-        ),
+        return None
+    return Text(
+        "The tie was broken by a random draw (RFC 3797) based on {sources}, with the numbers"
+        " {values}. The order drawn was {order}.",
+        sources=join_and(*tie.draw_sources),
+        values=join_and(*(Code(value) for value in tie.draw_values)),
+        order=join_and(*(labels.format_choice(details.poll.options, choice) for choice in tie.drawn_order)),
     )
 
 

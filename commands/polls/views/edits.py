@@ -41,20 +41,19 @@ def format_edits_since(changes: Sequence[PollChange], seq: int, *, vote_counts: 
     recent = [(change, edit) for change, edit in _list_edits(changes) if change.seq >= seq]
     correction_notices = [
         _format_correction(edit) for change, edit in recent if change.kind == PollChangeKind.CORRECTED
-    ]
+    ][-_MAX_EDITS_SHOWN:]
     rewordings = [edit for change, edit in recent if change.kind not in _KINDS_THAT_KEEP_VOTES]
+    if not rewordings:
+        return correction_notices
     if vote_counts:
-        return [
-            *((Text("The text has been changed back to the version that you responded to."),) if rewordings else ()),
-            *correction_notices[-_MAX_EDITS_SHOWN:],
-        ]
+        return [Text("The text has been changed back to the version that you responded to."), *correction_notices]
     notices: dict[tuple[str, str], LazyText] = {}
     hidden_options = {edit.hidden_option for _, edit in _list_edits(changes) if edit.hidden_option}
     for edit in rewordings:
         for key, sentence in _describe_edit(edit, hidden_options):
             notices.setdefault(key, sentence)  # The earliest edit has the question that the voter read.
     # Corrections are listed too, because votes on other items may still count.
-    return [*[*notices.values()][:_MAX_EDITS_SHOWN], *correction_notices[-_MAX_EDITS_SHOWN:]]
+    return list(notices.values())[:_MAX_EDITS_SHOWN] + correction_notices
 
 
 def _describe_edit(edit: PollEdit, hidden_options: Collection[str]) -> Iterator[tuple[tuple[str, str], LazyText]]:

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 
 from bot.blocks import Tone
 from bot.i18n import LazyText, Text
+from bot.rendering.phrases import join_sentences
 from commands.polls.models import PollOutcome
 from commands.polls.views import labels
 from commands.polls.views.result import is_advisory, is_result_in_favor
@@ -17,41 +18,24 @@ def combine_item_outcomes(parent: PollBase, outcomes: Mapping[str, PollOutcome])
 
     For example: "2 of 3 items passed. Passed: items 1 and 3. Rejected: item 2."
     """
-    by_label: dict[LazyText, list[str]] = {}
-    for number, outcome in outcomes.items():
-        by_label.setdefault(outcome.label, []).append(number)
-    first = next(iter(outcomes.values()))
-    adoptions = [outcome.is_adopted for outcome in outcomes.values()]
-    adopted = None if set(adoptions) == {None} else True in adoptions
-    is_uniform = len(by_label) == 1
-    all_items = (
-        Text("This outcome applies to both items.")
-        if len(outcomes) == 2
-        else Text("This outcome applies to all {n} items.", n=len(outcomes))
-    )
-    reason = [
-        all_items
-        if is_uniform
-        else Text("{word}: {items}.", word=label, items=labels.format_item_numbers(numbers, [*outcomes]))
-        for label, numbers in by_label.items()
-    ]
-    if adopted is not None:
-        label = (
-            first.label
-            if is_uniform
-            else Text("{passed} of {total} items passed", passed=adoptions.count(True), total=len(outcomes))
-        )
-        is_contested = any(outcome.tone is Tone.WARNING for outcome in outcomes.values())
-        tone: Tone | None
-        if is_contested:
-            tone = Tone.WARNING
-        elif adopted:
-            tone = Tone.SUCCESS
-        elif is_uniform:
-            tone = first.tone
-        else:
-            tone = Tone.FAILURE
-        return PollOutcome(label, labels.join_sentences(*reason), tone, adopted)
+    if all(outcome.is_adopted is None for outcome in outcomes.values()):
+        return _combine_undecided_outcomes(parent, outcomes)
+    passed = sum(outcome.is_adopted is True for outcome in outcomes.values())
+    label: LazyText = Text("{passed} of {total} items passed", passed=passed, total=len(outcomes))
+    tone = Tone.FAILURE
+    if common := _find_common_outcome(outcomes):
+        label = common.label
+        tone = common.tone
+    if any(outcome.tone is Tone.WARNING for outcome in outcomes.values()):
+        tone = Tone.WARNING
+    elif passed:
+        tone = Tone.SUCCESS
+    return PollOutcome(label, _format_items_by_outcome(outcomes), tone, is_adopted=passed > 0)
+
+
+def _combine_undecided_outcomes(parent: PollBase, outcomes: Mapping[str, PollOutcome]) -> PollOutcome:
+    """Combine items of which none was adopted or rejected, and explain why nothing was decided."""
+    items = _format_items_by_outcome(outcomes)
     advisory_results = [
         outcome.result
         for outcome in outcomes.values()
@@ -60,22 +44,36 @@ def combine_item_outcomes(parent: PollBase, outcomes: Mapping[str, PollOutcome])
         and outcome.label != Text("Cancelled")
         and is_advisory(parent, outcome.result)
     ]
-    if is_uniform:
-        # If nothing was decided, explain why.
-        is_shared = len({outcome.explanation for outcome in outcomes.values()}) == 1
-        explanation: tuple[LazyText, ...] = ()
-        if is_shared:
-            explanation = (first.explanation,)
-        elif advisory_results:
-            explanation = (Text("The result is non-binding."),)
+    reason: LazyText | None = Text("The result is non-binding.") if advisory_results else None
+    if common := _find_common_outcome(outcomes):
+        if all(outcome.explanation == common.explanation for outcome in outcomes.values()):
+            reason = common.explanation
         return PollOutcome(
-            first.label, labels.join_sentences(*reason, *explanation), first.tone, is_non_binding=first.is_non_binding
+            common.label, join_sentences(items, reason), common.tone, is_non_binding=common.is_non_binding
         )
     if not advisory_results:
-        return PollOutcome(Text("No result"), labels.join_sentences(*reason))
-    label = Text(
-        "{passed} of {total} items supported",
-        passed=sum(map(is_result_in_favor, advisory_results)),
-        total=len(outcomes),
-    )
-    return PollOutcome(label, labels.join_sentences(*reason, Text("The result is non-binding.")), is_non_binding=True)
+        return PollOutcome(Text("No result"), items)
+    supported = sum(map(is_result_in_favor, advisory_results))
+    label = Text("{passed} of {total} items supported", passed=supported, total=len(outcomes))
+    return PollOutcome(label, join_sentences(items, reason), is_non_binding=True)
+
+
+def _find_common_outcome(outcomes: Mapping[str, PollOutcome]) -> PollOutcome | None:
+    """Return the first outcome if all have the same label."""
+    first, *others = outcomes.values()
+    return first if all(other.label == first.label for other in others) else None
+
+
+def _format_items_by_outcome(outcomes: Mapping[str, PollOutcome]) -> LazyText:
+    by_label: dict[LazyText, list[str]] = {}
+    for number, outcome in outcomes.items():
+        by_label.setdefault(outcome.label, []).append(number)
+    if len(by_label) > 1:
+        sentences = (
+            Text("{word}: {items}.", word=label, items=labels.format_item_numbers(numbers, list(outcomes)))
+            for label, numbers in by_label.items()
+        )
+        return join_sentences(*sentences)
+    if len(outcomes) == 2:
+        return Text("This outcome applies to both items.")
+    return Text("This outcome applies to all {n} items.", n=len(outcomes))
