@@ -16,7 +16,7 @@ from bot.framework.events import Event
 from bot.framework.payloads import is_undo
 from bot.framework.summaries import BEGINNING_OF_TIME, SummaryContext
 from bot.frozen import frozen
-from bot.i18n import LazyText, Text, verbatim_text
+from bot.i18n import LazyText, Text, to_text, verbatim_text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Reply, Request, RequestSource, SystemActor, UserLocale
 from bot.models.members import CallerInfo, GroupProfile, MemberAccess, PersonProfile, resolve_locale
@@ -232,9 +232,11 @@ class CommandContext(Generic[T]):
         is_verbatim = isinstance(text, Text) and text.source == verbatim_text("").source
         return remove_isolates(formatted) if is_verbatim else formatted
 
-    def localize_optional(self, text: str) -> str | None:
-        """Format a text that a person wrote as `localize` does, or return None if it is empty."""
-        return self.localize(verbatim_text(text)) or None
+    def localize_optional(self, text: LazyText | str | None) -> str | None:
+        """Format a message, or a text that a person wrote, as `localize` does. Return None if there is none."""
+        if text is None:
+            return None
+        return self.localize(to_text(text)) or None
 
     def emit_event(self, event: Event) -> list[LazyText]:
         """Call every feature's listener for an event, in this transaction.

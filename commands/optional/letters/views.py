@@ -13,10 +13,10 @@ from bot.i18n import Bold, LazyText, Text
 from bot.models.delivery_log import Speed
 from bot.rendering.phrases import (
     join_lines,
+    join_sentences,
 )
 from commands.optional.letters.commands import VerifySignature
 from commands.polls.commands import ShowPoll, SigningCapacityChoice, SignLetter
-from commands.polls.views import labels
 from commands.polls.views.open_letter import make_sign_button
 from storage.polls.polls import Poll
 
@@ -58,7 +58,7 @@ def render_letter_signed(poll: Poll, organization: str, *, is_confirmed: bool) -
         " organisation’s email domain."
     )
     unconfirmed = (Paragraph(verification_notice),) if organization and not is_confirmed else ()
-    return Paragraph(labels.join_sentences(text, edit_notice)), *unconfirmed, ButtonRow((withdraw_button,))
+    return Paragraph(join_sentences(text, edit_notice)), *unconfirmed, ButtonRow((withdraw_button,))
 
 
 def render_signature_withdrawn(organization: str, undo: Sequence[Button]) -> tuple[Block, ...]:

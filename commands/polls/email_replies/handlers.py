@@ -16,7 +16,7 @@ from bot.framework.calls import unparsed
 from bot.framework.events import FirstCommandUsed
 from bot.framework.joining import is_first_change_in_group
 from bot.framework.router import CommandRouter
-from bot.i18n import Text, verbatim_text
+from bot.i18n import LazyText, Text, verbatim_text
 from bot.i18n.input_words import list_all_input_languages, make_keyword_set, use_input_languages
 from bot.models.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
 from bot.models.auth import NEW_LINK_DELAY_AFTER_REVOCATION, AuthLevel
@@ -86,14 +86,17 @@ def show_poll_text_for_email(ctx: Context, command: ShowPollTextForEmail) -> Rep
     notices = format_ai_notices(disclosures.summarize_poll(ctx.tx, poll.id).ai_use)
     text = views.render_poll_text(poll, _list_items(ctx, poll), command.max_words, allow_links=not is_invited)
     is_asked = poll.voter is not None and poll.voter.participant_number != poll.proposer_number and not poll.has_voted
+    request = None
     if is_asked and (proposer := polls.get_proposer_name(ctx.tx, poll)):
-        text = (Heading(Text("{name} asks for your vote.", name=proposer)), *text)
-    return Reply((*map(Paragraph, notices), *text, voting.render_voting_facts(ctx.tx, poll)))
+        request = Heading(Text("{name} asks for your vote.", name=proposer))
+    return Reply.from_parts(notices, request, text, voting.render_voting_facts(ctx.tx, poll))
 
 
 def _list_items(ctx: Context, poll: Poll) -> Sequence[Poll]:
     """List a poll's items with the caller's votes."""
-    return polls.list_poll_items(ctx.tx, poll.id, ctx.person.id) if poll.item_count else ()
+    if not poll.item_count:
+        return ()
+    return polls.list_poll_items(ctx.tx, poll.id, ctx.person.id)
 
 
 # Replies to a personal email
@@ -112,7 +115,7 @@ def receive_reply(ctx: Context, command: ReceiveReply) -> Reply:
         return Reply(())
     reply, is_counted = _process_reply(_make_account_context(ctx, email.account), email, command)
     if command.files:
-        reply = replace(reply, blocks=(*reply.blocks, Paragraph(Text("Attachments are ignored."))))
+        reply = reply.followed_by(Text("Attachments are ignored."))
     if (
         is_counted
         or sent_emails.count_responses_since(ctx.tx, email.account, ctx.now - DAY) < MAX_DAILY_RESPONSES_PER_PERSON
@@ -145,6 +148,11 @@ def _process_reply(ctx: Context, email: TrackedEmail, command: ReceiveReply) -> 
         if parsed is None or command.indirect:
             return views.render_unclear_vote_response(poll, text), False
     choice, reason = parsed
+    return _process_vote(ctx, email, poll, choice, reason)
+
+
+def _process_vote(ctx: Context, email: TrackedEmail, poll: Poll, choice: str, reason: str) -> tuple[Reply, bool]:
+    """Count a clear vote, unless it would change an earlier one or the email lacked the poll's full text."""
     if poll.voter is not None and (poll.has_voted or any(item.has_voted for item in _list_items(ctx, poll))):
         if choice == poll.voter.choice and reason in ("", poll.voter.reason):
             return views.render_vote_counted(poll, choice, poll.voter.reason, ""), False
@@ -258,7 +266,9 @@ def receive_mailing_list_comment(ctx: Context, command: ReceiveMailingListCommen
     email = _get_sent_email(ctx, command)
     web = ctx.web_links
     assert web is not None, "inbound email requires web links"
-    accounts = web.list_accounts_by_email(tx, command.sender) if command.sender else ()
+    accounts: Sequence[AccountRef] = ()
+    if command.sender:
+        accounts = web.list_accounts_by_email(tx, command.sender)
     account = accounts[0] if accounts else AccountRef.from_email_account_key(ctx.generate_key())
     list_context = tx.load_caller_info(account, ctx.request.channel, None)
     person_id = list_context.person.id if list_context.person else None
@@ -297,20 +307,15 @@ def customize_reply_form(ctx: Context, arguments: Mapping[str, Any], form: Form)
     choices = tuple(
         Suggestion(choice, voting.format_email_choice(poll, choice)) for choice in voting.list_email_vote_choices(poll)
     )
-    poll_texts = (
-        views.list_poll_paragraphs(poll, _list_items(ctx, poll))
-        if ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
-        else ()
-    )
+    hint: LazyText = Text("You replied by email, but your vote has not been counted yet.")
+    if ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
+        hint = join_lines(*views.list_poll_paragraphs(poll, _list_items(ctx, poll)), hint)
     fields = (
         FormField(
             "choice",
             Text("Your vote"),
             FieldType.RADIO,
-            hint=join_lines(
-                *map(verbatim_text, poll_texts),
-                Text("You replied by email, but your vote has not been counted yet."),
-            ),
+            hint=hint,
             value=arguments.get("choice", ""),
             choices=choices,
         ),

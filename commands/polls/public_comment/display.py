@@ -56,7 +56,7 @@ def _render_signatories(ctx: Context, details: PollDetails) -> Iterable[Block]:
             ButtonRow(
                 (
                     open_letter.make_sign_button(poll),
-                    *open_letter.make_withdraw_signature_buttons(poll, has_signed=has_signed),
+                    open_letter.make_withdraw_signature_button(poll) if has_signed else None,
                 )
             ),
         )

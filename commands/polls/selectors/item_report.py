@@ -17,8 +17,6 @@ def render_item_list(ctx: Context, parent: Poll, page: int) -> tuple[Block, ...]
     items = polls.list_poll_items(tx, parent.id, ctx.person.id)
     labels = {number: outcome.label for number, outcome in get_item_outcomes(tx, parent).items()}
     page_items = [(item, labels.get(item.item_number)) for item in items[start : start + views.ITEMS_PER_PAGE]]
-    return (
-        views.render_item_page(parent, page_items, page, has_more=len(items) > start + views.ITEMS_PER_PAGE)
-        if page_items
-        else ()
-    )
+    if not page_items:
+        return ()
+    return views.render_item_page(parent, page_items, page, has_more=len(items) > start + views.ITEMS_PER_PAGE)

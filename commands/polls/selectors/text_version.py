@@ -33,13 +33,18 @@ def describe_edits_since_vote(ctx: Context, poll: Poll) -> list[LazyText]:
     if voter is None:
         return []
     if poll.visibility == VoteVisibility.SECRET:
-        # It is not known who voted before an edit, so everyone is told.
-        if not poll.has_voted:
-            return describe_edits(ctx, poll, 0, is_counted=False) if poll.edited_at else []
-        if poll.corrected_at is None or ctx.now - poll.corrected_at > NEWS_PERIOD:
-            return []
-        changes = [
-            change for change in poll_changes.list_changes(ctx.tx, poll.id) if change.kind == PollChangeKind.CORRECTED
-        ]
-        return edits.format_edits_since(changes, 0, vote_counts=True)
-    return describe_edits(ctx, poll, voter.changed_seq, is_counted=poll.has_voted) if voter.changed_seq else []
+        return _describe_edits_to_secret_ballot(ctx, poll, has_voted=poll.has_voted)
+    if voter.changed_seq is None:
+        return []
+    return describe_edits(ctx, poll, voter.changed_seq, is_counted=poll.has_voted)
+
+
+def _describe_edits_to_secret_ballot(ctx: Context, poll: Poll, *, has_voted: bool) -> list[LazyText]:
+    """Describe the edits to everyone, because it is not known who voted before them."""
+    if not has_voted and poll.edited_at:
+        return describe_edits(ctx, poll, 0, is_counted=False)
+    if has_voted and poll.corrected_at and ctx.now - poll.corrected_at <= NEWS_PERIOD:
+        changes = poll_changes.list_changes(ctx.tx, poll.id)
+        corrections = [change for change in changes if change.kind == PollChangeKind.CORRECTED]
+        return edits.format_edits_since(corrections, 0, vote_counts=True)
+    return []

@@ -6,9 +6,8 @@ from collections.abc import Iterable, Sequence
 
 from bot.blocks import Block, FieldList, Paragraph
 from bot.i18n import LazyText, Plural, Text, join_and, verbatim_text
-from bot.rendering.phrases import format_name_or_placeholder
+from bot.rendering.phrases import format_name_or_placeholder, join_sentences
 from commands.polls.models import CallerVote, PollDetails
-from commands.polls.views import labels
 from storage.polls.alternates import Recusal
 from storage.polls.ballots import NamedVote, RollMember
 from storage.polls.states import ExclusionReason
@@ -49,7 +48,7 @@ def render_recusal_and_interest_summary(details: PollDetails) -> Iterable[Block]
     for giver, taker in details.reassigned_from_to_names:
         sentences.append(Text("{actor} reassigned this poll to {assignee}.", actor=giver, assignee=taker))
     if sentences:
-        yield Paragraph(labels.join_sentences(*sentences))
+        yield Paragraph(join_sentences(*sentences))
 
 
 # Voter roll

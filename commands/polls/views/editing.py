@@ -30,7 +30,7 @@ def render_edit(edited: PollEdited | OptionsAdded | OptionsRemoved, command: Edi
     poll = edited.poll
     summary = verbatim_text(poll.question) if command.quorum is None else format_current_quorum(poll)
     if command.max_:
-        summary = join_sentences(summary, *labels.format_choice_limit(poll))
+        summary = join_sentences(summary, labels.format_choice_limit(poll))
     return Reply.from_parts(
         StatusLine(Text("Updated:"), summary),
         _render_affected_voters(poll, edited.voters, were_kept=edited.is_correction),

@@ -8,8 +8,8 @@ from typing import Final
 from bot.blocks import Block, Paragraph, StatusLine
 from bot.i18n import LazyText, RelativeTime, ShortDay, Text, join_and
 from bot.models.polls.edits import PollEdit
-from bot.rendering.phrases import format_hiding_notice, format_name_or_placeholder, join_lines
-from commands.polls.views.labels import format_option, join_sentences
+from bot.rendering.phrases import format_hiding_notice, format_name_or_placeholder, join_lines, join_sentences
+from commands.polls.views.labels import format_option
 from storage.polls.poll_changes import PollChange
 from storage.polls.states import PollChangeKind
 

@@ -94,16 +94,7 @@ def make_sign_button(poll: Poll) -> Button:
     return button_for(Text("Sign"), partial(SignLetter, poll=poll, hash=poll.current_text_digest), poll.group_id)
 
 
-def make_withdraw_signature_buttons(poll: Poll, *, has_signed: bool) -> tuple[Button, ...]:
-    """Return a button that withdraws the caller's signature, or nothing if they have not signed."""
-    return (
-        (
-            button_for(
-                Text("Withdraw signature"),
-                partial(SignLetter, poll=poll, capacity=SigningCapacityChoice.WITHDRAW),
-                poll.group_id,
-            ),
-        )
-        if has_signed
-        else ()
-    )
+def make_withdraw_signature_button(poll: Poll) -> Button:
+    """Build a button that withdraws the caller's signature."""
+    withdraw = partial(SignLetter, poll=poll, capacity=SigningCapacityChoice.WITHDRAW)
+    return button_for(Text("Withdraw signature"), withdraw, poll.group_id)

@@ -81,8 +81,10 @@ def _describe_vote(posted: PollPosted) -> LazyText:
         lines.append(Text("Repeats {recurrence}.", recurrence=posted.series.describe(posted.series.first_day)))
     if poll.is_check_in:
         lines.append(CHECK_IN_DECIDES_NOTHING_NOTICE)
-    lines += labels.format_choice_limit(poll)
-    lines += format_slot_before_deadline_warning(poll, poll.closes_at)
+    if limit := labels.format_choice_limit(poll):
+        lines.append(limit)
+    if warning := format_slot_before_deadline_warning(poll, poll.closes_at):
+        lines.append(warning)
     if reduction := posted.quorum_reduction:
         full = Text("The full quorum of {n} applies because the voting period is short.", n=reduction.full_quorum)
         lines[-1] = join_sentences(lines[-1], full)

@@ -9,10 +9,14 @@ from datetime import datetime
 from bot.blocks import Quote, Tone
 from bot.i18n import LazyText, ShortDateTime, ShortDay, Text, join_and, verbatim_text
 from bot.rendering import phrases
-from bot.rendering.phrases import format_name_or_placeholder, format_participant, format_text_or_erased_placeholder
+from bot.rendering.phrases import (
+    format_name_or_placeholder,
+    format_participant,
+    format_text_or_erased_placeholder,
+    join_sentences,
+)
 from commands.polls.models import PollOutcome
 from commands.polls.rules.consensus_levels import is_adopting_designation
-from commands.polls.views import labels
 from commands.polls.views.consensus_levels import format_consensus_level
 from storage.decisions.appeals import AppealCase, AppealStatus
 from storage.decisions.decisions import Decision, DecisionStatus
@@ -154,7 +158,7 @@ def add_multipart_determination(
     text = outcome.explanation
     # Otherwise later determinations would be attributed to the wrong person.
     if all(item.rationale == rationale for item in item_outcomes if item.decision_short_id):
-        text = labels.join_sentences(text, _format_determined_by(decision))
+        text = join_sentences(text, _format_determined_by(decision))
     return replace(outcome, explanation=text, consensus_level_summary=levels, rationale=rationale)
 
 
@@ -190,7 +194,7 @@ def _format_determined_by(decision: Decision) -> LazyText:
         sentence = Text("No objections were raised by {day}.", day=ShortDay(decision.decided_at))
     if until is None:
         return sentence
-    return labels.join_sentences(sentence, Text("This outcome can be challenged until {until}.", until=ShortDay(until)))
+    return join_sentences(sentence, Text("This outcome can be challenged until {until}.", until=ShortDay(until)))
 
 
 def _format_appeal_status(decision: Decision, appeal: AppealCase, supporter_count: int) -> LazyText:

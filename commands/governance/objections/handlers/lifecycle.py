@@ -200,12 +200,12 @@ def raise_objection(ctx: Context, command: RaiseObjection) -> Reply:
         guests.disable_links_if_guest(ctx, raw) for raw in (command.text, command.resolve, command.organisation)
     )
     is_vote = kind is ObjectionKind.OBJECTION and voting.is_objection_a_vote(poll)
-    vote_notices = () if is_vote else voting.format_objector_vote(poll)
+    vote_notice = None if is_vote else voting.format_objector_vote(poll)
     if is_vote and voting.does_objection_replace_vote(poll):
         # The form has already said so, and objecting to an item is the usual exception to "Agree to all".
         if ctx.is_typed_command and not command.confirmed and not poll.item_number:
             raise _replace_vote_error()
-        vote_notices = (Text("Your objection has replaced your earlier vote."),)
+        vote_notice = Text("Your objection has replaced your earlier vote.")
     is_new = reclaims_vote or (is_vote and not voting.has_caller_voted_object(poll))
     if not is_new and (reply := _maintain_if_repeated(ctx, earlier, text, remedy, command.opinion or "", organization)):
         return reply
@@ -233,7 +233,7 @@ def raise_objection(ctx: Context, command: RaiseObjection) -> Reply:
         remedy,
         request,
         delays_outcome=not poll.is_open_call and determination.is_determined_by_person(poll),
-        vote_notices=vote_notices,
+        vote_notice=vote_notice,
     )
     return Reply(posted, undo_button=cards.make_withdraw_button(poll, key), list_item=_make_list_item(ctx, key))
 
@@ -531,8 +531,8 @@ def support_objection(ctx: Context, command: SupportObjection) -> Reply:
     audit.log_event(ctx, "objection.supported", objection)
     objections.set_support(ctx.tx, objection.id, ctx.membership.participant_number)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    notices = voting.format_objector_vote(poll) if is_objection else ()
-    return Reply((Paragraph(Text("Your support for this objection has been recorded.")), *map(Paragraph, notices)))
+    notice = voting.format_objector_vote(poll) if is_objection else None
+    return Reply.from_parts(Text("Your support for this objection has been recorded."), notice)
 
 
 def customize_response_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:

@@ -188,12 +188,12 @@ def render_posting_confirmation(
     remedy: str,
     request: LazyText,
     *,
-    vote_notices: Sequence[LazyText],
+    vote_notice: LazyText | None,
     delays_outcome: bool = False,
 ) -> tuple[Block, ...]:
     """Render the confirmation of an objection or comment, with buttons to edit and withdraw it.
 
-    `request` says who is asked to respond. `vote_notices` say
+    `request` says who is asked to respond. `vote_notice` says
     what an objection means for its author's vote. `delays_outcome` says that the outcome is
     determined by a person, who has to wait for the response to a comment.
     """
@@ -203,7 +203,7 @@ def render_posting_confirmation(
     elif kind is ObjectionKind.COMMENT:
         text = text if poll.is_open_call else join_lines(text, Text("A comment does not block the proposal."))
     else:
-        text = join_lines(text, *vote_notices)
+        text = join_lines(text, vote_notice)
     if remedy:
         text = join_lines(text, _format_remedy(verbatim_text(remedy), poll.item_number))
     edit = button_for(Text("Edit"), partial(RaiseObjection, poll=poll, kind=kind), poll.group_id)

@@ -8,10 +8,10 @@ from bot.models.interactions import UserLocale
 from bot.models.polls.poll_rules import PollRules, RollSize, sum_roll_sizes
 from bot.models.polls.results import BallotCount
 from bot.rendering.formatter import format_plain_text
+from bot.rendering.phrases import join_sentences
 from commands.polls.rules.counting import count_poll
 from commands.polls.rules.quorum import count_quorum
 from commands.polls.views.decision_rule import describe_decision_rule, format_silence_notice, summarize_decision_rule
-from commands.polls.views.labels import join_sentences
 
 ROLL = (RollSize("government", 6, 6), RollSize("business", 2, 2))
 
