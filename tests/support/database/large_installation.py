@@ -9,7 +9,7 @@ import sqlalchemy as sa
 from sqlmodel import AutoString
 
 from storage.account.delivery_log import DeliveryLogEntry
-from storage.db.base import get_table
+from storage.db.base import SerializedAddress, get_table
 from storage.db.database import Database
 from storage.db.registry import metadata
 from storage.engine.outbox import JobRow, OutboxRow
@@ -78,7 +78,9 @@ def _needs_unique_suffix(column: sa.Column[Any]) -> bool:
     constraints += [candidate for candidate in column.table.indexes if candidate.unique]
     for constraint in constraints:
         text_columns = [
-            candidate for candidate in constraint.columns if isinstance(candidate.type, sa.String | AutoString)
+            candidate
+            for candidate in constraint.columns
+            if isinstance(candidate.type, sa.String | AutoString | SerializedAddress)
         ]
         if text_columns and text_columns[-1] is column and not any(map(_is_id, constraint.columns)):
             return True
