@@ -112,7 +112,7 @@ def _post_on_list(tx: UnitOfWork, now: datetime) -> None:
     """Record the last poll as posted to a mailing list, where anyone can reply to it."""
     poll = polls.find_by_number(tx, 1, POLLS, None)
     assert poll is not None
-    groups.add_channel(tx, poll.group_id, str(ChannelRef("web", "", LIST_ADDRESS)), now)
+    groups.add_channel(tx, poll.group_id, ChannelRef("web", "", LIST_ADDRESS), now)
     tx.save_sent_email(TrackedEmail(POST_ID, AccountRef("web", "", LIST_ADDRESS), (poll.key,), "", now, poll.closes_at))
 
 

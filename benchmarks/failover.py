@@ -31,7 +31,7 @@ from storage.account import linking
 from storage.action_items import ActionItem
 from storage.audit import AuditEntry
 from storage.db.database import Database
-from storage.engine.outbox import OutboxRow, OutboxState
+from storage.engine.outbox import OutboxEntry, OutboxState
 from storage.groups import groups
 from storage.groups.tables import GroupChannel
 from storage.members import people
@@ -119,7 +119,7 @@ async def _play_year_and_copy(folder: Path, target_url: str, accounts: Sequence[
             linking.set_preferred_account(tx, person_id, account)
         console = tx.get_one(GroupChannel, str(make_console_channel("ana", MAIN_CHANNEL)))
         for channel in CHANNELS:
-            groups.add_channel(tx, console.group_id, str(channel), now)
+            groups.add_channel(tx, console.group_id, channel, now)
         # No instance serves the console, so replies would wait in vain for its cards.
         groups.remove_channel(tx, console.group_id, console.address)
 
@@ -262,10 +262,10 @@ class _LoadBalancer:
 async def _wait_for_deliveries(url: str) -> None:
     """Wait until no message for Slack or Discord is due or being sent."""
     engine = Database(url).engine
-    unsent = select(OutboxRow).where(
-        col(OutboxRow.platform).in_(("slack", "discord")),
-        col(OutboxRow.state).in_((OutboxState.PENDING, OutboxState.SENDING)),
-        OutboxRow.not_before < SystemClock().now() + timedelta(seconds=DELIVERY_TIMEOUT_SECONDS),
+    unsent = select(OutboxEntry).where(
+        col(OutboxEntry.platform).in_(("slack", "discord")),
+        col(OutboxEntry.state).in_((OutboxState.PENDING, OutboxState.SENDING)),
+        OutboxEntry.not_before < SystemClock().now() + timedelta(seconds=DELIVERY_TIMEOUT_SECONDS),
     )
     async with asyncio.timeout(DELIVERY_TIMEOUT_SECONDS):
         while True:

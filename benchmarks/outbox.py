@@ -69,7 +69,7 @@ def _queue_daily_messages(tx: UnitOfWork, count: int) -> None:
     poll = polls.find_by_id(tx, 1)
     assert poll is not None
     for number in range(count):
-        address = str(ChannelRef.for_private_conversation(make_console_account(format_voter_name(number))))
+        address = ChannelRef.for_private_conversation(make_console_account(format_voter_name(number)))
         outbox.enqueue_card(tx, POLL_CARD_KIND, poll.key, address, START, QueuePriority.LOW)
 
 

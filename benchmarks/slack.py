@@ -23,7 +23,7 @@ from benchmarks.measure import Measurement, Throughput, compare_throughput, comp
 from benchmarks.slack_load import SlackLoad, create_voters
 from bot.addresses import AccountRef, ChannelRef
 from storage.db.base import get_table
-from storage.engine.outbox import JobRow
+from storage.engine.outbox import JobEntry
 from storage.groups import groups
 from storage.groups.tables import Account
 from storage.session import UnitOfWork
@@ -115,8 +115,8 @@ async def _prepare_database(folder: Path) -> None:
 
     def move_to_slack(tx: UnitOfWork) -> None:
         tx.add(Account(ref=AccountRef("slack", "T1", COORDINATOR), person_id=1))
-        groups.add_channel(tx, 1, str(ChannelRef("slack", "T1", LARGE_CHANNEL)), group.clock.now())
-        tx.exec(sa.delete(get_table(JobRow)))
+        groups.add_channel(tx, 1, ChannelRef("slack", "T1", LARGE_CHANNEL), group.clock.now())
+        tx.exec(sa.delete(get_table(JobEntry)))
 
     await group.app.store.write(move_to_slack)
     await group.app.close()

@@ -15,7 +15,7 @@ from benchmarks.measure import Measurement, Timings, compare_timings
 from bot.dates.recurrence import Recurrence
 from bot.dates.series import Series
 from storage.db.base import get_table
-from storage.engine.outbox import JobRow
+from storage.engine.outbox import JobEntry
 from storage.reminders import AudienceKind, Reminder
 from storage.session import UnitOfWork
 from tests.support.harness import START
@@ -82,7 +82,7 @@ def _insert_reminders(tx: UnitOfWork, begin: int, end: int) -> None:
             }
         )
     tx.exec(sa.insert(Reminder), params=reminders)
-    tx.exec(sa.insert(JobRow), params=jobs)
+    tx.exec(sa.insert(JobEntry), params=jobs)
 
 
 async def _time_next_due(group: BenchGroup) -> Timings:

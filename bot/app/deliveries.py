@@ -117,7 +117,7 @@ def _to_json(entry: NamedNotification) -> dict[str, str | None]:
         "item": notification.short_id or None,
         "person": entry.person_name or None,
         "group": entry.group_name or None,
-        "platform": notification.address.partition(":")[0] or None,
+        "platform": notification.address.platform if notification.address else None,
         **{name: time.isoformat().replace("+00:00", "Z") if time else None for name, time in times.items()},
     }
 

@@ -77,4 +77,4 @@ def _make_draft(ctx: CommandContext[T], prepared: PreparedCommand[T], error: Mem
     if prepared.is_form_requested:
         arguments[OPEN_FORM_FLAG] = "yes"
     saved_at = max(ctx.now, error.keep_command_until or ctx.now)
-    return Draft(str(ctx.account), prepared.signature.path, arguments, saved_at)
+    return Draft(ctx.account, prepared.signature.path, arguments, saved_at)

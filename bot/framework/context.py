@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 from typing import TYPE_CHECKING, Generic, Protocol
 
-from bot.addresses import AccountRef
+from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button
 from bot.errors import permission_denied_error
 from bot.framework.buttons import ButtonValues
@@ -277,6 +277,6 @@ class MessageContext(Generic[T]):
     now: datetime
     subject: str
     """The key of the entity that the message is about."""
-    address: str
-    """The destination, as `str(ChannelRef)`."""
+    address: ChannelRef
+    """The destination."""
     registry: Registry[T]

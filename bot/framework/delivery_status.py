@@ -111,7 +111,7 @@ class _DeliveryTracker:
         self.in_channels: list[QueuedMessage] = []
         self._private: list[QueuedMessage] = []
         for message in dict.fromkeys(messages):
-            channel = ChannelRef.parse(message.address)
+            channel = message.address
             if message.due_at > started_at or channel.is_platform_role or channel.is_scheduled_events:
                 continue
             if channel.is_private:
@@ -128,7 +128,7 @@ class _DeliveryTracker:
         outages = [
             outage
             for outage in tx.list_outages()
-            if any(message.address.startswith(outage.address_prefix) for message in self.in_channels + self._private)
+            if any(outage.affects(message.address) for message in self.in_channels + self._private)
         ]
         pending = {}
         for message in self.in_channels:
@@ -186,9 +186,7 @@ def add_undelivered_notes(
     waiting = {delivery.address: delivery for delivery in pending if delivery.address not in failures}
     needs_correction = bool(pending) and none_posted and any(map(_says_posted, reply.blocks))
     notes = [
-        explain_delivery_failure(
-            reason, ChannelRef.parse(address), capabilities, is_dead_letter=address in dead_letters
-        )
+        explain_delivery_failure(reason, address, capabilities, is_dead_letter=address in dead_letters)
         for address, reason in failures.items()
     ]
     # A short delay is mentioned only if the reply would have said "Posted".
@@ -308,7 +306,7 @@ def can_be_posted_again(failure_reason: str, *, is_dead_letter: bool) -> bool:
 
 
 def _find_outage(delivery: PendingDelivery, outages: Iterable[OutageStatus]) -> OutageStatus | None:
-    return next((outage for outage in outages if delivery.address.startswith(outage.address_prefix)), None)
+    return next((outage for outage in outages if outage.affects(delivery.address)), None)
 
 
 def _format_outage_note(outage: OutageStatus, now: datetime) -> Text:
@@ -320,7 +318,7 @@ def _format_outage_note(outage: OutageStatus, now: datetime) -> Text:
 
 
 def _format_delay_note(delivery: PendingDelivery, now: datetime) -> Text:
-    channel = ChannelRef.parse(delivery.address)
+    channel = delivery.address
     if delivery.retry_at is None or delivery.retry_at <= now:
         return Text("The message is being sent to {channel}.", channel=channel)
     problem = Text("The message has not yet been delivered to {channel}.", channel=channel)

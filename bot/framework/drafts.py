@@ -71,7 +71,7 @@ def save_draft(
     """
     key = ctx.request.draft_key or ctx.generate_key()
     values = make_draft_values(ctx.request, signature, arguments) | dict(hidden_values)
-    ctx.tx.save_draft(key, Draft(str(ctx.request.actor), signature.path, values), ctx.now)
+    ctx.tx.save_draft(key, Draft(ctx.request.account_or_none, signature.path, values), ctx.now)
     return key
 
 
@@ -163,7 +163,7 @@ async def restore_request_from_draft(store: Store[RequestOperations], request: R
         CommandError: The draft has expired or belongs to another user.
     """
     key = request.draft_key or request.arguments.get("draft", "")
-    draft = await store.read(lambda tx: tx.find_draft(key, str(request.actor), now))
+    draft = await store.read(lambda tx: tx.find_draft(key, request.account_or_none, now))
     if draft is None:
         raise draft_expired_error(request.path)
     return (
@@ -212,7 +212,7 @@ def save_last_undo_button(ctx: CommandContext[T], reply: Reply) -> None:
     if button is not None and (UNDO_FLAG, "yes") in button.values:
         # The stored reply names the change. A copy of its text would escape erasure.
         values["request"] = ctx.request.id
-    account = str(ctx.account)
+    account = ctx.account
     key = _make_undo_key(account, ctx.group_or_none.id if ctx.group_or_none else None)
     ctx.tx.save_draft(key, Draft(account, "undo", values), ctx.now)
 
@@ -234,7 +234,7 @@ def find_last_change(ctx: CommandContext[T], group_ids: tuple[int | None, ...]) 
         ctx: The caller's context.
         group_ids: The groups to consider, with None for changes outside any group. The earlier group wins a tie.
     """
-    account = str(ctx.account)
+    account = ctx.account
     keys = [_make_undo_key(account, group_id) for group_id in group_ids]
     drafts = [draft for key in keys if (draft := ctx.tx.find_draft(key, account, ctx.now))]
     if not drafts:
@@ -252,7 +252,7 @@ def _summarize_reply(reply: Reply) -> tuple[Block, ...]:
     return tuple(block for block in above if isinstance(block, StatusLine | Paragraph))
 
 
-def _make_undo_key(account: str, group_id: int | None) -> str:
+def _make_undo_key(account: AccountRef, group_id: int | None) -> str:
     return f"undo {account} {group_id}"
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 from datetime import datetime
 from enum import StrEnum
 
+from bot.addresses import ChannelRef
 from bot.frozen import frozen
 from bot.models.interactions import Reply
 
@@ -46,7 +47,7 @@ class GroupClosing(Event):
 class ChannelAdded(Event):
     """The event that a channel was added to the group. Features post their current cards there."""
 
-    channel_address: str
+    channel_address: ChannelRef
 
 
 @frozen

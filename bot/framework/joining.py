@@ -67,7 +67,7 @@ def resume_after_join(ctx: CommandContext[T]) -> Reply | None:
         Its reply, or None if there is no such command or its draft has expired.
     """
     key = ctx.request.arguments.get(NEXT_DRAFT_ARGUMENT, "")
-    draft = ctx.tx.find_draft(key, str(ctx.account), ctx.now) if key else None
+    draft = ctx.tx.find_draft(key, ctx.account, ctx.now) if key else None
     if draft is None:
         return None
     secret_params = drafts.list_secret_param_names(get_signature(ctx.registry.commands[draft.path].command))
@@ -83,7 +83,7 @@ def defer_attempted_command(ctx: CommandContext[T]) -> LazyText | None:
         The notice for the caller, or None if nothing was kept: there is no draft, the command has a secret
             argument, or too many are kept already.
     """
-    draft = ctx.tx.find_draft(ctx.request.arguments.get(NEXT_DRAFT_ARGUMENT, ""), str(ctx.account), ctx.now)
+    draft = ctx.tx.find_draft(ctx.request.arguments.get(NEXT_DRAFT_ARGUMENT, ""), ctx.account, ctx.now)
     if draft is None or JOIN_SECRET_ARGUMENT in ctx.request.arguments or not defer_draft_until_approved(ctx, draft):
         return None
     return ctx.registry.commands[draft.path].join_prompt.awaiting_approval_notice
@@ -113,7 +113,7 @@ def run_deferred_commands(ctx: CommandContext[T], accounts: Iterable[AccountRef]
         channel = ChannelRef.for_private_conversation(account)
         request = Request(ctx.request.id, account, channel, RequestSource.FORM, platform_info=PlatformInfo())
         for key in _list_deferred_keys(ctx, account):
-            draft = ctx.tx.find_draft(key, str(account), ctx.now)
+            draft = ctx.tx.find_draft(key, account, ctx.now)
             if draft is None:
                 break
             ctx.tx.save_draft(key, draft, _EXPIRED)

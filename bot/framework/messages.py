@@ -6,7 +6,6 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.addresses import ChannelRef
 from bot.framework import outage_summary
 from bot.framework.context import MessageContext
 from bot.framework.registry import Registry
@@ -26,7 +25,7 @@ def render_message(tx: T, registry: Registry[T], message: OutboxMessage, now: da
     """
     context = MessageContext(tx=tx, now=now, subject=message.subject, address=message.address, registry=registry)
     message_type = None if message.kind == OUTAGE_SUMMARY_KIND else registry.messages[message.kind]
-    if ChannelRef.parse(message.address).is_mailing_list and (
+    if message.address.is_mailing_list and (
         (message_type and not message_type.is_sent_to_mailing_lists) or tx.is_mailing_list_paused(message.address, now)
     ):
         return None

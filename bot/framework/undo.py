@@ -76,7 +76,7 @@ def make_undo_buttons(ctx: CommandContext[T], command: type[Command], state: obj
     key = ctx.generate_key()
     adapter = _get_state_adapter(ctx.registry.commands[command.path].undo)
     values = {"state": adapter.dump_json(state, warnings="error").decode()}
-    ctx.tx.save_draft(key, Draft(str(ctx.account), _UNDO_PATH_PREFIX + command.path, values), ctx.now)
+    ctx.tx.save_draft(key, Draft(ctx.account, _UNDO_PATH_PREFIX + command.path, values), ctx.now)
     return make_undo_buttons_for_path("undo", (*ctx.group.button_values, ("step", key)))
 
 
@@ -95,7 +95,7 @@ def execute_undo(ctx: CommandContext[T], draft_key: str) -> Reply:
     Raises:
         CommandError: The undo period is over, it was undone already, or the caller has lost the permission.
     """
-    draft = ctx.tx.find_draft(draft_key, str(ctx.account), ctx.now)
+    draft = ctx.tx.find_draft(draft_key, ctx.account, ctx.now)
     if (
         draft is None
         or not draft.path.startswith(_UNDO_PATH_PREFIX)

@@ -115,7 +115,7 @@ class MemberSync(Generic[T]):
         while await self._store.read(lambda tx: tx.is_member_sync_due(platform, now())):
             if requests := await self._store.write(lambda tx: tx.claim_sync_requests(platform, now())):
                 results = [await self._sync(request) for request in requests]
-                await self._record_result(str(requests[0].channel), is_complete=all(results))
+                await self._record_result(requests[0].channel, is_complete=all(results))
 
     async def refresh_account_status(self, account: AccountRef, skip_workspace: str | None) -> bool:
         """Ask the platform whether an account has returned or has lost a role, before its request is handled.
@@ -140,12 +140,12 @@ class MemberSync(Generic[T]):
                 await asyncio.wait_for(self._sync(request), ACCOUNT_STATUS_TIMEOUT_SECONDS)
         return bool(requests)
 
-    async def _record_result(self, address: str, *, is_complete: bool) -> None:
+    async def _record_result(self, address: ChannelRef, *, is_complete: bool) -> None:
         if is_complete:
             await self._store.write(lambda tx: tx.finish_channel_sync(address))
         else:
             retry_at = self._clock.now() + SYNC_RETRY_DELAY
-            await self._store.write(lambda tx: tx.request_channel_sync(address, retry_at))
+            await self._store.write(lambda tx: tx.request_channel_sync(str(address), retry_at))
 
     async def _sync(self, request: MemberSyncRequest) -> bool:
         """Report the platform's roles and members to the engine, and return whether the answer was complete."""

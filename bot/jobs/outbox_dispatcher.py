@@ -91,15 +91,15 @@ class OutboxDispatcher(Generic[T]):
         self._clock = clock
         self._card_edit_interval = card_edit_interval
         self._timeout_seconds = send_timeout.total_seconds()
-        self._rate_limited: dict[str, datetime] = {}
+        self._rate_limited: dict[ChannelRef, datetime] = {}
         """When each rate-limited channel is free again."""
         self._paused: dict[tuple[str, QueuePriority], datetime] = {}
         """Until when nothing is claimed, by platform and priority."""
         self._outages: dict[str, OutageStatus] = {}
         """Known outages, by address prefix."""
-        self._blocked: dict[str, tuple[datetime, DeliveryFailure]] = {}
+        self._blocked: dict[ChannelRef, tuple[datetime, DeliveryFailure]] = {}
         """Channels in which the bot may not write: the time of the next attempt, and the reason."""
-        self._in_flight: dict[str, dict[str, QueuePriority]] = {platform: {} for platform in gateways}
+        self._in_flight: dict[str, dict[ChannelRef, QueuePriority]] = {platform: {} for platform in gateways}
         """By platform, the channels being sent to. Nothing more is claimed for them, which keeps their order."""
         self._claiming: set[str] = set()
         """Platforms for which messages are being claimed, or whose outage is being probed."""
@@ -221,7 +221,7 @@ class OutboxDispatcher(Generic[T]):
         if not messages:
             return
         priority = messages[0].priority
-        by_channel: dict[str, list[OutboxMessage]] = {}
+        by_channel: dict[ChannelRef, list[OutboxMessage]] = {}
         for message in messages:
             by_channel.setdefault(message.address, []).append(message)
         self._in_flight[platform].update(dict.fromkeys(by_channel, priority))
@@ -230,23 +230,21 @@ class OutboxDispatcher(Generic[T]):
             raise error
         self._pause_on_shared_limit(platform, priority, [*by_channel])
 
-    def _pause_on_shared_limit(self, platform: str, priority: QueuePriority, addresses: Sequence[str]) -> None:
+    def _pause_on_shared_limit(self, platform: str, priority: QueuePriority, addresses: Sequence[ChannelRef]) -> None:
         """Pause this and all lower priorities if enough private conversations of a batch were rate limited.
 
         A private conversation gets too few messages to reach a limit of its own, so many of them reveal a
         limit for the whole platform. Each message would then be rendered in vain.
         """
         limits = [
-            self._rate_limited[address]
-            for address in addresses
-            if address in self._rate_limited and ChannelRef.parse(address).is_private
+            self._rate_limited[address] for address in addresses if address in self._rate_limited and address.is_private
         ]
         if len(limits) >= MIN_LIMITED_CHANNELS_FOR_PLATFORM_PAUSE:
             until = min(*limits, self._clock.now() + MAX_RATE_LIMIT_PAUSE)
             self._paused.update({(platform, other): until for other in QueuePriority if other >= priority})
 
     async def _send_in_order(
-        self, platform: str, address: str, messages: Sequence[OutboxMessage], claimed_at: datetime
+        self, platform: str, address: ChannelRef, messages: Sequence[OutboxMessage], claimed_at: datetime
     ) -> None:
         """Send one channel's messages. A failure does not stop the later ones, but a rate limit does."""
         try:
@@ -270,11 +268,11 @@ class OutboxDispatcher(Generic[T]):
             del self._in_flight[platform][address]
 
     def _get_gateway(self, message: OutboxMessage) -> Gateway:
-        return self._gateways[message.address.partition(":")[0]]
+        return self._gateways[message.address.platform]
 
     def _get_address_prefix(self, message: OutboxMessage) -> str:
         """Return the prefix of all addresses that share an outage with this message."""
-        return self._get_gateway(message).get_outage_address_prefix(ChannelRef.parse(message.address))
+        return self._get_gateway(message).get_outage_address_prefix(message.address)
 
     async def _send_traced(self, platform: str, message: OutboxMessage) -> datetime | None:
         with trace(
@@ -295,7 +293,7 @@ class OutboxDispatcher(Generic[T]):
         """
         started_at = self._clock.now()
         gateway = self._get_gateway(message)
-        channel = ChannelRef.parse(message.address)
+        channel = message.address
         was_sent = False
         try:
             if channel.is_private and isinstance(gateway, ConversationGateway):
@@ -342,8 +340,7 @@ class OutboxDispatcher(Generic[T]):
         outgoing = replace(content, nonce=message.nonce, is_card=is_card, may_be_duplicate=is_uncertain)
         if message.message_ref is not None:
             return await gateway.edit(message.message_ref, outgoing)
-        channel = ChannelRef.parse(message.address)
-        channel = replace(channel, thread=outgoing.thread or channel.thread)
+        channel = replace(message.address, thread=outgoing.thread or message.address.thread)
         if message.first_uncertain_attempt_at is not None:
             try:
                 found = await gateway.find(channel, message.nonce, message.first_uncertain_attempt_at)
@@ -412,6 +409,6 @@ def _can_wait_for_access(message: OutboxMessage, failure: DeliveryFailure) -> bo
     """Return whether a refused message is held until somebody lets the bot write in its channel again."""
     return (
         failure in RECOVERABLE_DELIVERY_FAILURES
-        and not ChannelRef.parse(message.address).is_private
+        and not message.address.is_private
         and message.attempts < _MAX_BLOCKED_ATTEMPTS
     )

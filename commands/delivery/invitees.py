@@ -78,7 +78,7 @@ class Invitee:
     """The invited memberships, by group id."""
     obstacles: Mapping[int, DeliveryReason]
     """Why a group cannot email them, by the ids of the groups that cannot."""
-    outbox_address: str | None = None
+    outbox_address: ChannelRef | None = None
     mailbox_digest: str | None = None
     """None, like the address, if they have no email account or the server has no web interface."""
     emails: Sequence[InviteeEmail] = ()
@@ -127,7 +127,7 @@ def load_invitee(ctx: Context, settings: NotificationSettings) -> Invitee:
     if web is None or account is None:
         return Invitee(settings=settings, members=members, obstacles=dict.fromkeys(members, DeliveryReason.NO_ADDRESS))
     reasons = {key: reach.get_member_reach(tx, key, ctx.now, [person_id])[person_id].reason for key in members}
-    address = str(ChannelRef.for_private_conversation(account))
+    address = ChannelRef.for_private_conversation(account)
     digest = hash_mailbox(web, web.read_email_address(tx, account))
     emails = invitations.list_emails(tx, digest)
     last_email_at = emails[-1].queued_at if emails else None

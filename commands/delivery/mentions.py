@@ -110,7 +110,7 @@ def queue_mention(ctx: Context, notification: Notification, route: MentionRoute)
     """Schedule the group's next post, and return the log entry that the caller must save for it."""
     # With the planners' own priority, the job runs after all those that are already due.
     outbox.schedule_job(ctx.tx, POST_MENTIONS_JOB.kind, str(route.group_id), ctx.now, QueuePriority.LOW)
-    return notification.as_queued("", str(route.channel), ctx.now)
+    return notification.as_queued("", route.channel, ctx.now)
 
 
 def post_mentions(ctx: Context, group: GroupProfile) -> None:
@@ -129,7 +129,7 @@ def post_mentions(ctx: Context, group: GroupProfile) -> None:
         return
     entries = delivery_log.list_unposted_mentions(tx, group.id)
     routes = reach.get_mention_routes(tx, group.id, {entry.person_id for entry in entries if entry.person_id})
-    by_item: dict[tuple[str, str], list[Notification]] = defaultdict(list)
+    by_item: dict[tuple[ChannelRef | None, str], list[Notification]] = defaultdict(list)
     for entry in entries:
         by_item[entry.address, entry.entity_key].append(entry)
     posts: list[list[Notification]] = []
@@ -147,9 +147,9 @@ def post_mentions(ctx: Context, group: GroupProfile) -> None:
     delivery_log.record_undelivered(tx, dropped, ctx.now)
     for post in posts:
         subject = ctx.generate_key()
-        outbox.enqueue_message(
-            tx, notifications.MENTION_POST_KIND, subject, post[0].address, ctx.now, QueuePriority.NORMAL
-        )
+        channel = post[0].address
+        assert channel is not None, "the entries are queued"
+        outbox.enqueue_message(tx, notifications.MENTION_POST_KIND, subject, channel, ctx.now, QueuePriority.NORMAL)
         delivery_log.set_message_subject(tx, post, subject)
 
 

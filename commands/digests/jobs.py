@@ -71,7 +71,7 @@ def _send_weekly(ctx: Context, group_id: int, issue: DigestIssue | None, entry: 
     """Send an issue to the mailing lists. Chat channels have the pinned card instead, which is reposted if buried."""
     result_count = len(issue.result_poll_keys) if issue else 0
     for channel in groups.list_channel_addresses(ctx.tx, group_id):
-        if ChannelRef.parse(channel).is_mailing_list:
+        if channel.is_mailing_list:
             _enqueue_issue(ctx, WEEKLY_DIGEST_MESSAGE, issue, entry, channel)
         else:
             pinned_card.repost_if_buried(ctx.tx, group_id, channel, ctx.now, results=result_count)
@@ -80,7 +80,9 @@ def _send_weekly(ctx: Context, group_id: int, issue: DigestIssue | None, entry: 
     delivery_log.schedule_email_only_notification_planning(ctx.tx, group_id, ctx.now)
 
 
-def _enqueue_issue(ctx: Context, kind: str, issue: DigestIssue | None, entry: Notification, destination: str) -> None:
+def _enqueue_issue(
+    ctx: Context, kind: str, issue: DigestIssue | None, entry: Notification, destination: ChannelRef
+) -> None:
     """Queue an issue and log it. If there is no issue, only log that."""
     if issue is None:
         entry = entry.as_dropped(DeliveryReason.NOTHING_TO_REPORT)

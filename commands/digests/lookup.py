@@ -52,10 +52,10 @@ def list_recipient_settings(tx: UnitOfWork, group_id: int) -> Iterator[notificat
             yield settings
 
 
-def list_chat_channels(tx: UnitOfWork, group_id: int) -> list[str]:
+def list_chat_channels(tx: UnitOfWork, group_id: int) -> list[ChannelRef]:
     """List the addresses of a group's channels, without its web page and its mailing lists."""
-    channels = map(ChannelRef.parse, groups.list_channel_addresses(tx, group_id))
-    return [str(channel) for channel in channels if channel.is_on_chat_platform]
+    channels = groups.list_channel_addresses(tx, group_id)
+    return [channel for channel in channels if channel.is_on_chat_platform]
 
 
 def list_unreached_names(ctx: Context) -> list[str]:

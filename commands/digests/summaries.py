@@ -231,13 +231,15 @@ def get_audit_checkpoint(tx: UnitOfWork, group: GroupProfile) -> AuditCheckpoint
     return AuditCheckpoint(head, count)
 
 
-def list_same_platform_channels(addresses: list[str], channel: ChannelRef) -> list[str]:
+def list_same_platform_channels(addresses: list[ChannelRef], channel: ChannelRef) -> list[ChannelRef]:
     """List the addresses that are on the same platform as `channel`, with that channel first."""
-    on_platform = [address for address in addresses if ChannelRef.parse(address).platform == channel.platform]
-    return sorted(on_platform, key=lambda address: address != str(channel))
+    on_platform = [address for address in addresses if address.platform == channel.platform]
+    return sorted(on_platform, key=lambda address: address != channel)
 
 
-def make_lines_with_card_links(tx: UnitOfWork, items: Sequence[SummaryItem], channels: list[str]) -> list[LazyText]:
+def make_lines_with_card_links(
+    tx: UnitOfWork, items: Sequence[SummaryItem], channels: list[ChannelRef]
+) -> list[LazyText]:
     """Build digest lines whose titles link to the items' cards, in the first of `channels` that has one.
 
     A title stays plain if no channel has the card. An item without a title begins with its label, if any.

@@ -13,7 +13,6 @@ from enum import Enum, auto
 from functools import partial
 from typing import Final
 
-from bot.addresses import ChannelRef
 from bot.blocks import Button
 from bot.errors import CommandError, permission_denied_error
 from bot.framework.calls import button_for, by_number, unparsed
@@ -944,5 +943,5 @@ def is_workspace_administrator(ctx: Context) -> bool:
     """
     if not ctx.request.platform_info.is_admin or ctx.group_or_none is None:
         return False
-    channels = map(ChannelRef.parse, groups.list_channel_addresses(ctx.tx, ctx.group.id))
+    channels = groups.list_channel_addresses(ctx.tx, ctx.group.id)
     return any(channel.is_in_workspace_of(ctx.request.channel) for channel in channels)

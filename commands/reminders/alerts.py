@@ -19,7 +19,7 @@ def authorize_alert(ctx: Context, reminder: Reminder) -> None:
     is_allowed = (
         reminder.alert is not None
         and ctx.request.platform_info.can_alert_channel
-        and str(address) in groups.list_channel_addresses(ctx.tx, reminder.group_id)
+        and address in groups.list_channel_addresses(ctx.tx, reminder.group_id)
     )
     reminder.alert_address = address if is_allowed else None
 

@@ -215,7 +215,7 @@ def render_platform_role_update(context: MessageContext[UnitOfWork]) -> MessageC
     """
     tx = context.tx
     rotation = rotations.find_by_key(tx, context.subject)
-    if rotation is None or rotation.has_ended or rotation.platform_role_address != context.address:
+    if rotation is None or rotation.has_ended or rotation.platform_role_address != str(context.address):
         return None
     role_address = ChannelRef.parse(rotation.platform_role_address)
     running = (

@@ -10,7 +10,7 @@ from bot.i18n import Text
 from bot.models.auth import EMAIL_CHANGE_REVERT_PERIOD
 from storage.db.base import Model, account_column, datetime_column
 from storage.db.session import Session
-from storage.engine.outbox import IS_CARD_CONDITION, OutboxRow
+from storage.engine.outbox import IS_CARD_CONDITION, OutboxEntry
 
 EMAIL_CHANGED_MESSAGE_KIND: Final = "email changed"
 """The kind of message to the previous address. Its subject is the key of the change."""
@@ -59,6 +59,10 @@ def purge_expired(session: Session, now: datetime) -> None:
     """Delete the changes that have expired, and their notices."""
     has_expired = col(EmailChange.changed_at) < now - EMAIL_CHANGE_REVERT_PERIOD
     keys = select(EmailChange.key).where(has_expired)
-    notices = (col(OutboxRow.kind) == EMAIL_CHANGED_MESSAGE_KIND, col(OutboxRow.subject).in_(keys), IS_CARD_CONDITION)
-    session.exec(delete(OutboxRow).where(*notices))
+    notices = (
+        col(OutboxEntry.kind) == EMAIL_CHANGED_MESSAGE_KIND,
+        col(OutboxEntry.subject).in_(keys),
+        IS_CARD_CONDITION,
+    )
+    session.exec(delete(OutboxEntry).where(*notices))
     session.exec(delete(EmailChange).where(has_expired))

@@ -14,7 +14,7 @@ from bot.i18n import Text
 from storage.db.base import Model, account_column, address_column, datetime_column, participant_key, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
-from storage.engine.outbox import OutboxRow, OutboxState
+from storage.engine.outbox import OutboxEntry, OutboxState
 from storage.groups.tables import MEMBERSHIP_NOT_ENDED_CONDITION, Account, Membership
 
 
@@ -171,16 +171,12 @@ def redirect_pending_messages(session: Session, person_id: int, account: Account
     """
     target = ChannelRef.for_private_conversation(account)
     others = [
-        str(ChannelRef.for_private_conversation(other))
-        for other in list_accounts(session, person_id)
-        if other != account
+        ChannelRef.for_private_conversation(other) for other in list_accounts(session, person_id) if other != account
     ]
     # Cards stay where they were posted, and a message that is being sent is not interrupted.
-    pending = sa.update(OutboxRow).where(
-        col(OutboxRow.address).in_(others), ~col(OutboxRow.is_card), col(OutboxRow.state) == OutboxState.PENDING
+    pending = sa.update(OutboxEntry).where(
+        col(OutboxEntry.address).in_(others), ~col(OutboxEntry.is_card), col(OutboxEntry.state) == OutboxState.PENDING
     )
     session.should_wake_scheduler = True
     if others:
-        session.exec(
-            pending.values(address=str(target), platform=target.platform, not_before=not_before, attempt_count=0)
-        )
+        session.exec(pending.values(address=target, platform=target.platform, not_before=not_before, attempt_count=0))

@@ -73,7 +73,7 @@ def _list_mention_routes(session: Session, query: sa.Select[*tuple[Any, ...]], *
     routes: dict[tuple[int, int], MentionRoute] = {}
     for row in session.read_all(query, **params):
         presence = AccountPresence(row.ref, row.left_channels)
-        channel = ChannelRef.parse(row.address)
+        channel = row.address
         can_mention = channel.is_on_chat_platform and session.capabilities.get(channel).has_mentions
         if can_mention and presence.can_access_workspace(channel) and not presence.has_left(channel):
             route = MentionRoute(

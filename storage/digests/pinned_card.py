@@ -6,6 +6,7 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import Final
 
+from bot.addresses import ChannelRef
 from storage.db.session import AuditEvent, Session
 from storage.engine import outbox
 
@@ -29,12 +30,12 @@ dependent_card_refreshers: Final[list[Callable[[Session, int], None]]] = []
 """`(session, group_id)`: each refreshes cards that list open business, such as agendas. Added beside their tables."""
 
 
-def enqueue_pinned_card(session: Session, group_id: int, address: str, now: datetime) -> None:
+def enqueue_pinned_card(session: Session, group_id: int, address: ChannelRef, now: datetime) -> None:
     """Queue a group's card for a channel."""
     outbox.enqueue_card(session, PINNED_CARD_KIND, str(group_id), address, now)
 
 
-def get_pinned_card_thread_id(session: Session, address: str) -> str:
+def get_pinned_card_thread_id(session: Session, address: ChannelRef) -> str:
     """Return the id of the forum post that holds the card, or "" if the channel is not a forum."""
     card = outbox.find_newest_card(session, PINNED_CARD_KIND, address)
     return card.channel.thread if card is not None else ""
@@ -60,7 +61,7 @@ def refresh_dependent_cards(session: Session, group_id: int) -> None:
         refresh(session, group_id)
 
 
-def repost_if_buried(session: Session, group_id: int, address: str, now: datetime, *, results: int) -> None:
+def repost_if_buried(session: Session, group_id: int, address: ChannelRef, now: datetime, *, results: int) -> None:
     """Post the card again at the end of a channel, if later messages have buried it.
 
     `results` is the number of results posted this week. They are not cards, so the outbox no longer has them.

@@ -6,13 +6,14 @@ from typing import NamedTuple
 import sqlalchemy as sa
 from sqlmodel import col, delete, func, select, update
 
+from bot.addresses import ChannelRef
 from bot.delivery_failures import DeliveryFailure
 from bot.ports import QueuedMessage
 from storage.db.session import Session
 from storage.engine.outbox import (
     IS_HELD_CONDITION,
     IS_UNSENT_CONDITION,
-    OutboxRow,
+    OutboxEntry,
     OutboxState,
     delete_message,
     enqueue_card,
@@ -22,10 +23,10 @@ from storage.groups.tables import IS_COORDINATOR_CONDITION, GroupChannel, select
 
 CHANNEL_LOST_FAILURES = (DeliveryFailure.NO_CHANNEL, DeliveryFailure.ARCHIVED, DeliveryFailure.POSTS_ONLY)
 """The failures after which a group needs another channel."""
-IS_FAILED_CONDITION = IS_UNSENT_CONDITION & ((col(OutboxRow.state) == OutboxState.DEAD_LETTER) | IS_HELD_CONDITION)
+IS_FAILED_CONDITION = IS_UNSENT_CONDITION & ((col(OutboxEntry.state) == OutboxState.DEAD_LETTER) | IS_HELD_CONDITION)
 """Dead letters, and blocked messages still being retried. `IS_UNSENT_CONDITION` lets an index skip all sent cards."""
 FAILED_MESSAGE_INBOX_QUERY = select_rows_in_person_groups(GroupChannel, IS_COORDINATOR_CONDITION).join(
-    OutboxRow, (col(OutboxRow.address) == GroupChannel.address) & IS_FAILED_CONDITION
+    OutboxEntry, (col(OutboxEntry.address) == GroupChannel.address) & IS_FAILED_CONDITION
 )
 """The inbox query for failed messages in the groups that the person coordinates."""
 
@@ -33,17 +34,17 @@ FAILED_MESSAGE_INBOX_QUERY = select_rows_in_person_groups(GroupChannel, IS_COORD
 class ChannelFailure(NamedTuple):
     """One reason why messages have not reached a channel, and whether any of them was given up."""
 
-    channel_address: str
+    channel_address: ChannelRef
     has_dead_letters: bool
     reason: str
 
 
 def list_channel_failures(session: Session, group_id: int) -> list[ChannelFailure]:
     """List the delivery failures in a group's channels, by address and reason."""
-    failure = col(OutboxRow.address), col(OutboxRow.failure)
+    failure = col(OutboxEntry.address), col(OutboxEntry.failure)
     query = (
-        sa.select(*failure, func.count().filter(col(OutboxRow.state) == OutboxState.DEAD_LETTER))
-        .join_from(OutboxRow, GroupChannel, col(GroupChannel.address) == OutboxRow.address)
+        sa.select(*failure, func.count().filter(col(OutboxEntry.state) == OutboxState.DEAD_LETTER))
+        .join_from(OutboxEntry, GroupChannel, col(GroupChannel.address) == OutboxEntry.address)
         .where(IS_FAILED_CONDITION, col(GroupChannel.group_id) == group_id)
         .group_by(*failure)
         .order_by(*failure)
@@ -52,13 +53,13 @@ def list_channel_failures(session: Session, group_id: int) -> list[ChannelFailur
     return [ChannelFailure(address, dead_letters > 0, reason) for address, reason, dead_letters in rows]
 
 
-def retry_dead_letters(session: Session, address: str, now: datetime, only_failure: str = "") -> int:
+def retry_dead_letters(session: Session, address: ChannelRef, now: datetime, only_failure: str = "") -> int:
     """Retry the failed messages to an address, and return their number.
 
     A message that was deleted on the platform is queued as a new one, with a new nonce. If `only_failure` is given,
     just the messages that failed for that reason are retried.
     """
-    query = select(OutboxRow).where(IS_FAILED_CONDITION, OutboxRow.address == address).order_by(col(OutboxRow.id))
+    query = select(OutboxEntry).where(IS_FAILED_CONDITION, OutboxEntry.address == address).order_by(col(OutboxEntry.id))
     failed = session.exec(query.execution_options(populate_existing=True))
     # Filtered here, because a condition on `failure` makes PostgreSQL prefer an index without the address.
     messages = [message for message in failed if not only_failure or message.failure == only_failure]
@@ -72,7 +73,7 @@ def retry_dead_letters(session: Session, address: str, now: datetime, only_failu
             QueuedMessage(message.kind, message.subject, address, now, is_edit=message.is_card)
         )
         # A statement, not an assignment: a dispatcher may have sent and deleted a blocked message meanwhile.
-        retry = update(OutboxRow).where(col(OutboxRow.id) == message.id)
+        retry = update(OutboxEntry).where(col(OutboxEntry.id) == message.id)
         session.exec(
             retry.values(state=OutboxState.PENDING, is_stale=True, not_before=now, attempt_count=0, failure="")
         )
@@ -82,5 +83,7 @@ def retry_dead_letters(session: Session, address: str, now: datetime, only_failu
 def purge_dead_letters(session: Session, before: datetime) -> None:
     """Purge the dead letters that were given up before a given time."""
     session.exec(
-        delete(OutboxRow).where(col(OutboxRow.state) == OutboxState.DEAD_LETTER, col(OutboxRow.not_before) < before)
+        delete(OutboxEntry).where(
+            col(OutboxEntry.state) == OutboxState.DEAD_LETTER, col(OutboxEntry.not_before) < before
+        )
     )

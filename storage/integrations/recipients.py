@@ -11,7 +11,7 @@ from typing import Any, Final, NamedTuple
 import sqlalchemy as sa
 from sqlmodel import col
 
-from bot.addresses import WEB_ADDRESS_PREFIX
+from bot.addresses import WEB_ADDRESS_PREFIX, ChannelRef
 from bot.models.members import GroupProfile
 from storage.db.session import Session
 from storage.groups import groups
@@ -63,7 +63,7 @@ _IS_MAILING_LIST = col(GroupChannel.address).startswith(f"{WEB_ADDRESS_PREFIX}/"
 _SOURCES: Final = {
     RecipientKind.WEBHOOK: _Source(Webhook, col(Webhook.key), col(Webhook.host), sa.true()),
     RecipientKind.MAILING_LIST: _Source(
-        GroupChannel, col(GroupChannel.address), col(GroupChannel.name), _IS_MAILING_LIST
+        GroupChannel, sa.type_coerce(col(GroupChannel.address), sa.String), col(GroupChannel.name), _IS_MAILING_LIST
     ),
 }
 EXTERNAL_RECIPIENT_INBOX_QUERIES = tuple(
@@ -104,10 +104,10 @@ def is_paused(session: Session, group: GroupProfile, key: str, now: datetime) ->
     return any(recipient.key == key for recipient in list_paused(session, group, now))
 
 
-def is_mailing_list_paused(session: Session, address: str, now: datetime) -> bool:
+def is_mailing_list_paused(session: Session, address: ChannelRef, now: datetime) -> bool:
     """Return whether the mailing list with this outbox address is paused."""
     group = groups.find_by_channel(session, address)
-    return group is not None and is_paused(session, group, address, now)
+    return group is not None and is_paused(session, group, str(address), now)
 
 
 def set_owner(session: Session, kind: RecipientKind, key: str, owner_number: int) -> None:

@@ -41,7 +41,7 @@ _LOCK_NEXT_DUE = _NEXT_DUE.with_for_update()
 
 # Every Slack command that writes runs this statement, so it is built once.
 _CHANNELS_TO_VERIFY = (
-    select(GroupChannel.address, DEACTIVATED_MEMBERSHIP_CONDITION)
+    select(col(GroupChannel.address), DEACTIVATED_MEMBERSHIP_CONDITION)
     .join_from(GroupChannel, Membership, col(Membership.group_id) == GroupChannel.group_id)
     .join(Account, col(Account.person_id) == Membership.person_id)
     .where(
@@ -79,7 +79,7 @@ def request_unfinished_syncs(session: Session, platform: str, due_at: datetime) 
     session.exec(sa.update(GroupChannel).where(*is_unfinished).values(next_sync_at=due_at))
 
 
-def finish_channel_sync(session: Session, address: str) -> None:
+def finish_channel_sync(session: Session, address: ChannelRef) -> None:
     """Record that a channel's claimed sync requests have been completed."""
     is_channel = col(GroupChannel.address) == address
     session.exec(sa.update(GroupChannel).where(is_channel).values(is_sync_unfinished=False))
@@ -113,7 +113,7 @@ def claim_sync_requests(session: Session, platform: str, now: datetime) -> list[
         .order_by(col(Membership.id))
     )
     accounts = tuple(dict.fromkeys(session.exec(query)))
-    channel = ChannelRef.parse(row.address)
+    channel = row.address
     roles = tuple(
         mapping.platform_role_id
         for mapping in role_mappings.list_for_group_in_workspace(session, row.group_id, channel)
@@ -139,8 +139,7 @@ def list_account_sync_requests(
     in which the person's membership or office depends on a platform role.
     """
     channels: dict[str, ChannelRef] = {}
-    for address, has_left in session.exec(_CHANNELS_TO_VERIFY, params={"account": account}).all():
-        channel = ChannelRef.parse(address)
+    for channel, has_left in session.exec(_CHANNELS_TO_VERIFY, params={"account": account}).all():
         needs_check = deactivated if has_left else by_role
         if channel.platform == account.platform and needs_check:
             # An account without a workspace belongs to a whole server, so one request for each server is enough.

@@ -91,19 +91,15 @@ def list_current_and_former_group_ids(session: Session, person_id: int) -> list[
     return list(session.exec(query.order_by(col(Membership.group_id))))
 
 
-def has_left_group(session: Session, person_id: int, group_id: int, ignored_address: str = "") -> bool:
+def has_left_group(session: Session, person_id: int, group_id: int, ignored_address: ChannelRef | None = None) -> bool:
     """Return whether a person has left all of a group's channels that they were in, except `ignored_address`.
 
     This is never true of somebody who takes part only by email.
     """
-    channels = [
-        ChannelRef.parse(address)
-        for address in groups.list_channel_addresses(session, group_id)
-        if address != ignored_address
-    ]
+    channels = [address for address in groups.list_channel_addresses(session, group_id) if address != ignored_address]
     known = [AccountPresence(row.ref, row.left_channels) for row in _list_accounts(session, person_id)]
     left = False
-    blocked = set[str]()
+    blocked = set[ChannelRef]()
     if len(channels) > 1:  # Nobody can follow the group in a channel where the bot cannot post.
         blocked = {
             address
@@ -114,7 +110,7 @@ def has_left_group(session: Session, person_id: int, group_id: int, ignored_addr
         for channel in channels:
             if presence.has_left(channel):
                 left = True
-            elif presence.can_access_workspace(channel) and str(channel) not in blocked:
+            elif presence.can_access_workspace(channel) and channel not in blocked:
                 return False
     return left
 

@@ -11,7 +11,7 @@ from sqlmodel import Field, col, select
 from bot.dates.series import Series
 from storage.db.base import Model, RetainedText, datetime_column, series_column
 from storage.db.session import AuditEvent, Session
-from storage.engine.outbox import JobType, OutboxRow
+from storage.engine.outbox import JobType, OutboxEntry
 from storage.groups.dead_letters import IS_FAILED_CONDITION
 from storage.groups.tables import IS_COORDINATOR_CONDITION, Membership, select_rows_in_person_groups
 
@@ -161,10 +161,10 @@ class FailedRoleSync(NamedTuple):
 
 
 _IS_REFUSED = (
-    (col(OutboxRow.address) == Rotation.platform_role_address) & IS_FAILED_CONDITION & ~col(Rotation.has_ended)
+    (col(OutboxEntry.address) == Rotation.platform_role_address) & IS_FAILED_CONDITION & ~col(Rotation.has_ended)
 )
 FAILED_ROLE_SYNC_INBOX_QUERY = select_rows_in_person_groups(Rotation, IS_COORDINATOR_CONDITION).join(
-    OutboxRow, _IS_REFUSED
+    OutboxEntry, _IS_REFUSED
 )
 """The inbox query for platform roles that could not be assigned, in the groups that the person coordinates."""
 
@@ -175,6 +175,6 @@ def list_failed_role_syncs(session: Session, group_id: int) -> list[FailedRoleSy
         Rotation.key,
         Rotation.platform_role_address,
         Rotation.platform_role_name,
-    ).join(OutboxRow, _IS_REFUSED)
+    ).join(OutboxEntry, _IS_REFUSED)
     statement = query.where(Rotation.group_id == group_id).order_by(col(Rotation.id))
     return [FailedRoleSync(*row) for row in session.exec(statement).all()]

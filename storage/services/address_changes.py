@@ -17,7 +17,7 @@ from bot.addresses import AccountRef, ChannelRef
 from storage.account.delivery_log import DeliveryLogEntry
 from storage.account.linking import LinkCode, LinkedAccount, LinkedParticipant
 from storage.db.base import get_column
-from storage.engine.outbox import OutboxRow
+from storage.engine.outbox import OutboxEntry
 from storage.groups.tables import Account, GroupChannel, Membership, address_prefix_condition
 from storage.integrations.tokens import ApiToken
 from storage.members import people
@@ -30,8 +30,8 @@ if TYPE_CHECKING:
 
 _CHANNEL_COLUMNS: Final = (
     col(GroupChannel.address),
-    col(OutboxRow.address),
-    col(OutboxRow.message_ref),
+    col(OutboxEntry.address),
+    col(OutboxEntry.message_ref),
     col(DeliveryLogEntry.address),
     col(Reminder.alert_address),
 )
@@ -87,7 +87,7 @@ def move_channel(session: Session, old: ChannelRef, new: ChannelRef) -> None:
         session.exec(_replace_address(column, old_address, new_address))
     session.exec(
         sa.update(GroupChannel)
-        .where(col(GroupChannel.address) == new_address)
+        .where(col(GroupChannel.address) == new)
         .values(shared_address=people.get_shared_channel_address(new))
     )
 
@@ -95,7 +95,7 @@ def move_channel(session: Session, old: ChannelRef, new: ChannelRef) -> None:
     departed = (
         select(Membership.person_id)
         .join(GroupChannel, col(GroupChannel.group_id) == Membership.group_id)
-        .where(GroupChannel.address == new_address, col(Membership.deactivated_at).is_not(None))
+        .where(GroupChannel.address == new, col(Membership.deactivated_at).is_not(None))
     )
     accounts = select(Account.id, Account.left_channels).where(col(Account.person_id).in_(departed))
     for account_id, channels in session.exec(accounts.with_for_update()).all():

@@ -385,7 +385,7 @@ class _GroupRows:
                 if row["entity_key"] in self._notified_keys or _get_subject_id(row["entity_key"]) in self._keys:
                     yield row | {"position": None, "replacement_text": ""}
             case "outbox":
-                if self._is_own_message(ChannelRef.parse(row["address"]), _get_subject_id(row["subject"])):
+                if self._is_own_message(row["address"], _get_subject_id(row["subject"])):
                     yield row
             case "vault":
                 if self._is_own_secret(row):

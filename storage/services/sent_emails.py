@@ -21,7 +21,7 @@ from storage.db.base import (
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
 from storage.engine import outbox
-from storage.engine.outbox import IS_CARD_CONDITION, OutboxRow
+from storage.engine.outbox import IS_CARD_CONDITION, OutboxEntry
 from storage.polls import notified_voters
 
 RESPONSE_MESSAGE_KIND: Final = "email response"
@@ -113,7 +113,7 @@ def find_sent_email(session: Session, message_id: str) -> TrackedEmail | None:
 
 def record_bounce(session: Session, email: TrackedEmail, now: datetime) -> None:
     """Mark an email's notifications as bounced, and schedule the job that handles a refused message."""
-    address = str(ChannelRef.for_private_conversation(email.account))
+    address = ChannelRef.for_private_conversation(email.account)
     entries = delivery_log.mark_bounced(session, address, email.sent_at, now)
     notified_voters.record_bounced(session, entries)
     delivery_log.schedule_fallback(session, address, entries, now)
@@ -130,7 +130,7 @@ def delete_sent_email(session: Session, message_id: str) -> None:
 def enqueue_response(session: Session, response: EmailResponse) -> None:
     """Store a response and queue it. It is queued as a card, because an outage summary never replaces cards."""
     session.add(response)
-    address = str(ChannelRef.for_private_conversation(response.account))
+    address = ChannelRef.for_private_conversation(response.account)
     outbox.enqueue_card(session, RESPONSE_MESSAGE_KIND, response.key, address, response.created_at)
 
 
@@ -152,8 +152,8 @@ def purge_expired(session: Session, now: datetime) -> None:
     session.exec(delete(SentEmail).where(col(SentEmail.expires_at) < now))
     has_expired = col(EmailResponse.created_at) < now - EMAIL_RESPONSE_RETENTION
     keys = select(EmailResponse.key).where(has_expired)
-    cards = col(OutboxRow.kind) == RESPONSE_MESSAGE_KIND, col(OutboxRow.subject).in_(keys), IS_CARD_CONDITION
-    session.exec(delete(OutboxRow).where(*cards))
+    cards = col(OutboxEntry.kind) == RESPONSE_MESSAGE_KIND, col(OutboxEntry.subject).in_(keys), IS_CARD_CONDITION
+    session.exec(delete(OutboxEntry).where(*cards))
     session.exec(delete(EmailResponse).where(has_expired))
 
 

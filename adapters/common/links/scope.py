@@ -143,9 +143,8 @@ class LinkScopeGuard(Generic[T]):
         if request.path not in DRAFT_BUTTON_PATHS and not request.draft_key:
             return request
         key = request.draft_key or request.arguments.get("draft", "")
-        actor = str(request.actor)
         now = self._clock.now()
-        draft = await self._engine.store.read(lambda tx: tx.find_draft(key, actor, now))
+        draft = await self._engine.store.read(lambda tx: tx.find_draft(key, request.account_or_none, now))
         if draft is None:
             return None
         is_button = request.path in DRAFT_BUTTON_PATHS

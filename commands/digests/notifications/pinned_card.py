@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from bot.addresses import ChannelRef
 from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, Part, to_blocks
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
@@ -78,7 +77,7 @@ def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | 
 
 def _collect_business(context: MessageContext[UnitOfWork], group: GroupProfile) -> OpenBusiness:
     tx = context.tx
-    channel = ChannelRef.parse(context.address)
+    channel = context.address
     channels = list_same_platform_channels(groups.list_channel_addresses(tx, group.id), channel)
     summary_context = SummaryContext(
         registry=context.registry,

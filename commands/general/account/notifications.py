@@ -10,7 +10,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
-from bot.addresses import ChannelRef
 from bot.blocks import Block, Paragraph, StatusLine
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
@@ -92,7 +91,7 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
     pending = [item for item in shown if isinstance(item, InboxItem)]
     if any(item.digest for item in pending):
         content = _render_digest(context, settings, pending, updates)
-    elif ChannelRef.parse(context.address).recipient_account.is_email_account:
+    elif context.address.recipient_account.is_email_account:
         if not (pending or updates):
             return None
         content = email_updates.render_daily_email(tx, settings, pending, updates, context.now)
@@ -135,7 +134,7 @@ def _render_digest(
     updates: Sequence[EmailUpdate],
 ) -> MessageContent:
     """Render the one digest among `items`, with the other items and the updates that it does not report itself."""
-    channel = ChannelRef.parse(context.address)
+    channel = context.address
     ((group_id, due_digest),) = [(item.group_id, item.digest) for item in items if item.digest]
     tasks = [item for item in items if not item.is_informational]
     digest = due_digest.render(tasks, channel)

@@ -25,7 +25,7 @@ _KEY_LENGTH = 24
 
 def list_group_channels(ctx: Context) -> list[GroupChannel]:
     """List the channels of the current group, with their names and button keys."""
-    refs = ((ChannelRef.parse(address), name) for address, name in groups.list_channels(ctx.tx, ctx.group.id))
+    refs = ((address, name) for address, name in groups.list_channels(ctx.tx, ctx.group.id))
     return [GroupChannel(ref, name, make_channel_button_key(ref)) for ref, name in refs]
 
 

@@ -135,7 +135,7 @@ def list_delivery_failure_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             continue
         resend_button = button_for(Text("Resend messages"), ResendFailedMessages, group.group_id)
         for address, is_dead_letter, failure in dead_letters.list_channel_failures(ctx.tx, group.group_id):
-            channel = ChannelRef.parse(address)
+            channel = address
             is_removable = (
                 failure in dead_letters.CHANNEL_LOST_FAILURES
                 and len(groups.list_channel_addresses(ctx.tx, group.group_id)) > 1

@@ -169,7 +169,7 @@ def _is_in_channel(ctx: Context) -> bool:
     """Return whether the request comes from one of the group's channels, to which a workspace controls access."""
     tx = ctx.tx
     channel = ctx.request.channel
-    channel_group = groups.find_by_channel(tx, str(channel.without_thread))
+    channel_group = groups.find_by_channel(tx, channel.without_thread)
     group_id = channel_group.id if channel_group is not None else people.find_shared_channel_group_id(tx, channel)
     return tx.capabilities.get(ctx.account).has_channels and group_id == ctx.group.id
 

@@ -59,7 +59,7 @@ def get_other_group(ctx: Context, text: str, *, is_key: bool) -> LiaisonTargetGr
     tx = ctx.tx
     name = normalize_name(text)
     page = _PAGE_URL.fullmatch(text.strip().casefold())
-    page_owner = groups.find_by_channel(tx, str(ChannelRef.for_page(page[1]))) if page else None
+    page_owner = groups.find_by_channel(tx, ChannelRef.for_page(page[1])) if page else None
     known = _list_known_groups(ctx) if ctx.membership_or_none else []
     matches = [other for other in known if name == normalize_name(other.group.name) or text == other.group.key]
     if not matches:

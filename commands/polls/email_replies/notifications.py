@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.addresses import AccountRef, MessageRef
 from bot.blocks import ButtonRow, Heading
 from bot.framework.buttons import parse_button
 from bot.framework.context import MessageContext
@@ -56,5 +56,5 @@ def render_queued_response(context: MessageContext[UnitOfWork]) -> MessageConten
         return None
     subject, *blocks = deserialize_reply(response.reply).blocks
     assert isinstance(subject, Heading), "every response begins with its subject"
-    original = MessageRef(ChannelRef.parse(context.address), response.in_reply_to)
+    original = MessageRef(context.address, response.in_reply_to)
     return MessageContent(tuple(blocks), settings.locale, notification_text=subject.text, reply_to=original)

@@ -96,9 +96,13 @@ def sync_platform_roles(ctx: Context, group_id: int) -> None:
     """Queue the updates that give each rotation's platform role to its current holders."""
     for rotation in rotations.list_rotations(ctx.tx, group_id):
         if rotation.platform_role_address and not rotation.has_ended:
-            dead_letters.retry_dead_letters(ctx.tx, rotation.platform_role_address, ctx.now)
+            dead_letters.retry_dead_letters(ctx.tx, ChannelRef.parse(rotation.platform_role_address), ctx.now)
             outbox.enqueue_card(
-                ctx.tx, ASSIGN_PLATFORM_ROLE_MESSAGE, rotation.key, rotation.platform_role_address, ctx.now
+                ctx.tx,
+                ASSIGN_PLATFORM_ROLE_MESSAGE,
+                rotation.key,
+                ChannelRef.parse(rotation.platform_role_address),
+                ctx.now,
             )
             CHECK_ROLE_SYNC_JOB.schedule(ctx.tx, rotation, ctx.now + CHECK_ROLE_SYNC_DELAY)
         outbox.refresh_cards(ctx.tx, ASSIGN_PLATFORM_ROLE_MESSAGE, rotation.key)

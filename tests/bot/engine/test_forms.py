@@ -361,7 +361,7 @@ async def test_secret_argument_is_not_stored_in_a_draft(sample_world: World, sam
     ana, ben = sample_group
     await ana.send("/tea cup")
     form = await ben.open_form("/tea recommend C-1 secret:hush")
-    who = str(AccountRef("console", "local", "ben"))
+    who = AccountRef("console", "local", "ben")
     draft = await sample_world.read_db(lambda tx: idempotency.find_draft(tx, form.draft_key, who, sample_world.now))
     assert draft is not None
     assert draft.arguments == {"cup": "C-1"}

@@ -324,7 +324,7 @@ async def test_unknown_outcome_is_remembered_for_a_dead_letter(outbox: OutboxHar
     await outbox.advance(10_000)
     assert await outbox.list_dead_letters() == [("ready", "no")]
     outbox.gateway.searchable = True
-    address = str(ChannelRef("console", "local", "main"))
+    address = ChannelRef("console", "local", "main")
     assert (
         await outbox.app.store.write(lambda tx: dead_letters.retry_dead_letters(tx, address, outbox.clock.now())) == 1
     )

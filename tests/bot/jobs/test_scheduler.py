@@ -357,7 +357,7 @@ async def test_flood_of_jobs_does_not_delay_messages(
     def flood(tx: UnitOfWork) -> None:
         for number in range(2000):
             outbox.schedule_job(tx, "tea whistle", "cup1x1", now - timedelta(seconds=number))
-        outbox.enqueue_message(tx, "tea call", "ready", str(sample_feature.make_channel()), now)
+        outbox.enqueue_message(tx, "tea call", "ready", sample_feature.make_channel(), now)
 
     await room.store.write(flood)
     await wait_for_post(gateway, "Tea! ready")
@@ -373,7 +373,7 @@ async def test_periodic_run_finds_work_without_a_wakeup(
     gateway, long_ago = FlakyGateway(), SystemClock().now() - HOUR
     room = sample_feature.make_tea_room(pooled_database_url, {"console": gateway}, SystemClock())
     await room.store.write(
-        lambda tx: outbox.enqueue_message(tx, "tea call", "lost", str(sample_feature.make_channel()), long_ago)
+        lambda tx: outbox.enqueue_message(tx, "tea call", "lost", sample_feature.make_channel(), long_ago)
     )
     await room.job_queue.claim_messages(long_ago, {QueuePriority.HIGH: 1}, "console")
     await room.scheduler.start()

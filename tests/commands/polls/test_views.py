@@ -32,7 +32,7 @@ async def test_reply_says_when_the_card_is_not_yet_delivered(world: World, twelv
     people = twelve_members
     await people[0].send(f'/poll "{DRAFT}"')
     assert isinstance(world.last_response, Reply)
-    pending = PendingDelivery(str(ChannelRef("slack", "T1", "wsis")), world.now, DeliveryFailure.NO_ACCESS)
+    pending = PendingDelivery(ChannelRef("slack", "T1", "wsis"), world.now, DeliveryFailure.NO_ACCESS)
     shown = add_undelivered_notes(
         world.last_response, [pending], (), world.now, world.app.store.capabilities, none_posted=True
     )

@@ -15,16 +15,16 @@ from bot.ports import QueuePriority
 from bot.system import VirtualClock
 from storage.db.short_ids import allocate_number
 from storage.engine import outbox
-from storage.engine.outbox import OutboxRow
+from storage.engine.outbox import OutboxEntry
 from storage.session import UnitOfWork
 from tests.support.chat.flaky_gateway import FlakyGateway
 from tests.support.harness import TIMEOUT_SECONDS
 from tests.support.samples import sample_feature
 
 SELECT_DEAD_LETTERS: Any = (
-    sa.select(col(OutboxRow.subject), col(OutboxRow.failure))
-    .where(col(OutboxRow.state) == outbox.OutboxState.DEAD_LETTER)
-    .order_by(col(OutboxRow.id))
+    sa.select(col(OutboxEntry.subject), col(OutboxEntry.failure))
+    .where(col(OutboxEntry.state) == outbox.OutboxState.DEAD_LETTER)
+    .order_by(col(OutboxEntry.id))
 )
 
 
@@ -42,7 +42,7 @@ class OutboxHarness:
         self, subject: str, channel: str = "main", kind: str = "tea call", platform: str = "console"
     ) -> None:
         """Queue a message for a channel."""
-        address = str(ChannelRef(platform, "local", channel))
+        address = ChannelRef(platform, "local", channel)
         await self.app.store.write(lambda tx: outbox.enqueue_message(tx, kind, subject, address, self.clock.now()))
 
     async def enqueue_dms(self, count: int, priority: QueuePriority) -> None:
@@ -50,14 +50,14 @@ class OutboxHarness:
 
         def queue(tx: UnitOfWork) -> None:
             for number in range(count):
-                address = str(ChannelRef("console", "local", f"@reader{number}"))
+                address = ChannelRef("console", "local", f"@reader{number}")
                 outbox.enqueue_message(tx, "tea call", f"{priority.name} {number}", address, self.clock.now(), priority)
 
         await self.app.store.write(queue)
 
     async def update_card(self, group: int = 1) -> None:
         """Change the data that a group's card shows, and queue the card for posting or editing."""
-        address = str(sample_feature.make_channel())
+        address = sample_feature.make_channel()
 
         def change(tx: UnitOfWork) -> None:
             allocate_number(tx, group, sample_feature.CUP_ID_PREFIX)

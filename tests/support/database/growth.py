@@ -28,7 +28,7 @@ from storage.digests.pinned_card import (
     refresh_dependent_cards,
 )
 from storage.engine import outbox
-from storage.engine.outbox import OutboxRow
+from storage.engine.outbox import OutboxEntry
 from tests.support.database import large_installation, long_history
 from tests.support.harness import START, Actor, World, make_deterministic_app
 from tests.support.scenarios.groups import create_group
@@ -49,7 +49,7 @@ async def measure_by_size(folder: Path) -> tuple[StepCounts, StepCounts]:
     for path, groups in ((few, FEW_GROUPS), (many, MANY_GROUPS)):
         _copy_database(one, path)
         large_installation.duplicate_rows(f"sqlite:///{path}", groups)
-    large_installation.duplicate_rows(f"sqlite:///{many}", 1, [get_table(OutboxRow)])
+    large_installation.duplicate_rows(f"sqlite:///{many}", 1, [get_table(OutboxEntry)])
     return await _measure_operations(few), await _measure_operations(many)
 
 
@@ -173,7 +173,7 @@ async def _measure_daily_commands(path: Path, now: datetime) -> StepCounts:
                 tx,
                 PINNED_CARD_KIND,
                 "1",
-                str(make_console_channel("ana", MAIN_CHANNEL)),
+                make_console_channel("ana", MAIN_CHANNEL),
                 REPOST_AFTER_MESSAGE_COUNT,
             )
         )

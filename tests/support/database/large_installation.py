@@ -12,17 +12,17 @@ from storage.account.delivery_log import DeliveryLogEntry
 from storage.db.base import SerializedAddress, get_table
 from storage.db.database import Database
 from storage.db.registry import metadata
-from storage.engine.outbox import JobRow, OutboxRow
+from storage.engine.outbox import JobEntry, OutboxEntry
 from storage.polls.polls import PollRow
 
 _REFERENCE_COLUMNS: Final = {
     get_table(DeliveryLogEntry).c.entity_key,
-    get_table(OutboxRow).c.subject,
-    get_table(OutboxRow).c.address,
+    get_table(OutboxEntry).c.subject,
+    get_table(OutboxEntry).c.address,
     get_table(PollRow).c.result_message_subject,
 }
 """Columns that hold the key or address of something that is also copied."""
-_DUE_COLUMNS: Final = {get_table(JobRow).c.due_at, get_table(JobRow).c.available_at}
+_DUE_COLUMNS: Final = {get_table(JobEntry).c.due_at, get_table(JobEntry).c.available_at}
 _FAR_FUTURE: Final = "9999-12-31 00:00:00.000000+00:00"
 
 
@@ -57,7 +57,7 @@ def _get_max_id(connection: sa.Connection, table: sa.Table) -> int:
 def _make_copy_expression(column: sa.Column[Any], offset: sa.ColumnElement[int]) -> sa.ColumnElement[Any]:
     if column in _DUE_COLUMNS:
         return sa.literal_column(f"'{_FAR_FUTURE}'").label(column.name)
-    if column is get_table(JobRow).c.subject:  # Two jobs may have differed only in their time.
+    if column is get_table(JobEntry).c.subject:  # Two jobs may have differed only in their time.
         offset += column.table.c.id
     if _is_id(column):
         return (column + offset).label(column.name)

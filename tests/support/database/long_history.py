@@ -14,7 +14,7 @@ import sqlalchemy as sa
 from storage.audit import AuditEntry
 from storage.db.base import UtcDateTime, get_table
 from storage.db.registry import metadata
-from storage.engine.outbox import JobRow, OutboxRow
+from storage.engine.outbox import JobEntry, OutboxEntry
 from storage.rotation.turns import TurnAssignment, TurnRow
 
 PrimaryKeys = dict[sa.Table, set[tuple[Any, ...]]]
@@ -36,7 +36,7 @@ def read_primary_keys(path: Path) -> PrimaryKeys:
 
 def copy_into_past_weeks(path: Path, before: PrimaryKeys, after: PrimaryKeys, weeks: int) -> None:
     """Copy the rows that were added between `before` and `after`, in their current state, into past weeks."""
-    added = {table: after[table] - before[table] for table in after if table is not get_table(JobRow)}
+    added = {table: after[table] - before[table] for table in after if table is not get_table(JobEntry)}
     with closing(sqlite3.connect(path)) as database, database:
         database.row_factory = sqlite3.Row
         for table, keys in added.items():
@@ -56,7 +56,7 @@ def copy_into_past_weeks(path: Path, before: PrimaryKeys, after: PrimaryKeys, we
 
 def _list_changing_columns(table: sa.Table, row: sqlite3.Row, added: PrimaryKeys) -> set[sa.Column[Any]]:
     """Return the columns that differ between copies: times, ids of copied rows, and unique values."""
-    changed = {get_table(OutboxRow).c.subject, get_table(AuditEntry).c.subject}
+    changed = {get_table(OutboxEntry).c.subject, get_table(AuditEntry).c.subject}
     for column in table.c:
         targets = [key.column.table for key in column.foreign_keys] or [table] * (column.name == "id")
         if isinstance(column.type, UtcDateTime) or any((row[column.name],) in added[target] for target in targets):

@@ -37,7 +37,7 @@ class StoreFactory:
 def insert_group(tx: UnitOfWork, channel: str = "main") -> int:
     """Insert a group with one channel and return its id."""
     group = groups.create_group(tx, generate_key(), channel, "UTC", "en", START)
-    groups.add_channel(tx, group, str(ChannelRef("console", "local", channel)), START)
+    groups.add_channel(tx, group, ChannelRef("console", "local", channel), START)
     return group
 
 

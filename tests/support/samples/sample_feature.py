@@ -51,7 +51,7 @@ from storage import audit
 from storage.db.database import Database
 from storage.db.short_ids import ShortIdCounter, allocate_number
 from storage.engine import outbox
-from storage.engine.outbox import JobRow
+from storage.engine.outbox import JobEntry
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.services.job_queue import DatabaseJobQueue
@@ -106,7 +106,7 @@ def create_house(ctx: TeaContext, command: CreateHouse) -> Reply:
     tx, now = ctx.tx, ctx.now
     person_id = tx.get_or_create_person(ctx.account, ctx.request.platform_info.name, now)
     group_id = groups.create_group(tx, ctx.generate_key(), command.name, "UTC", "en", now)
-    groups.add_channel(tx, group_id, str(ctx.request.channel.without_thread), now)
+    groups.add_channel(tx, group_id, ctx.request.channel.without_thread, now)
     memberships.add_membership(tx, group_id, person_id, 1, ctx.request.platform_info.name, Role.COORDINATOR, now)
     audit.append_entry(tx, group_id, "tea.founded", now, actor=1)
     return _make_reply(Text("{name} is open.", name=command.name))
@@ -600,7 +600,7 @@ class SendMessage(Command):
 
 def send_message(ctx: TeaContext, command: SendMessage) -> Reply:
     """Queue a message with the given kind, subject and address."""
-    outbox.enqueue_message(ctx.tx, command.kind, command.subject, command.address, ctx.now)
+    outbox.enqueue_message(ctx.tx, command.kind, command.subject, ChannelRef.parse(command.address), ctx.now)
     return _make_reply(Text("Called."))
 
 
@@ -715,6 +715,6 @@ def make_channel(name: str = "main") -> ChannelRef:
 
 def list_job_due_times(tx: UnitOfWork, kind: str, subject: str) -> list[Any]:
     """List the due times of the scheduled jobs with a kind and subject, earliest first."""
-    matching = sa.select(col(JobRow.due_at)).where(col(JobRow.kind) == kind, col(JobRow.subject) == subject)
-    query = matching.order_by(col(JobRow.due_at))
+    matching = sa.select(col(JobEntry.due_at)).where(col(JobEntry.kind) == kind, col(JobEntry.subject) == subject)
+    query = matching.order_by(col(JobEntry.due_at))
     return list(tx.scalars(query))

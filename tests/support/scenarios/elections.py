@@ -7,7 +7,7 @@ from sqlmodel import col
 
 from bot.models.members import Role
 from storage.db.base import get_table
-from storage.engine.outbox import JobRow
+from storage.engine.outbox import JobEntry
 from tests.support.harness import Actor, InteractionResult, World
 from tests.support.scenarios.groups import FOUNDER_ONLY, create_group
 from tests.support.scenarios.new_groups import read_memberships
@@ -50,6 +50,6 @@ async def get_term_ends(world: World, role: Role) -> dict[str, str]:
 
 async def advance_past_election(world: World) -> InteractionResult:
     """Advance two weeks, running only the jobs that close polls, to avoid hundreds of daily messages."""
-    delete_other_jobs = sa.delete(get_table(JobRow)).where(col(JobRow.kind) != "poll deadline")
+    delete_other_jobs = sa.delete(get_table(JobEntry)).where(col(JobEntry.kind) != "poll deadline")
     await world.app.store.write(lambda tx: tx.exec(delete_other_jobs).rowcount)
     return await world.advance(days=14, hours=15)

@@ -30,7 +30,7 @@ async def activate_group(world: World, *, join_policy: JoinPolicy | None = None)
 
 def get_main_group_id(tx: UnitOfWork) -> int:
     """Return the id of the group in `#main`."""
-    group = groups.find_by_channel(tx, str(make_console_channel("ana", MAIN_CHANNEL)))
+    group = groups.find_by_channel(tx, make_console_channel("ana", MAIN_CHANNEL))
     assert group is not None
     return group.id
 

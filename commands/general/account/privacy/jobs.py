@@ -98,7 +98,7 @@ def _send_warning(ctx: Context, person_id: int) -> None:
             tx,
             ERASURE_WARNING_MESSAGE,
             str(person_id),
-            str(ChannelRef.for_private_conversation(account)),
+            ChannelRef.for_private_conversation(account),
             ctx.now,
         )
 

@@ -6,7 +6,6 @@ from collections.abc import Iterable
 from itertools import groupby
 from typing import Final
 
-from bot.addresses import ChannelRef
 from bot.blocks import ButtonRow, ButtonStyle, Paragraph
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
@@ -83,7 +82,7 @@ def render_erasure_warning(context: MessageContext[UnitOfWork]) -> MessageConten
     settings = notifications.find_settings(context.tx, person_id)
     if countdown is None or countdown.is_keep_requested or settings is None:
         return None
-    account = ChannelRef.parse(context.address).recipient_account
+    account = context.address.recipient_account
     web = context.registry.web
     if account.is_email_account and not (web and web.can_send_email and web.read_email_address(context.tx, account)):
         return None  # No email would be sent, yet the warning would count as delivered.

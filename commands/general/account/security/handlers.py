@@ -87,7 +87,7 @@ def change_email(ctx: Context, command: ChangeEmail) -> Reply:
                     tx,
                     EMAIL_ADDED_MESSAGE,
                     str(account),
-                    str(ChannelRef.for_private_conversation(other)),
+                    ChannelRef.for_private_conversation(other),
                     ctx.now,
                 )
         return Reply.from_text(changed)
@@ -100,7 +100,7 @@ def change_email(ctx: Context, command: ChangeEmail) -> Reply:
         tx,
         email_changes.EMAIL_CHANGED_MESSAGE_KIND,
         key,
-        str(ChannelRef.for_email_recipient(f"previous.{key}")),
+        ChannelRef.for_email_recipient(f"previous.{key}"),
         ctx.now,
     )
     tx.queued_messages.pop()  # Whether the previous mailbox still exists is not part of the reply.
@@ -147,7 +147,7 @@ def revert_email_change(ctx: Context, command: RevertEmailChange) -> Reply:
         tx,
         SIGN_IN_LINK_MESSAGE_KIND,
         "",
-        str(ChannelRef.for_private_conversation(account)),
+        ChannelRef.for_private_conversation(account),
         ctx.now + NEW_LINK_DELAY_AFTER_REVOCATION,
     )
     return Reply(

@@ -60,7 +60,7 @@ def manage_channels(ctx: Context, command: ManageChannels) -> Reply:
 
     A mailing list is first asked for consent, and in the browser a form opens to enter its address.
     """
-    owner = groups.find_by_channel(ctx.tx, str(ctx.request.channel.without_thread))
+    owner = groups.find_by_channel(ctx.tx, ctx.request.channel.without_thread)
     is_own_channel = owner is not None and owner.id == ctx.group.id
     if command.change is ChannelChangeChoice.REMOVE:
         return _remove_channel(ctx, command.channel or ctx.request.channel.without_thread)
@@ -117,11 +117,11 @@ def _remove_channel(ctx: Context, ref: ChannelRef) -> Reply:
     if ctx.is_coordinator:
         for member in memberships.list_current(tx, group.id):
             is_protected = offices.is_removable_only_by_vote(ctx, member) and not member.started_by_email
-            if is_protected and sync_state.has_left_group(tx, member.person_id, group.id, ignored_address=str(ref)):
+            if is_protected and sync_state.has_left_group(tx, member.person_id, group.id, ignored_address=ref):
                 offices.require_can_remove(ctx, member)  # Removing their only channel would remove the member.
-    groups.remove_channel(tx, group.id, str(ref))
+    groups.remove_channel(tx, group.id, ref)
     if ctx.is_coordinator:
-        _log_channel_change(ctx, "removed", str(ref))
+        _log_channel_change(ctx, "removed", ref)
         undo_buttons = (
             undo_buttons_for(partial(ManageChannels, change=ChannelChangeChoice.ADD), group.id)
             if ref == ctx.request.channel.without_thread
@@ -139,7 +139,7 @@ def _remove_channel(ctx: Context, ref: ChannelRef) -> Reply:
         facts={"channel": str(ref)},
         personal={"name": (ctx.generate_key(), ctx.request.platform_info.name)},
     )
-    outbox.enqueue_message(tx, CHANNEL_REMOVED_BY_ADMIN_MESSAGE_KIND, f"{group.id}/{entry_number}", str(ref), ctx.now)
+    outbox.enqueue_message(tx, CHANNEL_REMOVED_BY_ADMIN_MESSAGE_KIND, f"{group.id}/{entry_number}", ref, ctx.now)
     return Reply.from_text(Text("{group} no longer uses {channel}.", group=group.name, channel=channel.label))
 
 
@@ -155,7 +155,7 @@ def _require_disputes_unaffected(ctx: Context, ref: ChannelRef) -> None:
         if (
             is_needed
             and not member.started_by_email
-            and sync_state.has_left_group(ctx.tx, member.person_id, member.group_id, ignored_address=str(ref))
+            and sync_state.has_left_group(ctx.tx, member.person_id, member.group_id, ignored_address=ref)
         ):
             offices.require_no_pending_dispute(ctx)
 
@@ -164,7 +164,7 @@ def _add_channel(ctx: Context) -> Reply:
     tx = ctx.tx
     group = ctx.group
     origin = ctx.request.channel
-    channel = str(origin.without_thread)
+    channel = origin.without_thread
     platform_info = ctx.request.platform_info
     if not ctx.is_coordinator:
         raise permission_denied_error(Text("Only a coordinator of {group} can add a channel.", group=group.name))
@@ -198,8 +198,8 @@ def _add_channel(ctx: Context) -> Reply:
     return Reply((Paragraph(added), *views.render_missing_bot_permissions(platform_info)))
 
 
-def _log_channel_change(ctx: Context, change: str, channel: str) -> None:
-    facts = {"change": change, "channel": channel}
+def _log_channel_change(ctx: Context, change: str, channel: ChannelRef) -> None:
+    facts = {"change": change, "channel": str(channel)}
     audit.append_entry(
         ctx.tx,
         ctx.group.id,
@@ -230,8 +230,6 @@ def resend_failed_messages(ctx: Context, command: ResendFailedMessages) -> Reply
     if not count:
         address, is_dead_letter, failure = failures[0]
         raise CommandError(
-            explain_delivery_failure(
-                failure, ChannelRef.parse(address), ctx.tx.capabilities, is_dead_letter=is_dead_letter
-            )
+            explain_delivery_failure(failure, address, ctx.tx.capabilities, is_dead_letter=is_dead_letter)
         )
     return Reply.from_text(Plural("Resending {n} message.", "Resending {n} messages.", n=count))

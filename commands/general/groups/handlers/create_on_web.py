@@ -56,7 +56,7 @@ def make_context_for_new_group_page(ctx: Context, name: str) -> Context:
     address = next(
         candidate
         for candidate in _generate_slugs(name)
-        if groups.find_by_channel(ctx.tx, str(_make_page_channel(candidate))) is None
+        if groups.find_by_channel(ctx.tx, _make_page_channel(candidate)) is None
     )
     # Invitations show the sender's address.
     if (

@@ -42,7 +42,7 @@ def request_list_consent(ctx: Context, channel: ChannelRef) -> Reply:
     address = channel.channel
     if ctx.web_links is None or not ctx.web_links.can_send_email:
         raise CommandError(Text("Email has not been set up on this Convenor server. Contact its administrator."))
-    owner = groups.find_by_channel(tx, str(channel))
+    owner = groups.find_by_channel(tx, channel)
     if owner is not None and owner.status is not GroupStatus.CLOSED:
         raise CommandError(Text("{group} already posts to this mailing list.", group=owner.name))
     request = mailing_lists.find_by_address(tx, address)
@@ -62,7 +62,7 @@ def request_list_consent(ctx: Context, channel: ChannelRef) -> Reply:
     mailing_lists.save_request(
         tx, address, ctx.generate_key(), ctx.group.id, ctx.membership.participant_number, ctx.now
     )
-    outbox.enqueue_message(tx, MAILING_LIST_CONSENT_MESSAGE, address, str(channel), ctx.now)
+    outbox.enqueue_message(tx, MAILING_LIST_CONSENT_MESSAGE, address, channel, ctx.now)
     text = Text(
         "A confirmation request has been sent to {address}. Nothing else will be sent there until a"
         " coordinator opens the link in that email.",
@@ -93,12 +93,12 @@ def confirm_mailing_list(ctx: Context, command: ConfirmMailingList) -> Reply:
         raise permission_denied_error(
             Text("Only a coordinator of {group} can confirm this mailing list.", group=ctx.group.name)
         )
-    channel = str(ChannelRef.for_email_recipient(request.address))
+    channel = ChannelRef.for_email_recipient(request.address)
     if not groups.add_channel(tx, ctx.group.id, channel, ctx.now, request.address):
         raise CommandError(Text("Another group already posts to this mailing list."))
-    recipients.set_owner(tx, RecipientKind.MAILING_LIST, channel, ctx.membership.participant_number)
+    recipients.set_owner(tx, RecipientKind.MAILING_LIST, str(channel), ctx.membership.participant_number)
     mailing_lists.delete_request(tx, request.address)
-    facts = {"change": "added", "channel": channel}
+    facts = {"change": "added", "channel": str(channel)}
     audit.append_entry(
         tx,
         ctx.group.id,

@@ -361,12 +361,12 @@ def _resolve_page_slug(ctx: Context, command: UpdateGroupSettings, errors: list[
     return wanted
 
 
-def _make_page_channel(address: str) -> str:
+def _make_page_channel(address: str) -> ChannelRef:
     """Return the channel address of a group's web page.
 
     A group keeps every page channel that it ever had, so old URLs redirect and no other group can take them.
     """
-    return str(ChannelRef.for_page(address))
+    return ChannelRef.for_page(address)
 
 
 def _update_visibility(ctx: Context, address: str, *, public: bool) -> LazyText:

@@ -123,7 +123,7 @@ def render_test_event(context: MessageContext[UnitOfWork]) -> MessageContent | N
 
 
 def _find_webhook(context: MessageContext[UnitOfWork]) -> Webhook | None:
-    return webhooks.find_by_key(context.tx, ChannelRef.parse(context.address).channel)
+    return webhooks.find_by_key(context.tx, context.address.channel)
 
 
 def _render_request(

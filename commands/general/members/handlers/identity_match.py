@@ -70,13 +70,13 @@ def _send_confirmation(ctx: Context, address: str) -> Reply:
     key = _make_draft_key(group.id, member.participant_number)
     accounts = ctx.web_links.list_accounts_by_email(tx, address) if ctx.web_links else ()
     account = next((own for own in linking.list_accounts(tx, listed.person_id) if own in accounts), None)
-    if account is not None and tx.find_draft(key, str(ctx.account), ctx.now) is None:
-        tx.save_draft(key, Draft(str(ctx.account), ClaimInvitation.path, {"invited": str(account)}), ctx.now)
+    if account is not None and tx.find_draft(key, ctx.account, ctx.now) is None:
+        tx.save_draft(key, Draft(ctx.account, ClaimInvitation.path, {"invited": str(account)}), ctx.now)
         outbox.enqueue_message(
             tx,
             INVITATION_CLAIM_MESSAGE,
             f"{group.id}/{member.participant_number}",
-            str(ChannelRef.for_private_conversation(account)),
+            ChannelRef.for_private_conversation(account),
             ctx.now,
         )
         tx.queued_messages.pop()  # A note about the delivery would confirm the address.
@@ -100,8 +100,7 @@ def _merge_memberships(ctx: Context, participant: int) -> Reply:
     joined = memberships.find_by_number(tx, ctx.group.id, participant)
     accounts = linking.list_accounts(tx, joined.person_id) if joined is not None else ()
     drafts = (
-        (account, tx.find_draft(_make_draft_key(ctx.group.id, participant), str(account), ctx.now))
-        for account in accounts
+        (account, tx.find_draft(_make_draft_key(ctx.group.id, participant), account, ctx.now)) for account in accounts
     )
     chat_account = next(
         (account for account, draft in drafts if draft and draft.arguments["invited"] == str(ctx.account)),

@@ -143,7 +143,7 @@ def _email_link(ctx: Context, web: WebServices, member: Member, accounts: Sequen
             )
         )
     marker = f"{SIGN_IN_LINK_MESSAGE_KIND} {account}"
-    if tx.find_draft(marker, str(account), ctx.now) is not None:
+    if tx.find_draft(marker, account, ctx.now) is not None:
         raise CommandError(
             Text(
                 "A sign-in link has already been sent to {name} today. They can request another at {address}",
@@ -151,10 +151,8 @@ def _email_link(ctx: Context, web: WebServices, member: Member, accounts: Sequen
                 address=web.make_sign_in_url(),
             )
         )
-    tx.save_draft(marker, Draft(str(account), LinkAccount.path, {}), ctx.now)
-    outbox.enqueue_message(
-        tx, SIGN_IN_LINK_MESSAGE_KIND, "", str(ChannelRef.for_private_conversation(account)), ctx.now
-    )
+    tx.save_draft(marker, Draft(account, LinkAccount.path, {}), ctx.now)
+    outbox.enqueue_message(tx, SIGN_IN_LINK_MESSAGE_KIND, "", ChannelRef.for_private_conversation(account), ctx.now)
     return Reply.from_text(
         Text("A sign-in link is being emailed to {name}. No one else will receive it.", name=member.name)
     )
@@ -170,8 +168,8 @@ def _redirect_messages(ctx: Context) -> Reply:
     for other in linking.list_accounts(tx, person_id):
         delivery_log.readdress_queued_notifications(
             tx,
-            str(ChannelRef.for_private_conversation(other)),
-            str(ChannelRef.for_private_conversation(account)),
+            ChannelRef.for_private_conversation(other),
+            ChannelRef.for_private_conversation(account),
         )
     delivery_log.schedule_notification_planning(tx, person_id, ctx.now)
     return Reply.from_text(
@@ -242,7 +240,7 @@ def _redeem_code(ctx: Context, command: LinkAccount) -> Reply:
             tx,
             ACCOUNT_LINKED_MESSAGE,
             str(account),
-            str(ChannelRef.for_private_conversation(recipient)),
+            ChannelRef.for_private_conversation(recipient),
             ctx.now,
         )
     return views.render_link_success(account, link_code.account, accounts[0])

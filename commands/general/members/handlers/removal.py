@@ -249,7 +249,7 @@ def _save_draft(ctx: Context, command: RemoveMembers, members: Sequence[Member])
         **{name: "yes" for name, is_set in (("cancel", command.cancel), ("ineligible", command.ineligible)) if is_set},
     }
     key = ctx.generate_key()
-    ctx.tx.save_draft(key, Draft(str(ctx.account), RemoveMembers.path, arguments), ctx.now)
+    ctx.tx.save_draft(key, Draft(ctx.account, RemoveMembers.path, arguments), ctx.now)
     return key
 
 

@@ -570,7 +570,7 @@ def respond_to_objection(ctx: Context, command: RespondToObjection) -> Reply:
     objections.record_response(ctx.tx, objection.id, resolution, actor, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     if objection.mailing_list_post:
-        list_address = str(MessageRef.parse(objection.mailing_list_post).channel)
+        list_address = MessageRef.parse(objection.mailing_list_post).channel
         outbox.enqueue_message(
             ctx.tx,
             MAILING_LIST_RESPONSE_MESSAGE_KIND,

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 
+from bot.addresses import ChannelRef
 from commands.context import Context
 from commands.polls.models import POLL_CARD_KIND, RESULT_MESSAGE_KIND
 from storage.account import delivery_log
@@ -39,7 +40,7 @@ def announce_result(tx: UnitOfWork, poll: Poll, now: datetime) -> None:
             outbox.enqueue_message(tx, RESULT_MESSAGE_KIND, poll.key, channel, send_at)
 
 
-def _find_message_to_share(tx: UnitOfWork, poll: Poll, channels: Sequence[str], now: datetime) -> str | None:
+def _find_message_to_share(tx: UnitOfWork, poll: Poll, channels: Sequence[ChannelRef], now: datetime) -> str | None:
     """Lock a result message that has room and has not been sent to any channel, and return its subject."""
     for key in polls.list_keys_with_result_post_since(tx, poll.group_id, now - RESULT_BATCH_PERIOD):
         if any(get_card_thread(tx, key, channel) != get_card_thread(tx, poll.key, channel) for channel in channels):
@@ -50,7 +51,7 @@ def _find_message_to_share(tx: UnitOfWork, poll: Poll, channels: Sequence[str], 
     return None
 
 
-def get_card_thread(tx: UnitOfWork, key: str, channel: str) -> str:
+def get_card_thread(tx: UnitOfWork, key: str, channel: ChannelRef) -> str:
     """Return the thread or forum post that holds a poll's card, or "" if there is none."""
     card = outbox.find_posted_card(tx, POLL_CARD_KIND, key, channel)
     return card.channel.thread if card else ""

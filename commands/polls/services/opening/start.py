@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from bot.addresses import ChannelRef
 from bot.frozen import frozen
 from bot.models.charters import PollPolicy
 from bot.models.members import GroupProfile
@@ -39,7 +40,7 @@ class OpeningPlan:
     """Everything that is read before a poll opens."""
 
     group: GroupProfile
-    channel_addresses: list[str]
+    channel_addresses: list[ChannelRef]
     charter: PollCharter
     policy: PollPolicy
     """What the charter says about polls of this kind."""

@@ -10,7 +10,7 @@ import sqlalchemy as sa
 from sqlmodel import col
 
 from storage.account import delivery_log, notifications
-from storage.engine.outbox import OutboxRow
+from storage.engine.outbox import OutboxEntry
 from storage.session import UnitOfWork
 from tests.support.chat.expected_views import render_notation
 from tests.support.harness import World
@@ -19,7 +19,7 @@ from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 FRIDAY = datetime(2026, 12, 4, 15, tzinfo=UTC)
 TUESDAY = "8 december 18:00"
 PARIS = ZoneInfo("Europe/Paris")
-_OUTBOX_KINDS = sa.select(col(OutboxRow.kind))
+_OUTBOX_KINDS = sa.select(col(OutboxEntry.kind))
 
 
 async def schedule_notification(world: World, name: str) -> None:

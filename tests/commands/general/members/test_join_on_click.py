@@ -5,11 +5,11 @@ from __future__ import annotations
 import sqlalchemy as sa
 from sqlmodel import col
 
-from storage.engine.idempotency import DraftRow
+from storage.engine.idempotency import StoredDraft
 from tests.support.chat.expected_views import assert_matches_view, render_notation
 from tests.support.harness import World
 
-_VOTE_DRAFTS = sa.select(col(DraftRow.arguments)).where(col(DraftRow.command_path) == "poll vote")
+_VOTE_DRAFTS = sa.select(col(StoredDraft.arguments)).where(col(StoredDraft.command_path) == "poll vote")
 
 
 async def test_vote_by_a_non_member_is_cast_after_joining(world: World) -> None:
@@ -45,7 +45,7 @@ async def test_pending_secret_vote_is_not_stored(world: World) -> None:
     )
     drafts = await world.read_db(lambda tx: list(tx.scalars(_VOTE_DRAFTS)))
     assert len(drafts) == 1
-    assert "#2" not in drafts[0]
+    assert "#2" not in str(drafts[0])
     assert "Your secret vote has been recorded: Gus." in (await ben.click("Join")).text
 
 

@@ -230,7 +230,7 @@ def _restore_recent_holders(ctx: Context, mapping: RoleMapping, platform: str) -
 def resume_channel_delivery(ctx: Context, command: ResumeChannelDelivery) -> Reply:
     """Retry the sync requests and dead letters of a channel that is accessible again."""
     sync_requests.request_channel_sync(ctx.tx, str(ctx.request.channel.without_thread), ctx.now)
-    dead_letters.retry_dead_letters(ctx.tx, str(ctx.request.channel.without_thread), ctx.now)
+    dead_letters.retry_dead_letters(ctx.tx, ctx.request.channel.without_thread, ctx.now)
     return Reply(())
 
 
