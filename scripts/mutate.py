@@ -35,11 +35,11 @@ AREAS = {
         | commands/polls/tally/(instant_runoff|meek_stv|pairwise|scottish_stv|ties|totals|transfers)
         | commands/polls/(services/closing/(close|items|tie_breaking)|selectors/quorum)
     """,
-    "permissions": r"(bot/framework|commands/(?!optional).*)/permissions | commands/polls/services/roll/eligibility",
+    "permissions": r"(bot/framework|commands/(?!optional).*)/permissions | commands/.*/(eligibility|early_closing)",
     "scheduling": r"""
         bot/jobs/scheduler | bot/dates/(recurrence|series) | commands/delivery/planner
         | commands/(action_items|digests|polls|reminders)/(jobs|rules)
-        | commands/polls/(services/opening/recurring|services/opening/scheduled|handlers/remind|selectors/forecasts)
+        | commands/polls/(services/opening/recurring|services/opening/scheduled|services/notices|selectors/forecasts)
     """,
     "rotation": r"""
         commands/rotation/(jobs | rules/(confirmation|order|plan|schedule))

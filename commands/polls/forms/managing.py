@@ -19,7 +19,7 @@ from commands.polls.selectors import text_version
 from commands.polls.selectors.added_options import list_hideable_options
 from commands.polls.selectors.determination import Neutrality
 from commands.polls.services import vote_invalidation
-from commands.polls.services.opening.method_options import format_time_option_input
+from commands.polls.services.opening.time_options import format_time_option_input
 from commands.polls.views import labels
 from storage.polls import ties
 from storage.polls.polls import Poll

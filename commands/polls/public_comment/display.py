@@ -10,9 +10,8 @@ from bot.models.interactions import Reply
 from commands.context import Context
 from commands.polls import permissions
 from commands.polls.models import PollDetails
-from commands.polls.public_comment import guests
+from commands.polls.public_comment import guests, views
 from commands.polls.selectors.details import build_poll_details
-from commands.polls.views import consultation as views
 from commands.polls.views import lists, open_letter
 from storage.polls import polls, signatures
 from storage.polls.polls import Poll
@@ -49,18 +48,13 @@ def _render_signatories(ctx: Context, details: PollDetails) -> Iterable[Block]:
     organizations = signatures.list_organizations(tx, poll.id, limit)
     individuals = signatures.list_individual_signatories(tx, poll.id, limit - len(organizations))
     unlisted = counts.organization_count + counts.individual_count - len(organizations) - len(individuals)
-    signing: tuple[Block, ...] = ()
+    blocks: list[Block] = []
     if poll.state == PollStatus.OPEN:
-        has_signed = signatures.find_signature(tx, poll.id, guests.find_caller_participant_number(ctx) or 0) is not None
-        signing = (
-            ButtonRow(
-                (
-                    open_letter.make_sign_button(poll),
-                    open_letter.make_withdraw_signature_button(poll) if has_signed else None,
-                )
-            ),
-        )
-    removed = open_letter.render_signature_removals(
-        signatures.list_signature_removals(tx, poll.group_id, poll.short_id)
-    )
-    return *signing, *open_letter.render_signatory_list(organizations, individuals, unlisted), *removed
+        buttons = [open_letter.make_sign_button(poll)]
+        number = guests.find_caller_participant_number(ctx)
+        if number is not None and signatures.find_signature(tx, poll.id, number):
+            buttons.append(open_letter.make_withdraw_signature_button(poll))
+        blocks.append(ButtonRow(buttons))
+    blocks += views.render_signatory_list(organizations, individuals, unlisted)
+    blocks += views.render_signature_removals(signatures.list_signature_removals(tx, poll.group_id, poll.short_id))
+    return blocks

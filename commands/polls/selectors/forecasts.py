@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 
-from bot.blocks import Block, Footnote
-from bot.i18n import Plural, Text, join_and
 from bot.models.delivery_log import DeliveryReason, DeliveryState, Speed
 from bot.models.invitations import InviteeTopic
 from commands.context import Context
@@ -73,13 +71,8 @@ def _make_forecast(
     )
 
 
-def render_reminder_delivery_counts(ctx: Context, poll: Poll) -> tuple[Block, ...]:
-    """Render, for coordinators only, what became of a poll's private reminders.
-
-    It names nobody, because that would reveal who has not voted.
-    """
-    if not ctx.is_coordinator:
-        return ()
+def count_reminder_deliveries(ctx: Context, poll: Poll) -> Counter[str]:
+    """Count a poll's private reminders by their `DeliveryState` or, for an absence or outage, `DeliveryReason`."""
     counts = Counter[str]()
     for state, reason, count in delivery_log.count_latest_outcomes(ctx.tx, poll.key):
         if state in (DeliveryState.SENT, DeliveryState.QUEUED):
@@ -88,16 +81,4 @@ def render_reminder_delivery_counts(ctx: Context, poll: Poll) -> tuple[Block, ..
             counts[DeliveryReason.OUTAGE] += count
         else:
             counts[DeliveryReason.AWAY if reason is DeliveryReason.AWAY else DeliveryState.FAILED] += count
-    phrases = (
-        Plural("{n} reminded", "{n} reminded", n=counts[DeliveryState.SENT]),
-        Plural("{n} queued", "{n} queued", n=counts[DeliveryState.QUEUED]),
-        Plural("{n} away", "{n} away", n=counts[DeliveryReason.AWAY]),
-        Plural("{n} unreachable", "{n} unreachable", n=counts[DeliveryState.FAILED]),
-        Plural(
-            "{n} not reminded because of an outage",
-            "{n} not reminded because of an outage",
-            n=counts[DeliveryReason.OUTAGE],
-        ),
-    )
-    shown = [phrase for phrase in phrases if phrase.n]
-    return (Footnote(Text("Individual reminders: {counts}.", counts=join_and(*shown))),) if shown else ()
+    return counts

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from datetime import datetime
 
-from bot.blocks import Button, ButtonRow, StatusLine
-from bot.i18n import LazyText, RelativeTime, ShortDateTime, Text
+from bot.blocks import Button, ButtonRow, Footnote, StatusLine
+from bot.i18n import LazyText, Plural, RelativeTime, ShortDateTime, Text, join_and
+from bot.models.delivery_log import DeliveryReason, DeliveryState
 from bot.models.interactions import Reply
 from commands.delivery.forecast import Forecast
 from commands.polls.changes import (
@@ -107,3 +109,20 @@ def render_recusal(recused: VoterRecused) -> Reply:
         recused.objection_notice,
         alternate,
     )
+
+
+def render_reminder_deliveries(counts: Counter[str]) -> Footnote | None:
+    """Say what became of a poll's private reminders. Naming anybody would reveal who has not voted."""
+    phrases = (
+        Plural("{n} reminded", "{n} reminded", n=counts[DeliveryState.SENT]),
+        Plural("{n} queued", "{n} queued", n=counts[DeliveryState.QUEUED]),
+        Plural("{n} away", "{n} away", n=counts[DeliveryReason.AWAY]),
+        Plural("{n} unreachable", "{n} unreachable", n=counts[DeliveryState.FAILED]),
+        Plural(
+            "{n} not reminded because of an outage",
+            "{n} not reminded because of an outage",
+            n=counts[DeliveryReason.OUTAGE],
+        ),
+    )
+    shown = [phrase for phrase in phrases if phrase.n]
+    return Footnote(Text("Individual reminders: {counts}.", counts=join_and(*shown))) if shown else None

@@ -11,13 +11,14 @@ from bot.framework.payloads import PayloadTooLongError, encode_payload
 from bot.i18n import LazyText, Plural, RelativeTime, ShortDateTime, ShortDay, Text, join_and
 from bot.i18n.catalog import translate_text
 from bot.models.interactions import Reply
+from bot.models.polls.methods import VotingMethod
 from bot.models.polls.poll_rules import sum_roll_sizes
 from bot.rendering.phrases import join_lines, join_sentences
 from commands.delivery.forecast import Forecast
 from commands.polls.changes import CallPosted, NotEmailed, PollPosted
 from commands.polls.commands import CancelPoll, EditPoll, ExtendPoll
 from commands.polls.models import QuorumReduction
-from commands.polls.views import card, consultation, labels, lists
+from commands.polls.views import card, labels, lists
 from commands.polls.views.card import CHECK_IN_DECIDES_NOTHING_NOTICE, format_slot_before_deadline_warning
 from storage.objections.comments import PollWithUnansweredComments
 from storage.polls.polls import Poll
@@ -39,7 +40,7 @@ def render_poll_posted(posted: PollPosted, language: str) -> Reply:
         buttons.append(_make_extend_button(poll, posted.quorum_reduction.earliest_deadline, language))
     return Reply.from_parts(
         StatusLine(label, poll.question),
-        consultation.format_period(poll) if poll.is_open_call else _describe_vote(posted),
+        _format_public_period(poll) if poll.is_open_call else _describe_vote(posted),
         ButtonRow(buttons),
         render_audience(posted.audience),
         posted.prompts,
@@ -138,3 +139,19 @@ def format_unanswered(period: PollWithUnansweredComments) -> LazyText:
         n=period.unanswered_count,
         question=period.question,
     )
+
+
+def _format_public_period(poll: Poll) -> LazyText:
+    """Say from when a scheduled consultation is open, or until when an open one is."""
+    if poll.state == PollStatus.SCHEDULED:
+        return format_public_opening_time(poll)
+    if poll.method == VotingMethod.SIGNATURES:
+        return Text("Open for signatures until {closes}.", closes=ShortDateTime(poll.closes_at))
+    return Text("Open for public comment until {closes}.", closes=ShortDateTime(poll.closes_at))
+
+
+def format_public_opening_time(poll: Poll) -> LazyText:
+    """Say when a scheduled call to the public opens."""
+    if poll.method == VotingMethod.SIGNATURES:
+        return Text("Open for signatures from {opens}.", opens=ShortDateTime(poll.opens_at))
+    return Text("Open for public comment from {opens}.", opens=ShortDateTime(poll.opens_at))

@@ -17,7 +17,7 @@ from commands.polls.rules.time_slots import parse_time_slot_option
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing.close import close_poll
 from commands.polls.services.closing_jobs import schedule_closing_jobs
-from commands.polls.services.opening.method_options import match_time_options
+from commands.polls.services.opening.time_options import match_time_options
 from commands.polls.views import labels
 from storage.account import change_notices, delivery_log, notifications
 from storage.engine import outbox
@@ -32,12 +32,12 @@ _MAX_TIME_BUTTONS = 4
 def choose_time(ctx: Context, command: ChoosePollTime) -> TimeChosen:
     """Close a scheduling poll with one of its times as the result, which may schedule a meeting."""
     poll = command.poll
-    number = _get_option_number(ctx, poll, command.time)
-    if parse_time_slot_option(poll.options[number - 1]) <= ctx.now:
+    index = _get_option_number(ctx, poll, command.time) - 1
+    if parse_time_slot_option(poll.options[index]) <= ctx.now:
         raise invalid_argument_error("time", Text("That time has already passed. Choose a later one."))
     find_meeting = ctx.registry.find_hook(scheduled_meeting_hook)
     earlier_meeting = find_meeting(ctx.tx, poll) if find_meeting else None
-    close_poll(ctx, poll, ctx.membership.participant_number, chosen_slot_key=format_option_key(number - 1))
+    close_poll(ctx, poll, ctx.membership.participant_number, chosen_slot_key=format_option_key(index))
     closed = polls.get_by_key(ctx.tx, poll.key)
     meeting = find_meeting(ctx.tx, closed) if find_meeting else None
     if meeting == earlier_meeting:
@@ -45,7 +45,7 @@ def choose_time(ctx: Context, command: ChoosePollTime) -> TimeChosen:
     undo_state = None
     if not poll.rules.is_determined_by_facilitator:
         undo_state = ChosenTime(poll.key, meeting.short_id if meeting else None)
-    return TimeChosen(poll.options[number - 1], meeting, undo_state)
+    return TimeChosen(poll.options[index], meeting, undo_state)
 
 
 def undo_time_choice(ctx: Context, saved: ChosenTime) -> Poll:

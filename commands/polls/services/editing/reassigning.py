@@ -26,10 +26,8 @@ def reassign_poll(ctx: Context, command: ReassignPoll) -> PollReassigned:
     new_manager = _get_new_assignee(ctx, command)
     number = ctx.membership.participant_number
     reassignments = interests.list_reassignments(tx, poll.id)
-    if reassignments and (reassignments[-1].from_number, reassignments[-1].to_number) == (
-        number,
-        new_manager.participant_number,
-    ):
+    last = reassignments[-1] if reassignments else None
+    if last and last.from_number == number and last.to_number == new_manager.participant_number:
         raise CommandError(Text("This poll has already been reassigned to {name}.", name=new_manager.name))
     seq = log_poll_event(ctx, poll, "poll.reassigned", number, {"to": new_manager.participant_number})
     tx.add(
@@ -42,8 +40,9 @@ def reassign_poll(ctx: Context, command: ReassignPoll) -> PollReassigned:
         )
     )
     delivery_log.schedule_notification_planning(tx, new_manager.person_id, ctx.now)
-    former = {last.to_number for last in reassignments[-1:]} - {new_manager.participant_number}
-    former_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, former)
+    former_ids: list[int] = []
+    if last and last.to_number != new_manager.participant_number:
+        former_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, [last.to_number])
     change_notices.add_change_notice(ctx, seq, poll.question, former_ids)
     return PollReassigned(
         poll,

@@ -31,9 +31,10 @@ def require_not_duplicate(tx: UnitOfWork, new_poll: Poll, *, can_override: bool)
             poll = polls.get_by_key(tx, other.key)
             text = Text("A poll on this question is already open.")
             show = button_for(Text("View poll"), partial(commands.ShowPoll, poll=poll), poll.group_id)
-            override = Text("Post anyway"), "yes"
-            errors = (FieldError("allow_duplicate", text, (override,)),) if can_override else ()
-            raise CommandError(text, field_errors=errors, buttons=(show,))
+            if not can_override:
+                raise CommandError(text, buttons=(show,))
+            override = FieldError("allow_duplicate", text, ((Text("Post anyway"), "yes"),))
+            raise CommandError(text, field_errors=(override,), buttons=(show,))
 
 
 def normalize_for_comparison(text: str) -> str:

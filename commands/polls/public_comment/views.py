@@ -25,14 +25,24 @@ from bot.framework.feature import RelatedDetails
 from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, verbatim_text
 from bot.models.polls.methods import VotingMethod
 from bot.rendering.disclosure_labels import format_ai_notices
-from bot.rendering.phrases import ensure_full_stop, format_name_or_placeholder, join_lines, join_sentences
+from bot.rendering.phrases import (
+    ensure_full_stop,
+    format_name_or_placeholder,
+    format_overflow_count,
+    format_text_or_erased_placeholder,
+    join_lines,
+    join_sentences,
+    with_badge,
+)
 from commands.governance.objections.commands import ListComments, ObjectionKind, RaiseObjection
 from commands.polls.models import PollDetails
 from commands.polls.views import elections, labels, open_letter
 from commands.polls.views.details import list_background_fields
 from commands.polls.views.labels import make_details_button
+from commands.polls.views.opening import format_public_opening_time
 from storage.objections.comments import CommentCounts
 from storage.polls.polls import Poll
+from storage.polls.signatures import Signatory, SignatureRemoval, SigningOrganization
 from storage.polls.states import PollStatus
 
 
@@ -84,7 +94,7 @@ def _render_status(details: PollDetails) -> StatusLine:
     if details.outcome is not None:
         return details.outcome.status_line
     if poll.state == PollStatus.SCHEDULED:
-        return StatusLine(None, _format_opening_time(poll), Tone.OPEN)
+        return StatusLine(None, format_public_opening_time(poll), Tone.OPEN)
     return StatusLine(None, join_lines(_format_invitation(details), _format_deadline(details)), Tone.OPEN)
 
 
@@ -101,12 +111,6 @@ def _format_deadline(details: PollDetails) -> LazyText:
         Text("Closes {closes}.", closes=RelativeTime(details.poll.closes_at)),
         _format_response_count(details),
     )
-
-
-def _format_opening_time(poll: Poll) -> LazyText:
-    if _is_letter(poll):
-        return Text("Open for signatures from {opens}.", opens=ShortDateTime(poll.opens_at))
-    return Text("Open for public comment from {opens}.", opens=ShortDateTime(poll.opens_at))
 
 
 def _format_response_count(details: PollDetails) -> LazyText | None:
@@ -179,10 +183,60 @@ def _render_positions(comment_counts: CommentCounts) -> Iterable[Block]:
     yield Paragraph(Text("Comments are not counted as votes."))
 
 
-def format_period(poll: Poll) -> LazyText:
-    """Say from when a scheduled consultation is open, or until when an open one is."""
-    if poll.state == PollStatus.SCHEDULED:
-        return _format_opening_time(poll)
-    if _is_letter(poll):
-        return Text("Open for signatures until {closes}.", closes=ShortDateTime(poll.closes_at))
-    return Text("Open for public comment until {closes}.", closes=ShortDateTime(poll.closes_at))
+# The signatories of a letter
+
+
+def render_signatory_list(
+    organizations: Sequence[SigningOrganization], people: Sequence[Signatory], omitted_count: int
+) -> Iterable[Block]:
+    """Render the signatories, followed by the number of those who are not listed.
+
+    Organisations, members and guests are listed separately, because a person can choose any name.
+    """
+    if organizations or people:
+        yield Heading(Text("Signatories"))
+    for label, names in (
+        (Text("Organisations:"), [*map(_format_organization, organizations)]),
+        (
+            Text("Members:"),
+            [format_name_or_placeholder(person.name) for person in people if not person.is_guest],
+        ),
+        (
+            Text("Guests:"),
+            [
+                with_badge(format_name_or_placeholder(person.name), Text("guest"))
+                for person in people
+                if person.is_guest
+            ],
+        ),
+    ):
+        if names:
+            yield Paragraph(join_lines(Text("{label}", label=Bold(label)), *names))
+    if omitted_count:
+        yield Paragraph(format_overflow_count(omitted_count))
+
+
+def _format_organization(signatory: SigningOrganization) -> LazyText:
+    if signatory.confirmer_number:
+        return with_badge(
+            signatory.name,
+            Text("verified by {name}", name=format_name_or_placeholder(signatory.confirmer_name)),
+        )
+    if signatory.verifying_email_domain:
+        # Anyone can buy a plausible domain, so readers are shown which one it is.
+        return with_badge(
+            signatory.name,
+            Text("verified by an email address at {domain}", domain=signatory.verifying_email_domain),
+        )
+    return with_badge(signatory.name, Text("unverified"))
+
+
+def render_signature_removals(removals: Iterable[SignatureRemoval]) -> Iterable[Block]:
+    """Render who removed each signature, and why."""
+    for removal in removals:
+        text = Text(
+            "{name} removed a signature: {reason}",
+            name=format_name_or_placeholder(removal.remover_name),
+            reason=format_text_or_erased_placeholder(removal.reason),
+        )
+        yield Paragraph(text)

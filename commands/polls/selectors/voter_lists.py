@@ -1,0 +1,88 @@
+"""A poll's voters and their named votes, page by page. Callers have checked who may see them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.errors import not_found_error
+from bot.frozen import frozen
+from bot.i18n import LazyText, Text
+from bot.models.polls.methods import OBJECT
+from commands.polls.selectors.choices import get_overall_choice
+from commands.polls.views import conflicts
+from storage.objections.objections import has_anonymous_objection
+from storage.polls import alternates, ballots, interests, participation
+from storage.polls.alternates import Recusal
+from storage.polls.ballots import NamedVote
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus, VoteVisibility
+from storage.session import UnitOfWork
+
+MAX_REASONS_SHOWN = 10
+"""The number of reasons in the details. The list of votes has all of them."""
+VOTERS_PER_PAGE = 25
+
+
+@frozen
+class RollPage:
+    """One page of a voter roll."""
+
+    voters: Sequence[tuple[str, LazyText]]
+    """The stakeholder group and the name of each voter."""
+    non_voter_names: Sequence[str]
+    """Those who have yet to vote. They are named only while all votes are visible."""
+    recusals: Sequence[Recusal]
+    next_page: int | None
+
+
+def get_roll_page(tx: UnitOfWork, poll: Poll, page: int) -> RollPage:
+    """Return a page of the roll, counted from 1, or raise `CommandError` if there is no such page."""
+    rows = ballots.list_roll_members(tx, poll.id, (page - 1) * VOTERS_PER_PAGE, VOTERS_PER_PAGE + 1)
+    replaced_names = {
+        alternate.participant_number: alternate.represented_name
+        for alternate in alternates.list_roll_alternates(tx, poll.id)
+    }
+    interested = interests.list_conflicted_participant_numbers(tx, poll.id)
+    recused = alternates.list_recusals(tx, poll.id) if page == 1 else []
+    voters = [
+        (
+            member.stakeholder,
+            conflicts.format_voter_name(
+                member,
+                replaced_names.get(member.participant_number, ""),
+                has_interest=member.participant_number in interested,
+            ),
+        )
+        for member in rows[:VOTERS_PER_PAGE]
+    ]
+    non_voters = []
+    is_live = poll.state == PollStatus.OPEN and poll.visibility == VoteVisibility.OPEN
+    if is_live and not has_anonymous_objection(tx, poll.parent_id or poll.id):
+        names = {member.participant_number: member.name for member in rows[:VOTERS_PER_PAGE]}
+        non_voters = [names[number] for number in sorted(participation.list_non_voter_numbers(tx, poll.id, names))]
+    return RollPage(voters, non_voters, recused, _find_next_page(rows, page))
+
+
+def get_vote_page(tx: UnitOfWork, poll: Poll, page: int) -> tuple[Sequence[NamedVote], int | None]:
+    """Return a page of named votes, and the number of the next page if there is one. Raise as `get_roll_page` does."""
+    rows = ballots.list_named_votes(tx, poll.id, (page - 1) * VOTERS_PER_PAGE, VOTERS_PER_PAGE + 1)
+    return _with_overall_choices(tx, poll, rows[:VOTERS_PER_PAGE]), _find_next_page(rows, page)
+
+
+def list_reasons(tx: UnitOfWork, poll: Poll) -> list[NamedVote]:
+    """List the votes whose reasons a poll's details quote. Objections are shown separately, with their responses."""
+    votes = _with_overall_choices(tx, poll, ballots.list_votes_with_reason(tx, poll.id, MAX_REASONS_SHOWN))
+    return [vote for vote in votes if vote.choice != OBJECT]
+
+
+def _with_overall_choices(tx: UnitOfWork, poll: Poll, votes: Sequence[NamedVote]) -> Sequence[NamedVote]:
+    if not poll.item_count:
+        return votes
+    return [vote._replace(choice=get_overall_choice(tx, poll, vote.participant_number, vote.choice)) for vote in votes]
+
+
+def _find_next_page(rows: Sequence[object], page: int) -> int | None:
+    """Return the number of the next page, if any. Raise `CommandError` if this page does not exist."""
+    if not rows and page > 1:
+        raise not_found_error(Text("There is no page {page}.", page=page))
+    return page + 1 if len(rows) > VOTERS_PER_PAGE else None
