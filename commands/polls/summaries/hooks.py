@@ -1,0 +1,31 @@
+"""Where each summary of polls appears."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from bot.framework import hooks
+from bot.framework.summaries import SummarySection
+from commands.polls.summaries import calendars, digests, email_updates, minutes, overview, participation
+
+SUMMARY_HOOKS: Final = (
+    hooks.summary_items_hook(
+        {
+            SummarySection.DECIDED: digests.list_decided_polls,
+            SummarySection.UNDECIDED: digests.list_undecided_polls,
+            SummarySection.OPEN: digests.list_open_poll_summary_items,
+            SummarySection.OVERVIEW_POLLS: overview.list_open_polls,
+            SummarySection.RECENT_DECISIONS: overview.list_recent_decisions,
+            SummarySection.HANDOVER: overview.list_polls_needing_facilitator,
+            SummarySection.STATUS: digests.summarize_public_comments,
+            SummarySection.AGENDA_ITEMS: digests.list_agenda_suggestions,
+            SummarySection.UPCOMING: digests.list_scheduled_polls,
+            SummarySection.LOW_TURNOUT: participation.list_low_turnout_warnings,
+        }
+    ),
+    hooks.minutes_lines_hook(
+        {"poll.opened": minutes.make_opened_minutes_line, "poll.closed": minutes.make_closed_minutes_line}
+    ),
+    hooks.calendar_events_hook(calendars.list_deadline_events),
+    hooks.email_updates_hook(email_updates.list_result_updates),
+)
