@@ -46,7 +46,7 @@ AREAS = {
         | commands/rotation/handlers/(participants|planning|turns)
     """,
     "disclosure": r"""
-        bot/framework/visibility | commands/governance/objections/handlers/anonymous
+        bot/framework/visibility | commands/governance/objections/services/anonymous
         | commands/polls/(rules/disclosure|selectors/details|queries/results|queries/votes)
     """,
 }

@@ -16,7 +16,7 @@ from storage.decisions.decisions import Decision, DecisionStatus
 from storage.groups.tables import Membership
 from storage.members import memberships, people
 from storage.members.memberships import Member
-from storage.objections.objections import OBJECTION_KIND, ObjectionRow, ObjectionStatus
+from storage.objections.objections import Objection, ObjectionKind, ObjectionStatus
 from storage.polls.pending_outcomes import PendingOutcomeRow
 from storage.polls.polls import HAS_RECORD_DATE_CONDITION, PollRow
 from storage.polls.states import PollStatus
@@ -33,10 +33,10 @@ def find_membership_with_standing(session: Session, group_id: int, person_id: in
 
 def _has_objected_condition(member: Member) -> sa.ColumnElement[bool]:
     return sa.exists().where(
-        col(ObjectionRow.poll_id) == PollRow.id,
-        col(ObjectionRow.author_number) == member.participant_number,
-        col(ObjectionRow.kind) == OBJECTION_KIND,
-        col(ObjectionRow.state).not_in((ObjectionStatus.WITHDRAWN, ObjectionStatus.RESOLVED)),
+        col(Objection.poll_id) == PollRow.id,
+        col(Objection.author_number) == member.participant_number,
+        col(Objection.kind) == ObjectionKind.OBJECTION,
+        col(Objection.state).not_in((ObjectionStatus.WITHDRAWN, ObjectionStatus.RESOLVED)),
     )
 
 

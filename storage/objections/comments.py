@@ -16,22 +16,19 @@ from storage.db.session import Session
 from storage.groups.tables import ACTIVE_MEMBERSHIP_CONDITION, IS_FACILITATOR_CONDITION, Membership
 from storage.members.memberships import make_participant_name_expression
 from storage.objections.objections import (
-    COMMENT_KIND,
     IS_ON_UNDECIDED_POLL_CONDITION,
     OBJECTION_QUERY,
+    CommentOpinion,
     Objection,
-    ObjectionRow,
+    ObjectionKind,
     ObjectionStatus,
+    ResponseDisposition,
     is_about_poll_condition,
     select_public_comment_poll_ids,
+    update_objections,
 )
 from storage.polls.polls import IS_TOP_LEVEL_CONDITION, PollRow
 from storage.polls.states import PollStatus
-
-OPINION_GOOD = "good"
-OPINION_NEEDS_CHANGES = "changes"
-OPINION_NOT_GOOD = "not-good"
-"""The opinions of the text that a comment can give."""
 
 
 class CommentCounts(NamedTuple):
@@ -50,14 +47,14 @@ class CommentCounts(NamedTuple):
 
 
 _REMOVED_STATUSES = ObjectionStatus.WITHDRAWN, ObjectionStatus.HIDDEN
-_IS_COMMENT = col(ObjectionRow.kind) == COMMENT_KIND
-_ARE_COMMENTS = _IS_COMMENT, col(ObjectionRow.state).not_in(_REMOVED_STATUSES)
+_IS_COMMENT = col(Objection.kind) != ObjectionKind.OBJECTION
+_ARE_COMMENTS = _IS_COMMENT, col(Objection.state).not_in(_REMOVED_STATUSES)
 _COMMENTED_POLL = aliased(PollRow, name="commented_poll")
 _IS_CANCELLED = sa.exists().where(
-    col(_COMMENTED_POLL.id) == ObjectionRow.poll_id, col(_COMMENTED_POLL.state) == PollStatus.CANCELLED
+    col(_COMMENTED_POLL.id) == Objection.poll_id, col(_COMMENTED_POLL.state) == PollStatus.CANCELLED
 )
 AWAITS_RESPONSE_CONDITION = (
-    (col(ObjectionRow.state) == ObjectionStatus.OPEN) & (col(ObjectionRow.response_seq) == 0) & ~_IS_CANCELLED
+    (col(Objection.state) == ObjectionStatus.OPEN) & (col(Objection.response_seq).is_(None)) & ~_IS_CANCELLED
 )
 """The condition that a comment awaits a response. Comments on a cancelled item cannot be answered."""
 
@@ -67,8 +64,8 @@ def _count_where(condition: sa.ColumnElement[bool]) -> sa.ColumnElement[int]:
 
 
 _OPINION_COUNTS = (
-    _count_where(col(ObjectionRow.opinion) == opinion)
-    for opinion in (OPINION_GOOD, OPINION_NEEDS_CHANGES, OPINION_NOT_GOOD)
+    _count_where(col(Objection.opinion) == opinion)
+    for opinion in (CommentOpinion.GOOD, CommentOpinion.CHANGES, CommentOpinion.NOT_GOOD)
 )
 _COUNTS = sa.select(func.count(), _count_where(AWAITS_RESPONSE_CONDITION), *_OPINION_COUNTS).where(
     *_ARE_COMMENTS, ~_IS_CANCELLED
@@ -90,16 +87,18 @@ def count_comments_by_poll(session: Session, poll_ids: Collection[int]) -> dict[
 
 
 _GROUP_ID = sa.bindparam("group_id", type_=sa.Integer)
-_COMMENT = aliased(ObjectionRow, name="comment")
+_COMMENT = aliased(Objection, name="comment")
 _HAS_UNANSWERED = sa.exists().where(
-    col(_COMMENT.poll_id) == PollRow.id, col(_COMMENT.state) == ObjectionStatus.OPEN, col(_COMMENT.response_seq) == 0
+    col(_COMMENT.poll_id) == PollRow.id,
+    col(_COMMENT.state) == ObjectionStatus.OPEN,
+    col(_COMMENT.response_seq).is_(None),
 )
 _RUNNING = select(PollRow.id).where(
     PollRow.group_id == _GROUP_ID,
     PollRow.method == VotingMethod.COMMENTS,
     (col(PollRow.state) == "open") | ((col(PollRow.state) == "closed") & _HAS_UNANSWERED),
 )
-_COUNTS_FOR_GROUP = _COUNTS.where(col(ObjectionRow.group_id) == _GROUP_ID, col(ObjectionRow.poll_id).in_(_RUNNING))
+_COUNTS_FOR_GROUP = _COUNTS.where(col(Objection.group_id) == _GROUP_ID, col(Objection.poll_id).in_(_RUNNING))
 
 
 def count_group_comments(session: Session, group_id: int) -> CommentCounts:
@@ -115,30 +114,28 @@ def list_newest(
     A withdrawn or hidden one is listed only if it has replies.
     """
     has_replies = sa.exists().where(
-        col(_COMMENT.group_id) == ObjectionRow.group_id,
-        col(_COMMENT.parent_number) == ObjectionRow.number,
+        col(_COMMENT.parent_id) == Objection.id,
         col(_COMMENT.state) == ObjectionStatus.POSTED,
     )
     query = OBJECTION_QUERY.where(
         is_about_poll_condition(poll_id),
         _IS_COMMENT,
-        col(ObjectionRow.parent_number).is_(None),
-        col(ObjectionRow.state).not_in(_REMOVED_STATUSES) | has_replies,
+        col(Objection.parent_id).is_(None),
+        col(Objection.state).not_in(_REMOVED_STATUSES) | has_replies,
     )
     if before_number is not None:
-        query = query.where(col(ObjectionRow.number) < before_number)
-    statement = query.order_by(col(ObjectionRow.number).desc()).limit(limit).offset(offset)
-    return [Objection.model_validate(row) for row in session.exec(statement).all()]
+        query = query.where(col(Objection.number) < before_number)
+    statement = query.order_by(col(Objection.number).desc()).limit(limit).offset(offset)
+    return list(session.exec(statement))
 
 
-def list_replies(session: Session, group_id: int, parent_numbers: Collection[int]) -> list[Objection]:
+def list_replies(session: Session, parents: Collection[Objection]) -> list[Objection]:
     """List the visible replies to some comments, oldest first."""
-    query = OBJECTION_QUERY.where(
-        col(ObjectionRow.group_id) == group_id,
-        col(ObjectionRow.parent_number).in_(parent_numbers),
-        col(ObjectionRow.state) == ObjectionStatus.POSTED,
-    )
-    return [Objection.model_validate(row) for row in session.exec(query.order_by(col(ObjectionRow.id))).all()]
+    if not parents:
+        return []
+    is_reply = col(Objection.parent_id).in_([parent.id for parent in parents])
+    query = OBJECTION_QUERY.where(is_reply, Objection.state == ObjectionStatus.POSTED)
+    return list(session.exec(query.order_by(col(Objection.id))))
 
 
 def list_ordered_by_poll_item(
@@ -148,11 +145,11 @@ def list_ordered_by_poll_item(
     query = OBJECTION_QUERY.where(is_about_poll_condition(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED)
     if after_number is not None:
         last = select(_COMMENT.poll_id, _COMMENT.number).where(
-            _COMMENT.group_id == ObjectionRow.group_id, _COMMENT.number == after_number
+            _COMMENT.group_id == Objection.group_id, _COMMENT.number == after_number
         )
-        query = query.where(sa.tuple_(col(ObjectionRow.poll_id), col(ObjectionRow.number)) > last.scalar_subquery())
-    statement = query.order_by(col(ObjectionRow.poll_id), col(ObjectionRow.number)).limit(limit).offset(offset)
-    return [Objection.model_validate(row) for row in session.exec(statement).all()]
+        query = query.where(sa.tuple_(col(Objection.poll_id), col(Objection.number)) > last.scalar_subquery())
+    statement = query.order_by(col(Objection.poll_id), col(Objection.number)).limit(limit).offset(offset)
+    return list(session.exec(statement))
 
 
 def _count_by_poll(session: Session, poll_ids: Collection[int], *conditions: sa.ColumnElement[bool]) -> dict[int, int]:
@@ -168,15 +165,18 @@ def count_accepted(session: Session, poll_id: int) -> int:
 
 def count_accepted_by_poll(session: Session, poll_ids: Collection[int]) -> dict[int, int]:
     """Count the accepted comments on each poll."""
-    changes = (col(ObjectionRow.resolution) == "changes", col(ObjectionRow.state) != ObjectionStatus.RESPONSE_WITHHELD)
+    changes = (
+        col(Objection.resolution) == ResponseDisposition.CHANGES,
+        col(Objection.state) != ObjectionStatus.RESPONSE_WITHHELD,
+    )
     return _count_by_poll(session, poll_ids, *_ARE_COMMENTS, ~_IS_CANCELLED, *changes)
 
 
 def list_unanswered(session: Session, poll_id: int, limit: int) -> list[Objection]:
     """List the unanswered comments, confirmed ones first and then oldest first."""
     query = OBJECTION_QUERY.where(is_about_poll_condition(poll_id), _IS_COMMENT, AWAITS_RESPONSE_CONDITION)
-    statement = query.order_by(col(ObjectionRow.is_unconfirmed), col(ObjectionRow.number)).limit(limit)
-    return [Objection.model_validate(row) for row in session.exec(statement).all()]
+    statement = query.order_by(col(Objection.is_unconfirmed), col(Objection.number)).limit(limit)
+    return list(session.exec(statement))
 
 
 def count_unanswered(session: Session, poll_id: int, *, unconfirmed: bool = False) -> int:
@@ -191,16 +191,16 @@ def count_unanswered_by_poll(
     session: Session, poll_ids: Collection[int], *, unconfirmed: bool = False
 ) -> dict[int, int]:
     """Count the comments on each poll that await a response, as `count_unanswered` does."""
-    kind = col(ObjectionRow.is_unconfirmed) == unconfirmed
+    kind = col(Objection.is_unconfirmed) == unconfirmed
     return _count_by_poll(session, poll_ids, _IS_COMMENT, AWAITS_RESPONSE_CONDITION, kind)
 
 
 def list_accepted(session: Session, poll_id: int, limit: int) -> list[Objection]:
     """List the comments on exactly this poll or item whose response changes the text."""
-    changes = col(ObjectionRow.resolution) == "changes"
-    query = OBJECTION_QUERY.where(col(ObjectionRow.poll_id) == poll_id, *_ARE_COMMENTS, changes)
-    statement = query.order_by(col(ObjectionRow.number)).limit(limit)
-    return [Objection.model_validate(row) for row in session.exec(statement).all()]
+    changes = col(Objection.resolution) == ResponseDisposition.CHANGES
+    query = OBJECTION_QUERY.where(col(Objection.poll_id) == poll_id, *_ARE_COMMENTS, changes)
+    statement = query.order_by(col(Objection.number)).limit(limit)
+    return list(session.exec(statement))
 
 
 # Queries for the inbox
@@ -230,7 +230,7 @@ _ITEM = aliased(PollRow, name="item")
 _UNANSWERED_POLLS = (
     sa.select(*_POLL_COLUMNS, func.count())
     .join(_ITEM, (col(_ITEM.id) == PollRow.id) | (col(_ITEM.parent_id) == PollRow.id))
-    .join(ObjectionRow, col(ObjectionRow.poll_id) == _ITEM.id)
+    .join(Objection, col(Objection.poll_id) == _ITEM.id)
     .where(
         col(PollRow.method) == VotingMethod.COMMENTS,
         col(PollRow.state) != PollStatus.CANCELLED,
@@ -274,25 +274,24 @@ def list_polls_to_answer(session: Session, person_id: int, limit: int) -> list[P
 _OWN_LATEST_IN_THREAD = (
     select(func.max(_COMMENT.number))
     .where(
-        _COMMENT.poll_id == ObjectionRow.poll_id,
+        _COMMENT.poll_id == Objection.poll_id,
         _COMMENT.author_number == Membership.number,
         _COMMENT.state == ObjectionStatus.POSTED,
-        func.coalesce(_COMMENT.parent_number, _COMMENT.number)
-        == func.coalesce(ObjectionRow.parent_number, ObjectionRow.number),
+        func.coalesce(_COMMENT.parent_id, _COMMENT.id) == func.coalesce(Objection.parent_id, Objection.id),
     )
     .correlate_except(_COMMENT)
     .scalar_subquery()
 )
 _IS_NEW_TO_PERSON = sa.exists().where(
-    col(Membership.group_id) == ObjectionRow.group_id,
+    col(Membership.group_id) == Objection.group_id,
     col(Membership.person_id) == sa.bindparam("person_id"),
     ACTIVE_MEMBERSHIP_CONDITION,
-    func.coalesce(col(ObjectionRow.number) > _OWN_LATEST_IN_THREAD, col(Membership.number) == PollRow.proposer_number),
+    func.coalesce(col(Objection.number) > _OWN_LATEST_IN_THREAD, col(Membership.number) == PollRow.proposer_number),
 )
 _NEW_IN_DISCUSSIONS = (
-    OBJECTION_QUERY.where(IS_ON_UNDECIDED_POLL_CONDITION, col(ObjectionRow.state) == ObjectionStatus.POSTED)
-    .where(col(ObjectionRow.raised_at) > sa.bindparam("since"), _IS_NEW_TO_PERSON)
-    .order_by(col(ObjectionRow.raised_at).desc(), col(ObjectionRow.id).desc())
+    OBJECTION_QUERY.where(IS_ON_UNDECIDED_POLL_CONDITION, col(Objection.state) == ObjectionStatus.POSTED)
+    .where(col(Objection.raised_at) > sa.bindparam("since"), _IS_NEW_TO_PERSON)
+    .order_by(col(Objection.raised_at).desc(), col(Objection.id).desc())
     .limit(sa.bindparam("limit"))
 )
 
@@ -303,11 +302,13 @@ def list_new_in_discussions(session: Session, person_id: int, since: datetime, l
     In a thread in which they have written, only what follows their latest comment is new.
     """
     rows = session.exec(_NEW_IN_DISCUSSIONS, params={"person_id": person_id, "since": since, "limit": limit})
-    return [Objection.model_validate(row) for row in rows.all()]
+    return list(rows)
 
 
 _WITH_OPEN_COMMENTS = select(_COMMENT.poll_id).where(
-    _COMMENT.group_id == _GROUP_ID, _COMMENT.is_public_comment == sa.true(), _COMMENT.state == ObjectionStatus.OPEN
+    _COMMENT.group_id == _GROUP_ID,
+    _COMMENT.kind == ObjectionKind.PUBLIC_COMMENT,
+    _COMMENT.state == ObjectionStatus.OPEN,
 )
 _OF_GROUP = _UNANSWERED_POLLS.where(_is_poll_or_parent(_WITH_OPEN_COMMENTS))
 
@@ -319,78 +320,71 @@ def list_polls_with_unanswered_comments(session: Session, group_id: int) -> list
 
 def list_answered_author_ids(session: Session, poll_id: int, response_seq: int) -> list[int]:
     """List the person ids of the authors whose comments received the response in the audit entry `response_seq`."""
-    return _list_authors(session, poll_id, col(ObjectionRow.response_seq) == response_seq)
+    return _list_authors(session, poll_id, col(Objection.response_seq) == response_seq)
 
 
 def list_author_ids_with_withheld_response(session: Session, poll_id: int) -> list[int]:
     """List the person ids of the authors whose responses are being withheld."""
-    return _list_authors(session, poll_id, col(ObjectionRow.state) == ObjectionStatus.RESPONSE_WITHHELD)
+    return _list_authors(session, poll_id, col(Objection.state) == ObjectionStatus.RESPONSE_WITHHELD)
 
 
 def _list_authors(session: Session, poll_id: int, condition: sa.ColumnElement[bool]) -> list[int]:
-    is_author = (col(Membership.group_id) == ObjectionRow.group_id) & (
-        col(Membership.number) == ObjectionRow.author_number
-    )
-    query = select(Membership.person_id).distinct().join(ObjectionRow, is_author)
+    is_author = (col(Membership.group_id) == Objection.group_id) & (col(Membership.number) == Objection.author_number)
+    query = select(Membership.person_id).distinct().join(Objection, is_author)
     return list(session.exec(query.where(_IS_COMMENT, is_about_poll_condition(poll_id), condition)))
 
 
 # Changes
 
 
-def _match_identical(poll_id: int, objection_id: int, text: str) -> sa.ColumnElement[bool]:
+def _match_identical(comment: Objection) -> sa.ColumnElement[bool]:
     """Build the condition for a comment and all unanswered comments with the same text."""
-    matches = col(ObjectionRow.id) == objection_id
-    if text:  # Erased texts are all empty, but they were not identical.
-        matches |= (
-            make_personal_text_expression(col(ObjectionRow.group_id), col(ObjectionRow.text_seq), "text") == text
-        ) & AWAITS_RESPONSE_CONDITION
-    return (col(ObjectionRow.poll_id) == poll_id) & _IS_COMMENT & matches
+    matches = col(Objection.id) == comment.id
+    if comment.text:  # Erased texts are all empty, but they were not identical.
+        matches |= (col(Objection.text) == comment.text) & AWAITS_RESPONSE_CONDITION
+    return (col(Objection.poll_id) == comment.poll_id) & _IS_COMMENT & matches
 
 
 def respond_to_identical_comments(
     session: Session,
-    poll_id: int,
-    objection_id: int,
-    text: str,
-    state: str,
-    resolution: str,
+    comment: Objection,
+    state: ObjectionStatus,
+    resolution: ResponseDisposition,
     responded_by: int,
     response_seq: int,
 ) -> int:
     """Give one response to a comment and all unanswered ones with the same text, and return their number."""
-    query = (
-        sa.update(ObjectionRow)
-        .where(_match_identical(poll_id, objection_id, text))
-        .values(state=state, resolution=resolution, responder_number=responded_by, response_seq=response_seq)
+    return update_objections(
+        session,
+        _match_identical(comment),
+        state=state,
+        resolution=resolution,
+        responder_number=responded_by,
+        response_seq=response_seq,
     )
-    return len(session.exec(query.returning(col(ObjectionRow.id))).all())
 
 
 def publish_withheld_responses(session: Session, poll_id: int) -> None:
     """Publish the responses that were being withheld."""
-    held = is_about_poll_condition(poll_id), col(ObjectionRow.state) == ObjectionStatus.RESPONSE_WITHHELD
-    session.exec(sa.update(ObjectionRow).where(*held).values(state=ObjectionStatus.ANSWERED))
+    held = is_about_poll_condition(poll_id), col(Objection.state) == ObjectionStatus.RESPONSE_WITHHELD
+    session.exec(sa.update(Objection).where(*held).values(state=ObjectionStatus.ANSWERED))
 
 
-def list_identical_comment_statuses(
-    session: Session, poll_id: int, objection_id: int, text: str
-) -> list[tuple[int, ObjectionStatus]]:
+def list_identical_comment_statuses(session: Session, comment: Objection) -> list[tuple[int, ObjectionStatus]]:
     """List the id and status of each comment that `hide_identical_comments` would hide."""
-    query = select(ObjectionRow.id, ObjectionRow.state).where(_match_identical(poll_id, objection_id, text))
+    query = select(Objection.id, Objection.state).where(_match_identical(comment))
     return [(comment_id, state) for comment_id, state in session.exec(query).all()]
 
 
-def hide_identical_comments(
-    session: Session, poll_id: int, objection_id: int, text: str, ruled_by: int, ruling_seq: int
-) -> int:
-    """Hide a comment and all unanswered ones with the same text, and return their number."""
-    query = (
-        sa.update(ObjectionRow)
-        .where(_match_identical(poll_id, objection_id, text))
-        .values(state=ObjectionStatus.HIDDEN, ruled_by_number=ruled_by, ruling_seq=ruling_seq)
+def hide_identical_comments(session: Session, comment: Objection, ruled_by: int, ruling_seq: int) -> None:
+    """Hide a comment and all unanswered ones with the same text."""
+    update_objections(
+        session,
+        _match_identical(comment),
+        state=ObjectionStatus.HIDDEN,
+        ruled_by_number=ruled_by,
+        ruling_seq=ruling_seq,
     )
-    return len(session.exec(query.returning(col(ObjectionRow.id))).all())
 
 
 class HiddenComments(NamedTuple):
@@ -403,17 +397,15 @@ class HiddenComments(NamedTuple):
 
 def list_hiding_rulings(session: Session, poll_id: int) -> list[HiddenComments]:
     """List the rulings that hid comments on a poll, oldest first."""
-    ruling = col(ObjectionRow.group_id), col(ObjectionRow.ruled_by_number), col(ObjectionRow.ruling_seq)
-    reason = make_personal_text_expression(col(ObjectionRow.group_id), col(ObjectionRow.ruling_seq), "ruling")
+    ruling = col(Objection.group_id), col(Objection.ruled_by_number), col(Objection.ruling_seq)
+    reason = make_personal_text_expression(col(Objection.group_id), col(Objection.ruling_seq), "ruling")
     query = select(
         func.count(),
-        make_participant_name_expression(col(ObjectionRow.group_id), col(ObjectionRow.ruled_by_number)),
+        make_participant_name_expression(col(Objection.group_id), col(Objection.ruled_by_number)),
         reason,
     )
-    is_hidden = _IS_COMMENT, col(ObjectionRow.state) == ObjectionStatus.HIDDEN
+    is_hidden = _IS_COMMENT, col(Objection.state) == ObjectionStatus.HIDDEN
     statement = (
-        query.where(is_about_poll_condition(poll_id), *is_hidden)
-        .group_by(*ruling)
-        .order_by(col(ObjectionRow.ruling_seq))
+        query.where(is_about_poll_condition(poll_id), *is_hidden).group_by(*ruling).order_by(col(Objection.ruling_seq))
     )
     return [HiddenComments(*row) for row in session.exec(statement).all()]

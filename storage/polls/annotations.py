@@ -8,7 +8,7 @@ from sqlmodel import col
 from storage.db.session import Session
 from storage.disclosures import Disclosure
 from storage.members.memberships import make_participant_name_expression
-from storage.objections.objections import COMMENT_KIND, ObjectionRow, is_about_poll_condition
+from storage.objections.objections import Objection, ObjectionKind, is_about_poll_condition
 from storage.polls.alternates import DEPARTED_VOTER_COUNT_QUERY, RECUSAL_COUNT_QUERY
 from storage.polls.interests import PollReassignment
 from storage.polls.poll_changes import PollChange
@@ -37,7 +37,7 @@ _ANNOTATIONS = sa.select(
     RECUSAL_COUNT_QUERY.correlate(None).scalar_subquery(),
     DEPARTED_VOTER_COUNT_QUERY.correlate(None).scalar_subquery(),
     sa.exists().where(col(PollChange.poll_id) == _POLL_ID),
-    sa.exists().where(is_about_poll_condition(_POLL_ID), col(ObjectionRow.kind) == COMMENT_KIND),
+    sa.exists().where(is_about_poll_condition(_POLL_ID), col(Objection.kind) != ObjectionKind.OBJECTION),
     sa.exists().where(col(Disclosure.poll_id) == _POLL_ID),
     sa.exists().where(col(PollReassignment.poll_id) == _POLL_ID),
     sa.exists().where(col(PollRecurrence.poll_id) == _POLL_ID),

@@ -12,7 +12,7 @@ from sqlmodel import col, func, select
 from bot.models.disclosures import DisclosureQuestion
 from storage.db.session import Session
 from storage.disclosures import Disclosure
-from storage.objections.objections import OBJECTION_KIND, ObjectionRow, ObjectionSupporterRow, is_about_poll_condition
+from storage.objections.objections import Objection, ObjectionKind, ObjectionSupporter, is_about_poll_condition
 from storage.polls.polls import PollRow
 from storage.polls.states import ExclusionReason, PollStatus
 from storage.polls.voter_rolls import RollEntry, poll_roll_condition
@@ -38,7 +38,7 @@ def _select_involved(poll_id: int) -> sa.Select[*tuple[Any, ...]]:
         return select(number.label("number"), sa.literal(kind.value).label("kind"))
 
     is_on_cancelled_item = sa.exists().where(
-        col(PollRow.id) == ObjectionRow.poll_id, col(PollRow.id) != poll_id, col(PollRow.state) == PollStatus.CANCELLED
+        col(PollRow.id) == Objection.poll_id, col(PollRow.id) != poll_id, col(PollRow.state) == PollStatus.CANCELLED
     )
     involved = sa.union_all(
         select_as(Involvement.DECLARED_INTEREST, col(Disclosure.author_number)).where(
@@ -47,11 +47,11 @@ def _select_involved(poll_id: int) -> sa.Select[*tuple[Any, ...]]:
         select_as(Involvement.RECUSED, col(RollEntry.number)).where(
             poll_roll_condition(poll_id), col(RollEntry.exclusion) == ExclusionReason.RECUSED
         ),
-        select_as(Involvement.OBJECTED, col(ObjectionRow.author_number)).where(
-            is_about_poll_condition(poll_id), col(ObjectionRow.kind) == OBJECTION_KIND, ~is_on_cancelled_item
+        select_as(Involvement.OBJECTED, col(Objection.author_number)).where(
+            is_about_poll_condition(poll_id), col(Objection.kind) == ObjectionKind.OBJECTION, ~is_on_cancelled_item
         ),
-        select_as(Involvement.SUPPORTED_OBJECTION, col(ObjectionSupporterRow.participant)).where(
-            col(ObjectionSupporterRow.objection_id) == ObjectionRow.id, is_about_poll_condition(poll_id)
+        select_as(Involvement.SUPPORTED_OBJECTION, col(ObjectionSupporter.participant_number)).where(
+            col(ObjectionSupporter.objection_id) == Objection.id, is_about_poll_condition(poll_id)
         ),
     ).subquery()
     return select(involved.c.number, func.min(involved.c.kind)).group_by(involved.c.number)

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from bot.errors import ErrorCode
+from storage.db.base import copy_row
 from storage.objections import objections
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, Expectation, World, make_app_with_quotas
@@ -139,12 +140,12 @@ async def test_comment_flood_blocks_neither_members_nor_other_polls(world: World
             "raised_at",
             "stakeholder",
             "text_seq",
-            "is_public_comment",
         )
         for number in range(2, 501):
+            tx.save(copy_row(first.author, number=100 + number))
             unique_values = {"key": f"spam {number}", "number": 100 + number, "author_number": 100 + number}
             values: dict[str, Any] = first.model_dump(include={*copied_fields}) | unique_values
-            tx.add(objections.ObjectionRow(**values))
+            tx.add(objections.Objection(**values))
 
     await world.app.store.write(insert_comments)
     rejected = await world.get_actor("mal1").send('/comment P-1 "More spam"', expect="refusal")

@@ -31,8 +31,7 @@ from bot.framework.params import (
     TextParam,
 )
 from bot.i18n import Text
-from storage.objections import comments
-from storage.objections.objections import Objection, ObjectionStatus
+from storage.objections.objections import CommentOpinion, Objection, ObjectionStatus, ResponseDisposition
 from storage.polls.polls import Poll
 
 MAX_OBJECTION_LENGTH = 2000
@@ -40,7 +39,7 @@ MAX_ORGANIZATION_LENGTH = 100
 """Limits in characters. The reason given with a vote has the same limit as an objection."""
 
 
-class ObjectionKind(StrEnum):
+class ObjectionKindChoice(StrEnum):
     """The distinction between a blocking objection and a non-blocking comment."""
 
     OBJECTION = "objection"
@@ -55,27 +54,12 @@ class AuthorAttributionChoice(StrEnum):
     MEMBER = "member"
 
 
-class CommentOpinionChoice(StrEnum):
-    """A commenter's overall opinion of the text."""
-
-    GOOD = comments.OPINION_GOOD
-    CHANGES = comments.OPINION_NEEDS_CHANGES
-    NOT_GOOD = comments.OPINION_NOT_GOOD
-
-
 UNRESOLVED_STATUSES: Final = (
     ObjectionStatus.OPEN,
     ObjectionStatus.RESPONSE_WITHHELD,
     ObjectionStatus.ANSWERED,
 )
 """A response alone does not resolve an objection."""
-
-
-class ResponseDisposition(StrEnum):
-    """The effect of a response on the proposal."""
-
-    CHANGES = "changes"
-    UNCHANGED = "unchanged"
 
 
 JOIN_GROUP_TO_OBJECT_PROMPT = JoinPrompt(
@@ -122,13 +106,13 @@ class RaiseObjection(Command):
         ),
     ] = ""
     kind: Annotated[
-        ObjectionKind,
+        ObjectionKindChoice,
         ChoiceParam(
             description=Text("the type: objection, or comment (which does not block the proposal)"),
-            choices=ObjectionKind,
-            aliases=((ObjectionKind.COMMENT, "concern"),),
+            choices=ObjectionKindChoice,
+            aliases=((ObjectionKindChoice.COMMENT, "concern"),),
         ),
-    ] = ObjectionKind.OBJECTION
+    ] = ObjectionKindChoice.OBJECTION
     attribution: Annotated[
         AuthorAttributionChoice,
         ChoiceParam(
@@ -141,15 +125,15 @@ class RaiseObjection(Command):
         ),
     ] = AuthorAttributionChoice.NAME
     opinion: Annotated[
-        CommentOpinionChoice | None,
+        CommentOpinion | None,
         ChoiceParam(
             description=Text("your overall view of the text (for comments only)"),
             label=Text("What is your overall view of the text?"),
-            choices=CommentOpinionChoice,
+            choices=CommentOpinion,
             labels=(
-                (CommentOpinionChoice.GOOD, Text("Support as written")),
-                (CommentOpinionChoice.CHANGES, Text("Support with changes")),
-                (CommentOpinionChoice.NOT_GOOD, Text("Do not support")),
+                (CommentOpinion.GOOD, Text("Support as written")),
+                (CommentOpinion.CHANGES, Text("Support with changes")),
+                (CommentOpinion.NOT_GOOD, Text("Do not support")),
             ),
         ),
     ] = None

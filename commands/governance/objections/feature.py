@@ -10,20 +10,20 @@ from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
-from commands.governance.objections import commands, lookup, notifications, queries, summaries
-from commands.governance.objections.handlers import (
-    amendments,
-    comments,
-    discussion,
-    disposition,
-    lifecycle,
-    mailing_lists,
-    show,
-)
+from commands.governance.objections import commands, listeners, lookup, notifications, queries, summaries
+from commands.governance.objections.handlers import amendments, comments, objections, show
+from commands.governance.objections.models import MAILING_LIST_RESPONSE_MESSAGE_KIND
+from commands.governance.objections.services import mailing_lists
+from commands.governance.objections.services.amendments import apply_amendment_vote_result
 from commands.governance.objections.views import cards
 from commands.polls.api.opening import BindingPollEnded
 from commands.polls.api.voting import MailingListCommentReceived, VoteChanged
-from storage.objections import objections
+from storage.objections.objections import (
+    DISCUSSION_INBOX_QUERIES,
+    HANDLED_OBJECTION_INBOX_QUERIES,
+    OPEN_COMMENT_INBOX_QUERY,
+    OPEN_OBJECTION_INBOX_QUERIES,
+)
 from storage.polls import polls
 from storage.session import UnitOfWork
 
@@ -39,15 +39,7 @@ feature = Feature[UnitOfWork](
             record_queries=polls.COMMENT_PERIOD_RECORD_QUERIES,
         ),
     ),
-    commands=collect_handlers(
-        lifecycle.router,
-        comments.router,
-        discussion.router,
-        disposition.router,
-        amendments.router,
-        mailing_lists.router,
-        show.router,
-    ),
+    commands=collect_handlers(objections.router, comments.router, amendments.router, show.router),
     resources=queries.RESOURCES,
     entity_lookups=(
         EntityLookup(
@@ -56,35 +48,33 @@ feature = Feature[UnitOfWork](
             lookup.suggest_objections,
             short_id_prefix="O",
             related_details={"poll": show.render_objections_for_poll_details},
-            get_start_time=lambda objection: objection.poll_opened_at,
+            get_start_time=lambda objection: objection.poll.opens_at,
         ),
     ),
     message_types=(
         OutboxMessageType(
-            notifications.MAILING_LIST_RESPONSE_MESSAGE_KIND,
+            MAILING_LIST_RESPONSE_MESSAGE_KIND,
             notifications.render_mailing_list_response,
             is_sent_to_mailing_lists=True,
         ),
     ),
     listeners=(
         listen_for(MailingListCommentReceived, mailing_lists.add_emailed_comment),
-        listen_for(BindingPollEnded, amendments.apply_amendment_vote_result),
-        listen_for(VoteChanged, lifecycle.sync_objection_with_vote),
-        listen_for(MembersRemoved, lifecycle.void_ineligible_members_objections),
+        listen_for(BindingPollEnded, apply_amendment_vote_result),
+        listen_for(VoteChanged, listeners.sync_objection_with_vote),
+        listen_for(MembersRemoved, listeners.void_ineligible_members_objections),
     ),
     hooks=(
-        hooks.make_inbox_hook(
-            notifications.list_unanswered_comment_inbox_items, precheck=(objections.OPEN_COMMENT_INBOX_QUERY,)
-        ),
+        hooks.make_inbox_hook(notifications.list_unanswered_comment_inbox_items, precheck=(OPEN_COMMENT_INBOX_QUERY,)),
         hooks.make_inbox_hook(
             notifications.list_unanswered_objection_inbox_items,
-            precheck=objections.OPEN_OBJECTION_INBOX_QUERIES,
+            precheck=OPEN_OBJECTION_INBOX_QUERIES,
         ),
         hooks.make_inbox_hook(
             notifications.list_objection_follow_up_inbox_items,
-            precheck=objections.HANDLED_OBJECTION_INBOX_QUERIES,
+            precheck=HANDLED_OBJECTION_INBOX_QUERIES,
         ),
-        hooks.make_inbox_hook(notifications.list_discussion_inbox_items, precheck=objections.DISCUSSION_INBOX_QUERIES),
+        hooks.make_inbox_hook(notifications.list_discussion_inbox_items, precheck=DISCUSSION_INBOX_QUERIES),
         hooks.summary_items_hook(
             {
                 SummarySection.UPCOMING: summaries.list_unanswered_objection_digest_lines,

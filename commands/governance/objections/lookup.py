@@ -12,7 +12,7 @@ from bot.i18n import Text
 from bot.models.interactions import Suggestion
 from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
 from commands.context import Context
-from commands.governance.objections.commands import UNRESOLVED_STATUSES, ObjectionKind
+from commands.governance.objections.commands import UNRESOLVED_STATUSES
 from commands.governance.objections.rules import is_new_wording
 from commands.governance.objections.views import cards
 from commands.polls.api.voting import guests
@@ -59,7 +59,7 @@ def _find_by_poll(ctx: Context, raw: str) -> Objection | None:
     raised = list_objections_and_comments(ctx.tx, poll) if poll else []
     matches = [objection for objection in raised if objection.state in UNRESOLVED_STATUSES]
     matches = [objection for objection in matches if objection.author_number == caller] or matches
-    matches = [objection for objection in matches if objection.kind == ObjectionKind.OBJECTION] or matches
+    matches = [objection for objection in matches if not objection.is_comment] or matches
     if len(matches) > 1:
         choices = ((cards.format_objection_label(objection), objection.short_id) for objection in matches)
         raise invalid_argument_error("objection", Text("Which one do you mean?"), *choices)
@@ -76,9 +76,8 @@ def list_objections_and_comments(tx: UnitOfWork, poll: Poll) -> list[Objection]:
 
 def list_thread(tx: UnitOfWork, comment: Objection) -> list[Objection]:
     """List the comment that began a comment's thread, even if it was removed, and then the visible replies."""
-    first = objections.find_by_number(tx, comment.group_id, comment.parent_number) if comment.parent_number else comment
-    assert first is not None, "no row is ever deleted"
-    return [first, *comments.list_replies(tx, first.group_id, [first.number])]
+    first = comment.parent or comment
+    return [first, *comments.list_replies(tx, [first])]
 
 
 def suggest_objections(ctx: Context, raw: str, accepts: SuggestionFilter) -> Sequence[Suggestion]:
@@ -98,11 +97,11 @@ def suggest_objections(ctx: Context, raw: str, accepts: SuggestionFilter) -> Seq
     ]
 
 
-def find_author_participant_number(ctx: Context, objection: Objection) -> int:
+def find_author_participant_number(ctx: Context, objection: Objection) -> int | None:
     """Return the participant number of an objection's real author, even if it is anonymous.
 
     Returns:
-        0 if the vault cannot be read, or if the author's invitation was reassigned to someone else.
+        None if the vault cannot be read, or if the author's invitation was reassigned to someone else.
     """
     if not objection.is_anonymous:
         return objection.author_number
@@ -111,8 +110,8 @@ def find_author_participant_number(ctx: Context, objection: Objection) -> int:
     if account:
         membership = memberships.find_latest_by_number(ctx.tx, objection.group_id, int(participant))
         if membership is None or membership.person_id != people.find_person_id(ctx.tx, AccountRef.parse(account)):
-            return 0
-    return int(participant or 0)
+            return None
+    return int(participant) if participant else None
 
 
 def list_amendments(tx: UnitOfWork, item: Poll) -> list[Objection]:
@@ -127,4 +126,4 @@ def list_amendments(tx: UnitOfWork, item: Poll) -> list[Objection]:
 
 def get_objected_poll_item(ctx: Context, objection: Objection) -> Poll:
     """Return the item that an objection is about, as the caller sees it."""
-    return polls.get_by_key(ctx.tx, objection.poll_key, ctx.person.id)
+    return polls.get_by_key(ctx.tx, objection.poll.key, ctx.person.id)

@@ -6,7 +6,6 @@ from collections.abc import Iterable
 from dataclasses import replace
 from itertools import groupby, islice
 
-from bot.addresses import MessageRef
 from bot.framework.context import MessageContext
 from bot.framework.feature import passes_guard
 from bot.framework.inbox import InboxItem
@@ -14,22 +13,17 @@ from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
 from bot.models.interactions import MessageContent
 from commands.context import Context
 from commands.governance.objections import lookup, permissions
-from commands.governance.objections.commands import ResponseDisposition
 from commands.governance.objections.views import cards, discussion, public_comments
 from storage import audit
 from storage.account import change_notices
 from storage.members import memberships, people
 from storage.objections import comments, objections
-from storage.objections.objections import Objection, ObjectionStatus
+from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
 from storage.polls import polls
 from storage.session import UnitOfWork
 
 MAX_OBJECTIONS_READ = 200
 """Limits on inbox items of one kind, and on the objections that are read in order to group them by poll."""
-
-
-MAILING_LIST_RESPONSE_MESSAGE_KIND = "mailing list response"
-"""The message kind of a response on a mailing list. Its subject is "group id/objection key"."""
 
 
 def list_unanswered_comment_inbox_items(ctx: Context) -> Iterable[InboxItem]:
@@ -48,11 +42,11 @@ def list_unanswered_objection_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     person_id = ctx.person_id
     by_poll = groupby(
         objections.list_to_answer(tx, person_id, max(MAX_OBJECTIONS_READ, ctx.inbox_limit)),
-        lambda objection: objection.poll_key.partition(".")[0],
+        lambda objection: objection.poll.key.partition(".")[0],
     )
     for key, poll_objections in islice(by_poll, ctx.inbox_limit):
         first, *others = poll_objections
-        if others and first.poll_item_number:
+        if others and first.poll.item_number:
             parent = polls.get_by_key(tx, key)
             yield cards.render_multipart_poll_response_request(parent, 1 + len(others))
             continue
@@ -72,7 +66,7 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     """
     tx = ctx.tx
     person_id = ctx.person_id
-    for objection in objections.list_by_author(tx, person_id, ObjectionStatus.ANSWERED.value, ctx.inbox_limit):
+    for objection in objections.list_by_author(tx, person_id, ObjectionStatus.ANSWERED, ctx.inbox_limit):
         yield (
             public_comments.render_resolve_or_maintain_prompt(objection)
             if objection.is_public_comment
@@ -92,10 +86,11 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             yield replace(item, is_confidential=True)
     yield from map(
         cards.render_overruled_notice,
-        objections.list_by_author(tx, person_id, ObjectionStatus.OVERRULED.value, ctx.inbox_limit),
+        objections.list_by_author(tx, person_id, ObjectionStatus.OVERRULED, ctx.inbox_limit),
     )
-    for objection in objections.list_resolved_by(tx, person_id, ResponseDisposition.CHANGES.value, ctx.inbox_limit):
-        edited = audit.find_latest_of_kind(tx, objection.group_id, objection.poll_short_id, "poll.edited")
+    for objection in objections.list_resolved_by(tx, person_id, ResponseDisposition.CHANGES, ctx.inbox_limit):
+        assert objection.response_seq is not None, "the caller has responded"
+        edited = audit.find_latest_of_kind(tx, objection.group_id, objection.poll.short_id, "poll.edited")
         if edited is None or edited.seq < objection.response_seq:
             yield cards.render_promised_edit_reminder(objection)
     yield from map(
@@ -132,5 +127,5 @@ def render_mailing_list_response(context: MessageContext[UnitOfWork]) -> Message
     return MessageContent(
         cards.render_comment_with_response(objection),
         locale,
-        reply_to=MessageRef.parse(objection.mailing_list_post),
+        reply_to=objection.mailing_list_post,
     )

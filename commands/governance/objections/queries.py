@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from typing import Literal
 
@@ -18,32 +18,37 @@ from commands.governance.objections import permissions, schemas
 from commands.governance.objections.commands import (
     UNRESOLVED_STATUSES,
     AcceptAmendment,
-    CommentOpinionChoice,
     DeleteComment,
     EditComment,
     EscalateCommentToObjection,
     HideComment,
     MaintainObjection,
-    ObjectionKind,
+    ObjectionKindChoice,
     OverruleObjection,
     RaiseObjection,
     ReplyToComment,
     ResolveObjection,
     RespondToObjection,
-    ResponseDisposition,
     ShowCommentDisposition,
     ShowObjection,
     SupportObjection,
     VoteOnAmendments,
     WithdrawObjection,
 )
-from commands.governance.objections.handlers import available_buttons, comment_impact
+from commands.governance.objections.selectors import available_buttons, comment_impact
 from commands.governance.objections.views import public_comments
 from commands.polls.api.results import ShowPoll
+from storage.groups.tables import Participant
 from storage.members.references import StakeholderGroupIndex
 from storage.objections import comments, objections
-from storage.objections.objections import Objection, ObjectionStatus, ObjectionSupporter
+from storage.objections.objections import (
+    Objection,
+    ObjectionStatus,
+    ObjectionSupporter,
+    ResponseDisposition,
+)
 from storage.polls.annotations import get_annotations
+from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
 DISPOSITION_PAGE_SIZE = 200
@@ -55,9 +60,19 @@ _STATES: dict[ObjectionStatus, Literal["answered", "resolved", "overruled", "wit
     ObjectionStatus.OVERRULED: "overruled",
     ObjectionStatus.WITHDRAWN: "withdrawn",
 }
-_HIDDEN_FIELDS = dict.fromkeys(
-    ("author_name", "organization", "opinion", "text", "remedy", "stakeholder"), ""
-) | dict.fromkeys(("is_guest", "is_unconfirmed", "response_seq"), False)
+_REMOVED_CONTENT: Mapping[str, object] = {
+    "author_name": None,
+    "stakeholder_group": None,
+    "is_guest": False,
+    "is_unconfirmed": False,
+    "organisation": None,
+    "opinion_label": None,
+    "text": None,
+    "remedy": None,
+    "supporter_names": [],
+    "response": None,
+    "changes_text": None,
+}
 """What replaces the content of a hidden or deleted comment."""
 
 
@@ -69,52 +84,63 @@ def list_objections(ctx: Context, command: ShowPoll, filters: Filters) -> schema
     raised = [] if filters.cursor else objections.list_for_poll(tx, poll.id)
     raised.sort(key=lambda objection: (not objection.is_open, -objection.number))
     supporters = objections.list_supporters(tx, poll.id) if raised else []
-    has_comments = get_annotations(tx, poll.id).has_comments
-    newest = comments.list_newest(tx, poll.id, PAGE_SIZE + 1, before_number=filters.cursor) if has_comments else []
-    rows = [*raised, *newest[:PAGE_SIZE]]
-    has_threads = has_comments and not poll.is_open_call
-    replies = comments.list_replies(tx, poll.group_id, [row.number for row in rows]) if has_threads else []
-    changes = comment_impact.list_changes_since_comments(ctx, poll)
-    is_member = ctx.membership_or_none is not None
-    can_comment = (
-        (is_member or (ctx.web_links is not None and ctx.web_links.can_send_email))
-        and poll.parent_id is None
-        and passes_guard(permissions.require_open_for_comments, ctx, poll)
-    )
-    buttons = [public_comments.make_comment_button(poll)] if can_comment else []
-    if poll.voter is not None and is_member and poll.state == PollStatus.OPEN:
+    newest: list[Objection] = []
+    replies: list[Objection] = []
+    hidden: list[schemas.HiddenComments] = []
+    if get_annotations(tx, poll.id).has_comments:
+        newest = comments.list_newest(tx, poll.id, PAGE_SIZE + 1, before_number=filters.cursor)
+        hidden = _list_hidden_comments(ctx, poll.id)
+        if not poll.is_open_call:
+            replies = comments.list_replies(tx, raised + newest[:PAGE_SIZE])
+
+    buttons = []
+    form = None
+    if poll.voter is not None and ctx.membership_or_none is not None and poll.state == PollStatus.OPEN:
         label = Text("Object to an item") if poll.item_count else Text("Raise an objection")
-        buttons.insert(0, button_for(label, partial(RaiseObjection, poll=poll), poll.group_id))
-    form = Action(
-        command=RaiseObjection.path,
-        label=ctx.localize(Text("Add a comment")),
-        arguments={"poll": poll.short_id, "kind": ObjectionKind.COMMENT.value},
-    )
+        buttons.append(button_for(label, partial(RaiseObjection, poll=poll), poll.group_id))
+    if _can_comment_on_page(ctx, poll):
+        buttons.append(public_comments.make_comment_button(poll))
+        if not permissions.is_discussion_member(ctx, poll):
+            arguments = {"poll": poll.short_id, "kind": ObjectionKindChoice.COMMENT.value}
+            form = Action(command=RaiseObjection.path, label=ctx.localize(Text("Add a comment")), arguments=arguments)
+
     return schemas.Discussion(
         items=[
             _convert(ctx, groups, row, supporters, available_buttons.list_objection_buttons(ctx, row), replies)
-            for row in rows
+            for row in raised + newest[:PAGE_SIZE]
         ],
         next_cursor=str(newest[PAGE_SIZE - 1].number) if len(newest) > PAGE_SIZE else None,
-        hidden=_list_hidden_comments(ctx, poll.id) if has_comments else [],
-        changes=None
-        if changes is None
-        else [
-            schemas.TextChange(
-                item_number=change.item_number or None,
-                passages=[
-                    (ctx.localize_optional(old) or "", ctx.localize_optional(new) or "") for old, new in change.passages
-                ],
-                comments=[
-                    _convert(ctx, groups, comment, (), available_buttons.list_objection_buttons(ctx, comment))
-                    for comment in change.comments
-                ],
-            )
-            for change in changes.items
-        ],
+        hidden=hidden,
+        changes=_list_text_changes(ctx, groups, poll),
         actions=[make_action(button, ctx.localize) for button in buttons],
-        form=form if can_comment and not permissions.is_discussion_member(ctx, poll) else None,
+        form=form,
     )
+
+
+def _can_comment_on_page(ctx: Context, poll: Poll) -> bool:
+    """Return whether a poll's page takes the caller's comment. A visitor has to confirm theirs by email."""
+    can_identify = ctx.membership_or_none is not None or (ctx.web_links is not None and ctx.web_links.can_send_email)
+    return can_identify and poll.parent_id is None and passes_guard(permissions.require_open_for_comments, ctx, poll)
+
+
+def _list_text_changes(ctx: Context, groups: StakeholderGroupIndex, poll: Poll) -> list[schemas.TextChange] | None:
+    """List the changes since a poll's public comment period, or return None if it had none."""
+    changes = comment_impact.list_changes_since_comments(ctx, poll)
+    if changes is None:
+        return None
+    return [
+        schemas.TextChange(
+            item_number=change.item_number or None,
+            passages=[
+                (ctx.localize_optional(old) or "", ctx.localize_optional(new) or "") for old, new in change.passages
+            ],
+            comments=[
+                _convert(ctx, groups, comment, (), available_buttons.list_objection_buttons(ctx, comment))
+                for comment in change.comments
+            ],
+        )
+        for change in changes.items
+    ]
 
 
 def get_objection(ctx: Context, command: ShowObjection) -> schemas.Objection:
@@ -122,7 +148,7 @@ def get_objection(ctx: Context, command: ShowObjection) -> schemas.Objection:
     row = command.objection
     supporters = objections.list_supporters(ctx.tx, row.poll_id)
     buttons = available_buttons.list_buttons_with_edit(ctx, row)
-    replies = comments.list_replies(ctx.tx, row.group_id, [row.number])
+    replies = comments.list_replies(ctx.tx, [row])
     return _convert(ctx, StakeholderGroupIndex(ctx), row, supporters, buttons, replies)
 
 
@@ -163,58 +189,55 @@ def _convert(
     buttons: Iterable[Button] = (),
     replies: Sequence[Objection] = (),
 ) -> schemas.Objection:
-    def make_statement(name: str, text: str) -> schemas.Statement:
-        return schemas.Statement(author_name=ctx.localize_optional(name), text=ctx.localize_optional(text))
+    def make_statement(author: Participant | None, text: str) -> schemas.Statement | None:
+        if author is None:
+            return None
+        return schemas.Statement(author_name=ctx.localize_optional(author.name), text=ctx.localize_optional(text))
 
-    if row.is_removed:
-        row = row.model_copy(update=_HIDDEN_FIELDS)
-        supporters = ()
-    is_comment = row.kind == ObjectionKind.COMMENT
-    shows_stakeholder = not is_comment or (row.is_discussion and ctx.membership_or_none is not None)
-    has_response = row.response_seq and row.state != ObjectionStatus.RESPONSE_WITHHELD
-    opinion = public_comments.OPINION_LABELS[CommentOpinionChoice(row.opinion)] if row.opinion else None
-    return schemas.Objection(
+    shows_stakeholder = not row.is_comment or (row.is_discussion and ctx.membership_or_none is not None)
+    converted = schemas.Objection(
         id=row.short_id,
-        kind="comment" if is_comment else "objection",
+        kind="comment" if row.is_comment else "objection",
         state="maintained" if row.is_maintained else _STATES.get(row.state, "open"),
         is_discussion=row.is_discussion,
-        parent_id=f"O-{row.parent_number}" if row.parent_number else None,
+        parent_id=row.parent.short_id if row.parent else None,
         replies=[
             _convert(ctx, groups, reply, (), available_buttons.list_objection_buttons(ctx, reply))
             for reply in replies
-            if reply.parent_number == row.number
+            if reply.parent_id == row.id
         ],
         edited_at=row.edited_at,
-        poll_id=row.poll_short_id,
-        question=ctx.localize(verbatim_text(row.question)),
-        item_number=row.poll_item_number or None,
-        author_name=ctx.localize_optional(row.author_name),
+        poll_id=row.poll.short_id,
+        question=ctx.localize(verbatim_text(row.poll.question)),
+        item_number=row.poll.item_number or None,
+        author_name=ctx.localize_optional(row.author.name),
         stakeholder_group=groups.find(row.stakeholder) if shows_stakeholder and not row.is_anonymous else None,
         is_guest=row.is_guest and not row.is_anonymous,
         is_unconfirmed=row.is_unconfirmed,
         organisation=ctx.localize_optional(row.organization),
-        opinion_label=ctx.localize(opinion) if opinion else None,
+        opinion_label=ctx.localize(public_comments.OPINION_LABELS[row.opinion]) if row.opinion else None,
         raised_at=row.raised_at,
         text=ctx.localize_optional(row.text),
         remedy=ctx.localize_optional(row.remedy),
         supporter_names=[
-            ctx.localize_optional(supporter.name)
+            ctx.localize_optional(supporter.participant.name)
             for supporter in supporters
-            if supporter.objection_id == row.id and not supporter.is_withdrawn
+            if supporter.objection_id == row.id
         ],
-        response=make_statement(row.responder_name, row.response) if has_response else None,
+        response=make_statement(row.responder, row.response) if row.has_published_response else None,
         is_response_withheld=row.state == ObjectionStatus.RESPONSE_WITHHELD,
-        changes_text=row.resolution == ResponseDisposition.CHANGES if has_response else None,
-        ruling=make_statement(row.ruled_by_name, row.ruling)
+        changes_text=row.resolution == ResponseDisposition.CHANGES if row.has_published_response else None,
+        ruling=make_statement(row.ruled_by, row.ruling)
         if row.state in (ObjectionStatus.OVERRULED, ObjectionStatus.HIDDEN)
         else None,
         actions=_list_actions(ctx, row, buttons),
     )
+    return converted.model_copy(update=_REMOVED_CONTENT) if row.is_removed else converted
 
 
 def _list_actions(ctx: Context, row: Objection, buttons: Iterable[Button]) -> list[Action]:
     actions = [make_action(button, ctx.localize) for button in buttons]
-    if row.kind != ObjectionKind.COMMENT and row.state in UNRESOLVED_STATUSES:
+    if not row.is_comment and row.state in UNRESOLVED_STATUSES:
         actions += list_unavailable_actions(ctx, row, [OverruleObjection], actions)
     elif any(action.command == DeleteComment.path for action in actions):
         actions += list_unavailable_actions(ctx, row, [EditComment], actions)

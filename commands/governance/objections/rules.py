@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from commands.governance.objections.commands import ObjectionKindChoice
+from storage.objections.objections import ObjectionKind
 from storage.polls.polls import Poll
 
 
@@ -18,3 +20,13 @@ def is_new_wording(item: Poll, wording: str) -> bool:
     """
     current = item.text or item.question
     return any(char.isalnum() for char in wording) and collapse_whitespace(wording) != collapse_whitespace(current)
+
+
+def is_comment_requested(poll: Poll, choice: ObjectionKindChoice | None) -> bool:
+    """Return whether a submission is a comment. A call to the public has no vote to object in."""
+    return poll.is_open_call or choice is ObjectionKindChoice.COMMENT
+
+
+def get_comment_kind(poll: Poll) -> ObjectionKind:
+    """Return the kind of a poll's comments that need a response."""
+    return ObjectionKind.PUBLIC_COMMENT if poll.is_open_call else ObjectionKind.COMMENT

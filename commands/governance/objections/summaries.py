@@ -24,8 +24,8 @@ def list_unanswered_objection_digest_lines(context: SummaryContext[UnitOfWork]) 
         first, *others = poll_objections
         names = [format_objection_author(objection) for objection in (first, *others)]
         yield SummaryItem(
-            first.closes_at,
-            cards.format_authors_awaiting_response(first.question, names),
+            first.poll.closes_at,
+            cards.format_authors_awaiting_response(first.poll.question, names),
             is_urgent=True,
             short_id=first.short_id,
         )
@@ -34,18 +34,20 @@ def list_unanswered_objection_digest_lines(context: SummaryContext[UnitOfWork]) 
 def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield agenda suggestions for polls with unanswered objections or comments, except check-ins."""
     unanswered = (
-        objection for objection in objections.list_unanswered(context.tx, context.group.id) if not objection.is_check_in
+        objection
+        for objection in objections.list_unanswered(context.tx, context.group.id)
+        if not objection.poll.is_check_in
     )
     for _, poll_objections in groupby(unanswered, key=lambda objection: objection.poll_id):
         first, *others = poll_objections
         text = cards.format_unanswered_count(1 + len(others))
-        card = ("poll card", first.poll_key)
+        card = ("poll card", first.poll.key)
         yield SummaryItem(
-            first.closes_at,
+            first.poll.closes_at,
             text,
-            title=first.question,
+            title=first.poll.question,
             card_kind_and_key=card,
-            agenda_short_ids=(first.poll_short_id,),
+            agenda_short_ids=(first.poll.short_id,),
         )
     for poll in comments.list_polls_with_unanswered_comments(context.tx, context.group.id):
         text = public_comments.format_unanswered_count(poll.unanswered_count)
@@ -70,8 +72,8 @@ def make_objection_minutes_line_hook(
     def make_line(tx: UnitOfWork, group_id: int, short_id: str, name: str) -> MinutesLine | None:
         objection = objections.find_by_number(tx, group_id, parse_short_id_number(short_id, "o"))
         return (
-            MinutesLine(format_line(objection), objection.poll_short_id)
-            if objection and not objection.is_check_in
+            MinutesLine(format_line(objection), objection.poll.short_id)
+            if objection and not objection.poll.is_check_in
             else None
         )
 

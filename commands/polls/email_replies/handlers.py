@@ -287,7 +287,7 @@ def receive_mailing_list_comment(ctx: Context, command: ReceiveMailingListCommen
             queue_response(ctx, key, account, views.render_mailing_list_vote_prompt(poll, parsed[0]))
         return Reply(())
     ctx.emit_event(
-        voting.MailingListCommentReceived(poll, command.text, str(MessageRef(ctx.request.channel, email.message_id)))
+        voting.MailingListCommentReceived(poll, command.text, MessageRef(ctx.request.channel, email.message_id))
     )
     # The response to a comment goes to this address. The quota stops a forger from having the bot write to
     # arbitrary addresses.

@@ -34,7 +34,7 @@ from bot.rendering.phrases import (
     join_sentences,
     with_badge,
 )
-from commands.governance.objections.commands import ListComments, ObjectionKind, RaiseObjection
+from commands.governance.objections.commands import ListComments, ObjectionKindChoice, RaiseObjection
 from commands.polls.models import PollDetails
 from commands.polls.views import elections, labels, open_letter
 from commands.polls.views.details import list_background_fields
@@ -85,7 +85,9 @@ def _make_response_button(poll: Poll) -> Button | None:
         return elections.make_nominate_button(poll)
     if _is_letter(poll):
         return open_letter.make_sign_button(poll)
-    return button_for(Text("Comment"), partial(RaiseObjection, poll=poll, kind=ObjectionKind.COMMENT), poll.group_id)
+    return button_for(
+        Text("Comment"), partial(RaiseObjection, poll=poll, kind=ObjectionKindChoice.COMMENT), poll.group_id
+    )
 
 
 def _render_status(details: PollDetails) -> StatusLine:

@@ -1,124 +1,26 @@
-"""Handlers for amendments, which are objections that propose a new wording for an item.
-
-A facilitator either accepts an amendment or puts the amendments to a ranked vote.
-"""
+"""Handlers that accept an amendment, or put several to a vote."""
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
 from functools import partial
-from string import ascii_uppercase
 
-from bot.blocks import Button, ButtonRow, ListItem, Paragraph, StatusLine
-from bot.errors import CommandError, invalid_argument_error, past_date_error
-from bot.framework.calls import button_for, undo_buttons_for, unparsed
-from bot.framework.events import PollEndReason
-from bot.framework.feature import passes_guard
+from bot.errors import CommandError
+from bot.framework.calls import button_for
 from bot.framework.router import CommandRouter
-from bot.i18n import Code, LazyText, ShortDateTime, Text, verbatim_text
+from bot.i18n import Text
 from bot.models.interactions import Reply
-from bot.rendering.formatter import format_plain_text
-from bot.rendering.phrases import join_lines
 from commands.context import Context
-from commands.governance.objections import lookup
-from commands.governance.objections.commands import (
-    UNRESOLVED_STATUSES,
-    AcceptAmendment,
-    ResponseDisposition,
-    ShowObjection,
-    SupportObjection,
-    VoteOnAmendments,
-)
-from commands.governance.objections.lookup import get_objected_poll_item, list_amendments
+from commands.governance.objections.commands import AcceptAmendment, ShowObjection, VoteOnAmendments
 from commands.governance.objections.permissions import (
     is_unresolved_amendment,
     require_can_accept_amendment,
     require_can_open_amendment_vote,
 )
-from commands.governance.objections.rules import collapse_whitespace
-from commands.polls.api import opening, results
-from commands.polls.commands import CancelPoll, ShowPoll
-from storage import audit
-from storage.account import delivery_log
-from storage.engine import outbox
-from storage.objections import objections
-from storage.objections.objections import Objection
-from storage.polls import binding_polls, polls
-from storage.polls.polls import Poll
-from storage.polls.states import PollStatus
-from storage.polls.text_versions import compute_digest
+from commands.governance.objections.services import amendments
+from commands.governance.objections.views import confirmations
+from commands.polls.api import opening
 
 router = CommandRouter()
-
-
-_DEFAULT_VOTE_DURATION = timedelta(days=7)
-_MAX_LABEL_LENGTH = 70
-"""Characters of a wording in an option's label. The poll's text holds the full wording."""
-_RANKING_SEPARATORS = str.maketrans("|>=", "/›＝")
-"""Replaces the characters that have a meaning in a typed ranking."""
-
-
-def require_distinct_amendment_wording(ctx: Context, item: Poll, wording: str, participant: int) -> None:
-    """Check that a wording differs from the item's text and from other authors' amendments."""
-    if collapse_whitespace(wording) == collapse_whitespace(item.text or item.question):
-        raise invalid_argument_error(
-            "resolve",
-            Text("Your amendment is the same as the current text. Enter the new wording that you propose."),
-        )
-    for amendment in list_amendments(ctx.tx, item):
-        if (
-            collapse_whitespace(amendment.remedy) == collapse_whitespace(wording)
-            and lookup.find_author_participant_number(ctx, amendment) != participant
-        ):
-            support = button_for(Text("Support"), partial(SupportObjection, objection=amendment), amendment.group_id)
-            raise CommandError(
-                Text("This amendment has already been proposed. You can support it."), buttons=(support,)
-            )
-
-
-def list_amendment_buttons(ctx: Context, objection: Objection) -> list[Button]:
-    """List a facilitator's buttons for accepting an amendment or putting it to a vote.
-
-    The accept button records which version of the wording the facilitator has read.
-    """
-    if not objection.poll_item_number or not objection.remedy:
-        return []
-    buttons = []
-    if passes_guard(require_can_accept_amendment, ctx, objection):
-        buttons.append(
-            button_for(
-                Text("Accept amendment"),
-                partial(AcceptAmendment, objection=objection, version=str(objection.text_seq)),
-                objection.group_id,
-            )
-        )
-    if passes_guard(require_can_open_amendment_vote, ctx, get_objected_poll_item(ctx, objection)):
-        buttons.append(
-            button_for(
-                Text("Open amendment vote"),
-                partial(VoteOnAmendments, item=unparsed(objection.poll_key)),
-                objection.group_id,
-            )
-        )
-    return buttons
-
-
-def _format_for_group(ctx: Context, text: LazyText) -> str:
-    """Format a text for storage, in the group's language."""
-    return format_plain_text(text, ctx.group.locale)
-
-
-def _record_response(ctx: Context, objection: Objection, text: LazyText, resolution: ResponseDisposition) -> None:
-    """Record an automatic response to an objection, which still only its author can resolve.
-
-    Call this before editing the item, so that nobody is asked to make the edit again.
-    """
-    facts = {"resolution": resolution.value}
-    seq = audit.log_event(ctx, "objection.responded", objection, facts, answer=_format_for_group(ctx, text))
-    objections.record_response(ctx.tx, objection.id, resolution, ctx.membership.participant_number, seq)
-    outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    author = {lookup.find_author_participant_number(ctx, objection)}
-    delivery_log.schedule_participant_notification_planning(ctx.tx, objection.group_id, author, ctx.now)
 
 
 @router.command(guards={"objection": require_can_accept_amendment})
@@ -135,177 +37,12 @@ def accept_amendment(ctx: Context, command: AcceptAmendment) -> Reply:
             text,
             buttons=(button_for(Text("Details"), partial(ShowObjection, objection=objection), objection.group_id),),
         )
-    item = get_objected_poll_item(ctx, objection)
-    opening.require_time_to_read_edit(ctx.tx, ctx.now, item)
-    _record_response(
-        ctx,
-        objection,
-        Text("The amendment has been accepted and applied to the text."),
-        ResponseDisposition.CHANGES,
-    )
-    return _reword_item(ctx, item, objection.remedy, objection.short_id)
-
-
-def _reword_item(ctx: Context, item: Poll, wording: str, objection_short_id: str) -> Reply:
-    reason = _format_for_group(ctx, Text("Amendment proposed in {objection}", objection=objection_short_id))
-    return opening.reword_item(ctx, item, wording, reason, {"objection": objection_short_id})
-
-
-def _hash_item_text(item: Poll) -> str:
-    return compute_digest(item.question, item.text)
+    return amendments.accept(ctx, objection)
 
 
 @router.command(guards={"item": require_can_open_amendment_vote}, suggestion_filters={"only": is_unresolved_amendment})
 def open_amendment_vote(ctx: Context, command: VoteOnAmendments) -> Reply:
-    """Open a ranked vote between an item's amendments and its current text.
-
-    The current text is the last option, like Debian's "Further discussion". The multipart poll is extended
-    if it would otherwise close too soon.
-    """
-    item = command.item
-    if command.closes is not None and command.closes <= ctx.now:
-        raise past_date_error("closes", command.closes)
-    proposed = list_amendments(ctx.tx, item)
-    selected_ids = {amendment.id for amendment in command.only}
-    if selected_ids - {amendment.id for amendment in proposed}:
-        raise invalid_argument_error(
-            "only",
-            Text("The vote on amendments can include only objections that propose an amendment to this item."),
-        )
-    proposed = [amendment for amendment in proposed if amendment.id in selected_ids or not selected_ids]
-    texts = [*(amendment.remedy for amendment in proposed), item.text or item.question]
-    names = [*ascii_uppercase[: len(proposed)], _format_for_group(ctx, Text("Current text"))]
-    # Every line carries its letter, so that the end of one wording cannot pass for another wording.
-    ballot_text = "\n\n".join(
-        "\n".join(f"{name}: {line}" for line in text.splitlines() if line.strip())
-        for name, text in zip(names, texts, strict=False)
-    )
-    if len(texts) > opening.MAX_RANKED_OPTIONS or len(ballot_text) > results.item_lists.MAX_ITEM_TEXT_LENGTH:
-        line = Code(
-            f'/amendment vote {item.short_id} only:"{", ".join(amendment.short_id for amendment in proposed[:2])}"'
-        )
-        raise CommandError(
-            Text(
-                "These amendments do not fit on one ballot. Choose fewer of them, for example: {line}",
-                line=line,
-            )
-        )
-    labels = [f"{name}: {_make_option_label(text)}" for name, text in zip(names, texts, strict=True)]
-    parent = polls.get_parent_poll(ctx.tx, item)
-    question = Text(
-        "Which wording should be used for item {item} of {poll}?", item=item.item_number, poll=parent.short_id
-    )
-    # The audit entries preserve the wordings as they are now, even if their authors edit them later.
-    subject = " ".join(
-        (
-            item.key,
-            _hash_item_text(item),
-            *(f"{amendment.number}:{amendment.text_seq}" for amendment in proposed),
-        )
-    )
-    ranking = opening.open_binding_poll(
-        ctx,
-        _format_for_group(ctx, question),
-        purpose=binding_polls.AMENDMENT_BINDING_POLL_KIND,
-        subject=subject,
-        ranking=labels,
-        text=ballot_text,
-        duration=command.closes - ctx.now if command.closes else _DEFAULT_VOTE_DURATION,
-    )
-    until = _extend_parent_poll(ctx, item, ranking)
-    lines = [
-        Text(
-            "Voting closes {closes}. The winning wording will become the text of the item.",
-            closes=ShortDateTime(ranking.closes_at),
-        )
-    ]
-    if until is not None:
-        lines.append(Text("{poll} now closes {closes}.", poll=parent.short_id, closes=ShortDateTime(until)))
-    undo = undo_buttons_for(partial(CancelPoll, poll=ranking), ranking.group_id)
-    return Reply(
-        (
-            StatusLine(Text("Posted:"), verbatim_text(ranking.question)),
-            Paragraph(join_lines(*lines)),
-            ButtonRow(undo),
-            *opening.render_opening_forecast(ctx, ranking),
-        ),
-        list_item=ListItem(ranking.short_id, verbatim_text(ranking.question), Text("Posted:"), ranking.opens_at),
-    )
-
-
-def _make_option_label(text: str) -> str:
-    plain = collapse_whitespace(text).translate(_RANKING_SEPARATORS)
-    return plain if len(plain) <= _MAX_LABEL_LENGTH else f"{plain[:_MAX_LABEL_LENGTH].rstrip()}…"
-
-
-def _extend_parent_poll(ctx: Context, item: Poll, ranking: Poll) -> datetime | None:
-    reason = _format_for_group(
-        ctx,
-        Text("Vote on amendments to item {item}: {poll}", item=item.item_number, poll=ranking.short_id),
-    )
-    return opening.extend_deadline_for_edit(ctx, item, max(ranking.closes_at, ctx.now), reason)
-
-
-def apply_amendment_vote_result(ctx: Context, event: opening.BindingPollEnded) -> None:
-    """Apply the winning wording exactly as voters saw it, and respond to each amendment in the vote.
-
-    If the current text won, the item is left unchanged. Other polls, and votes that did not pass, are ignored.
-
-    Raises:
-        CommandError: The item has closed or been edited, or the winning wording has been erased.
-    """
-    ranking = event.poll
-    tx = ctx.tx
-    if ranking.purpose != binding_polls.AMENDMENT_BINDING_POLL_KIND or event.end_reason is not PollEndReason.PASSED:
-        return
-    key, version, *pairs = ranking.subject.split()
-    entries = [(int(number), int(seq)) for number, _, seq in (pair.partition(":") for pair in pairs)]
-    item = polls.find_in_any_group(tx, key)
-    (winner,) = event.winner_indexes
-    assert item is not None, "a poll is never deleted"
-    wording = ""
-    if winner < len(entries):
-        wording = audit.find_personal_value(tx, item.group_id, entries[winner][1], "resolve") or ""
-        _require_can_apply(ctx, item, version, wording)
-        _extend_parent_poll(ctx, item, ranking)
-        item = polls.find_in_any_group(tx, key) or item
-    if item.state != PollStatus.OPEN:
-        return
-    for index, (number, seq) in enumerate(entries):
-        objection = objections.find_by_number(tx, item.group_id, number)
-        if objection is not None and objection.state in UNRESOLVED_STATUSES and objection.text_seq == seq:
-            text = Text("Members voted in {poll} to keep the current text", poll=ranking.short_id)
-            if index == winner:
-                text = Text("Members voted in {poll} to adopt this amendment", poll=ranking.short_id)
-            elif wording:
-                text = Text("Members voted in {poll} to adopt a different amendment", poll=ranking.short_id)
-            _record_response(
-                ctx, objection, text, ResponseDisposition.CHANGES if wording else ResponseDisposition.UNCHANGED
-            )
-    if wording:
-        _reword_item(ctx, item, wording, f"O-{entries[winner][0]}")
-
-
-def _require_can_apply(ctx: Context, item: Poll, version: str, wording: str) -> None:
-    show = (button_for(Text("View poll"), partial(ShowPoll, poll=item), item.group_id),)
-    if item.state != PollStatus.OPEN or item.closes_at <= ctx.now:
-        raise CommandError(
-            Text(
-                "The amendment cannot be applied, because voting on the main text has closed. To propose"
-                " the amended text, open a new poll."
-            ),
-            buttons=show,
-        )
-    if _hash_item_text(item) != version:
-        raise CommandError(
-            Text("The item was edited while the vote was open. Apply the amendment manually, or hold a new vote."),
-            buttons=show,
-        )
-    if not wording:
-        raise CommandError(
-            Text(
-                "The amendment cannot be applied, because it was erased with its author’s personal data."
-                " Edit the item manually."
-            ),
-            buttons=show,
-        )
+    """Open a ranked vote between an item's amendments and its current text."""
+    vote = amendments.open_vote(ctx, command)
+    reply = confirmations.render_amendment_vote_opened(vote)
+    return reply.followed_by(opening.render_opening_forecast(ctx, vote.ranking))

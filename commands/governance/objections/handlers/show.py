@@ -1,26 +1,33 @@
-"""Showing objections, individually and in the details of their poll."""
+"""Showing objections and comments: individually, in lists and in the details of their poll."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import replace
+from functools import partial
 
-from bot.blocks import Block, Button
+from bot.blocks import Block, Button, Heading, Paragraph
+from bot.errors import not_found_error
 from bot.framework.feature import RelatedDetails, passes_guard
 from bot.framework.router import CommandRouter
+from bot.i18n import Text, verbatim_text
 from bot.models.interactions import Reply
 from commands.context import Context
 from commands.governance.objections import permissions
-from commands.governance.objections.commands import ShowObjection
-from commands.governance.objections.handlers import available_buttons, comment_impact, comments
+from commands.governance.objections.commands import ListComments, ShowCommentDisposition, ShowObjection
 from commands.governance.objections.lookup import list_objections_and_comments, list_thread
+from commands.governance.objections.permissions import require_public_comment_poll
+from commands.governance.objections.selectors import available_buttons, comment_impact
 from commands.governance.objections.views import cards, discussion, public_comments
-from storage.objections import objections
-from storage.objections.comments import list_replies
+from commands.governance.objections.views.comment_impact import render_changes_since_comments
+from commands.polls.commands import PollSectionChoice, ShowPoll
+from storage.objections import comments, objections
 from storage.objections.objections import Objection, ObjectionStatus, ObjectionSupporter
 from storage.polls.polls import Poll
 
 router = CommandRouter()
+
+MAX_COMMENTS_IN_DETAILS = 3
+COMMENTS_PER_MESSAGE = 10
 
 
 def render_objections_for_poll_details(ctx: Context, poll: Poll) -> RelatedDetails:
@@ -30,41 +37,23 @@ def render_objections_for_poll_details(ctx: Context, poll: Poll) -> RelatedDetai
     It also has the changes since an earlier public comment period.
     """
     if poll.is_open_call:
-        return comments.render_comments_for_poll_details(ctx, poll)
-    return _get_details_with_changes(ctx, poll) if poll.previous_poll_id else _get_standard_details(ctx, poll)
-
-
-def _get_details_with_changes(ctx: Context, poll: Poll) -> RelatedDetails:
-    """Return the details, preceded by the changes since the public comment period."""
-    details = _get_standard_details(ctx, poll)
-    return replace(details, blocks=(*comment_impact.render_changes_since_comments(ctx, poll), *details.blocks))
-
-
-def _get_standard_details(ctx: Context, poll: Poll) -> RelatedDetails:
+        return _render_public_comment_details(ctx, poll)
+    blocks: list[Block] = []
+    if changes := comment_impact.list_changes_since_comments(ctx, poll):
+        blocks += render_changes_since_comments(changes)
     raised = list_objections_and_comments(ctx.tx, poll)
-    can_comment = ctx.membership_or_none is not None and passes_guard(permissions.require_open_for_comments, ctx, poll)
-    buttons = (public_comments.make_comment_button(poll),) if can_comment else ()
-    if not raised:
-        return RelatedDetails((), buttons)
-    replies = list_replies(ctx.tx, poll.group_id, [objection.number for objection in raised])
-    supporters = objections.list_supporters(ctx.tx, poll.id)
     raised.sort(key=lambda objection: (not objection.is_open, objection.is_discussion, -objection.number))
-    blocks = [
-        block
-        for objection in raised[: cards.MAX_OBJECTIONS_SHOWN]
-        for block in _render(
-            objection,
-            supporters,
-            [
-                *discussion.list_thread_buttons(objection, replies),
-                *available_buttons.list_objection_buttons(ctx, objection),
-            ],
-            show_item_number=poll.item_count > 0,
-        )
-    ]
-    return RelatedDetails(
-        (*blocks, *((cards.make_objection_menu(raised),) if len(raised) > cards.MAX_OBJECTIONS_SHOWN else ())), buttons
-    )
+    replies = comments.list_replies(ctx.tx, raised)
+    supporters = objections.list_supporters(ctx.tx, poll.id) if raised else []
+    for objection in raised[: cards.MAX_OBJECTIONS_SHOWN]:
+        buttons = discussion.list_thread_buttons(objection, replies)
+        buttons += available_buttons.list_objection_buttons(ctx, objection)
+        blocks += _render(objection, supporters, buttons, show_item_number=poll.item_count > 0)
+    if len(raised) > cards.MAX_OBJECTIONS_SHOWN:
+        blocks.append(cards.make_objection_menu(raised))
+    if ctx.membership_or_none is not None and passes_guard(permissions.require_open_for_comments, ctx, poll):
+        return RelatedDetails(tuple(blocks), (public_comments.make_comment_button(poll),))
+    return RelatedDetails(tuple(blocks), ())
 
 
 @router.command()
@@ -75,7 +64,7 @@ def show_objection(ctx: Context, command: ShowObjection) -> Reply:
     blocks: list[Block] = []
     for entry in list_thread(ctx.tx, objection):
         blocks += _render(entry, supporters, available_buttons.list_buttons_with_edit(ctx, entry))
-    return Reply(tuple(blocks), list_item=cards.make_objection_list_item(objection))
+    return Reply.from_parts(blocks, list_item=cards.make_objection_list_item(objection))
 
 
 def _render(
@@ -91,9 +80,72 @@ def _render(
         return (public_comments.render_hidden_comment(objection),)
     if objection.is_public_comment:
         return public_comments.render_comment(objection, buttons)
-    names = [
-        supporter.name
-        for supporter in supporters
-        if supporter.objection_id == objection.id and not supporter.is_withdrawn
-    ]
+    names = [supporter.participant.name for supporter in supporters if supporter.objection_id == objection.id]
     return cards.render_objection(objection, names, buttons, show_item_number=show_item_number)
+
+
+def _render_public_comment_details(ctx: Context, poll: Poll) -> RelatedDetails:
+    """Return the newest comments for a poll's details, with their buttons and a link to the rest.
+
+    The counts of hidden comments are included and, once a public comment has a response, a link to the
+    disposition of comments.
+    """
+    newest = comments.list_newest(ctx.tx, poll.id, MAX_COMMENTS_IN_DETAILS + 1)
+    blocks = [*_render_comments(ctx, newest[:MAX_COMMENTS_IN_DETAILS])]
+    if len(newest) > MAX_COMMENTS_IN_DETAILS:
+        blocks.append(public_comments.render_more_comments_button(poll, 1))
+    blocks += public_comments.render_hidden_comment_counts(comments.list_hiding_rulings(ctx.tx, poll.id))
+    if poll.is_open_call and comments.count_comments(ctx.tx, poll.id).answered_count:
+        blocks.insert(0, public_comments.render_disposition_button(poll))
+    can_comment = passes_guard(permissions.require_open_for_comments, ctx, poll) and not ctx.is_public_visitor
+    return RelatedDetails(tuple(blocks), (public_comments.make_comment_button(poll),) if can_comment else ())
+
+
+@router.command()
+def show_comment_list(ctx: Context, command: ListComments) -> Reply:
+    """Show a page of a poll's comments, newest first.
+
+    An ordinary poll that has only objections shows those instead.
+    """
+    poll = command.poll
+    limit = COMMENTS_PER_MESSAGE
+    page_comments = comments.list_newest(ctx.tx, poll.id, limit + 1, (command.page - 1) * limit)
+    if not page_comments and objections.list_for_poll(ctx.tx, poll.id):
+        return ctx.run_command(partial(ShowPoll, poll=poll, section=PollSectionChoice.OBJECTIONS))
+    blocks: list[Block] = [
+        Heading(Text("Comments on {poll}", poll=poll.short_id)),
+        *_render_comments(ctx, page_comments[:limit]),
+    ]
+    if not page_comments:
+        blocks.append(Paragraph(Text("No comments have been received.")))
+    if len(page_comments) > limit:
+        blocks.append(public_comments.render_more_comments_button(poll, command.page + 1))
+    return Reply.from_parts(blocks, modal_title=verbatim_text(poll.question))
+
+
+def _render_comments(ctx: Context, page_comments: Sequence[Objection]) -> Iterable[Block]:
+    replies = comments.list_replies(ctx.tx, [comment for comment in page_comments if comment.is_discussion])
+    for comment in page_comments:
+        buttons = available_buttons.list_objection_buttons(ctx, comment)
+        if comment.is_discussion:
+            yield from discussion.render_comment(comment, (*discussion.list_thread_buttons(comment, replies), *buttons))
+        else:
+            yield from public_comments.render_comment(comment, buttons)
+
+
+@router.command(guards={"poll": require_public_comment_poll})
+def show_comment_disposition(ctx: Context, command: ShowCommentDisposition) -> Reply:
+    """Show a summary of a poll's public comments, and a page of comments with their responses."""
+    tx = ctx.tx
+    poll = command.poll
+    limit = COMMENTS_PER_MESSAGE
+    page_comments = comments.list_ordered_by_poll_item(tx, poll.id, limit + 1, (command.page - 1) * limit)
+    counts = comments.count_comments(tx, poll.id)
+    if not page_comments and command.page > 1:
+        raise not_found_error(Text("There is no page {page}.", page=command.page))
+    reply = public_comments.render_disposition(
+        poll, counts, comments.count_accepted(tx, poll.id), page_comments[:limit]
+    )
+    hidden = public_comments.render_hidden_comment_counts(comments.list_hiding_rulings(tx, poll.id))
+    more = public_comments.render_disposition_button(poll, command.page + 1) if len(page_comments) > limit else None
+    return reply.followed_by(hidden, more)

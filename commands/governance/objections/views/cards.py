@@ -1,4 +1,4 @@
-"""Blocks, replies, inbox items and minutes lines for objections."""
+"""Buttons, blocks, inbox items and minutes lines for objections."""
 
 from __future__ import annotations
 
@@ -6,15 +6,16 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.addresses import MessageRef
-from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Select, render_button_row
+from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Select, to_blocks
+from bot.framework.buttons import make_command_menu
 from bot.framework.calls import SELECTED, button_for, select_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
 from bot.models.delivery_log import Speed
+from bot.models.interactions import Reply
 from bot.rendering.phrases import (
     ensure_full_stop,
-    format_name_or_placeholder,
+    format_participant,
     format_text_or_erased_placeholder,
     join_lines,
     split_lines,
@@ -24,17 +25,16 @@ from commands.governance.decisions.commands import RequestMediation
 from commands.governance.objections.commands import (
     EscalateCommentToObjection,
     MaintainObjection,
-    ObjectionKind,
+    ObjectionKindChoice,
     RaiseObjection,
     ResolveObjection,
     RespondToObjection,
-    ResponseDisposition,
     ShowObjection,
     WithdrawObjection,
 )
 from commands.polls.api.voting import format_objection_author
-from commands.polls.commands import CastVote, EditPoll, PollSectionChoice, ShowPoll
-from storage.objections.objections import Objection, ObjectionStatus
+from commands.polls.commands import EditPoll, PollSectionChoice, ShowPoll
+from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
 from storage.polls.polls import Poll
 
 MAX_OBJECTIONS_SHOWN = 3
@@ -58,10 +58,28 @@ def make_mediator_button(objection: Objection) -> Button:
 
 def make_edit_objection_button(objection: Objection) -> Button:
     """Return the button with which an author edits their objection or comment."""
+    kind = ObjectionKindChoice.COMMENT if objection.is_comment else ObjectionKindChoice.OBJECTION
     return button_for(
-        Text("Edit"),
-        partial(RaiseObjection, poll=unparsed(objection.poll_key), kind=unparsed(objection.kind)),
-        objection.group_id,
+        Text("Edit"), partial(RaiseObjection, poll=unparsed(objection.poll.key), kind=kind), objection.group_id
+    )
+
+
+def make_withdraw_button(objection: Objection) -> Button:
+    """Return the button that withdraws an objection, or the support for it."""
+    return button_for(Text("Withdraw"), partial(WithdrawObjection, objection=objection), objection.group_id)
+
+
+def make_edit_poll_button(objection: Objection) -> Button:
+    """Return the button that edits the proposal which an objection is about."""
+    return button_for(
+        Text("Edit proposal"), partial(EditPoll, poll=unparsed(objection.poll.key)), objection.group_id, open_form=True
+    )
+
+
+def make_add_comment_button(poll: Poll) -> Button:
+    """Return the button that offers a comment to somebody who cannot object."""
+    return button_for(
+        Text("Add a comment"), partial(RaiseObjection, poll=poll, kind=ObjectionKindChoice.COMMENT), poll.group_id
     )
 
 
@@ -80,12 +98,12 @@ def make_resolve_or_maintain_buttons(objection: Objection) -> tuple[Button, ...]
 
 def make_objection_list_item(objection: Objection) -> ListItem:
     """Return an objection as an item of a list. Its title names the poll."""
-    poll = Code(objection.poll_short_id)
-    question = objection.question
+    poll = Code(objection.poll.short_id)
+    question = objection.poll.question
     title = Text("Objection to {poll}: {question}", poll=poll, question=question)
-    if objection.kind == ObjectionKind.COMMENT:
+    if objection.is_comment:
         title = Text("Comment on {poll}: {question}", poll=poll, question=question)
-    return ListItem(objection.short_id, title, STATUS_LABELS[ObjectionStatus(objection.state)], objection.raised_at)
+    return ListItem(objection.short_id, title, STATUS_LABELS[objection.state], objection.raised_at)
 
 
 def render_objection(
@@ -95,18 +113,18 @@ def render_objection(
 
     `show_item_number` is for lists that mix objections to different items.
     """
-    texts = [_format_statement(objection, objection.poll_item_number if show_item_number else "")]
+    texts = [_format_statement(objection, objection.poll.item_number if show_item_number else "")]
     if objection.remedy:
-        texts.append(_format_remedy(format_text_or_erased_placeholder(objection.remedy), objection.poll_item_number))
+        texts.append(format_remedy(format_text_or_erased_placeholder(objection.remedy), objection.poll.item_number))
     if supporters:
         texts.append(Text("Supported by {names}.", names=join_and(*supporters)))
     if objection.response_seq:
-        name = format_name_or_placeholder(objection.responder_name)
+        name = format_participant(objection.responder)
         reply = format_text_or_erased_placeholder(objection.response)
         texts.append(Text("Response from {name}: {reply}", name=name, reply=reply))
-    match ObjectionStatus(objection.state):
+    match objection.state:
         case ObjectionStatus.OVERRULED:
-            name = format_name_or_placeholder(objection.ruled_by_name)
+            name = format_participant(objection.ruled_by)
             ruling = format_text_or_erased_placeholder(objection.ruling)
             texts.append(Text("Overruled by {name}: {reason}", name=name, reason=ruling))
         case ObjectionStatus.RESOLVED:
@@ -115,10 +133,11 @@ def render_objection(
             texts.append(Text("Withdrawn."))
         case _:
             pass
-    return Paragraph(join_lines(*texts)), *render_button_row(buttons)
+    return to_blocks([join_lines(*texts), ButtonRow(buttons)])
 
 
-def _format_remedy(remedy: LazyText, item_number: str) -> LazyText:
+def format_remedy(remedy: LazyText, item_number: str) -> LazyText:
+    """Format what would resolve an objection. For an item, that is an amendment."""
     return (
         Text("Proposed amendment: {amendment}", amendment=remedy)
         if item_number
@@ -130,7 +149,7 @@ def _format_statement(objection: Objection, item_number: str) -> LazyText:
     name = Bold(format_objection_author(objection))
     stakeholder = objection.stakeholder
     reason = format_text_or_erased_placeholder(objection.text)
-    if objection.kind == ObjectionKind.COMMENT:
+    if objection.is_comment:
         return Text("{name} commented: {reason}", name=name, reason=reason)
     if item_number:
         return Text("{name} on item {item}: {reason}", name=name, item=item_number, reason=reason)
@@ -141,7 +160,7 @@ def _format_statement(objection: Objection, item_number: str) -> LazyText:
 
 def render_comment_with_response(objection: Objection) -> tuple[Block, ...]:
     """Render a comment followed by its response, for a mailing list."""
-    name = format_name_or_placeholder(objection.responder_name)
+    name = format_participant(objection.responder)
     reply = format_text_or_erased_placeholder(objection.response)
     wrote = Text(
         "{name} wrote: {reason}",
@@ -163,7 +182,7 @@ def format_objection_label(objection: Objection) -> LazyText:
     """Format an objection's item number, author and text as a menu label."""
     if objection.is_removed:
         return Text("This comment has been deleted or hidden.")
-    if item_number := objection.poll_item_number:
+    if item_number := objection.poll.item_number:
         return Text(
             "Item {item}, {name}: {reason}",
             item=item_number,
@@ -177,109 +196,16 @@ def format_objection_label(objection: Objection) -> LazyText:
     )
 
 
-# Replies
-
-
-def render_posting_confirmation(
-    poll: Poll,
-    kind: ObjectionKind,
-    key: str,
-    reason: str,
-    remedy: str,
-    request: LazyText,
-    *,
-    vote_notice: LazyText | None,
-    delays_outcome: bool = False,
-) -> tuple[Block, ...]:
-    """Render the confirmation of an objection or comment, with buttons to edit and withdraw it.
-
-    `request` says who is asked to respond. `vote_notice` says
-    what an objection means for its author's vote. `delays_outcome` says that the outcome is
-    determined by a person, who has to wait for the response to a comment.
-    """
-    text = format_posting_confirmation(reason, request, kind)
-    if kind is ObjectionKind.COMMENT and delays_outcome:
-        text = join_lines(text, Text("At least one comment needs a response before the outcome is determined."))
-    elif kind is ObjectionKind.COMMENT:
-        text = text if poll.is_open_call else join_lines(text, Text("A comment does not block the proposal."))
-    else:
-        text = join_lines(text, vote_notice)
-    if remedy:
-        text = join_lines(text, _format_remedy(verbatim_text(remedy), poll.item_number))
-    edit = button_for(Text("Edit"), partial(RaiseObjection, poll=poll, kind=kind), poll.group_id)
-    return Paragraph(text), ButtonRow((edit, make_withdraw_button(poll, key)))
-
-
-def render_anonymous_posting_confirmation(poll: Poll, key: str, reason: str) -> tuple[Block, ...]:
-    """Render the confirmation of an anonymous objection, with the advice to vote as well."""
-    saved = Text("Objection posted anonymously: “{reason}”", reason=reason)
-    vote = Text(
-        "An anonymous objection does not count as a vote. Please vote too, or others may guess from your"
-        " missing vote that you objected."
-    )
-    return Paragraph(join_lines(saved, vote)), ButtonRow((make_withdraw_button(poll, key),))
-
-
-def make_withdraw_button(poll: Poll, key: str) -> Button:
-    """Return the button that withdraws the objection with the given key."""
-    return button_for(Text("Withdraw"), partial(WithdrawObjection, objection=unparsed(key)), poll.group_id)
-
-
-def format_posting_confirmation(
-    reason: str, request: LazyText, kind: ObjectionKind = ObjectionKind.OBJECTION
-) -> LazyText:
-    """Format the confirmation of an objection or comment. `request` says who is asked to respond."""
-    saved = Text("Objection posted: “{reason}”", reason=reason)
-    if kind is ObjectionKind.COMMENT:
-        saved = Text("Comment posted: “{reason}”", reason=reason)
-    return join_lines(saved, request)
-
-
-def format_response_request(responder: str) -> LazyText:
-    """Say who is asked to respond to an objection. An empty `responder` means any facilitator."""
-    if not responder:
-        return Text("A facilitator has been asked to respond.")
-    return Text("{name} has been asked to respond.", name=responder)
-
-
-def render_response_sent(objection: Objection, resolution: ResponseDisposition, reply: str) -> tuple[Block, ...]:
-    """Render the confirmation of a response, with a button to edit the proposal if it is to change."""
-    next_step = Text(
-        "{name} will be asked whether this resolves their concern.", name=format_objection_author(objection)
-    )
-    sent = Paragraph(join_lines(Text("Response sent: “{reply}”", reply=reply), next_step))
-    if resolution is ResponseDisposition.UNCHANGED:
-        return (sent,)
-    return sent, ButtonRow((_make_edit_poll_button(objection),))
-
-
-def _make_edit_poll_button(objection: Objection) -> Button:
-    return button_for(
-        Text("Edit proposal"), partial(EditPoll, poll=unparsed(objection.poll_key)), objection.group_id, open_form=True
-    )
-
-
-def render_resolution_confirmation(objection: Objection, buttons: tuple[Button, ...]) -> tuple[Block, ...]:
-    """Render the confirmation that an objection is resolved, with any vote and undo buttons."""
-    can_vote = any(offered.path == CastVote.path for offered in buttons)
-    prompt = (
-        Text("Marked as resolved. Do you now agree with the proposal?")
-        if can_vote
-        else Text("Marked as resolved. Thank you.")
-    )
-    return (
-        Paragraph(prompt),
-        Paragraph(format_text_or_erased_placeholder(objection.text)),
-        *render_button_row(buttons),
-    )
-
-
-def render_withdrawal_confirmation(objection: Objection, buttons: tuple[Button, ...]) -> tuple[Block, ...]:
-    """Render the confirmation that an objection is withdrawn, with any vote and undo buttons."""
-    return (
-        Paragraph(Text("Withdrawn.")),
-        Paragraph(format_text_or_erased_placeholder(objection.text)),
-        *render_button_row(buttons),
+def render_proposal_menu(proposals: Sequence[Poll]) -> Reply:
+    """Ask which proposal somebody wants to object to."""
+    if not proposals:
+        return Reply.from_text(Text("There are no open proposals to object to."))
+    buttons = [
+        button_for(verbatim_text(poll.question), partial(RaiseObjection, poll=poll), poll.group_id)
+        for poll in proposals
+    ]
+    return Reply.from_parts(
+        Text("Which proposal are you objecting to?"), make_command_menu(Text("Choose a proposal"), buttons)
     )
 
 
@@ -288,14 +214,14 @@ def render_withdrawal_confirmation(objection: Objection, buttons: tuple[Button, 
 
 def _make_inbox_item(objection: Objection, text: LazyText, *buttons: Button, sender: int | None = None) -> InboxItem:
     """Build an item that is sent at once. Its sender is the objection's author, unless another is given."""
-    list_item = ListItem(objection.short_id, verbatim_text(objection.question), text, objection.closes_at)
+    list_item = ListItem(objection.short_id, verbatim_text(objection.poll.question), text, objection.poll.closes_at)
     return InboxItem(
-        join_lines(Text("{question}", question=Bold(objection.question)), text),
+        join_lines(Text("{question}", question=Bold(objection.poll.question)), text),
         buttons,
         push_notification_text=Text(
-            "{title} {text}", title=ensure_full_stop(objection.question), text=split_lines(text)[0]
+            "{title} {text}", title=ensure_full_stop(objection.poll.question), text=split_lines(text)[0]
         ),
-        due_at=objection.closes_at,
+        due_at=objection.poll.closes_at,
         speed=Speed.AT_ONCE,
         sender_number=sender or (None if objection.is_anonymous else objection.author_number),
         entity_key_override=objection.key,
@@ -304,7 +230,7 @@ def _make_inbox_item(objection: Objection, text: LazyText, *buttons: Button, sen
 
 
 def _make_details_button(objection: Objection) -> Button:
-    return button_for(Text("Details"), partial(ShowPoll, poll=unparsed(objection.poll_key)), objection.group_id)
+    return button_for(Text("Details"), partial(ShowPoll, poll=unparsed(objection.poll.key)), objection.group_id)
 
 
 def render_multipart_poll_response_request(parent: Poll, count: int) -> InboxItem:
@@ -327,7 +253,7 @@ def render_response_request(objection: Objection) -> InboxItem:
     """Render the inbox item that asks for a response to an objection or comment."""
     name = Bold(format_objection_author(objection))
     text = Text("{name} has objected.", name=name)
-    if objection.kind == ObjectionKind.COMMENT:
+    if objection.is_comment:
         text = Text("{name} has commented.", name=name)
     elif objection.is_maintained:
         text = Text("{name} maintains their objection.", name=name)
@@ -341,7 +267,7 @@ def render_response_request(objection: Objection) -> InboxItem:
     return replace(
         item,
         public_line=Text(
-            "{id} on “{question}” awaits your response.", id=objection.short_id, question=objection.question
+            "{id} on “{question}” awaits your response.", id=objection.short_id, question=objection.poll.question
         ),
     )
 
@@ -351,25 +277,27 @@ def render_emailed_comment_response_request(comment: Objection, *, can_escalate:
 
     The poll's outcome cannot be determined until the comment has a response.
     """
-    list_name = MessageRef.parse(comment.mailing_list_post).channel.channel.partition("@")[0]
+    assert comment.mailing_list_post is not None
+    list_name = comment.mailing_list_post.channel.channel.partition("@")[0]
     label = Text("{name} wrote on the {list} mailing list:", name=format_objection_author(comment), list=list_name)
     text = with_label(label, format_text_or_erased_placeholder(comment.text))
     escalate = button_for(
         Text("Treat as objection"), partial(EscalateCommentToObjection, objection=comment), comment.group_id
     )
     respond = button_for(Text("Respond"), partial(RespondToObjection, objection=comment), comment.group_id)
-    return _make_inbox_item(comment, text, respond, *((escalate,) if can_escalate else ()))
+    buttons = [respond, escalate] if can_escalate else [respond]
+    return _make_inbox_item(comment, text, *buttons)
 
 
 def render_resolve_or_maintain_prompt(objection: Objection) -> InboxItem:
     """Render the inbox item that asks an author whether the response resolves their objection."""
-    label = Text("{name} has responded to your objection:", name=format_name_or_placeholder(objection.responder_name))
-    if objection.kind == ObjectionKind.COMMENT:
-        label = Text("{name} has responded to your comment:", name=format_name_or_placeholder(objection.responder_name))
+    label = Text("{name} has responded to your objection:", name=format_participant(objection.responder))
+    if objection.is_comment:
+        label = Text("{name} has responded to your comment:", name=format_participant(objection.responder))
     if objection.is_unconfirmed:
         label = Text(
             "{name} has responded to a comment that was submitted by email under your name:",
-            name=format_name_or_placeholder(objection.responder_name),
+            name=format_participant(objection.responder),
         )
     prompt = Text("The proposal will not be changed. Does the response resolve your concern?")
     if objection.resolution == ResponseDisposition.CHANGES:
@@ -386,12 +314,12 @@ def render_promised_edit_reminder(objection: Objection) -> InboxItem:
     """Render the inbox item that reminds a responder to make the change that they promised."""
     label = Bold(Text("{name} has accepted your proposed change.", name=format_objection_author(objection)))
     text = Text("{word} Please edit the proposal.", word=label)
-    return _make_inbox_item(objection, text, _make_edit_poll_button(objection), _make_details_button(objection))
+    return _make_inbox_item(objection, text, make_edit_poll_button(objection), _make_details_button(objection))
 
 
 def render_overruled_notice(objection: Objection) -> InboxItem:
     """Render the inbox item that tells an author that their objection was overruled, and why."""
-    label = Text("{name} has overruled your objection:", name=format_name_or_placeholder(objection.ruled_by_name))
+    label = Text("{name} has overruled your objection:", name=format_participant(objection.ruled_by))
     text = with_label(label, format_text_or_erased_placeholder(objection.ruling))
     item = _make_inbox_item(objection, text, _make_details_button(objection), sender=objection.ruled_by_number)
     return replace(item, is_informational=True)
@@ -408,7 +336,7 @@ def render_objection_ended_notice_for_supporter(objection: Objection) -> InboxIt
     return _make_inbox_item(
         objection,
         text,
-        button_for(Text("Object"), partial(RaiseObjection, poll=unparsed(objection.poll_key)), objection.group_id),
+        button_for(Text("Object"), partial(RaiseObjection, poll=unparsed(objection.poll.key)), objection.group_id),
         _make_details_button(objection),
     )
 
@@ -443,7 +371,7 @@ def format_objection_minutes_line(objection: Objection) -> LazyText:
 
 def format_response_minutes_line(objection: Objection) -> LazyText:
     """Format the line in the minutes for a response to an objection."""
-    name = format_name_or_placeholder(objection.responder_name)
+    name = format_participant(objection.responder)
     reply = format_text_or_erased_placeholder(objection.response)
     return Text("{name} responded to an objection: {reply}", name=name, reply=reply)
 
@@ -457,6 +385,6 @@ def format_overruling_minutes_line(objection: Objection) -> LazyText:
     """Format the line in the minutes for an overruled objection."""
     return Text(
         "Overruled by {name}: {reason}",
-        name=format_name_or_placeholder(objection.ruled_by_name),
+        name=format_participant(objection.ruled_by),
         reason=format_text_or_erased_placeholder(objection.ruling),
     )

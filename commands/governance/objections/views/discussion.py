@@ -5,13 +5,19 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from functools import partial
 
-from bot.blocks import Block, Button, ListItem, Paragraph, render_button_row
-from bot.framework.calls import button_for
+from bot.blocks import Block, Button, ButtonRow, ListItem, StatusLine, to_blocks
+from bot.framework.calls import button_for, undo_buttons_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, Text, verbatim_text
-from bot.rendering.phrases import format_name_or_placeholder, format_text_or_erased_placeholder, join_lines
-from commands.governance.objections.commands import ReplyToComment, ShowObjection
-from commands.governance.objections.views import public_comments
+from bot.models.interactions import Reply
+from bot.rendering.phrases import (
+    format_participant,
+    format_text_or_erased_placeholder,
+    join_lines,
+)
+from commands.governance.objections.commands import DeleteComment, EditComment, ReplyToComment, ShowObjection
+from commands.governance.objections.models import DiscussionCommentPosted
+from commands.governance.objections.views import cards, public_comments
 from storage.objections.objections import Objection, ObjectionStatus
 
 
@@ -22,7 +28,7 @@ def make_reply_button(comment: Objection) -> Button:
 
 def list_thread_buttons(comment: Objection, replies: Sequence[Objection]) -> list[Button]:
     """List the button that shows a comment's thread, or nothing if none of the replies belongs to it."""
-    count = sum(reply.parent_number == comment.number for reply in replies)
+    count = sum(reply.parent_id == comment.id for reply in replies)
     label = Plural("View {n} reply", "View {n} replies", n=count)
     return [button_for(label, partial(ShowObjection, objection=comment), comment.group_id)] if count else []
 
@@ -33,26 +39,25 @@ def format_comment(comment: Objection) -> LazyText:
         return public_comments.render_hidden_comment(comment).text
     if comment.state == ObjectionStatus.WITHDRAWN:
         return Text("This comment has been deleted.")
-    name: LazyText = Text("{name}", name=Bold(format_name_or_placeholder(comment.author_name)))
-    if comment.poll_item_number:
-        name = Text("{name} on item {item}", name=name, item=comment.poll_item_number)
+    name: LazyText = Text("{name}", name=Bold(format_participant(comment.author)))
+    if comment.poll.item_number:
+        name = Text("{name} on item {item}", name=name, item=comment.poll.item_number)
     text = format_text_or_erased_placeholder(comment.text)
     if comment.edited_at:
         text = Text("{text} (edited)", text=text)
-    if comment.parent_number:
+    if comment.parent_id is not None:
         return Text("{name} replied: {text}", name=name, text=text)
     return Text("{name} commented: {reason}", name=name, reason=text)
 
 
 def render_comment(comment: Objection, buttons: Iterable[Button]) -> tuple[Block, ...]:
     """Render a comment with its buttons."""
-    row = tuple(buttons)
-    return Paragraph(format_comment(comment)), *render_button_row(row)
+    return to_blocks([format_comment(comment), ButtonRow(buttons)])
 
 
 def make_inbox_item(comment: Objection) -> InboxItem:
     """Return the notice of a new comment. It has no due date, because nobody has to reply."""
-    heading = Text("New comment on “{question}”", question=comment.question)
+    heading = Text("New comment on “{question}”", question=comment.poll.question)
     text = format_comment(comment)
     details = button_for(Text("Details"), partial(ShowObjection, objection=comment), comment.group_id)
     return InboxItem(
@@ -61,5 +66,19 @@ def make_inbox_item(comment: Objection) -> InboxItem:
         is_informational=True,
         push_notification_text=heading,
         change_fingerprint=comment.key,  # An edit notifies nobody.
-        web_link_target=ListItem(comment.short_id, verbatim_text(comment.question), text, comment.raised_at),
+        web_link_target=ListItem(comment.short_id, verbatim_text(comment.poll.question), text, comment.raised_at),
+    )
+
+
+def render_comment_posted(posted: DiscussionCommentPosted, text: str) -> Reply:
+    """Confirm a new comment, with buttons to delete and edit it."""
+    comment = posted.comment
+    undo = undo_buttons_for(partial(DeleteComment, objection=comment), comment.group_id)
+    edit = button_for(Text("Edit"), partial(EditComment, objection=comment), comment.group_id)
+    return Reply.from_parts(
+        StatusLine(Text("Comment posted:"), text),
+        Text("A comment does not affect the result."),
+        ButtonRow([*undo, edit]),
+        posted.delivery_warnings,
+        list_item=cards.make_objection_list_item(comment),
     )

@@ -2,72 +2,77 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, render_button_row
+from bot.blocks import Block, Button, ButtonRow, Heading, ListItem, Paragraph, to_blocks
 from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, LazyText, Plural, Text, verbatim_text
+from bot.i18n import Bold, Code, LazyText, Plural, Text, verbatim_text
+from bot.models.interactions import Reply
 from bot.rendering.phrases import (
+    ensure_full_stop,
+    format_comment_count,
+    format_comment_response_counts,
     format_hiding_notice,
     format_name_or_placeholder,
+    format_participant,
     format_text_or_erased_placeholder,
     join_lines,
     with_badge,
     with_label,
 )
 from commands.governance.objections.commands import (
-    CommentOpinionChoice,
     ListComments,
-    ObjectionKind,
+    ObjectionKindChoice,
     RaiseObjection,
     RespondToObjection,
-    ResponseDisposition,
     ShowCommentDisposition,
 )
+from commands.governance.objections.models import CommentsAnswered
 from commands.governance.objections.views.cards import make_resolve_or_maintain_buttons
 from commands.polls.api.voting import format_objection_author, make_consensus_call_button
-from storage.objections.comments import HiddenComments, PollWithUnansweredComments
-from storage.objections.objections import Objection, ObjectionStatus
+from storage.objections.comments import CommentCounts, HiddenComments, PollWithUnansweredComments
+from storage.objections.objections import CommentOpinion, Objection, ObjectionStatus, ResponseDisposition
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
 OPINION_LABELS = {
-    CommentOpinionChoice.GOOD: Text("Support as written"),
-    CommentOpinionChoice.CHANGES: Text("Support with changes"),
-    CommentOpinionChoice.NOT_GOOD: Text("Do not support"),
+    CommentOpinion.GOOD: Text("Support as written"),
+    CommentOpinion.CHANGES: Text("Support with changes"),
+    CommentOpinion.NOT_GOOD: Text("Do not support"),
 }
 
 
 def make_comment_button(poll: Poll) -> Button:
     """Return the button that opens the comment form for a poll."""
-    return button_for(Text("Comment"), partial(RaiseObjection, poll=poll, kind=ObjectionKind.COMMENT), poll.group_id)
+    return button_for(
+        Text("Comment"), partial(RaiseObjection, poll=poll, kind=ObjectionKindChoice.COMMENT), poll.group_id
+    )
 
 
 def render_comment(comment: Objection, buttons: Iterable[Button]) -> tuple[Block, ...]:
     """Render a comment with its buttons and its response, unless the response is being withheld."""
     texts = [format_comment(comment)]
-    if comment.response_seq and comment.state != ObjectionStatus.RESPONSE_WITHHELD:
-        name = format_name_or_placeholder(comment.responder_name)
+    if comment.has_published_response:
+        name = format_participant(comment.responder)
         reply = format_text_or_erased_placeholder(comment.response)
         texts.append(Text("Response from {name}: {reply}", name=name, reply=reply))
     if comment.state == ObjectionStatus.RESOLVED:
         texts.append(Text("Resolved."))
-    row = tuple(buttons)
-    return Paragraph(join_lines(*texts)), *render_button_row(row)
+    return to_blocks([join_lines(*texts), ButtonRow(buttons)])
 
 
 def format_comment(comment: Objection) -> LazyText:
     """Format a comment with its author, item number, organisation and opinion."""
     name: LazyText = Text("{name}", name=Bold(format_objection_author(comment)))
-    if comment.poll_item_number:
-        name = Text("{name} on item {item}", name=name, item=comment.poll_item_number)
+    if comment.poll.item_number:
+        name = Text("{name} on item {item}", name=name, item=comment.poll.item_number)
     if comment.organization:
         organization = with_badge(comment.organization, Text("unverified"))
         name = Text("{name}, {organisation}", name=name, organisation=organization)
     if comment.opinion:
-        opinion = OPINION_LABELS[CommentOpinionChoice(comment.opinion)]
+        opinion = OPINION_LABELS[comment.opinion]
         return Text(
             "{name} ({opinion}): {reason}",
             name=name,
@@ -84,7 +89,8 @@ def format_comment_label(comment: Objection) -> LazyText:
 
 def render_hidden_comment(comment: Objection) -> Paragraph:
     """Render the placeholder for a hidden comment, which says who hid it and why."""
-    return Paragraph(format_hiding_notice(comment.ruled_by_name, comment.ruling))
+    assert comment.ruled_by is not None, "somebody has hidden it"
+    return Paragraph(format_hiding_notice(comment.ruled_by.name, comment.ruling))
 
 
 def render_hidden_comment_counts(batches: Iterable[HiddenComments]) -> Iterable[Block]:
@@ -116,9 +122,9 @@ def render_disposition_button(poll: Poll, page: int = 1) -> Block:
 
 def make_disposition_row(comment: Objection) -> tuple[LazyText, LazyText, LazyText]:
     """Return a row of the disposition of comments: the question, the comment and the response."""
-    asked = verbatim_text(comment.question)
-    if comment.poll_item_number:
-        asked = Text("{number} {title}", number=comment.poll_item_number, title=comment.question)
+    asked = verbatim_text(comment.poll.question)
+    if comment.poll.item_number:
+        asked = Text("{number} {title}", number=comment.poll.item_number, title=comment.poll.question)
     disposition: LazyText = Text("No response yet.")
     if comment.state == ObjectionStatus.RESPONSE_WITHHELD:
         disposition = Text("The response will be published once all comments have been addressed.")
@@ -166,23 +172,23 @@ def render_resolve_or_maintain_prompt(comment: Objection) -> InboxItem:
 
     It quotes the comment, which its author may have forgotten. It has no due date, so no reminders are sent.
     """
-    label = Text("{name} has responded to your comment:", name=format_name_or_placeholder(comment.responder_name))
+    label = Text("{name} has responded to your comment:", name=format_participant(comment.responder))
     prompt = Text("The text will not be changed. Does the response address your comment?")
     if comment.resolution == ResponseDisposition.CHANGES:
         prompt = Text("The text will be changed. Does this address your comment?")
     wrote = Text(
         "Your comment on “{question}”: {text}",
-        question=comment.question,
+        question=comment.poll.question,
         text=format_text_or_erased_placeholder(comment.text),
     )
     text = join_lines(with_label(label, format_text_or_erased_placeholder(comment.response)), prompt, wrote)
-    push = Text("Your comment has received a response: {question}", question=comment.question)
+    push = Text("Your comment has received a response: {question}", question=comment.poll.question)
     if comment.is_unconfirmed:
         text = join_lines(
             Text("This comment was submitted by email in your name. If you did not write it, please withdraw it."),
             text,
         )
-    list_item = ListItem(comment.short_id, verbatim_text(comment.question), text, comment.closes_at)
+    list_item = ListItem(comment.short_id, verbatim_text(comment.poll.question), text, comment.poll.closes_at)
     return InboxItem(
         text,
         make_resolve_or_maintain_buttons(comment),
@@ -195,27 +201,44 @@ def render_resolve_or_maintain_prompt(comment: Objection) -> InboxItem:
 # Replies
 
 
-def render_response_sent(
-    poll: Poll, reply: str, count: int, remaining: int, next_comment: Objection | None
-) -> tuple[Block, ...]:
-    """Render the confirmation of a response to `count` comments, and offer the next unanswered one."""
-    texts: list[LazyText] = [Text("Response sent: “{reply}”", reply=reply)]
-    if count > 1:
-        texts.append(Text("This response applies to {n} comments.", n=count))
-    if next_comment is not None:
-        return Paragraph(join_lines(*texts, format_unanswered_count(remaining))), ButtonRow(
-            (_make_respond_button(next_comment, Text("Respond to next comment")),)
-        )
-    texts.append(Text("All comments have received a response."))
-    buttons = (make_consensus_call_button(poll),) if poll.state == PollStatus.CLOSED else ()
-    return Paragraph(join_lines(*texts)), *render_button_row(buttons)
+def render_response_sent(answered: CommentsAnswered, response: str) -> Reply:
+    """Confirm a response to one or more comments, and offer the next unanswered one."""
+    lines: list[LazyText] = [Text("Response sent: “{reply}”", reply=response)]
+    if answered.answered_count > 1:
+        lines.append(Text("This response applies to {n} comments.", n=answered.answered_count))
+    button = None
+    if answered.next_comment is not None:
+        lines.append(format_unanswered_count(answered.unanswered_count))
+        button = _make_respond_button(answered.next_comment, Text("Respond to next comment"))
+    else:
+        lines.append(Text("All comments have received a response."))
+        if answered.poll.state == PollStatus.CLOSED:
+            button = make_consensus_call_button(answered.poll)
+    return Reply.from_text(join_lines(*lines), button)
 
 
-def format_comments_hidden_confirmation(count: int, reason: str) -> LazyText:
-    """Format the confirmation that comments were hidden, with the reason."""
-    return Plural(
+def render_comments_hidden(comment: Objection, count: int, reason: str, undo: Iterable[Button]) -> Reply:
+    """Confirm that a comment and those identical to it were hidden, `count` in all."""
+    hidden = Plural(
         "{n} comment has been hidden. Reason: “{reason}”",
         "{n} comments have been hidden. Reason: “{reason}”",
         n=count,
         reason=reason,
     )
+    byline = Text("{id} by {name}", id=comment.short_id, name=format_participant(comment.author))
+    return Reply.from_parts(hidden, byline, ButtonRow(undo))
+
+
+def render_disposition(poll: Poll, counts: CommentCounts, accepted_count: int, shown: Sequence[Objection]) -> Reply:
+    """Render a summary of a poll's public comments, and some of them with their responses."""
+    asked = Text("{question} {poll}", question=ensure_full_stop(poll.question), poll=Code(poll.short_id))
+    summary = [
+        with_label(Text("Question:"), asked),
+        with_label(Text("Comments received:"), format_comment_count(counts.comment_count)),
+    ]
+    if shown:
+        responses = format_comment_response_counts(counts.answered_count, accepted_count, counts.unanswered_count)
+        summary.append(with_label(Text("Responses:"), responses))
+    first_column = 0 if poll.item_count else 1  # Without items, every row would start with the same question.
+    rows = [join_lines(*make_disposition_row(comment)[first_column:]) for comment in shown]
+    return Reply.from_parts(Heading(COMMENT_DISPOSITION_PAGE_TITLE), join_lines(*summary), rows)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.errors import ErrorCode
-from commands.governance.objections.handlers.discussion import MAX_REPLIES
+from commands.governance.objections.services.discussion import MAX_REPLIES
 from storage.services.personal_data import export_personal_data
 from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import IETF

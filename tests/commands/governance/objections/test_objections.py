@@ -126,7 +126,7 @@ async def test_summary_lists_open_objections_and_their_supporters(world: World) 
     summary = await world.read_db(lambda tx: objections.summarize_objections(tx, 1))
     assert summary.open_short_ids == summary.unanswered_short_ids == ("O-1", "O-2")
     assert summary.latest_open_objection is not None
-    assert (summary.latest_open_objection.author_name, summary.latest_open_objection.text) == (
+    assert (summary.latest_open_objection.author.name, summary.latest_open_objection.text) == (
         "eve",
         "Too dear",
     )

@@ -4,19 +4,17 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from dataclasses import replace
 from functools import partial
 from typing import Any
 
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error
 from bot.framework.calls import button_for
-from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
 from bot.i18n.input_words import fold_and_expand_contractions
-from bot.models.interactions import FieldType, FormField, RequestSource, Suggestion
+from bot.models.interactions import RequestSource, Suggestion
 from bot.rendering.phrases import join_lines
 from commands.context import Context
-from commands.governance.objections.commands import ObjectionKind, RaiseObjection
+from commands.governance.objections.commands import ObjectionKindChoice, RaiseObjection
 from commands.polls.api.voting import format_item_label
 from storage.polls import polls
 from storage.polls.polls import Poll
@@ -53,33 +51,14 @@ def suggest_poll_items(ctx: Context, arguments: Mapping[str, Any], prefix: str) 
     ]
 
 
-def make_poll_item_field(ctx: Context, parent: Poll, field: FormField) -> FormField:
-    """Turn a form field into a required choice of item: a menu if the items fit, or else a number."""
-    items = polls.list_poll_items(ctx.tx, parent.id)
-    if len(items) >= MAX_MENU_OPTIONS:
-        hint = Text(
-            "Enter an item number from {first} to {last}.",
-            first=items[0].item_number,
-            last=items[-1].item_number,
-        )
-        return replace(field, required=True, hint=hint)
-    choices = tuple(Suggestion(item.item_number, format_item_label(item)) for item in items)
-    value = next(
-        (item.item_number for item in items if item.question.casefold() == field.value.casefold()),
-        field.value,
-    )
-    return replace(field, field_type=FieldType.SELECT, required=True, choices=choices, value=value)
-
-
-def require_poll_item_specified(ctx: Context, command: RaiseObjection) -> RaiseObjection:
-    """Return the command if it names an item of the multipart poll or came from a button.
+def require_poll_item_specified(ctx: Context, command: RaiseObjection) -> None:
+    """Check that a command names an item of the multipart poll or came from a button.
 
     Raises:
         CommandError: It names no item. The error offers items as buttons.
     """
-    if command.item or ctx.request.source is RequestSource.CLICK:
-        return command
-    raise _make_item_prompt(ctx, command)
+    if not command.item and ctx.request.source is not RequestSource.CLICK:
+        raise _make_item_prompt(ctx, command)
 
 
 def _make_item_prompt(ctx: Context, command: RaiseObjection) -> CommandError:
@@ -99,7 +78,7 @@ def _make_item_prompt(ctx: Context, command: RaiseObjection) -> CommandError:
     )
     comment = button_for(
         Text("Post as comment"),
-        partial(RaiseObjection, poll=command.poll, kind=ObjectionKind.COMMENT),
+        partial(RaiseObjection, poll=command.poll, kind=ObjectionKindChoice.COMMENT),
         command.poll.group_id,
     )
     return CommandError(

@@ -8,30 +8,28 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from bot.blocks import Block, ButtonRow, Paragraph
 from bot.errors import CommandError
 from bot.i18n import LazyText, Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Suggestion
 from bot.rendering.formatter import format_plain_text
 from commands.context import Context
-from commands.delivery.mentions import OPT_IN_BUTTON
 from commands.governance.objections.commands import (
     UNRESOLVED_STATUSES,
     AuthorAttributionChoice,
     MaintainObjection,
-    ObjectionKind,
+    ObjectionKindChoice,
     RaiseObjection,
     ResolveObjection,
     WithdrawObjection,
 )
-from commands.governance.objections.handlers.items import get_poll_item_by_number_or_title
 from commands.governance.objections.lookup import find_author_participant_number
+from commands.governance.objections.selectors.items import get_poll_item_by_number_or_title
 from commands.polls.api.results import determination
 from storage.account import notifications
 from storage.members import memberships, people
 from storage.objections import objections
-from storage.objections.objections import Objection
+from storage.objections.objections import Objection, ObjectionKind
 from storage.polls import voter_rolls
 from storage.polls.polls import Poll
 
@@ -54,13 +52,11 @@ def list_author_attribution_choices(ctx: Context, poll: Poll) -> tuple[Suggestio
         return ()
     if ctx.auth_level is AuthLevel.DELEGATED:  # The coordinator could open the link and see who objected.
         return ()
-    region = _get_shared_region(ctx, poll)
-    regional = (Suggestion(AuthorAttributionChoice.REGION, _format_regional_name(region)),) if region else ()
-    return (
-        Suggestion(AuthorAttributionChoice.NAME, Text("My name")),
-        *regional,
-        Suggestion(AuthorAttributionChoice.MEMBER, Text("An anonymous member")),
-    )
+    choices = [Suggestion(AuthorAttributionChoice.NAME, Text("My name"))]
+    if region := _get_shared_region(ctx, poll):
+        choices.append(Suggestion(AuthorAttributionChoice.REGION, _format_regional_name(region)))
+    choices.append(Suggestion(AuthorAttributionChoice.MEMBER, Text("An anonymous member")))
+    return tuple(choices)
 
 
 def _get_shared_region(ctx: Context, poll: Poll) -> str:
@@ -114,18 +110,6 @@ def store_anonymous_author_in_vault(ctx: Context, key: str, participant: int) ->
         notifications.enable_for_invitee(ctx.tx, ctx.person.id)
 
 
-def render_private_message_offer(ctx: Context) -> tuple[Block, ...]:
-    """Offer private messages to an anonymous objector who gets none, because no mention will announce the response."""
-    settings = notifications.find_settings(ctx.tx, ctx.person_id)
-    if settings is None or settings.is_reachable(ctx.now):
-        return ()
-    text = Text(
-        "Convenor will not mention you about this objection. Check your inbox for the response, or turn on private"
-        " messages. Others may notice that you have turned them on."
-    )
-    return Paragraph(text), ButtonRow((OPT_IN_BUTTON,))
-
-
 def find_anonymous_objection(ctx: Context, poll: Poll, participant: int) -> Objection | None:
     """Return the objection that a participant raised anonymously against a poll, or None."""
     raised: Iterable[Objection] = (
@@ -140,7 +124,7 @@ def find_anonymous_objection(ctx: Context, poll: Poll, participant: int) -> Obje
 def is_anonymous_submission(ctx: Context, command: RaiseObjection) -> bool:
     """Return whether the command raises an anonymous objection or rewords the caller's existing one."""
     poll = command.poll
-    if command.kind is not ObjectionKind.OBJECTION or ctx.membership_or_none is None:
+    if command.kind is not ObjectionKindChoice.OBJECTION or ctx.membership_or_none is None:
         return False
     if command.attribution is not AuthorAttributionChoice.NAME or (poll.item_count and not command.item):
         return command.attribution is not AuthorAttributionChoice.NAME

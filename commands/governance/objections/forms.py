@@ -1,0 +1,194 @@
+"""The forms for objections, comments and responses."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from bot.framework.form_limits import MAX_MENU_OPTIONS
+from bot.framework.quotas import require_remaining_quota
+from bot.i18n import Text, verbatim_text
+from bot.models.interactions import FieldType, Form, FormField, Suggestion
+from bot.rendering.phrases import format_participant, join_lines
+from commands.context import Context
+from commands.governance.objections import permissions, rules
+from commands.governance.objections.commands import MAX_ORGANIZATION_LENGTH
+from commands.governance.objections.services import anonymous, raising
+from commands.governance.objections.services.discussion import DISCUSSION_QUOTA
+from commands.governance.objections.views import discussion, public_comments
+from commands.polls.api import voting
+from commands.polls.api.voting import format_item_label
+from storage.objections import comments
+from storage.objections.objections import CommentOpinion, Objection
+from storage.polls import polls
+from storage.polls.polls import Poll
+
+MAX_COMMENTS_IN_BULK_RESPONSE_MENU = 25
+"""Maximum number of other comments offered for the same response, which is Discord's menu limit."""
+
+
+def customize_objection_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Adapt the objection form to the poll, and prefill it with the caller's earlier text.
+
+    Raises:
+        CommandError: The caller cannot object or comment. This spares them writing a text that would be rejected.
+    """
+    poll: Poll | None = arguments.get("poll")
+    if poll is None:
+        return form
+    if rules.is_comment_requested(poll, arguments.get("kind")):
+        return _make_comment_form(ctx, poll, form)
+
+    permissions.require_open_for_objections(ctx, poll)
+    earlier = raising.find_objection_to_reword(ctx, poll, permissions.require_eligible_objector(ctx, poll))
+    if earlier is not None:
+        form = form.with_initial_values({"text": earlier.text, "resolve": earlier.remedy})
+    if voting.does_objection_replace_vote(poll):
+        warning = Text("You have already voted. If you object under your name, your objection replaces your vote.")
+        form = replace(form, subtitle=join_lines(form.subtitle, warning))
+    attributions = anonymous.list_author_attribution_choices(ctx, poll) if earlier is None else ()
+    fields = [_adapt_objection_field(ctx, poll, field, attributions) for field in form.fields]
+    title = Text("Object to an item") if poll.item_count else Text("Object to {poll}", poll=poll.short_id)
+    return replace(form, title=title, fields=tuple(filter(None, fields)))
+
+
+def _adapt_objection_field(
+    ctx: Context, poll: Poll, field: FormField, attributions: tuple[Suggestion, ...]
+) -> FormField | None:
+    """Return a field as this poll needs it, or None to leave it out."""
+    is_public = ctx.group.public_from is not None
+    match field.name:
+        case "item":
+            return _make_poll_item_field(ctx, poll, field) if poll.item_count else None
+        case "attribution":
+            return replace(field, choices=attributions) if attributions else None
+        case "resolve" if poll.item_count or poll.item_number:
+            hint = Text("Enter the full text of the item as you would like it to read.")
+            return replace(field, label=Text("Proposed amendment"), hint=hint)
+        case "text" if is_public and attributions:
+            hint = Text("Your reason will be visible immediately, including on the group’s public web page.")
+            return replace(field, hint=hint)
+        case "text" if is_public:
+            hint = Text("Your name and reason will be visible immediately, including on the group’s public web page.")
+            return replace(field, hint=hint)
+        case "text" if attributions:
+            return replace(field, hint=Text("Your reason will be visible immediately."))
+        case _:
+            return field
+
+
+def _make_poll_item_field(ctx: Context, parent: Poll, field: FormField) -> FormField:
+    """Turn a form field into a required choice of item: a menu if the items fit, or else a number."""
+    items = polls.list_poll_items(ctx.tx, parent.id)
+    if len(items) >= MAX_MENU_OPTIONS:
+        hint = Text(
+            "Enter an item number from {first} to {last}.",
+            first=items[0].item_number,
+            last=items[-1].item_number,
+        )
+        return replace(field, required=True, hint=hint)
+    choices = tuple(Suggestion(item.item_number, format_item_label(item)) for item in items)
+    value = next(
+        (item.item_number for item in items if item.question.casefold() == field.value.casefold()),
+        field.value,
+    )
+    return replace(field, field_type=FieldType.SELECT, required=True, choices=choices, value=value)
+
+
+def _make_comment_form(ctx: Context, poll: Poll, form: Form) -> Form:
+    """Turn the objection form into a comment form, which asks visitors for their organisation too.
+
+    The poll and the kind are carried by the draft or the page, and are not asked for.
+    """
+    permissions.require_open_for_comments(ctx, poll)
+    earlier = None
+    if permissions.is_discussion_member(ctx, poll):
+        require_remaining_quota(ctx, DISCUSSION_QUOTA)
+    elif earlier := raising.find_comment_to_reword(ctx, poll, permissions.require_eligible_commenter(ctx, poll)):
+        form = form.with_initial_values({"text": earlier.text})
+
+    fields = {field.name: field for field in form.fields}
+    hint = Text("Your name and comment will be visible immediately.")
+    if ctx.group.public_from is not None:
+        hint = Text("Your name and comment will be made public immediately.")
+    shown_fields = [replace(fields["text"], label=Text("Your comment"), hint=hint)]
+    if poll.is_open_call:
+        shown_fields.insert(0, _make_opinion_field(earlier.opinion if earlier else None))
+    if poll.item_count:
+        shown_fields.insert(0, replace(_make_poll_item_field(ctx, poll, fields["item"]), required=False))
+    if ctx.person.id is None and ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
+        organization = earlier.organization if earlier else ""
+        shown_fields.append(
+            FormField("organisation", Text("Organisation"), value=organization, max_length=MAX_ORGANIZATION_LENGTH)
+        )
+    carried = ((name, fields[name].value) for name in ("poll", "kind") if name in fields)
+    return replace(
+        form,
+        title=Text("Comment"),
+        subtitle=verbatim_text(poll.question),
+        submit_label=Text("Submit comment"),
+        fields=tuple(shown_fields),
+        draft_values=(*form.draft_values, *carried),
+    )
+
+
+def _make_opinion_field(selected: CommentOpinion | None) -> FormField:
+    choices = tuple(Suggestion(opinion.value, label) for opinion, label in public_comments.OPINION_LABELS.items())
+    return FormField(
+        "opinion",
+        Text("What is your overall view of the text?"),
+        FieldType.RADIO,
+        value=selected.value if selected else "",
+        choices=choices,
+    )
+
+
+def customize_response_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Adapt the response form to an objection. Only public comments can be answered in bulk."""
+    objection: Objection | None = arguments.get("objection")
+    if objection is not None and objection.is_public_comment:
+        return _make_bulk_response_form(ctx, objection, form)
+    form = replace(form, fields=tuple(field for field in form.fields if field.name != "others"))
+    if objection is None:
+        return form
+    return replace(form, title=Text("Respond to {name}", name=format_participant(objection.author)))
+
+
+def _make_bulk_response_form(ctx: Context, comment: Objection, form: Form) -> Form:
+    """Adapt the response form to quote a comment and offer others that the same response may suit."""
+    parent = polls.find_by_number(ctx.tx, comment.group_id, comment.poll.number, None)
+    unanswered = comments.list_unanswered(
+        ctx.tx, parent.id if parent else comment.poll_id, MAX_COMMENTS_IN_BULK_RESPONSE_MENU + 1
+    )
+    others = [other for other in unanswered if other.id != comment.id and other.text != comment.text][
+        :MAX_COMMENTS_IN_BULK_RESPONSE_MENU
+    ]
+    choices = tuple(Suggestion(other.short_id, public_comments.format_comment_label(other)) for other in others)
+
+    def adapt_field(field: FormField) -> FormField:
+        if field.name == "resolution":
+            return replace(field, label=Text("Effect on the text"))
+        return replace(field, field_type=FieldType.MULTI_SELECT, choices=choices) if field.name == "others" else field
+
+    fields = (adapt_field(field) for field in form.fields if field.name != "others" or choices)
+    return replace(
+        form,
+        title=Text("Respond to comments"),
+        subtitle=public_comments.format_comment(comment),
+        fields=tuple(fields),
+    )
+
+
+def customize_reply_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Quote the comment that is being replied to. A web page shows it anyway."""
+    comment: Objection | None = arguments.get("objection")
+    if comment is None or ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
+        return form
+    return replace(form, subtitle=discussion.format_comment(comment))
+
+
+def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Prefill the form with the comment's text."""
+    comment: Objection | None = arguments.get("objection")
+    return form.with_initial_values({"text": comment.text}) if comment else form

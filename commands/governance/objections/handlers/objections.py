@@ -1,0 +1,156 @@
+"""Handlers that raise, support, respond to, resolve, overrule and withdraw objections."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from bot.blocks import Block, Button
+from bot.errors import require_change
+from bot.framework.feature import passes_guard
+from bot.framework.router import CommandRouter
+from bot.framework.undo import make_undo_buttons
+from bot.i18n import Text
+from bot.models.interactions import Reply
+from commands.context import Context
+from commands.delivery import forecast
+from commands.governance.objections import forms, permissions
+from commands.governance.objections.commands import (
+    JOIN_GROUP_TO_OBJECT_PROMPT,
+    MaintainObjection,
+    OverruleObjection,
+    RaiseObjection,
+    ResolveObjection,
+    RespondToObjection,
+    SupportObjection,
+    WithdrawObjection,
+)
+from commands.governance.objections.models import Settlement
+from commands.governance.objections.selectors import items
+from commands.governance.objections.services import anonymous, raising, responding, settling
+from commands.governance.objections.views import cards, confirmations, public_comments
+from storage.objections.objections import Objection, ObjectionStatus
+from storage.polls import polls
+
+router = CommandRouter()
+
+
+def show_proposals_to_object_to(ctx: Context) -> Reply | None:
+    """Reply to a bare `/object` with a menu of the caller's open polls, or None for an unknown caller."""
+    if ctx.person.id is None:
+        return None
+    on_roll, _ = polls.list_open_for_person(ctx.tx, ctx.person.id)
+    return cards.render_proposal_menu([poll for poll in on_roll if ctx.now < poll.closes_at])
+
+
+@router.command(
+    guards={"poll": permissions.require_open_or_awaiting_outcome},
+    suggestion_filters={"poll": partial(passes_guard, permissions.require_open_for_objections)},
+    suggest_text=items.suggest_poll_items,
+    customize_form=forms.customize_objection_form,
+    render_overview_without_arguments=show_proposals_to_object_to,
+    is_caller_anonymous=anonymous.is_anonymous_submission,
+    join_prompt=JOIN_GROUP_TO_OBJECT_PROMPT,
+)
+def raise_objection(ctx: Context, command: RaiseObjection) -> Reply:
+    """Raise an objection or add a comment, or reword the caller's existing one."""
+    receipt = raising.submit(ctx, command)
+    # Someone who used the form has just seen the remedy there.
+    remedy = command.resolve if ctx.is_typed_command else ""
+    return confirmations.render_receipt(receipt, command.text, remedy)
+
+
+@router.command(guards={"objection": permissions.require_can_support})
+def support_objection(ctx: Context, command: SupportObjection) -> Reply:
+    """Add the caller as a supporter of someone else's objection. Ask first if that replaces their vote."""
+    vote_notice = responding.add_support(ctx, command.objection, may_replace_vote=command.confirmed)
+    return Reply.from_parts(Text("Your support for this objection has been recorded."), vote_notice)
+
+
+@router.command(
+    guards={"objection": permissions.require_can_respond},
+    suggestion_filters={"others": permissions.can_respond_in_bulk},
+    customize_form=forms.customize_response_form,
+)
+def respond_to_objection(ctx: Context, command: RespondToObjection) -> Reply:
+    """Record a response to an objection or comment, and notify its author."""
+    objection = command.objection
+    if objection.state != ObjectionStatus.OPEN and not command.others:
+        require_change((objection.response, objection.resolution), (command.text, command.resolution))
+    if objection.is_public_comment:
+        return public_comments.render_response_sent(responding.respond_to_comments(ctx, command), command.text)
+    responding.respond(ctx, objection, command.text, command.resolution)
+    reply = confirmations.render_response_sent(objection, command.text)
+    return reply.followed_by(_render_author_forecast(ctx, objection))
+
+
+@router.command(
+    guards={"objection": permissions.require_can_maintain}, is_caller_anonymous=anonymous.is_callers_anonymous_objection
+)
+def maintain_objection(ctx: Context, command: MaintainObjection) -> Reply:
+    """Keep the caller's objection open after a response."""
+    return confirmations.render_maintained(responding.maintain(ctx, command.objection))
+
+
+def undo_objection_settlement(ctx: Context, saved: Settlement) -> Reply:
+    """Undo the resolution or withdrawal of the caller's objection."""
+    return confirmations.render_reinstated(settling.reinstate_own(ctx, saved))
+
+
+@router.command(
+    guards={"objection": permissions.require_can_resolve},
+    undo=undo_objection_settlement,
+    is_caller_anonymous=anonymous.is_callers_anonymous_objection,
+)
+def resolve_objection(ctx: Context, command: ResolveObjection) -> Reply:
+    """Mark the caller's objection as resolved, withdraw their objecting vote, and invite them to vote again."""
+    objection = command.objection
+    settlement = settling.resolve(ctx, objection)
+    vote_buttons = settling.release_vote(ctx, objection)
+    return confirmations.render_resolved(objection, vote_buttons, _make_author_undo_buttons(ctx, command, settlement))
+
+
+@router.command(
+    guards={"objection": permissions.require_can_withdraw},
+    undo=undo_objection_settlement,
+    is_caller_anonymous=anonymous.is_callers_anonymous_objection,
+)
+def withdraw_objection(ctx: Context, command: WithdrawObjection) -> Reply:
+    """Withdraw the caller's own objection and its objecting vote, or their support for someone else's."""
+    objection = command.objection
+    if not permissions.is_author(ctx, objection):
+        responding.withdraw_support(ctx, objection)
+        return confirmations.render_support_withdrawn(objection)
+    settlement = settling.withdraw(ctx, objection)
+    vote_buttons = settling.release_vote(ctx, objection)
+    return confirmations.render_withdrawn(objection, vote_buttons, _make_author_undo_buttons(ctx, command, settlement))
+
+
+def undo_overrule_objection(ctx: Context, saved: Settlement) -> Reply:
+    """Undo the caller's ruling on an objection."""
+    return confirmations.render_reinstated(settling.reinstate_overruled(ctx, saved))
+
+
+@router.command(guards={"objection": permissions.require_can_overrule}, undo=undo_overrule_objection)
+def overrule_objection(ctx: Context, command: OverruleObjection) -> Reply:
+    """Overrule an objection as a neutral facilitator, and notify its author of the reason."""
+    objection = command.objection
+    settlement = settling.overrule(ctx, objection, command.text)
+    undo = make_undo_buttons(ctx, OverruleObjection, settlement)
+    return confirmations.render_overruled(objection, command.text, _render_author_forecast(ctx, objection), undo)
+
+
+def _make_author_undo_buttons(
+    ctx: Context, command: ResolveObjection | WithdrawObjection, settlement: Settlement
+) -> tuple[Button, ...]:
+    if command.objection.is_anonymous:
+        return ()  # The stored undo data would reveal the author, who can object again instead.
+    return make_undo_buttons(ctx, type(command), settlement)
+
+
+def _render_author_forecast(ctx: Context, objection: Objection) -> tuple[Block, ...]:
+    """Say when an objector hears of an answer. For an anonymous one, the time could tell who they are."""
+    if objection.is_anonymous or objection.mailing_list_post:
+        return ()
+    return forecast.make_participant_forecast(
+        ctx, [objection.author_number], deadline=objection.poll.closes_at
+    ).render()

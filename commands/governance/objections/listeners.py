@@ -1,0 +1,58 @@
+"""Listeners that keep objections in step with votes and memberships."""
+
+from __future__ import annotations
+
+from bot.framework.events import MembersRemoved
+from bot.i18n import LazyText, Text
+from bot.rendering.phrases import format_participant
+from commands.context import Context
+from commands.governance.objections.commands import UNRESOLVED_STATUSES
+from commands.governance.objections.models import Submission
+from commands.governance.objections.services import anonymous, raising, settling
+from commands.governance.objections.views import confirmations
+from commands.polls.api.voting import VoteChanged
+from storage.engine import outbox
+from storage.objections import objections
+from storage.objections.objections import ObjectionKind, ObjectionStatus
+
+
+def sync_objection_with_vote(ctx: Context, event: VoteChanged) -> LazyText | None:
+    """Raise, reword or withdraw a voter's objection to match their changed vote.
+
+    Returns:
+        A notice for the voter, or None if there is nothing to tell them.
+    """
+    poll = event.poll
+    participant = event.participant_number
+    reason = event.new_objection_reason
+    objection = objections.find_by_author(ctx.tx, poll.id, participant, ObjectionKind.OBJECTION)
+    if reason is None:
+        if event.old_objection_reason is None or objection is None or objection.state not in UNRESOLVED_STATUSES:
+            return None
+        settling.withdraw(ctx, objection)
+        return Text("Your objection has been withdrawn.")
+    anonymous.require_no_anonymous_objection(ctx, poll, participant)
+    if objection is not None and objection.state == ObjectionStatus.OVERRULED:
+        return Text(
+            "{name} has overruled your objection, so it does not block the proposal.",
+            name=format_participant(objection.ruled_by),
+        )
+    if objection is not None and objection.state in UNRESOLVED_STATUSES and objection.text == reason:
+        return None
+    submission = Submission(reason, objection.remedy if objection else "")
+    objection = objection or raising.make_objection(ctx, poll, participant, ObjectionKind.OBJECTION)
+    raising.publish(ctx, poll, objection, submission)
+    return confirmations.format_objection_posted(reason, raising.describe_response_request(ctx, poll, participant))
+
+
+def void_ineligible_members_objections(ctx: Context, event: MembersRemoved) -> None:
+    """Withdraw the objections and support of removed members who were never entitled to join."""
+    if not event.were_never_eligible:
+        return
+    for participant in event.participant_numbers:
+        for objection in objections.list_unresolved_for_participant(ctx.tx, ctx.group.id, participant):
+            if objection.author_number == participant:
+                settling.void(ctx, objection)
+            else:
+                objections.set_support(ctx.tx, objection, participant, is_withdrawn=True)
+                outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)

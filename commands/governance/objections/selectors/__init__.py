@@ -1,0 +1,1 @@
+"""Reads that handlers, forms and queries share."""

@@ -1,0 +1,130 @@
+"""The buttons that are offered on an objection or comment."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from functools import partial
+
+from bot.blocks import Button
+from bot.framework.calls import button_for, unparsed
+from bot.framework.commands import Command
+from bot.framework.feature import passes_guard
+from bot.i18n import Text
+from bot.models.members import Role
+from commands.context import Context
+from commands.governance.objections import permissions
+from commands.governance.objections.commands import (
+    UNRESOLVED_STATUSES,
+    AcceptAmendment,
+    ConfirmEmailedComment,
+    DeleteComment,
+    EditComment,
+    EscalateCommentToObjection,
+    HideComment,
+    OverruleObjection,
+    RespondToObjection,
+    SupportObjection,
+    VoteOnAmendments,
+    WithdrawObjection,
+)
+from commands.governance.objections.lookup import get_objected_poll_item
+from commands.governance.objections.views import cards, discussion
+from storage.objections.objections import Objection, ObjectionStatus
+from storage.polls.states import PollStatus
+
+
+def list_objection_buttons(ctx: Context, objection: Objection) -> list[Button]:
+    """List a button for each action that the caller can currently take on an objection or comment."""
+    if objection.state == ObjectionStatus.POSTED and ctx.membership_or_none is not None:
+        return list(_list_discussion_buttons(ctx, objection))
+    if objection.state not in UNRESOLVED_STATUSES:
+        return []
+    buttons: list[Button] = []
+
+    def offer(label: Text, command: Callable[..., Command], guard: Callable[[Context, Objection], None]) -> None:
+        if passes_guard(guard, ctx, objection):
+            buttons.append(button_for(label, partial(command, objection=objection), objection.group_id))
+
+    is_member = _has_role(ctx, Role.MEMBER)
+    is_facilitator = _has_role(ctx, Role.FACILITATOR)
+    has_final_response = objection.is_public_comment and objection.response_seq is not None
+    if is_member and not has_final_response:
+        offer(Text("Respond"), RespondToObjection, permissions.require_can_respond)
+    if is_facilitator:
+        buttons += _list_amendment_buttons(ctx, objection)
+    if objection.state == ObjectionStatus.ANSWERED and passes_guard(permissions.require_can_maintain, ctx, objection):
+        buttons += cards.make_resolve_or_maintain_buttons(objection)
+    if is_member:
+        offer(Text("Support"), SupportObjection, permissions.require_can_support)
+    if is_facilitator:
+        offer(Text("Overrule"), OverruleObjection, permissions.require_can_overrule)
+        offer(Text("Treat as objection"), EscalateCommentToObjection, permissions.require_can_escalate_comment)
+        offer(Text("Hide"), HideComment, permissions.require_can_hide)
+    if objection.is_unconfirmed:
+        confirm = partial(ConfirmEmailedComment, version=str(objection.text_seq))
+        offer(Text("Confirm my comment"), confirm, permissions.require_can_confirm_emailed_comment)
+    if is_member and objection.is_maintained:
+        parties = (objection.author_number, objection.poll.proposer_number)
+        if is_facilitator or ctx.membership.participant_number in parties:
+            buttons.append(cards.make_mediator_button(objection))
+    offer(Text("Withdraw"), WithdrawObjection, permissions.require_can_withdraw)
+    return buttons
+
+
+def _has_role(ctx: Context, lowest: Role) -> bool:
+    return ctx.membership_or_none is not None and ctx.membership.effective_role.rank >= lowest.rank
+
+
+def _list_amendment_buttons(ctx: Context, objection: Objection) -> list[Button]:
+    """List a facilitator's buttons for accepting an amendment or putting it to a vote.
+
+    The accept button records which version of the wording the facilitator has read.
+    """
+    if not objection.poll.item_number or not objection.remedy:
+        return []
+    buttons = []
+    if passes_guard(permissions.require_can_accept_amendment, ctx, objection):
+        buttons.append(
+            button_for(
+                Text("Accept amendment"),
+                partial(AcceptAmendment, objection=objection, version=str(objection.text_seq)),
+                objection.group_id,
+            )
+        )
+    if passes_guard(permissions.require_can_open_amendment_vote, ctx, get_objected_poll_item(ctx, objection)):
+        buttons.append(
+            button_for(
+                Text("Open amendment vote"),
+                partial(VoteOnAmendments, item=unparsed(objection.poll.key)),
+                objection.group_id,
+            )
+        )
+    return buttons
+
+
+def _list_discussion_buttons(ctx: Context, comment: Objection) -> Iterable[Button]:
+    if passes_guard(permissions.require_can_reply, ctx, comment):
+        yield discussion.make_reply_button(comment)
+    if passes_guard(permissions.require_can_edit_comment, ctx, comment):
+        yield button_for(Text("Edit"), partial(EditComment, objection=comment), comment.group_id)
+    if passes_guard(permissions.require_can_delete_comment, ctx, comment):
+        yield button_for(Text("Delete"), partial(DeleteComment, objection=comment), comment.group_id)
+    elif ctx.membership.can_facilitate:
+        yield button_for(Text("Hide"), partial(HideComment, objection=comment), comment.group_id)
+
+
+def list_buttons_with_edit(ctx: Context, objection: Objection) -> list[Button]:
+    """List the buttons of an objection that is shown by itself, where its author can also edit it."""
+    buttons = list_objection_buttons(ctx, objection)
+    membership = ctx.membership_or_none
+    if objection.is_discussion:
+        # A list omits this button, because its guard costs statements for each comment.
+        is_facilitator = membership is not None and membership.can_facilitate
+        if is_facilitator and passes_guard(permissions.require_can_escalate_comment, ctx, objection):
+            escalate = partial(EscalateCommentToObjection, objection=objection)
+            buttons.append(button_for(Text("Treat as objection"), escalate, objection.group_id))
+        return buttons
+    is_own = membership is not None and membership.participant_number == objection.author_number
+    if is_own and buttons and objection.poll.state == PollStatus.OPEN and not objection.is_public_comment:
+        buttons.append(cards.make_edit_objection_button(objection))
+    return buttons

@@ -1,0 +1,50 @@
+"""Comparison of the text that went to public comment with the text that members now vote on."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from difflib import SequenceMatcher
+
+from bot.framework import visibility
+from commands.context import Context
+from commands.governance.objections.models import ChangesSinceComments, ItemChange
+from storage.objections import comments
+from storage.polls import polls
+from storage.polls.polls import Poll
+from storage.session import UnitOfWork
+
+MAX_COMMENTS_CREDITED_PER_CHANGE = 100
+"""Maximum number of comments that are credited for the change to one item."""
+
+
+def list_changes_since_comments(ctx: Context, poll: Poll) -> ChangesSinceComments | None:
+    """Compare a poll with its public comment period, or return None if it has none that the caller can see."""
+    earlier = polls.find_by_id(ctx.tx, poll.previous_poll_id) if poll.previous_poll_id else None
+    if earlier is None or not visibility.is_entity_visible(ctx, "poll", earlier):
+        return None
+    before = _get_items_by_number(ctx.tx, earlier)
+    after = _get_items_by_number(ctx.tx, poll)
+    changes = []
+    for number in dict.fromkeys((*before, *after)):
+        old = before.get(number)
+        if passages := [*diff_lines(_get_full_text(old), _get_full_text(after.get(number)))]:
+            accepted = comments.list_accepted(ctx.tx, old.id, MAX_COMMENTS_CREDITED_PER_CHANGE) if old else ()
+            changes.append(ItemChange(number, passages, accepted))
+    return ChangesSinceComments(earlier.short_id, changes)
+
+
+def _get_items_by_number(tx: UnitOfWork, poll: Poll) -> dict[str, Poll]:
+    """Return a poll's items by number. A poll without items is its own item, with the number ""."""
+    return {item.item_number: item for item in polls.list_poll_items(tx, poll.id)} if poll.item_count else {"": poll}
+
+
+def _get_full_text(poll: Poll | None) -> str:
+    return f"{poll.question}\n{poll.text}" if poll else ""
+
+
+def diff_lines(before: str, after: str) -> Iterator[tuple[str, str]]:
+    """Yield the old and the new text of each changed run of lines. Either may be empty."""
+    old, new = ([line for line in text.splitlines() if line.strip()] for text in (before, after))
+    for operation, first, last, start, end in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
+        if operation != "equal":
+            yield "\n".join(old[first:last]), "\n".join(new[start:end])

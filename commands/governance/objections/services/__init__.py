@@ -1,0 +1,1 @@
+"""The functions that decide and store. They build no replies."""

@@ -1,0 +1,99 @@
+"""The members' discussion of a poll: comments with one level of replies, which need no response."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.errors import CommandError, require_change
+from bot.framework.quotas import DailyQuota, require_remaining_quota
+from bot.framework.undo import undo_conflict_error
+from bot.i18n import Plural, Text
+from commands.context import Context
+from commands.delivery import forecast
+from commands.governance.objections import lookup
+from commands.governance.objections.models import DiscussionCommentPosted
+from storage import audit
+from storage.account import delivery_log, notifications
+from storage.db import short_ids
+from storage.objections.objections import Objection, ObjectionKind, ObjectionStatus
+from storage.polls.polls import Poll
+
+MAX_REPLIES = 30
+"""The limit for one thread, which is always shown whole."""
+DISCUSSION_QUOTA = DailyQuota(
+    member_limit=30,
+    new_member_limit=10,
+    facilitator_limit=100,
+    audit_kinds=("comment.posted", "comment.edited"),
+    format_limit_reached=lambda n: Plural(
+        "You have reached the daily limit of {n} comment. Try again tomorrow.",
+        "You have reached the daily limit of {n} comments. Try again tomorrow.",
+        n=n,
+    ),
+)
+"""Edits count too, because every version stays in the audit log."""
+
+
+def post_comment(ctx: Context, poll: Poll, text: str, thread: Sequence[Objection] = ()) -> DiscussionCommentPosted:
+    """Add the caller's comment to a discussion, and notify the proposer and the authors of the thread.
+
+    Args:
+        ctx: The context of a member.
+        poll: A poll or an item that accepts comments.
+        text: The comment.
+        thread: For a reply, the comments that it follows, oldest first.
+    """
+    require_remaining_quota(ctx, DISCUSSION_QUOTA)
+    author = ctx.membership.participant_number
+    number = short_ids.allocate_number(ctx.tx, poll.group_id, "objection")
+    subject = audit.AuditSubject(poll.group_id, f"O-{number}")
+    comment = Objection(
+        key=ctx.generate_key(),
+        group_id=poll.group_id,
+        poll_id=poll.id,
+        number=number,
+        kind=ObjectionKind.DISCUSSION_COMMENT,
+        state=ObjectionStatus.POSTED,
+        author_number=author,
+        raised_at=ctx.now,
+        text_seq=audit.log_event(ctx, "comment.posted", subject, {"poll": poll.short_id}, text=text),
+        stakeholder=ctx.membership.stakeholder,
+        parent_id=thread[0].id if thread else None,
+    )
+    ctx.tx.save(comment)
+    notified = {poll.proposer_number, *(earlier.author_number for earlier in thread)} - {author}
+    person_ids = notifications.list_person_ids_for_participants(ctx.tx, poll.group_id, notified)
+    delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now)
+    return DiscussionCommentPosted(comment, tuple(forecast.render_warnings(ctx, person_ids)))
+
+
+def post_reply(ctx: Context, comment: Objection, text: str) -> DiscussionCommentPosted:
+    """Add a reply at the end of a comment's thread. A reply to a reply joins the same thread."""
+    thread = lookup.list_thread(ctx.tx, comment)
+    if len(thread) > MAX_REPLIES:
+        raise CommandError(
+            Text("This thread has reached the limit of {n} replies. Add a new comment instead.", n=MAX_REPLIES)
+        )
+    return post_comment(ctx, lookup.get_objected_poll_item(ctx, comment), text, thread)
+
+
+def edit_comment(ctx: Context, comment: Objection, text: str) -> None:
+    """Replace the text of a comment, and mark it as edited."""
+    require_change(comment.text, text)
+    require_remaining_quota(ctx, DISCUSSION_QUOTA)
+    comment.text_seq = audit.log_event(ctx, "comment.edited", comment, text=text)
+    comment.edited_at = ctx.now
+
+
+def delete_comment(ctx: Context, comment: Objection) -> None:
+    """Remove a comment from the discussion. Its replies stay."""
+    audit.log_event(ctx, "comment.deleted", comment)
+    comment.state = ObjectionStatus.WITHDRAWN
+
+
+def restore_comment(ctx: Context, comment: Objection) -> None:
+    """Restore a deleted comment, unless a facilitator has hidden it since."""
+    if comment.state != ObjectionStatus.WITHDRAWN:
+        raise undo_conflict_error()
+    audit.log_event(ctx, "comment.restored", comment)
+    comment.state = ObjectionStatus.POSTED

@@ -1,0 +1,57 @@
+"""Hiding comments, and escalating them to objections."""
+
+from __future__ import annotations
+
+from commands import moderation
+from commands.context import Context
+from commands.governance.objections.lookup import get_objected_poll_item
+from commands.governance.objections.models import Hiding
+from commands.governance.objections.services import responding
+from commands.polls.api import voting
+from storage import audit
+from storage.engine import outbox
+from storage.objections import comments, objections
+from storage.objections.objections import Objection, ObjectionKind, ObjectionStatus
+from storage.polls.states import PollStatus
+
+
+def hide(ctx: Context, comment: Objection, reason: str) -> Hiding:
+    """Hide a comment and all unanswered ones with the same text."""
+    seq = moderation.record_hiding(
+        ctx,
+        "objection.hidden",
+        comment,
+        author_number=comment.author_number,
+        title=comment.poll.question,
+        reason=reason,
+    )
+    old_statuses = comments.list_identical_comment_statuses(ctx.tx, comment)
+    comments.hide_identical_comments(ctx.tx, comment, ctx.membership.participant_number, seq)
+    outbox.refresh_cards(ctx.tx, "poll card", comment.poll.key.partition(".")[0])
+    return Hiding(comment.key, seq, old_statuses)
+
+
+def unhide(ctx: Context, saved: Hiding) -> None:
+    """Restore all comments that were hidden together."""
+    tx = ctx.tx
+    comment = objections.find_by_key(tx, ctx.group.id, saved.comment_key)
+    assert comment is not None, "a comment is never deleted"
+    for objection_id, status in saved.old_statuses:
+        tx.get_one(Objection, objection_id).restore_status(status)
+    moderation.record_unhiding(
+        ctx, "objection.restored", comment, author_number=comment.author_number, hiding_seq=saved.seq
+    )
+    outbox.refresh_cards(tx, "poll card", comment.poll.key.partition(".")[0])
+
+
+def escalate(ctx: Context, comment: Objection) -> None:
+    """Turn a comment into an objection and notify its author. The deadline of an open poll may be extended."""
+    audit.log_event(ctx, "objection.escalated", comment)
+    if comment.is_discussion:
+        comment.parent = None
+        comment.state = ObjectionStatus.OPEN
+    comment.kind = ObjectionKind.OBJECTION
+    outbox.refresh_cards(ctx.tx, "poll card", comment.poll.key)
+    if comment.poll.state == PollStatus.OPEN:
+        voting.postpone_deadline_for_objection(ctx, get_objected_poll_item(ctx, comment))
+    responding.notify_author(ctx, comment)

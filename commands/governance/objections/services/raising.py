@@ -1,0 +1,257 @@
+"""Raising and rewording objections and comments."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from bot.errors import CommandError, require_change
+from bot.i18n import Text
+from bot.rendering.phrases import format_participant
+from commands.context import Context
+from commands.delivery import forecast
+from commands.governance.objections import permissions, rules
+from commands.governance.objections.commands import UNRESOLVED_STATUSES, AuthorAttributionChoice, RaiseObjection
+from commands.governance.objections.models import (
+    AnonymousObjectionPosted,
+    CommentPosted,
+    DiscussionCommentPosted,
+    ObjectionMaintained,
+    ObjectionPosted,
+    ResponseRequest,
+    Submission,
+    SubmissionReceipt,
+)
+from commands.governance.objections.selectors import items
+from commands.governance.objections.services import amendments, anonymous, discussion, quotas, responding
+from commands.governance.objections.views import cards, confirmations
+from commands.polls.api import voting
+from commands.polls.api.results import determination
+from commands.polls.api.voting import guests
+from storage import audit
+from storage.account import delivery_log, notifications
+from storage.db import short_ids
+from storage.engine import outbox
+from storage.members import memberships
+from storage.members.memberships import Member
+from storage.objections import objections
+from storage.objections.objections import Objection, ObjectionKind, ObjectionStatus
+from storage.polls import alternates, voter_rolls
+from storage.polls.polls import Poll
+
+
+def submit(ctx: Context, command: RaiseObjection) -> SubmissionReceipt:
+    """Raise an objection or add a comment, or reword the caller's existing one. A discussion takes any number."""
+    if rules.is_comment_requested(command.poll, command.kind):
+        return _submit_comment(ctx, command)
+
+    poll = command.poll
+    if poll.item_count:
+        items.require_poll_item_specified(ctx, command)
+        poll = items.get_poll_item_by_number_or_title(ctx, poll, command.item)
+    permissions.require_open_for_objections(ctx, poll)
+    hides_name = command.attribution is not AuthorAttributionChoice.NAME
+    if hides_name and poll.voter is None:
+        # Joining, or reclaiming the vote from an alternate, in the same second would reveal the author.
+        anonymous.require_attribution_allowed(ctx, poll, command.attribution)
+    reclaims_vote = alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person.id)
+    if reclaims_vote:
+        poll = voting.reclaim_vote_from_alternate(ctx, poll)
+    author = permissions.require_eligible_objector(ctx, poll)
+    if poll.item_number and command.resolve:
+        amendments.require_distinct_amendment_wording(ctx, poll, command.resolve, author)
+
+    if hides_name or anonymous.find_anonymous_objection(ctx, poll, author):
+        return _object_anonymously(ctx, poll, author, command)
+    return _object_by_name(ctx, poll, author, command, has_reclaimed_vote=reclaims_vote)
+
+
+def _object_by_name(
+    ctx: Context, poll: Poll, author: int, command: RaiseObjection, *, has_reclaimed_vote: bool
+) -> ObjectionPosted | ObjectionMaintained:
+    """Store an objection, and cast it as its author's vote if the poll's method has such a vote."""
+    earlier = find_objection_to_reword(ctx, poll, author)
+    submission = _read_submission(ctx, command)
+    is_vote = voting.is_objection_a_vote(poll)
+    vote_notice = None if is_vote else voting.format_objector_vote(poll)
+    if is_vote and voting.does_objection_replace_vote(poll):
+        # The form has already said so, and objecting to an item is the usual exception to "Agree to all".
+        if ctx.is_typed_command and not command.confirmed and not poll.item_number:
+            raise confirmations.replace_vote_error()
+        vote_notice = Text("Your objection has replaced your earlier vote.")
+    changes_vote = has_reclaimed_vote or (is_vote and not voting.has_caller_voted_object(poll))
+    if not changes_vote and (maintained := _maintain_if_repeated(ctx, earlier, submission)):
+        return maintained
+
+    objection = earlier or make_objection(ctx, poll, author, ObjectionKind.OBJECTION)
+    publish(ctx, poll, objection, submission)
+    if is_vote:
+        voting.cast_objection_vote(ctx, poll, command.text)
+    return ObjectionPosted(objection, describe_response_request(ctx, poll, author), vote_notice)
+
+
+def _object_anonymously(
+    ctx: Context, poll: Poll, author: int, command: RaiseObjection
+) -> AnonymousObjectionPosted | ObjectionMaintained:
+    """Store an anonymous objection. It blocks, but is not a vote, because votes carry names."""
+    submission = Submission(command.text, command.resolve)
+    objection = anonymous.find_anonymous_objection(ctx, poll, author)
+    if objection is None:
+        anonymous.require_attribution_allowed(ctx, poll, command.attribution)
+        anonymous.require_no_named_objection(ctx, poll, author)
+        pseudonym = anonymous.add_pseudonymous_participant(ctx, poll, command.attribution)
+        objection = make_objection(ctx, poll, pseudonym, ObjectionKind.OBJECTION, is_anonymous=True)
+        anonymous.store_anonymous_author_in_vault(ctx, objection.key, author)
+    elif objection.state == ObjectionStatus.OVERRULED:
+        raise CommandError(Text("{name} has overruled your objection.", name=format_participant(objection.ruled_by)))
+    elif maintained := _maintain_if_repeated(ctx, objection, submission):
+        return maintained
+
+    publish(ctx, poll, objection, submission)
+    settings = notifications.find_settings(ctx.tx, ctx.person_id)
+    return AnonymousObjectionPosted(objection, is_author_reachable=settings is None or settings.is_reachable(ctx.now))
+
+
+def _submit_comment(ctx: Context, command: RaiseObjection) -> CommentPosted | DiscussionCommentPosted:
+    poll = command.poll
+    if poll.item_count and command.item:
+        poll = items.get_poll_item_by_number_or_title(ctx, poll, command.item)
+    permissions.require_open_for_comments(ctx, poll)
+    if permissions.is_discussion_member(ctx, poll):
+        return discussion.post_comment(ctx, poll, command.text)
+
+    author = permissions.require_eligible_commenter(ctx, poll)
+    earlier = find_comment_to_reword(ctx, poll, author)
+    if author is None or ctx.membership_or_none is None:
+        author = guests.get_or_create_participant_number(ctx)
+    submission = _read_submission(ctx, command)
+    if earlier is not None and earlier.state in UNRESOLVED_STATUSES:
+        require_change(Submission.from_objection(earlier), submission)
+
+    comment = earlier or make_objection(ctx, poll, author, rules.get_comment_kind(poll))
+    publish(ctx, poll, comment, submission)
+    delays_outcome = not poll.is_open_call and determination.is_determined_by_person(poll)
+    return CommentPosted(comment, describe_response_request(ctx, poll, author), delays_outcome=delays_outcome)
+
+
+def _read_submission(ctx: Context, command: RaiseObjection) -> Submission:
+    clean = partial(guests.disable_links_if_guest, ctx)
+    return Submission(clean(command.text), clean(command.resolve), command.opinion, clean(command.organisation))
+
+
+def _maintain_if_repeated(
+    ctx: Context, earlier: Objection | None, submission: Submission
+) -> ObjectionMaintained | None:
+    """Maintain an answered objection that is raised again unchanged, so that its response is kept.
+
+    Raises:
+        CommandError: The content is unchanged and there is nothing to maintain.
+    """
+    if earlier is None or earlier.state not in UNRESOLVED_STATUSES:
+        return None
+    current = Submission.from_objection(earlier)
+    if submission == current and earlier.state == ObjectionStatus.ANSWERED:
+        permissions.require_can_maintain(ctx, earlier)
+        return responding.maintain(ctx, earlier)
+    require_change(current, submission)
+    return None
+
+
+def find_objection_to_reword(ctx: Context, poll: Poll, author: int) -> Objection | None:
+    """Return the objection that a participant has raised against a poll under their name, or None.
+
+    Raises:
+        CommandError: It was overruled.
+    """
+    earlier = objections.find_by_author(ctx.tx, poll.id, author, ObjectionKind.OBJECTION)
+    if earlier is not None and earlier.state == ObjectionStatus.OVERRULED:
+        name = format_participant(earlier.ruled_by)
+        text = Text("{name} has overruled your objection. You can still add a comment.", name=name)
+        raise CommandError(text, buttons=(cards.make_add_comment_button(poll),))
+    return earlier
+
+
+def find_comment_to_reword(ctx: Context, poll: Poll, author: int | None) -> Objection | None:
+    """Return a participant's confirmed comment on a poll, or None.
+
+    Raises:
+        CommandError: A quota allows them neither to add a comment nor to reword it.
+    """
+    earlier = None
+    if author is not None:
+        earlier = objections.find_by_author(ctx.tx, poll.id, author, rules.get_comment_kind(poll))
+    quotas.require_comment_quota(ctx, poll, author, earlier)
+    return earlier
+
+
+def make_objection(
+    ctx: Context, poll: Poll, author: int, kind: ObjectionKind, *, is_anonymous: bool = False
+) -> Objection:
+    """Build an objection or a comment with the group's next number. `publish` gives it a text and stores it."""
+    return Objection(
+        key=ctx.generate_key(),
+        group_id=poll.group_id,
+        poll_id=poll.id,
+        number=short_ids.allocate_number(ctx.tx, poll.group_id, "objection"),
+        kind=kind,
+        author_number=author,
+        is_anonymous=is_anonymous,
+        stakeholder="" if is_anonymous else _get_stakeholder(ctx, poll),
+        raised_at=ctx.now,
+    )
+
+
+def _get_stakeholder(ctx: Context, poll: Poll) -> str:
+    """Return the stakeholder group that the caller represents in a poll, or ""."""
+    if poll.voter is not None:
+        return voter_rolls.get_stakeholder(ctx.tx, poll.id, poll.voter.membership_id)
+    return ctx.membership_or_none.stakeholder if ctx.membership_or_none else ""
+
+
+def publish(ctx: Context, poll: Poll, objection: Objection, submission: Submission) -> None:
+    """Store the first or a new text of an objection or a comment, and ask for a response.
+
+    The poll's card is updated, and a late objection may extend the deadline.
+    """
+    tx = ctx.tx
+    is_stored = objection in tx
+    seq = audit.log_event(
+        ctx,
+        "objection.edited" if is_stored else "objection.raised",
+        objection,
+        {"poll": poll.short_id, "kind": "comment" if objection.is_comment else "objection"},
+        actor=objection.author_number,
+        text=submission.text,
+        resolve=submission.remedy,
+        organisation=submission.organization,
+    )
+    objection.reopen_with_text(seq)
+    objection.opinion = submission.opinion
+    tx.save(objection)
+    if ctx.membership_or_none is None and not tx.capabilities.get(ctx.account).has_channels:
+        # A visitor must learn nothing about the group's channels.
+        outbox.refresh_cards(tx, "poll card", poll.key)
+    else:
+        outbox.enqueue_card_edits(tx, "poll card", poll.key, ctx.now)
+    if not objection.is_comment:
+        voting.postpone_deadline_for_objection(ctx, poll)
+    numbers = [member.participant_number for member in _list_responders(ctx, poll, objection.author_number)]
+    delivery_log.schedule_participant_notification_planning(tx, poll.group_id, numbers, ctx.now)
+
+
+def _list_responders(ctx: Context, poll: Poll, author: int) -> list[Member]:
+    """List who should respond: the proposer, or the other facilitators if the proposer is the author or has left."""
+    proposer = memberships.find_by_number(ctx.tx, poll.group_id, poll.proposer_number)
+    if proposer is not None and proposer.participant_number != author:
+        return [proposer]
+    facilitators = memberships.list_facilitators(ctx.tx, poll.group_id)
+    return [member for member in facilitators if member.participant_number != author]
+
+
+def describe_response_request(ctx: Context, poll: Poll, author: int) -> ResponseRequest:
+    """Return who is asked to respond to a participant. A member also learns when they will hear of it."""
+    names = {member.participant_number: member.name for member in _list_responders(ctx, poll, author)}
+    proposer_name = names.get(poll.proposer_number)
+    if ctx.membership_or_none is None or poll.is_open_call:
+        return ResponseRequest(proposer_name)
+    planned = forecast.make_participant_forecast(ctx, list(names), deadline=poll.closes_at)
+    return ResponseRequest(proposer_name, tuple(planned.format_lines()))

@@ -1,0 +1,138 @@
+"""Responding to, maintaining and supporting objections and comments."""
+
+from __future__ import annotations
+
+from bot.errors import invalid_argument_error
+from bot.i18n import LazyText, Text
+from bot.models.audit_chain import AuditValue
+from bot.models.members import Role
+from commands.context import Context
+from commands.governance.objections import lookup, permissions
+from commands.governance.objections.commands import RespondToObjection
+from commands.governance.objections.lookup import get_objected_poll_item
+from commands.governance.objections.models import (
+    MAILING_LIST_RESPONSE_MESSAGE_KIND,
+    CommentsAnswered,
+    ObjectionMaintained,
+)
+from commands.governance.objections.views import confirmations
+from commands.polls.api import voting
+from commands.polls.api.voting import guests
+from storage import audit
+from storage.account import delivery_log
+from storage.engine import outbox
+from storage.members import memberships
+from storage.objections import comments, objections
+from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
+from storage.polls import polls
+
+
+def respond(ctx: Context, objection: Objection, text: str, resolution: ResponseDisposition) -> None:
+    """Record a response and notify the author. If they wrote on a mailing list, it is sent there too."""
+    record_response(ctx, objection, text, resolution)
+    if objection.mailing_list_post:
+        outbox.enqueue_message(
+            ctx.tx,
+            MAILING_LIST_RESPONSE_MESSAGE_KIND,
+            f"{objection.group_id}/{objection.key}",
+            objection.mailing_list_post.channel,
+            ctx.now,
+        )
+    notify_author(ctx, objection)
+
+
+def record_response(ctx: Context, objection: Objection, text: str, resolution: ResponseDisposition) -> None:
+    """Log and store the caller's response. Still only the author can resolve the objection."""
+    seq = audit.log_event(ctx, "objection.responded", objection, {"resolution": resolution.value}, answer=text)
+    objection.responder = memberships.get_participant(ctx.tx, ctx.group.id, ctx.membership.participant_number)
+    objection.response_seq = seq
+    objection.resolution = resolution
+    objection.state = ObjectionStatus.ANSWERED
+    outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
+
+
+def respond_to_comments(ctx: Context, command: RespondToObjection) -> CommentsAnswered:
+    """Record one response for the chosen comments and for all comments with identical text.
+
+    If the poll publishes its responses together, they are withheld until every comment has one.
+    """
+    tx = ctx.tx
+    first = command.objection
+    responder = ctx.membership.participant_number
+    poll = polls.find_by_number(tx, first.group_id, first.poll.number, None)
+    assert poll is not None, "a poll is never deleted"
+    others = tuple(comment for comment in command.others if comment.id != first.id)
+    for comment in others:
+        if comment.poll.number != first.poll.number or not comment.is_comment:
+            raise invalid_argument_error("others", Text("{id} is not a comment on this text.", id=comment.short_id))
+        permissions.require_can_respond(ctx, comment)
+    facts: dict[str, AuditValue] = {"resolution": command.resolution.value}
+    if others:
+        facts["others"] = [comment.short_id for comment in others]
+    seq = audit.log_event(ctx, "objection.responded", first, facts, answer=command.text)
+    status = ObjectionStatus.RESPONSE_WITHHELD if poll.publishes_responses_together else ObjectionStatus.ANSWERED
+    answered = sum(
+        comments.respond_to_identical_comments(tx, comment, status, command.resolution, responder, seq)
+        for comment in (first, *others)
+    )
+    unanswered = comments.list_unanswered(tx, poll.id, 1)
+    recipients: list[int] = []
+    if not poll.publishes_responses_together:
+        recipients = comments.list_answered_author_ids(tx, poll.id, seq)
+    elif not comments.count_unanswered(tx, poll.id):
+        recipients = comments.list_author_ids_with_withheld_response(tx, poll.id)
+        comments.publish_withheld_responses(tx, poll.id)
+    delivery_log.schedule_bulk_notification_planning(
+        tx, (person_id for person_id in recipients if person_id != ctx.person.id), ctx.now
+    )
+    outbox.refresh_cards(tx, "poll card", poll.key)
+    remaining = comments.count_comments(tx, poll.id).unanswered_count
+    return CommentsAnswered(poll, answered, remaining, unanswered[0] if unanswered else None)
+
+
+def maintain(ctx: Context, objection: Objection) -> ObjectionMaintained:
+    """Reopen the caller's objection after a response, so that it needs another response."""
+    audit.log_event(ctx, "objection.maintained", objection, actor=objection.author_number)
+    objection.state = ObjectionStatus.OPEN
+    outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
+    notify(ctx, objection.poll.proposer_number, actor=objection.author_number)
+    is_member = ctx.membership_or_none is not None and ctx.membership.role is not Role.OBSERVER
+    return ObjectionMaintained(objection, can_request_mediation=is_member and not objection.is_anonymous)
+
+
+def add_support(ctx: Context, objection: Objection, *, may_replace_vote: bool) -> LazyText | None:
+    """Add the caller as a supporter, and return what that means for their vote.
+
+    Raises:
+        CommandError: It would replace their vote, and they have not agreed to that.
+    """
+    poll = get_objected_poll_item(ctx, objection)
+    if not objection.is_comment and ctx.now < poll.closes_at and voting.does_objection_replace_vote(poll):
+        if not may_replace_vote:
+            raise confirmations.replace_vote_error()
+        voting.remove_caller_vote(ctx, poll)
+        poll = get_objected_poll_item(ctx, objection)
+    audit.log_event(ctx, "objection.supported", objection)
+    objections.set_support(ctx.tx, objection, ctx.membership.participant_number)
+    outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
+    return None if objection.is_comment else voting.format_objector_vote(poll)
+
+
+def withdraw_support(ctx: Context, objection: Objection) -> None:
+    """Withdraw the caller's support for an objection."""
+    supporter = guests.find_caller_participant_number(ctx)
+    assert supporter is not None, "a supporter has a participant number"
+    audit.log_event(ctx, "objection.support_withdrawn", objection, actor=supporter)
+    objections.set_support(ctx.tx, objection, supporter, is_withdrawn=True)
+    outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
+
+
+def notify(ctx: Context, participant: int | None, *, actor: int | None = None) -> None:
+    """Plan the notifications of a participant, unless there is none or they are the actor."""
+    if participant is not None and participant != actor:
+        delivery_log.schedule_participant_notification_planning(ctx.tx, ctx.group.id, [participant], ctx.now)
+
+
+def notify_author(ctx: Context, objection: Objection) -> None:
+    """Tell an objection's real author, even an anonymous one, what the caller has done."""
+    notify(ctx, lookup.find_author_participant_number(ctx, objection), actor=ctx.membership.participant_number)

@@ -1,0 +1,122 @@
+"""Resolving, withdrawing and overruling objections, and undoing that."""
+
+from __future__ import annotations
+
+from bot.blocks import Button
+from bot.framework.undo import undo_conflict_error
+from commands.context import Context
+from commands.governance.objections import permissions
+from commands.governance.objections.lookup import get_objected_poll_item
+from commands.governance.objections.models import Settlement
+from commands.governance.objections.services import anonymous, responding
+from commands.polls.api import voting
+from storage import audit
+from storage.account import change_notices, delivery_log, notifications
+from storage.engine import outbox
+from storage.members import memberships
+from storage.objections import objections
+from storage.objections.objections import Objection, ObjectionStatus
+from storage.polls import alternates, polls
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+
+
+def resolve(ctx: Context, objection: Objection) -> Settlement:
+    """End an objection because its author is satisfied, and notify whoever responded."""
+    audit.log_event(ctx, "objection.resolved", objection, actor=objection.author_number)
+    responding.notify(ctx, objection.responder_number, actor=objection.author_number)
+    _notify_objectors(ctx, objection)
+    return _settle(ctx, objection, ObjectionStatus.RESOLVED)
+
+
+def withdraw(ctx: Context, objection: Objection) -> Settlement:
+    """End an objection at its author's request."""
+    audit.log_event(ctx, "objection.withdrawn", objection, actor=objection.author_number)
+    _notify_objectors(ctx, objection)
+    return _settle(ctx, objection, ObjectionStatus.WITHDRAWN)
+
+
+def void(ctx: Context, objection: Objection) -> None:
+    """End an objection whose author was never entitled to join."""
+    audit.log_event(ctx, "objection.voided", objection)
+    _notify_objectors(ctx, objection)
+    _settle(ctx, objection, ObjectionStatus.WITHDRAWN)
+
+
+def overrule(ctx: Context, objection: Objection, reason: str) -> Settlement:
+    """End an objection by the caller's ruling, and notify its author."""
+    seq = audit.log_event(ctx, "objection.overruled", objection, ruling=reason)
+    responding.notify_author(ctx, objection)
+    objection.ruled_by = memberships.get_participant(ctx.tx, ctx.group.id, ctx.membership.participant_number)
+    objection.ruling_seq = seq
+    return _settle(ctx, objection, ObjectionStatus.OVERRULED)
+
+
+def _settle(ctx: Context, objection: Objection, state: ObjectionStatus) -> Settlement:
+    settlement = Settlement(objection.key, objection.state, was_poll_open=objection.poll.state == PollStatus.OPEN)
+    objection.state = state
+    outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
+    return settlement
+
+
+def _notify_objectors(ctx: Context, objection: Objection) -> None:
+    """Notify the author, who may need to vote again, and the supporters, who may want to object themselves."""
+    supporters = objections.list_supporters(ctx.tx, objection.poll_id)
+    numbers = {supporter.participant_number for supporter in supporters if supporter.objection_id == objection.id}
+    numbers.add(objection.author_number)
+    delivery_log.schedule_participant_notification_planning(ctx.tx, objection.group_id, numbers, ctx.now)
+
+
+def release_vote(ctx: Context, objection: Objection) -> tuple[Button, ...]:
+    """Withdraw the caller's objecting vote and return vote buttons. A comment leaves the vote unchanged."""
+    return voting.withdraw_objection_vote(ctx, objection.poll.key) if not objection.is_comment else ()
+
+
+def reinstate_own(ctx: Context, saved: Settlement) -> Objection:
+    """Reinstate what the caller has resolved or withdrawn. An objection becomes their vote again."""
+    objection, poll = _require_reinstatable(ctx, saved, ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)
+    if not objection.is_comment and poll.state == PollStatus.OPEN:
+        if alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person.id):
+            poll = voting.reclaim_vote_from_alternate(ctx, poll)
+        anonymous.require_no_anonymous_objection(ctx, poll, permissions.require_eligible_objector(ctx, poll))
+        if voting.is_objection_a_vote(poll):
+            voting.cast_objection_vote(ctx, poll, objection.text)
+    audit.log_event(ctx, "objection.restored", objection, actor=objection.author_number)
+    _reinstate(ctx, objection, poll, saved.old_state)
+    return objection
+
+
+def reinstate_overruled(ctx: Context, saved: Settlement) -> Objection:
+    """Reinstate an objection that the caller has overruled, and tell a named author."""
+    objection, poll = _require_reinstatable(ctx, saved, ObjectionStatus.OVERRULED)
+    author = objection.author_number
+    if voting.is_objection_a_vote(poll):
+        voter = polls.find_voter(ctx.tx, poll.id, author)
+        if voter is not None and voter.choice not in (None, "", "object"):
+            raise undo_conflict_error()  # The author has since cast a different vote.
+    seq = audit.log_event(ctx, "objection.restored", objection, audit.make_affected_facts(ctx, [author]))
+    _reinstate(ctx, objection, poll, saved.old_state)
+    if not objection.is_anonymous:
+        person_ids = notifications.list_person_ids_for_participants(ctx.tx, objection.group_id, [author])
+        change_notices.add_change_notice(ctx, seq, objection.text, person_ids)
+    return objection
+
+
+def _require_reinstatable(ctx: Context, saved: Settlement, *settled_as: ObjectionStatus) -> tuple[Objection, Poll]:
+    """Check that neither a settled objection nor its poll has moved on, and return both."""
+    objection = objections.find_by_key(ctx.tx, ctx.group.id, saved.objection_key)
+    if objection is None or objection.state not in settled_as:
+        raise undo_conflict_error()
+    poll = get_objected_poll_item(ctx, objection)
+    if not objection.is_comment and saved.was_poll_open:
+        # A poll that has closed since was counted without the objection.
+        permissions.require_open_for_objections(ctx, poll)
+    permissions.require_undecided_poll(ctx, objection)
+    return objection, poll
+
+
+def _reinstate(ctx: Context, objection: Objection, poll: Poll, state: ObjectionStatus) -> None:
+    objection.restore_status(state)
+    if not objection.is_comment and poll.state == PollStatus.OPEN:
+        voting.postpone_deadline_for_objection(ctx, poll)
+    outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)

@@ -1,0 +1,173 @@
+"""The replies to those who raise, answer or settle an objection."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+
+from bot.blocks import Block, Button, ButtonRow, ListItem, StatusLine
+from bot.errors import CommandError, invalid_argument_error
+from bot.framework.calls import undo_buttons_for
+from bot.framework.undo import render_undoable_change
+from bot.i18n import LazyText, ShortDateTime, Text, verbatim_text
+from bot.models.interactions import Reply
+from bot.rendering.phrases import format_participant, format_text_or_erased_placeholder, join_lines
+from commands.delivery.mentions import OPT_IN_BUTTON
+from commands.governance.objections.commands import SupportObjection
+from commands.governance.objections.models import (
+    AmendmentVote,
+    AnonymousObjectionPosted,
+    CommentPosted,
+    DiscussionCommentPosted,
+    ObjectionMaintained,
+    ObjectionPosted,
+    ResponseRequest,
+    SubmissionReceipt,
+)
+from commands.governance.objections.views import cards, discussion
+from commands.polls.api.voting import format_objection_author
+from commands.polls.commands import CancelPoll, CastVote
+from storage.objections.objections import Objection, ResponseDisposition
+
+
+def render_receipt(receipt: SubmissionReceipt, text: str, remedy: str) -> Reply:
+    """Confirm an objection or a comment, quoting `text`, and `remedy` unless it is empty."""
+    match receipt:
+        case ObjectionPosted():
+            message = join_lines(format_objection_posted(text, receipt.request), receipt.vote_notice)
+            return _render_posted(receipt.objection, message, remedy)
+        case CommentPosted():
+            return _render_posted(receipt.comment, _format_comment_posted(receipt, text), remedy)
+        case DiscussionCommentPosted():
+            return discussion.render_comment_posted(receipt, text)
+        case AnonymousObjectionPosted():
+            return _render_posted_anonymously(receipt, text)
+        case ObjectionMaintained():
+            return render_maintained(receipt)
+
+
+def format_objection_posted(text: str, request: ResponseRequest) -> LazyText:
+    """Quote a new objection, and say who is asked to respond."""
+    return join_lines(Text("Objection posted: “{reason}”", reason=text), _format_request(request))
+
+
+def _format_comment_posted(posted: CommentPosted, text: str) -> LazyText:
+    lines = [Text("Comment posted: “{reason}”", reason=text), _format_request(posted.request)]
+    if posted.delays_outcome:
+        lines.append(Text("At least one comment needs a response before the outcome is determined."))
+    elif not posted.comment.is_public_comment:
+        lines.append(Text("A comment does not block the proposal."))
+    return join_lines(*lines)
+
+
+def _format_request(request: ResponseRequest) -> LazyText:
+    if request.proposer_name is None:
+        asked = Text("A facilitator has been asked to respond.")
+    else:
+        asked = Text("{name} has been asked to respond.", name=request.proposer_name)
+    return join_lines(asked, *request.forecast_lines)
+
+
+def _render_posted(objection: Objection, message: LazyText, remedy: str) -> Reply:
+    if remedy:
+        message = join_lines(message, cards.format_remedy(verbatim_text(remedy), objection.poll.item_number))
+    withdraw = cards.make_withdraw_button(objection)
+    buttons = ButtonRow([cards.make_edit_objection_button(objection), withdraw])
+    return Reply.from_parts(message, buttons, undo_button=withdraw, list_item=cards.make_objection_list_item(objection))
+
+
+def _render_posted_anonymously(posted: AnonymousObjectionPosted, text: str) -> Reply:
+    advice = Text(
+        "An anonymous objection does not count as a vote. Please vote too, or others may guess from your"
+        " missing vote that you objected."
+    )
+    reply = Reply.from_parts(
+        join_lines(Text("Objection posted anonymously: “{reason}”", reason=text), advice),
+        ButtonRow([cards.make_withdraw_button(posted.objection)]),
+        list_item=cards.make_objection_list_item(posted.objection),
+    )
+    if posted.is_author_reachable:
+        return reply
+    offer = Text(
+        "Convenor will not mention you about this objection. Check your inbox for the response, or turn on private"
+        " messages. Others may notice that you have turned them on."
+    )
+    return reply.followed_by(offer, ButtonRow([OPT_IN_BUTTON]))
+
+
+def replace_vote_error() -> CommandError:
+    """Return the error that asks whether an objection should replace the caller's vote."""
+    text = Text("You have already voted. In this poll, objecting replaces your vote. Do you want to object instead?")
+    return invalid_argument_error("confirmed", text, (Text("Object instead"), "yes"))
+
+
+def render_response_sent(objection: Objection, response: str) -> Reply:
+    """Confirm a response, with a button to edit the proposal if it is to change."""
+    next_step = Text(
+        "{name} will be asked whether this resolves their concern.", name=format_objection_author(objection)
+    )
+    edit = cards.make_edit_poll_button(objection) if objection.resolution is ResponseDisposition.CHANGES else None
+    return Reply.from_text(join_lines(Text("Response sent: “{reply}”", reply=response), next_step), edit)
+
+
+def render_maintained(maintained: ObjectionMaintained) -> Reply:
+    """Confirm that an objection remains open."""
+    mediate = cards.make_mediator_button(maintained.objection) if maintained.can_request_mediation else None
+    return Reply.from_text(Text("You have confirmed that you still object, so your objection remains open."), mediate)
+
+
+def render_resolved(objection: Objection, vote_buttons: Sequence[Button], undo: Sequence[Button]) -> Reply:
+    """Confirm that an objection is resolved, and invite its author to vote if they can."""
+    if any(button.path == CastVote.path for button in vote_buttons):
+        prompt = Text("Marked as resolved. Do you now agree with the proposal?")
+    else:
+        prompt = Text("Marked as resolved. Thank you.")
+    return Reply.from_parts(prompt, _quote(objection), ButtonRow([*vote_buttons, *undo]))
+
+
+def render_withdrawn(objection: Objection, vote_buttons: Sequence[Button], undo: Sequence[Button]) -> Reply:
+    """Confirm that an objection is withdrawn."""
+    return Reply.from_parts(Text("Withdrawn."), _quote(objection), ButtonRow([*vote_buttons, *undo]))
+
+
+def render_support_withdrawn(objection: Objection) -> Reply:
+    """Confirm that the caller no longer supports an objection."""
+    undo = undo_buttons_for(partial(SupportObjection, objection=objection), objection.group_id)
+    status = Text("You have withdrawn your support for this objection.")
+    return Reply.from_parts(render_undoable_change(status, _quote(objection), buttons=undo))
+
+
+def render_overruled(objection: Objection, reason: str, delivery: Sequence[Block], undo: tuple[Button, ...]) -> Reply:
+    """Confirm a ruling. `delivery` says when the author will hear of it."""
+    name = format_participant(objection.author)
+    return Reply.from_parts(
+        Text("The objection has been overruled. {name} can read your ruling and reasons.", name=name),
+        delivery,
+        render_undoable_change(Text("Objection:"), _quote(objection), reason, undo),
+    )
+
+
+def render_reinstated(objection: Objection) -> Reply:
+    """Confirm that the settlement of an objection or a comment has been undone."""
+    if objection.is_comment:
+        return Reply.from_text(Text("The comment has been reinstated: {text}", text=_quote(objection)))
+    return Reply.from_text(Text("The objection has been reinstated: {text}", text=_quote(objection)))
+
+
+def _quote(objection: Objection) -> LazyText:
+    return format_text_or_erased_placeholder(objection.text)
+
+
+def render_amendment_vote_opened(vote: AmendmentVote) -> Reply:
+    """Confirm a vote on amendments, and any extension of the poll that they amend."""
+    ranking = vote.ranking
+    closes = ShortDateTime(ranking.closes_at)
+    lines = [Text("Voting closes {closes}. The winning wording will become the text of the item.", closes=closes)]
+    if until := vote.parent_extended_until:
+        lines.append(Text("{poll} now closes {closes}.", poll=vote.parent.short_id, closes=ShortDateTime(until)))
+    return Reply.from_parts(
+        StatusLine(Text("Posted:"), ranking.question),
+        join_lines(*lines),
+        ButtonRow(undo_buttons_for(partial(CancelPoll, poll=ranking), ranking.group_id)),
+        list_item=ListItem(ranking.short_id, verbatim_text(ranking.question), Text("Posted:"), ranking.opens_at),
+    )
