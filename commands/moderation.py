@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from bot.models.audit_chain import AuditValue
+from bot.models.audit_chain import AuditKind, AuditValue
 from commands.context import Context
 from storage import audit
 from storage.account import change_notices, notifications
@@ -17,7 +17,7 @@ from storage.audit import HasShortId
 
 def record_hiding(
     ctx: Context,
-    kind: str,
+    kind: AuditKind,
     entity: HasShortId,
     facts: Mapping[str, AuditValue] | None = None,
     *,
@@ -42,7 +42,7 @@ def record_hiding(
     return seq
 
 
-def record_unhiding(ctx: Context, kind: str, entity: HasShortId, *, author_number: int, hiding_seq: int) -> None:
+def record_unhiding(ctx: Context, kind: AuditKind, entity: HasShortId, *, author_number: int, hiding_seq: int) -> None:
     """Log that the hiding in the audit entry `hiding_seq` is undone, and retract the author's notice of it."""
     audit.log_event(ctx, kind, entity, audit.make_affected_facts(ctx, [author_number]))
     change_notices.retract_change_notice(ctx.tx, entity.group_id, hiding_seq, ctx.now)

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final, TypeVar
 
 from bot.frozen import frozen
+from storage.audit_kinds import GroupAudit
 
 if TYPE_CHECKING:
     from bot.models.calendar_event import CalendarEvent
@@ -96,7 +97,7 @@ def export_group(
     try:
         _run_transaction(
             database,
-            lambda tx: audit.append_entry(tx, group.id, audit.GROUP_EXPORTED_AUDIT_KIND, now, actor=None),
+            lambda tx: audit.append_entry(tx, group.id, GroupAudit.EXPORTED, now, actor=None),
             writes=True,
         )
         result = group_export.export_group(

@@ -14,6 +14,7 @@ from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.i18n import LazyText
+from bot.models.audit_chain import AuditKind
 from bot.models.members import Role
 from bot.ports import T
 
@@ -30,7 +31,7 @@ class DailyQuota:
     """The daily limit for facilitators."""
     format_limit_reached: Callable[[int], LazyText]
     """`(count)`: the error message for a caller who has reached the limit, including what to do next."""
-    audit_kinds: tuple[str, ...] = ()
+    audit_kinds: tuple[AuditKind, ...] = ()
     """The kinds of audit entry that count towards the quota."""
 
     def get_limit(self, role: Role, *, is_new: bool) -> int:

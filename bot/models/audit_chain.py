@@ -16,6 +16,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime
+from enum import StrEnum
 from hashlib import sha256
 
 from bot.frozen import frozen
@@ -28,6 +29,10 @@ AuditValue = str | int | list["AuditValue"] | Mapping[str, "AuditValue"]
 _encode = json.JSONEncoder(
     ensure_ascii=False, check_circular=False, allow_nan=False, sort_keys=True, separators=(",", ":")
 ).encode
+
+
+class AuditKind(StrEnum):
+    """The base of the enums that name the kinds of audit entry, such as `PollAudit.OPENED` for "poll.opened"."""
 
 
 def to_canonical_json(value: AuditValue) -> str:

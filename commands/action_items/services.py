@@ -26,15 +26,21 @@ from commands.context import Context
 from storage import action_items, audit
 from storage.account import change_notices, delivery_log, notifications
 from storage.action_items import ActionAssignment, ActionItem, ActionItemStatus
+from storage.audit_kinds import ActionItemAudit
 from storage.db.normalize import normalize_name
 from storage.db.short_ids import allocate_number
 from storage.members import memberships
 from storage.polls import polls
 from storage.polls.polls import Poll
 
-_STATUS_AUDIT_KINDS: Final = ("action.added", "action.completed", "action.cancelled", "action.reopened")
+_STATUS_AUDIT_KINDS: Final = (
+    ActionItemAudit.ADDED,
+    ActionItemAudit.COMPLETED,
+    ActionItemAudit.CANCELLED,
+    ActionItemAudit.REOPENED,
+)
 """The changes that affect how far a decision has been implemented."""
-_LOSS_AUDIT_KINDS: Final = ("action.assigned", "action.completed", "action.cancelled")
+_LOSS_AUDIT_KINDS: Final = (ActionItemAudit.ASSIGNED, ActionItemAudit.COMPLETED, ActionItemAudit.CANCELLED)
 """The changes by which an assignee can lose an action item."""
 
 
@@ -86,7 +92,7 @@ def add_item(
         facts["workstream"] = item.label
     if poll is not None:
         facts["poll"] = poll.short_id
-    record_change(ctx, item, "action.added", before=(), facts=facts, link=ctx.request.platform_info.permalink)
+    record_change(ctx, item, ActionItemAudit.ADDED, before=(), facts=facts, link=ctx.request.platform_info.permalink)
     return item
 
 
@@ -143,28 +149,28 @@ def edit_item(ctx: Context, item: ActionItem, text: str, due_at: datetime | None
 
 def _set_text(ctx: Context, item: ActionItem, text: str) -> None:
     """Change the text of an action item, and tell the other assignees."""
-    _retract_undone_edit(ctx, item, "action.edited")
+    _retract_undone_edit(ctx, item, ActionItemAudit.EDITED)
     item.mark_changed(ctx.now)
     item.text = text
-    record_change(ctx, item, "action.edited", _list_responsible(item), {"text": text})
+    record_change(ctx, item, ActionItemAudit.EDITED, _list_responsible(item), {"text": text})
 
 
 def _set_due_date(ctx: Context, item: ActionItem, due_at: datetime) -> None:
     """Change the due date of an action item, and tell the other assignees."""
-    _retract_undone_edit(ctx, item, "action.rescheduled")
+    _retract_undone_edit(ctx, item, ActionItemAudit.RESCHEDULED)
     item.mark_changed(ctx.now)
     facts = audit.make_affected_facts(ctx, [item.creator_number, *_list_responsible(item)])
     if item.due_at is not None:
         facts["from"] = format_timestamp(item.due_at)
     facts["to"] = format_timestamp(due_at)
     item.due_at = due_at
-    audit_seq = audit.log_event(ctx, "action.rescheduled", item, facts)
+    audit_seq = audit.log_event(ctx, ActionItemAudit.RESCHEDULED, item, facts)
     headline = Text("“{text}” is now due {due}.", text=item.text, due=DueDate(due_at))
     _notify_of_edit(ctx, item, audit_seq, serialize_text(headline))
     reschedule_reminders_and_refresh_card(ctx, item)
 
 
-def _retract_undone_edit(ctx: Context, item: ActionItem, kind: str) -> None:
+def _retract_undone_edit(ctx: Context, item: ActionItem, kind: ActionItemAudit) -> None:
     if ctx.is_undo and (entry := audit.find_latest_of_kind(ctx.tx, item.group_id, item.short_id, kind)):
         change_notices.retract_change_notice(ctx.tx, item.group_id, entry.seq, ctx.now)
 
@@ -188,9 +194,9 @@ def end_item(ctx: Context, item: ActionItem, state: ActionItemStatus, result: st
         item.ended_at = ctx.now
         ctx.emit_event(ActionItemEnding(item))
     if state is ActionItemStatus.DONE:
-        record_change(ctx, item, "action.completed", before, note=result)
+        record_change(ctx, item, ActionItemAudit.COMPLETED, before, note=result)
     else:
-        record_change(ctx, item, "action.cancelled", before, reason=result)
+        record_change(ctx, item, ActionItemAudit.CANCELLED, before, reason=result)
 
 
 def reopen_item(ctx: Context, item: ActionItem) -> None:
@@ -204,7 +210,7 @@ def reopen_item(ctx: Context, item: ActionItem) -> None:
     if item.creator_number not in _list_responsible(item):  # The creator must not hear that it has ended.
         for person_id in notifications.list_person_ids_for_participants(ctx.tx, item.group_id, [item.creator_number]):
             change_notices.delete_change_notices(ctx.tx, person_id, item.group_id, item.short_id, _LOSS_AUDIT_KINDS)
-    record_change(ctx, item, "action.reopened", before=())
+    record_change(ctx, item, ActionItemAudit.REOPENED, before=())
 
 
 def reassign_item(ctx: Context, item: ActionItem, members: AssignedMembers) -> None:
@@ -217,11 +223,11 @@ def reassign_item(ctx: Context, item: ActionItem, members: AssignedMembers) -> N
     ctx.emit_event(ActionItemAssigning(item, members))
     assignees = [member.participant_number for member in members]
     require_change(set(item.assignee_numbers), set(assignees), views.format_item_summary(item))
-    set_assignees(ctx, item, assignees, "action.assigned")
+    set_assignees(ctx, item, assignees, ActionItemAudit.ASSIGNED)
 
 
 def set_assignees(
-    ctx: Context, item: ActionItem, assignees: Sequence[int], kind: str, assigner: int | None = None
+    ctx: Context, item: ActionItem, assignees: Sequence[int], kind: ActionItemAudit, assigner: int | None = None
 ) -> None:
     """Replace the assignees of an open action item. See `record_change` for `kind` and `assigner`."""
     item.mark_changed(ctx.now)
@@ -243,7 +249,7 @@ def remove_assignee(ctx: Context, item: ActionItem, participant: int) -> None:
         creator = memberships.find_by_number(ctx.tx, item.group_id, item.creator_number)
         successors = [creator] if creator else memberships.list_coordinators(ctx.tx, item.group_id)[:1]
         assignees = [member.participant_number for member in successors]
-    set_assignees(ctx, item, assignees, "action.declined", assigner=participant)
+    set_assignees(ctx, item, assignees, ActionItemAudit.DECLINED, assigner=participant)
 
 
 def remind_assignees(ctx: Context, item: ActionItem) -> None:
@@ -258,7 +264,7 @@ def remind_assignees(ctx: Context, item: ActionItem) -> None:
 def record_change(
     ctx: Context,
     item: ActionItem,
-    kind: str,
+    kind: ActionItemAudit,
     before: Collection[int],
     facts: Mapping[str, AuditValue] | None = None,
     *,
@@ -282,16 +288,20 @@ def record_change(
     audit_seq = audit.log_event(ctx, kind, item, {**(facts or {}), **affected}, **personal_values)
     for assignment in item.assignments:
         if assignment.participant_number in after and assignment.participant_number not in before:
-            assignment.was_declined = kind == "action.declined"
+            assignment.was_declined = kind == ActionItemAudit.DECLINED
             _notify_of_gain(ctx, item, assignment, assigner or ctx.membership.participant_number)
     to_notify = set(before) - set(after)
     # A creator to whom a declined item returns hears of that from the item itself.
-    if (not after or kind == "action.declined") and before and item.creator_number not in set(after) - set(before):
+    if (
+        (not after or kind == ActionItemAudit.DECLINED)
+        and before
+        and item.creator_number not in set(after) - set(before)
+    ):
         to_notify.add(item.creator_number)
     # Nobody should hurry to finish an item that is no longer theirs.
-    deadline = item.due_at if kind in ("action.assigned", "action.cancelled") else None
+    deadline = item.due_at if kind in (ActionItemAudit.ASSIGNED, ActionItemAudit.CANCELLED) else None
     notify_participants(ctx, item, to_notify, audit_seq, deadline)
-    if kind == "action.edited":
+    if kind == ActionItemAudit.EDITED:
         _notify_of_edit(ctx, item, audit_seq)
     if kind in _STATUS_AUDIT_KINDS and item.poll_id is not None:
         assert item.poll_short_id is not None

@@ -10,6 +10,7 @@ from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.digests import handlers, jobs, listeners, lookup, overview, queries
 from commands.digests.notifications import issues, personal, pinned_card
+from storage.audit_kinds import DigestAudit
 from storage.digests import pinned_card as pinned_card_storage
 from storage.digests import schedules, subscriptions
 from storage.engine import outbox
@@ -49,6 +50,6 @@ feature = Feature[UnitOfWork](
         hooks.group_overview_hook(overview.render_overview),
     ),
     audit_kinds={
-        "digest.scheduled": OrdinaryAct(Text("Digest schedule changed")),
+        DigestAudit.SCHEDULED: OrdinaryAct(Text("Digest schedule changed")),
     },
 )

@@ -15,6 +15,7 @@ from commands.context import Context
 from commands.digests.lookup import find_schedule, get_personal_schedule, list_chat_channels
 from commands.digests.summaries import collect_digest, select_unreported_poll_keys
 from storage import audit
+from storage.audit_kinds import DigestAudit
 from storage.digests import schedules
 from storage.digests.schedules import SEND_DIGEST_JOB, DigestIssue, DigestSchedule, ScheduleAudience
 from storage.session import UnitOfWork
@@ -54,7 +55,7 @@ def set_recurrence(ctx: Context, audience: ScheduleAudience, recurrence: Recurre
     audit.append_entry(
         tx,
         group.id,
-        "digest.scheduled",
+        DigestAudit.SCHEDULED,
         ctx.now,
         actor=ctx.membership.participant_number,
         facts={"to": audience.value, "every": recurrence.rule if recurrence else "never"},

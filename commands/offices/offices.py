@@ -37,6 +37,7 @@ from commands.offices.terms_of_office import Office
 from commands.polls.commands import ShowPoll
 from storage import audit
 from storage.account import change_notices, delegations, delivery_log, erased_accounts, linking, notifications
+from storage.audit_kinds import MemberAudit, OfficeAudit
 from storage.engine import outbox
 from storage.groups import groups
 from storage.groups.modules import switch_modules
@@ -48,12 +49,6 @@ from storage.polls.office_votes import OfficeVote
 from storage.polls.polls import PollBase
 from storage.session import UnitOfWork
 
-APPOINTED_AUDIT_KIND: Final = procedures.APPOINTED_AUDIT_KIND
-EXTENDED_AUDIT_KIND: Final = "office.extended"
-CHANGED_AUDIT_KIND: Final = "office.changed"
-REMOVED_AUDIT_KIND = "office.removed"
-RESIGNED_AUDIT_KIND = "office.resigned"
-"""Kinds of audit entries."""
 OFFICE_CHANGE_MESSAGE_KIND: Final = "office changes"
 """The channel message about changes of office. Its subject is the group, their number, and the first audit entries."""
 PARTY_EXCLUDED_MESSAGE_KIND: Final = "party excluded"
@@ -584,14 +579,14 @@ def change_office(
         _log_change(ctx, _classify_change(ctx, member, new_office), member, new_office)
 
 
-def _classify_change(ctx: Context, member: Member, new_office: Office) -> str:
+def _classify_change(ctx: Context, member: Member, new_office: Office) -> OfficeAudit | MemberAudit:
     if holds_office(member) and new_office.role.rank < member.role.rank:
-        return RESIGNED_AUDIT_KIND if member.person_id == ctx.person.id else REMOVED_AUDIT_KIND
+        return OfficeAudit.RESIGNED if member.person_id == ctx.person.id else OfficeAudit.REMOVED
     if is_term_extension(member, new_office):
-        return EXTENDED_AUDIT_KIND
+        return OfficeAudit.EXTENDED
     if is_office(new_office) and (new_office.role is not member.role or not holds_office(member)):
-        return APPOINTED_AUDIT_KIND
-    return CHANGED_AUDIT_KIND if is_office(new_office) else "member.role_changed"
+        return OfficeAudit.APPOINTED
+    return OfficeAudit.CHANGED if is_office(new_office) else MemberAudit.ROLE_CHANGED
 
 
 def vote_out(ctx: Context, member: Member, role: Role, until: datetime | None) -> bool:
@@ -771,7 +766,7 @@ def set_mapped_role(ctx: Context, member: Member, role: Role | None) -> bool:
     if office is not get_office_role(member) and max(office.rank, get_office_role(member).rank) > Role.MEMBER.rank:
         _log_change(
             ctx,
-            APPOINTED_AUDIT_KIND if is_gain else REMOVED_AUDIT_KIND,
+            OfficeAudit.APPOINTED if is_gain else OfficeAudit.REMOVED,
             member,
             Office(office, can_vote=member.can_vote),
             actor=None,
@@ -806,7 +801,7 @@ def make_mapped_role_permanent(ctx: Context, member: Member) -> None:
     _write_mapped_role(ctx, member, None)
     if own.role is not member.role:
         _save_office(ctx, member, own, None)
-        _log_change(ctx, "member.role_changed", member, own, actor=None)
+        _log_change(ctx, MemberAudit.ROLE_CHANGED, member, own, actor=None)
 
 
 def _write_mapped_role(ctx: Context, member: Member, role: Role | None) -> None:
@@ -832,17 +827,21 @@ def make_previous_office_facts(member: Member) -> dict[str, str]:
 
 
 def _log_change(
-    ctx: Context, kind: str, member: Member, new: Office, actor: audit.Actor = audit.CALLER_AS_ACTOR
+    ctx: Context,
+    kind: OfficeAudit | MemberAudit,
+    member: Member,
+    new: Office,
+    actor: audit.Actor = audit.CALLER_AS_ACTOR,
 ) -> None:
     facts = {"participant": member.participant_number, **new.audit_facts}
-    if kind == APPOINTED_AUDIT_KIND:
+    if kind == OfficeAudit.APPOINTED:
         facts |= make_previous_office_facts(member)
     if new.can_vote is not member.can_vote:
         facts["votes"] = "yes" if new.can_vote else "no"
     audit_seq = audit.log_event(
         ctx, kind, audit.AuditSubject(member.group_id, f"#{member.participant_number}"), facts, actor=actor
     )
-    if kind != "member.role_changed":
+    if kind != MemberAudit.ROLE_CHANGED:
         announce_change(ctx, audit_seq)
     if new.role is Role.OBSERVER:
         _announce_if_party(ctx, member, audit_seq)

@@ -18,6 +18,7 @@ from bot.models.members import MemberAccess, Role
 from commands.context import Context
 from storage import action_items, audit
 from storage.audit import AuditEntry
+from storage.audit_kinds import MemberAudit, OfficeAudit, RotationAudit, TurnAudit
 from storage.decisions import appeals, decisions, standing
 from storage.decisions.appeals import AppealCase, AppealStatus
 from storage.decisions.decisions import Decision
@@ -27,30 +28,28 @@ from storage.rotation import turns
 from storage.rotation.turns import Turn, TurnStatus
 from storage.session import UnitOfWork
 
-APPOINTED_AUDIT_KIND: Final = "office.appointed"
-APPOINTED_BY_ADMINISTRATOR_AUDIT_KIND: Final = "member.appointed"
 _STAFFING_AUDIT_KINDS: Final = (
-    APPOINTED_AUDIT_KIND,
-    APPOINTED_BY_ADMINISTRATOR_AUDIT_KIND,
-    "member.reinstated",
+    OfficeAudit.APPOINTED,
+    MemberAudit.APPOINTED,
+    MemberAudit.REINSTATED,
 )
 _ROTATION_AUDIT_KINDS: Final = (
-    "rotation.created",
-    "rotation.edited",
-    "rotation.resumed",
-    "rotation.opted_in",
-    "rotation.opted_out",
-    "turn.declined",
-    "turn.swapped",
-    "turn.overridden",
+    RotationAudit.CREATED,
+    RotationAudit.EDITED,
+    RotationAudit.RESUMED,
+    RotationAudit.OPTED_IN,
+    RotationAudit.OPTED_OUT,
+    TurnAudit.DECLINED,
+    TurnAudit.SWAPPED,
+    TurnAudit.OVERRIDDEN,
 )
 """The kinds of audit entry whose actor influences who facilitates in a rotation."""
 _HANDOVER_AUDIT_KINDS: Final = (
-    "turn.started",
-    "turn.assigned",
-    "turn.taken_over",
-    "turn.swapped",
-    "turn.overridden",
+    TurnAudit.STARTED,
+    TurnAudit.ASSIGNED,
+    TurnAudit.TAKEN_OVER,
+    TurnAudit.SWAPPED,
+    TurnAudit.OVERRIDDEN,
 )
 """The kinds of audit entry that give somebody a turn."""
 MAX_IDLE_PERIOD: Final = timedelta(days=30)
@@ -213,7 +212,7 @@ class StaffingHistory:
                     continue
                 if is_interested or entry.actor_number is None:
                     appointees.add(facts["participant"])
-                elif entry.kind == APPOINTED_AUDIT_KIND:
+                elif entry.kind == OfficeAudit.APPOINTED:
                     appointees.discard(facts["participant"])
 
         def is_appointee(member: Member) -> bool:

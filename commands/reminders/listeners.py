@@ -11,6 +11,7 @@ from commands.reminders.jobs import schedule_reminder
 from commands.reminders.services import log_group_reminder
 from storage import reminders
 from storage.account import notifications
+from storage.audit_kinds import ReminderAudit
 from storage.members import people
 from storage.reminders import Reminder
 
@@ -61,4 +62,4 @@ def cancel_removed_members_reminders(ctx: Context, event: MembersRemoved) -> Non
         for reminder in reminders.list_group_reminders(ctx.tx, ctx.group.id, participant):
             rules.mark_cancelled(reminder)
             schedule_reminder(ctx, reminder)
-            log_group_reminder(ctx, "reminder.cancelled", reminder)
+            log_group_reminder(ctx, ReminderAudit.CANCELLED, reminder)

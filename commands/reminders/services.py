@@ -29,6 +29,7 @@ from commands.reminders.permissions import (
 )
 from storage import audit, reminders
 from storage.account import change_notices, notifications
+from storage.audit_kinds import ReminderAudit
 from storage.db.base import copy_row
 from storage.db.short_ids import allocate_number
 from storage.reminders import AudienceKind, Reminder, ReminderSnapshot
@@ -78,9 +79,9 @@ def add_reminder(ctx: Context, command: AddReminder) -> Reminder:
     schedule_reminder(ctx, reminder)
     if reminder.is_for_others:
         recipients.update_recipients(ctx, reminder)
-        audit.log_event(ctx, "reminder.addressed", reminder)
+        audit.log_event(ctx, ReminderAudit.ADDRESSED, reminder)
     elif reminder.is_for_group:
-        log_group_reminder(ctx, "reminder.added", reminder)
+        log_group_reminder(ctx, ReminderAudit.ADDED, reminder)
     return reminder
 
 
@@ -197,7 +198,7 @@ def _spend_audience_quota(ctx: Context, reminder: Reminder) -> None:
     """Treat a change that can cause a further message like a new reminder."""
     require_can_remind_audience(ctx, reminder)
     if reminder.is_for_others:
-        audit.log_event(ctx, "reminder.addressed", reminder)
+        audit.log_event(ctx, ReminderAudit.ADDRESSED, reminder)
 
 
 def _save_change(ctx: Context, reminder: Reminder, before: ReminderSnapshot) -> ReminderChange:
@@ -221,7 +222,7 @@ def _cancel_as_facilitator(ctx: Context, reminder: Reminder, reason: str) -> Rem
     facts = audit.make_affected_facts(ctx, [reminder.author_number])
     seq = moderation.record_hiding(
         ctx,
-        "reminder.cancelled",
+        ReminderAudit.CANCELLED,
         reminder,
         facts,
         author_number=reminder.author_number,
@@ -255,7 +256,7 @@ def undo_change(ctx: Context, saved: ReminderChange) -> Reminder:
     _log_change(ctx, reminder, saved.after)
     if saved.notice_seq is not None:
         if saved.after.due_at is None and reminder.is_for_others:  # The log has a facilitator's cancellation.
-            audit.log_event(ctx, "reminder.addressed", reminder)
+            audit.log_event(ctx, ReminderAudit.ADDRESSED, reminder)
         change_notices.retract_change_notice(ctx.tx, reminder.group_id, saved.notice_seq, ctx.now)
     return reminder
 
@@ -267,7 +268,7 @@ def _is_in_holiday(ctx: Context, reminder: Reminder) -> bool:
     return reminder.series.get_day(reminder.due_at, reminder.timezone) in holiday
 
 
-def log_group_reminder(ctx: Context, kind: str, reminder: Reminder) -> int:
+def log_group_reminder(ctx: Context, kind: ReminderAudit, reminder: Reminder) -> int:
     """Write an audit entry about a group reminder, and return its sequence number."""
     return audit.log_event(ctx, kind, reminder, audit.make_affected_facts(ctx, [reminder.author_number]))
 
@@ -276,5 +277,5 @@ def _log_change(ctx: Context, reminder: Reminder, before: ReminderSnapshot) -> i
     """Log what a change means for the whole group. Other reminders are private, and return None."""
     was_upcoming = before.audience is AudienceKind.GROUP and before.due_at is not None
     if reminder.is_for_group and reminder.due_at is not None:
-        return log_group_reminder(ctx, "reminder.edited" if was_upcoming else "reminder.added", reminder)
-    return log_group_reminder(ctx, "reminder.cancelled", reminder) if was_upcoming else None
+        return log_group_reminder(ctx, ReminderAudit.EDITED if was_upcoming else ReminderAudit.ADDED, reminder)
+    return log_group_reminder(ctx, ReminderAudit.CANCELLED, reminder) if was_upcoming else None

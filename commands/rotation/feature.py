@@ -11,6 +11,7 @@ from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
 from commands.rotation import jobs, lookup, notifications, queries, summaries
 from commands.rotation.handlers import create, edit, participants, platform_role, show, turns
+from storage.audit_kinds import RotationAudit, TurnAudit
 from storage.rotation import rotations
 from storage.rotation import turns as stored_turns
 from storage.session import UnitOfWork
@@ -76,55 +77,55 @@ feature = Feature[UnitOfWork](
         hooks.stakeholder_shares_hook(summaries.list_turn_counts_by_stakeholder),
     ),
     audit_kinds={
-        "rotation.created": PrivilegedAct(
+        RotationAudit.CREATED: PrivilegedAct(
             Text("Rotation started"),
             lambda n: Plural("{n} rotation started", "{n} rotations started", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "rotation.edited": PrivilegedAct(
+        RotationAudit.EDITED: PrivilegedAct(
             Text("Rotation edited"),
             lambda n: Plural("{n} rotation edited", "{n} rotations edited", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "rotation.opted_out": PrivilegedAct(
+        RotationAudit.OPTED_OUT: PrivilegedAct(
             Text("Member opted out of a rotation"),
             lambda n: Plural("{n} member taken out of a rotation", "{n} members taken out of a rotation", n=n),
             only_on_others=True,
             visibility=AuditVisibility.PUBLIC,
         ),
-        "rotation.opted_in": PrivilegedAct(
+        RotationAudit.OPTED_IN: PrivilegedAct(
             Text("Member rejoined a rotation"),
             lambda n: Plural("{n} member put back in a rotation", "{n} members put back in a rotation", n=n),
             only_on_others=True,
             visibility=AuditVisibility.PUBLIC,
         ),
-        "rotation.ended": PrivilegedAct(
+        RotationAudit.ENDED: PrivilegedAct(
             Text("Rotation ended"),
             lambda n: Plural("{n} rotation ended", "{n} rotations ended", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "rotation.resumed": PrivilegedAct(
+        RotationAudit.RESUMED: PrivilegedAct(
             Text("Rotation resumed"),
             lambda n: Plural("{n} rotation resumed", "{n} rotations resumed", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "turn.assigned": OrdinaryAct(Text("Rotation turn assigned"), visibility=AuditVisibility.PUBLIC),
-        "turn.accepted": OrdinaryAct(Text("Rotation turn accepted"), visibility=AuditVisibility.PUBLIC),
-        "turn.declined": OrdinaryAct(Text("Rotation turn declined"), visibility=AuditVisibility.PUBLIC),
-        "turn.swap_declined": OrdinaryAct(
+        TurnAudit.ASSIGNED: OrdinaryAct(Text("Rotation turn assigned"), visibility=AuditVisibility.PUBLIC),
+        TurnAudit.ACCEPTED: OrdinaryAct(Text("Rotation turn accepted"), visibility=AuditVisibility.PUBLIC),
+        TurnAudit.DECLINED: OrdinaryAct(Text("Rotation turn declined"), visibility=AuditVisibility.PUBLIC),
+        TurnAudit.SWAP_DECLINED: OrdinaryAct(
             Text("Request to take over a turn declined"), visibility=AuditVisibility.PUBLIC
         ),
-        "turn.swapped": OrdinaryAct(Text("Rotation turns swapped"), visibility=AuditVisibility.PUBLIC),
-        "turn.taken_over": OrdinaryAct(
+        TurnAudit.SWAPPED: OrdinaryAct(Text("Rotation turns swapped"), visibility=AuditVisibility.PUBLIC),
+        TurnAudit.TAKEN_OVER: OrdinaryAct(
             Text("Rotation turn taken over by the backup"), visibility=AuditVisibility.PUBLIC
         ),
-        "turn.overridden": PrivilegedAct(
+        TurnAudit.OVERRIDDEN: PrivilegedAct(
             Text("Rotation turn reassigned"),
             lambda n: Plural("{n} rotation turn reassigned", "{n} rotation turns reassigned", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "turn.started": OrdinaryAct(Text("Rotation turn started"), visibility=AuditVisibility.PUBLIC),
-        "turn.ended": OrdinaryAct(Text("Rotation turn ended"), visibility=AuditVisibility.PUBLIC),
-        "turn.skipped": OrdinaryAct(Text("Rotation turn skipped"), visibility=AuditVisibility.PUBLIC),
+        TurnAudit.STARTED: OrdinaryAct(Text("Rotation turn started"), visibility=AuditVisibility.PUBLIC),
+        TurnAudit.ENDED: OrdinaryAct(Text("Rotation turn ended"), visibility=AuditVisibility.PUBLIC),
+        TurnAudit.SKIPPED: OrdinaryAct(Text("Rotation turn skipped"), visibility=AuditVisibility.PUBLIC),
     },
 )

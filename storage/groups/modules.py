@@ -8,11 +8,11 @@ import sqlalchemy as sa
 from sqlalchemy.orm import Mapped
 
 from storage import audit
+from storage.audit_kinds import GroupAudit
 from storage.db.session import Session
 from storage.engine import outbox
 from storage.groups import groups
 
-MODULES_CHANGED_AUDIT_KIND: Final = "group.modules_changed"
 MODULES_CHANGED_MESSAGE_KIND: Final = "modules changed"
 """The notice that modules were switched. Its subject is "group id/audit entry number"."""
 
@@ -39,7 +39,7 @@ def switch_modules(
     entry_number = audit.append_entry(
         session,
         group_id,
-        MODULES_CHANGED_AUDIT_KIND,
+        GroupAudit.MODULES_CHANGED,
         now,
         actor=actor,
         facts={"on": [*sorted(after - before)], "off": [*sorted(before - after)]},

@@ -6,6 +6,7 @@ import sqlalchemy as sa
 from sqlmodel import col, func, select
 
 from storage.audit import AuditEntry
+from storage.audit_kinds import PollAudit
 from storage.db.base import ReadModel, list_columns, make_short_id_expression
 from storage.db.session import Session
 from storage.polls.polls import IS_TOP_LEVEL_CONDITION, PollBase, PollRow
@@ -39,7 +40,7 @@ def list_polls_closing_after(session: Session, group_id: int, since: datetime) -
         (col(AuditEntry.group_id) == PollRow.group_id)
         & (col(AuditEntry.subject) == make_short_id_expression(PollRow, "P"))
         & col(AuditEntry.kind).like("poll.%")
-        & (col(AuditEntry.kind) != "poll.reminder_sent")
+        & (col(AuditEntry.kind) != PollAudit.REMINDER_SENT)
     )
     query = (
         sa.select(

@@ -14,7 +14,8 @@ from typing import TYPE_CHECKING
 
 from sqlmodel import func, select
 
-from storage.audit import BACKUP_RESTORED_AUDIT_KIND, AuditEntry
+from storage.audit import AuditEntry
+from storage.audit_kinds import LogAudit
 from storage.db.base import EPOCH
 from storage.db.database import PRIVATE_FILE_MODE, translate_driver_errors
 from storage.db.errors import StorageError, StorageErrorKind
@@ -57,7 +58,7 @@ def find_backup_time(database: Database) -> datetime | None:
     # Another instance may have restored it since. That is logged in every group, but the checkpoint's may be lost.
     later_restore = select(AuditEntry.seq).where(
         AuditEntry.group_id == select(func.min(Group.id)).scalar_subquery(),
-        AuditEntry.kind == BACKUP_RESTORED_AUDIT_KIND,
+        AuditEntry.kind == LogAudit.BACKUP_RESTORED,
         AuditEntry.created_at > datetime.fromisoformat(created_at),
     )
     with translate_driver_errors(), database.engine.connect() as connection:

@@ -24,12 +24,13 @@ from bot.models.audit_chain import ValidChain
 from bot.models.audit_report import AuditLogDamage, VerificationReport
 from storage import audit
 from storage.audit import AuditEntry, PersonalValue
+from storage.audit_kinds import PollAudit
 from storage.db import row_changes
 from storage.db.base import format_short_id, get_table
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.db.row_changes import AUDITED_TABLES, AuditedTable, LoggedValue, RowAction, RowChange, RowKey, RowSubject
 from storage.groups.tables import Group, Membership, Participant
-from storage.polls import ballots, ties
+from storage.polls import ballots
 from storage.polls.ballots import Ballot
 from storage.polls.polls import PollRow
 from storage.polls.states import PollStatus, VoteVisibility
@@ -233,7 +234,7 @@ class _LoggedRows:
 
     def apply_entry(self, seq: int, body: Mapping[str, Any], changes: Sequence[RowChange]) -> None:
         self._track_tie(body)
-        if body.get("kind") == "poll.time_withdrawn":
+        if body.get("kind") == PollAudit.TIME_WITHDRAWN:
             self._withdrawn_short_ids.add(str(body.get("subject")))
         for change in changes:
             audited = AUDITED_TABLES.get(change.table_name)
@@ -267,10 +268,10 @@ class _LoggedRows:
     def _track_tie(self, body: Mapping[str, Any]) -> None:
         """Accept one draw for a poll whose first logged result is a tie. Any other entry may have been appended."""
         match body:
-            case {"kind": ties.TIE_DRAWN_AUDIT_KIND, "subject": poll} if poll in self._tied_short_ids:
+            case {"kind": PollAudit.DRAWN, "subject": poll} if poll in self._tied_short_ids:
                 self._tied_short_ids.remove(poll)
                 self._drawn_short_ids.add(poll)
-            case {"kind": "poll.closed", "subject": poll} if poll not in self._closed_short_ids:
+            case {"kind": PollAudit.CLOSED, "subject": poll} if poll not in self._closed_short_ids:
                 self._closed_short_ids.add(poll)
                 if _reports_tie(body):
                     self._tied_short_ids.add(poll)

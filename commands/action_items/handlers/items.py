@@ -59,6 +59,7 @@ from commands.action_items.permissions import (
 from commands.context import Context
 from storage import action_items
 from storage.action_items import ActionItem, ActionItemStatus
+from storage.audit_kinds import ActionItemAudit
 from storage.db.normalize import normalize_name
 
 router = CommandRouter()
@@ -238,7 +239,7 @@ def assign_action_item(ctx: Context, command: AssignActionItem) -> Reply:
 def take_action_item(ctx: Context, command: TakeActionItem) -> Reply:
     """Assign an action item that has no assignee to the caller."""
     item = command.action
-    services.set_assignees(ctx, item, [ctx.membership.participant_number], "action.taken")
+    services.set_assignees(ctx, item, [ctx.membership.participant_number], ActionItemAudit.TAKEN)
     undo = undo_buttons_for(partial(AssignActionItem, action=item, who=unparsed(NOBODY)), item.group_id)
     return views.render_updated(item, undo)
 

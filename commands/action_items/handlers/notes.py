@@ -23,6 +23,7 @@ from commands.context import Context
 from storage import audit
 from storage.account import change_notices
 from storage.action_items import ActionItem, ProgressNote
+from storage.audit_kinds import ActionItemAudit
 
 router = CommandRouter()
 
@@ -30,7 +31,7 @@ NOTE_EDIT_QUOTA = DailyQuota(
     member_limit=30,
     new_member_limit=10,
     facilitator_limit=100,
-    audit_kinds=("action.note_edited",),
+    audit_kinds=(ActionItemAudit.NOTE_EDITED,),
     format_limit_reached=lambda n: Plural(
         "You have reached the daily limit of {n} edit to progress notes. Try again tomorrow.",
         "You have reached the daily limit of {n} edits to progress notes. Try again tomorrow.",
@@ -50,7 +51,7 @@ def add_progress_note(ctx: Context, command: AddProgressNote) -> Reply:
         number=number,
         author_number=ctx.membership.participant_number,
         text=command.text,
-        text_seq=audit.log_event(ctx, "action.note_added", item, {"note": number}, note=command.text),
+        text_seq=audit.log_event(ctx, ActionItemAudit.NOTE_ADDED, item, {"note": number}, note=command.text),
         created_at=ctx.now,
     )
     item.notes.append(note)
@@ -98,7 +99,7 @@ def edit_progress_note(ctx: Context, command: EditProgressNote) -> Reply:
     change_notices.delete_notices_of_entry(ctx.tx, item.group_id, note.text_seq)
     note.text = command.text
     note.edited_at = ctx.now
-    note.text_seq = audit.log_event(ctx, "action.note_edited", item, {"note": note.number}, note=command.text)
+    note.text_seq = audit.log_event(ctx, ActionItemAudit.NOTE_EDITED, item, {"note": note.number}, note=command.text)
     services.notify_participants(ctx, item, [item.creator_number], note.text_seq)
     return views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), note=command.text)
 
@@ -118,7 +119,7 @@ def undo_delete_note(ctx: Context, saved: RemovedNote) -> Reply:
     if note is None or note.hiding_seq is not None:
         raise undo_conflict_error()
     note.is_deleted = False
-    audit.log_event(ctx, "action.note_restored", item, {"note": note.number})
+    audit.log_event(ctx, ActionItemAudit.NOTE_RESTORED, item, {"note": note.number})
     return Reply.from_text(Text("The progress note is visible again."))
 
 
@@ -133,7 +134,7 @@ def delete_progress_note(ctx: Context, command: DeleteProgressNote) -> Reply:
     item = command.action
     note = _get_own_note(ctx, item, command.note)
     note.is_deleted = True
-    audit.log_event(ctx, "action.note_deleted", item, {"note": note.number})
+    audit.log_event(ctx, ActionItemAudit.NOTE_DELETED, item, {"note": note.number})
     change_notices.delete_notices_of_entry(ctx.tx, item.group_id, note.text_seq)
     undo = make_undo_buttons(ctx, DeleteProgressNote, RemovedNote(item.key, note.id))
     return Reply(render_undoable_change(Text("Progress note deleted:"), verbatim_text(note.text), buttons=undo))
@@ -146,7 +147,7 @@ def undo_hide_note(ctx: Context, saved: RemovedNote) -> Reply:
     if note is None or note.hiding_seq is None:
         raise undo_conflict_error()
     moderation.record_unhiding(
-        ctx, "action.note_restored", item, author_number=note.author_number, hiding_seq=note.hiding_seq
+        ctx, ActionItemAudit.NOTE_RESTORED, item, author_number=note.author_number, hiding_seq=note.hiding_seq
     )
     note.hiding_seq = None
     return Reply.from_text(Text("The progress note is no longer hidden."))
@@ -164,7 +165,7 @@ def hide_progress_note(ctx: Context, command: HideProgressNote) -> Reply:
     note = _get_unhidden_note(item, command.note)
     note.hiding_seq = moderation.record_hiding(
         ctx,
-        "action.note_hidden",
+        ActionItemAudit.NOTE_HIDDEN,
         item,
         {"note": note.number},
         author_number=note.author_number,

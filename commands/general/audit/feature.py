@@ -9,7 +9,7 @@ from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.general.audit import notifications, queries
 from commands.general.audit.handlers import after_restore, show
-from storage import audit
+from storage.audit_kinds import GroupAudit, LogAudit
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
@@ -17,13 +17,13 @@ feature = Feature[UnitOfWork](
     description=Text("Audit log: a verifiable history of the group’s activity"),
     commands=collect_handlers(show.router),
     resources=queries.RESOURCES,
-    message_types=(OutboxMessageType(audit.BACKUP_RESTORED_AUDIT_KIND, notifications.render_restore_notice),),
+    message_types=(OutboxMessageType(LogAudit.BACKUP_RESTORED, notifications.render_restore_notice),),
     audit_kinds={
-        audit.GROUP_EXPORTED_AUDIT_KIND: OrdinaryAct(
+        GroupAudit.EXPORTED: OrdinaryAct(
             Text("Group exported by the server’s operator"), visibility=AuditVisibility.PUBLIC
         ),
-        audit.ROWS_CHANGED_AUDIT_KIND: OrdinaryAct(Text("Records updated")),
-        audit.BACKUP_RESTORED_AUDIT_KIND: OrdinaryAct(
+        LogAudit.ROWS_CHANGED: OrdinaryAct(Text("Records updated")),
+        LogAudit.BACKUP_RESTORED: OrdinaryAct(
             Text("Restored from a backup (later changes were lost)"), visibility=AuditVisibility.PUBLIC
         ),
     },

@@ -18,6 +18,7 @@ from commands.general.groups.handlers import (
     settings,
     show_and_close,
 )
+from storage.audit_kinds import GroupAudit
 from storage.groups import dead_letters
 from storage.groups import modules as stored_modules
 from storage.services import outages
@@ -68,24 +69,24 @@ feature = Feature[UnitOfWork](
         hooks.permission_grant_hook(permissions.can_remove_channel_as_admin),
     ),
     audit_kinds={
-        "group.created": OrdinaryAct(Text("Group created")),
-        "group.setting_changed": OrdinaryAct(Text("Setting changed")),
-        "group.stakeholder_renamed": OrdinaryAct(Text("Stakeholder group renamed")),
-        "group.channels_changed": PrivilegedAct(
+        GroupAudit.CREATED: OrdinaryAct(Text("Group created")),
+        GroupAudit.SETTING_CHANGED: OrdinaryAct(Text("Setting changed")),
+        GroupAudit.STAKEHOLDER_RENAMED: OrdinaryAct(Text("Stakeholder group renamed")),
+        GroupAudit.CHANNELS_CHANGED: PrivilegedAct(
             Text("Channels changed"),
             lambda n: Plural("{n} change of channels", "{n} changes of channels", n=n),
         ),
-        "group.channel_released": PrivilegedAct(
+        GroupAudit.CHANNEL_RELEASED: PrivilegedAct(
             Text("Channel removed by an administrator"),
             lambda n: Plural(
                 "{n} channel removed by an administrator", "{n} channels removed by an administrator", n=n
             ),
             visibility=AuditVisibility.ANONYMOUS,
         ),
-        stored_modules.MODULES_CHANGED_AUDIT_KIND: PrivilegedAct(
+        GroupAudit.MODULES_CHANGED: PrivilegedAct(
             Text("Modules changed"), lambda n: Plural("{n} change of modules", "{n} changes of modules", n=n)
         ),
-        "group.closed": PrivilegedAct(
+        GroupAudit.CLOSED: PrivilegedAct(
             Text("Group closed"), lambda n: Plural("{n} group closed", "{n} groups closed", n=n)
         ),
     },

@@ -30,6 +30,7 @@ from commands.general.members.views.accounts import format_account
 from commands.offices import offices
 from commands.polls.api.opening import BindingPollEnded
 from storage.account import notifications as notification_storage
+from storage.audit_kinds import MemberAudit, OfficeAudit
 from storage.members import alternates as alternate_storage
 from storage.members import memberships
 from storage.polls import interests as interest_storage
@@ -123,50 +124,50 @@ feature = Feature[UnitOfWork](
         listen_for(MemberLeft, notifications.notify_of_lapsed_arrangements),
     ),
     audit_kinds={
-        offices.APPOINTED_AUDIT_KIND: PrivilegedAct(
+        OfficeAudit.APPOINTED: PrivilegedAct(
             Text("Office holder appointed"), lambda n: Plural("{n} appointment", "{n} appointments", n=n)
         ),
-        offices.EXTENDED_AUDIT_KIND: PrivilegedAct(
+        OfficeAudit.EXTENDED: PrivilegedAct(
             Text("Term of office extended"), lambda n: Plural("{n} term extended", "{n} terms extended", n=n)
         ),
-        offices.CHANGED_AUDIT_KIND: PrivilegedAct(
+        OfficeAudit.CHANGED: PrivilegedAct(
             Text("Office holder’s term or voting rights changed"),
             lambda n: Plural("{n} change to a term or vote", "{n} changes to terms or votes", n=n),
         ),
-        offices.REMOVED_AUDIT_KIND: PrivilegedAct(
+        OfficeAudit.REMOVED: PrivilegedAct(
             Text("Removal from office"),
             lambda n: Plural("{n} removal from office", "{n} removals from office", n=n),
         ),
-        offices.RESIGNED_AUDIT_KIND: OrdinaryAct(Text("Resignation")),
-        "member.joined": OrdinaryAct(Text("Member joined")),
-        "member.added": PrivilegedAct(
+        OfficeAudit.RESIGNED: OrdinaryAct(Text("Resignation")),
+        MemberAudit.JOINED: OrdinaryAct(Text("Member joined")),
+        MemberAudit.ADDED: PrivilegedAct(
             Text("Member added"),
             lambda n: Plural("{n} person added", "{n} people added", n=n),
             only_on_others=True,
         ),
-        "member.invitation_accepted": OrdinaryAct(Text("Invitation accepted")),
-        "member.account_assigned": PrivilegedAct(
+        MemberAudit.INVITATION_ACCEPTED: OrdinaryAct(Text("Invitation accepted")),
+        MemberAudit.ACCOUNT_ASSIGNED: PrivilegedAct(
             Text("Membership given to an account"),
             lambda n: Plural(
                 "{n} listed membership given to an account", "{n} listed memberships given to accounts", n=n
             ),
             only_on_others=True,
         ),
-        "member.invited": PrivilegedAct(
+        MemberAudit.INVITED: PrivilegedAct(
             Text("Invitation sent to a new address"),
             lambda n: Plural("{n} invitation sent to a new address", "{n} invitations sent to a new address", n=n),
         ),
-        "member.invitation_declined": OrdinaryAct(Text("Invitation declined")),
-        "member.approved": PrivilegedAct(
+        MemberAudit.INVITATION_DECLINED: OrdinaryAct(Text("Invitation declined")),
+        MemberAudit.APPROVED: PrivilegedAct(
             Text("Request to join approved"),
             lambda n: Plural("{n} request to join approved", "{n} requests to join approved", n=n),
         ),
-        "member.change_requested": OrdinaryAct(Text("Change of stakeholder group or role requested")),
-        "member.change_decided": PrivilegedAct(
+        MemberAudit.CHANGE_REQUESTED: OrdinaryAct(Text("Change of stakeholder group or role requested")),
+        MemberAudit.CHANGE_DECIDED: PrivilegedAct(
             Text("Decision made on a request to change role or stakeholder group"),
             lambda n: Plural("{n} request for a change decided", "{n} requests for a change decided", n=n),
         ),
-        "member.stakeholder_changed": PrivilegedAct(
+        MemberAudit.STAKEHOLDER_CHANGED: PrivilegedAct(
             Text("Stakeholder group changed"),
             lambda n: Plural(
                 "{n} member moved to another stakeholder group",
@@ -175,43 +176,43 @@ feature = Feature[UnitOfWork](
             ),
             only_on_others=True,
         ),
-        "member.details_changed": PrivilegedAct(
+        MemberAudit.DETAILS_CHANGED: PrivilegedAct(
             Text("Membership details updated"),
             lambda n: Plural("{n} membership edited", "{n} memberships edited", n=n),
             only_on_others=True,
         ),
-        "member.role_changed": PrivilegedAct(
+        MemberAudit.ROLE_CHANGED: PrivilegedAct(
             Text("Role changed"),
             lambda n: Plural("{n} role changed", "{n} roles changed", n=n),
             only_on_others=True,
         ),
-        "member.appointed": PrivilegedAct(
+        MemberAudit.APPOINTED: PrivilegedAct(
             Text("Coordinator appointed by an administrator"),
             lambda n: Plural("{n} appointment by an administrator", "{n} appointments by an administrator", n=n),
             visibility=AuditVisibility.ANONYMOUS,
         ),
-        "office.changed_by_vote": OrdinaryAct(Text("Office holder changed by vote")),
-        "member.absence_changed": PrivilegedAct(
+        OfficeAudit.CHANGED_BY_VOTE: OrdinaryAct(Text("Office holder changed by vote")),
+        MemberAudit.ABSENCE_CHANGED: PrivilegedAct(
             Text("Absence updated"),
             lambda n: Plural("{n} absence changed", "{n} absences changed", n=n),
             only_on_others=True,
         ),
-        "member.removed": PrivilegedAct(
+        MemberAudit.REMOVED: PrivilegedAct(
             Text("Member removed"), lambda n: Plural("{n} person removed", "{n} people removed", n=n)
         ),
-        "member.reinstated": PrivilegedAct(
+        MemberAudit.REINSTATED: PrivilegedAct(
             Text("Member reinstated"),
             lambda n: Plural("{n} person reinstated", "{n} people reinstated", n=n),
             only_on_others=True,
         ),
-        "member.left": OrdinaryAct(Text("Member left")),
-        "member.link_issued": PrivilegedAct(
+        MemberAudit.LEFT: OrdinaryAct(Text("Member left")),
+        MemberAudit.LINK_ISSUED: PrivilegedAct(
             Text("Sign-in link issued for a member"),
             lambda n: Plural("{n} sign-in link issued", "{n} sign-in links issued", n=n),
         ),
-        "member.alternate_requested": OrdinaryAct(Text("Alternate requested")),
-        "member.alternate_accepted": OrdinaryAct(Text("Request to act as alternate accepted")),
-        "member.alternate_declined": OrdinaryAct(Text("Request to act as alternate declined")),
-        "member.alternate_ended": OrdinaryAct(Text("Appointment of a member’s alternate ended")),
+        MemberAudit.ALTERNATE_REQUESTED: OrdinaryAct(Text("Alternate requested")),
+        MemberAudit.ALTERNATE_ACCEPTED: OrdinaryAct(Text("Request to act as alternate accepted")),
+        MemberAudit.ALTERNATE_DECLINED: OrdinaryAct(Text("Request to act as alternate declined")),
+        MemberAudit.ALTERNATE_ENDED: OrdinaryAct(Text("Appointment of a member’s alternate ended")),
     },
 )

@@ -44,6 +44,7 @@ from commands.offices import offices, procedures
 from commands.polls.commands import ReassignPoll
 from storage import audit
 from storage.account import delivery_log, linking, notifications, reach
+from storage.audit_kinds import ElectionAudit, MemberAudit, OfficeAudit
 from storage.engine import outbox
 from storage.groups import groups
 from storage.groups.groups import JoinedGroup
@@ -167,7 +168,7 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         if member.ended_at is not None and any(other.group_id == group.id and other.is_active for other in own_groups):
             continue  # They have joined again.
         if member.ended_at is not None:
-            entry = audit.find_latest_of_kind(tx, group.id, f"#{member.participant_number}", "member.removed")
+            entry = audit.find_latest_of_kind(tx, group.id, f"#{member.participant_number}", MemberAudit.REMOVED)
             reason = audit.find_personal_value(tx, group.id, entry.seq, "reason") if entry else None
             if member.is_pending_approval:
                 yield InboxItem(
@@ -487,7 +488,7 @@ def render_party_excluded(context: MessageContext[UnitOfWork]) -> MessageContent
     actor = format_name_or_placeholder(audit.find_participant_name(tx, group_id, entry.actor_number) or "")
     name = format_name_or_placeholder(audit.find_participant_name(tx, group_id, participant) or "")
     change = Text("{actor} has made {name} an observer.", actor=actor, name=name)
-    if entry.kind == "member.removed":
+    if entry.kind == MemberAudit.REMOVED:
         change = Text("{actor} has removed {name} from the group.", actor=actor, name=name)
     standing = Text(
         "{name} can still take part in the dispute over {decisions}.",
@@ -512,44 +513,44 @@ def _describe_office_change(tx: UnitOfWork, group_id: int, entry: audit.AuditEnt
     if facts.get("votes") == "no":
         role = Text("{role} (non-voting)", role=role)
     match entry.kind:
-        case offices.APPOINTED_AUDIT_KIND | offices.REMOVED_AUDIT_KIND if actor is None:
+        case OfficeAudit.APPOINTED | OfficeAudit.REMOVED if actor is None:
             return Text(
                 "{name} now has the role of {role}, following a change to their Slack or Discord roles.",
                 name=name,
                 role=role,
             )
-        case offices.APPOINTED_AUDIT_KIND:
+        case OfficeAudit.APPOINTED:
             return Text("{actor} has appointed {name} as {role}.", actor=actor or "", name=name, role=role)
-        case offices.EXTENDED_AUDIT_KIND:
+        case OfficeAudit.EXTENDED:
             return Text("{actor} has extended {name}’s term as {role}.", actor=actor or "", name=name, role=role)
-        case offices.REMOVED_AUDIT_KIND:
+        case OfficeAudit.REMOVED:
             return Text(
                 "{actor} has removed {name} from office. New role: {role}.",
                 actor=actor or "",
                 name=name,
                 role=role,
             )
-        case offices.RESIGNED_AUDIT_KIND:
+        case OfficeAudit.RESIGNED:
             return Text("{name} has resigned. New role: {role}.", name=name, role=role)
-        case "member.term_expired":
+        case MemberAudit.TERM_EXPIRED:
             return Text("{name}’s term of office has ended. New role: {role}.", name=name, role=role)
-        case "office.changed_by_vote":
+        case OfficeAudit.CHANGED_BY_VOTE:
             return Text(
                 "Following the vote in {poll}, {name} now has the role of {role}.",
                 poll=Code(facts["poll"]),
                 name=name,
                 role=role,
             )
-        case "election.vacancy_filled":
+        case ElectionAudit.VACANCY_FILLED:
             return Text("{name} has filled a vacant seat as {role}.", name=name, role=role)
         case _:
             return Text("{actor} has changed {name}’s role to {role}.", actor=actor or "", name=name, role=role)
 
 
 def _describe_membership(kind: str, name: Bold, actor: LazyText | None) -> LazyText:
-    if kind == "member.reinstated":
+    if kind == MemberAudit.REINSTATED:
         return Text("{name} has been reinstated as a member and office holder.", name=name)
-    if kind == "member.removed":
+    if kind == MemberAudit.REMOVED:
         return Text("{actor} has removed {name} from the group and from office.", actor=actor or "", name=name)
     return Text("{name} has left the group and no longer holds office.", name=name)
 

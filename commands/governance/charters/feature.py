@@ -11,6 +11,7 @@ from bot.i18n import Text
 from commands.governance.charters import lookup, notifications, permissions, queries, summaries
 from commands.governance.charters.handlers import adoption, show
 from commands.polls.api.opening import BindingPollEnded
+from storage.audit_kinds import CharterAudit
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
@@ -37,8 +38,10 @@ feature = Feature[UnitOfWork](
         hooks.permission_grant_hook(permissions.is_proposal_granted_to_voter),
     ),
     audit_kinds={
-        "charter.adopted": OrdinaryAct(Text("Decision rules changed"), visibility=AuditVisibility.PUBLIC),
-        "charter.proposed": OrdinaryAct(Text("New decision rules proposed"), visibility=AuditVisibility.PUBLIC),
-        "charter.rejected": OrdinaryAct(Text("Proposed decision rules not adopted"), visibility=AuditVisibility.PUBLIC),
+        CharterAudit.ADOPTED: OrdinaryAct(Text("Decision rules changed"), visibility=AuditVisibility.PUBLIC),
+        CharterAudit.PROPOSED: OrdinaryAct(Text("New decision rules proposed"), visibility=AuditVisibility.PUBLIC),
+        CharterAudit.REJECTED: OrdinaryAct(
+            Text("Proposed decision rules not adopted"), visibility=AuditVisibility.PUBLIC
+        ),
     },
 )

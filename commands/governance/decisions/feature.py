@@ -36,6 +36,7 @@ from commands.governance.decisions.handlers import (
     suspension,
 )
 from storage import action_items
+from storage.audit_kinds import DecisionAudit
 from storage.decisions import decisions
 from storage.polls import pending_outcomes
 from storage.session import UnitOfWork
@@ -126,63 +127,67 @@ feature = Feature[UnitOfWork](
                 SummarySection.IMPLEMENTATION: summaries.list_implementation_report_lines,
             }
         ),
-        hooks.minutes_lines_hook({"decision.determined": summaries.make_outcome_minutes_line}),
+        hooks.minutes_lines_hook({DecisionAudit.DETERMINED: summaries.make_outcome_minutes_line}),
         hooks.permission_grant_hook(permissions.is_command_granted_to_party),
         hooks.calendar_events_hook(summaries.list_calendar_events),
         hooks.decision_summary_hook(summaries.find_decision_summary),
     ),
     audit_kinds={
-        "decision.appeal_period_suspended": OrdinaryAct(
+        DecisionAudit.APPEAL_PERIOD_SUSPENDED: OrdinaryAct(
             Text("Appeal period suspended for mediation"), visibility=AuditVisibility.PUBLIC
         ),
-        "decision.appeal_period_resumed": OrdinaryAct(
+        DecisionAudit.APPEAL_PERIOD_RESUMED: OrdinaryAct(
             Text("Appeal period resumed after mediation"), visibility=AuditVisibility.PUBLIC
         ),
-        "decision.adopted": OrdinaryAct(Text("Decision recorded"), visibility=AuditVisibility.PUBLIC),
-        "decision.rejected": OrdinaryAct(Text("Proposal rejected"), visibility=AuditVisibility.PUBLIC),
-        "decision.determined": PrivilegedAct(
+        DecisionAudit.ADOPTED: OrdinaryAct(Text("Decision recorded"), visibility=AuditVisibility.PUBLIC),
+        DecisionAudit.REJECTED: OrdinaryAct(Text("Proposal rejected"), visibility=AuditVisibility.PUBLIC),
+        DecisionAudit.DETERMINED: PrivilegedAct(
             Text("Outcome determined"),
             lambda n: Plural("{n} outcome determined", "{n} outcomes determined", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "decision.unopposed": OrdinaryAct(
+        DecisionAudit.UNOPPOSED: OrdinaryAct(
             Text("Outcome recorded automatically because no one opposed it"),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "decision.challenged": OrdinaryAct(Text("Outcome challenged"), visibility=AuditVisibility.PUBLIC),
-        "decision.challenge_answered": PrivilegedAct(
+        DecisionAudit.CHALLENGED: OrdinaryAct(Text("Outcome challenged"), visibility=AuditVisibility.PUBLIC),
+        DecisionAudit.CHALLENGE_ANSWERED: PrivilegedAct(
             Text("Response to a challenge submitted"),
             lambda n: Plural("{n} response to a challenge", "{n} responses to challenges", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "decision.response_accepted": OrdinaryAct(
+        DecisionAudit.RESPONSE_ACCEPTED: OrdinaryAct(
             Text("Response to a challenge accepted"), visibility=AuditVisibility.PUBLIC
         ),
-        "decision.appealed": OrdinaryAct(Text("Appeal submitted"), visibility=AuditVisibility.PUBLIC),
-        "decision.appeal_supported": OrdinaryAct(Text("Appeal supported"), visibility=AuditVisibility.PUBLIC),
-        "decision.appeal_decided": PrivilegedAct(
+        DecisionAudit.APPEALED: OrdinaryAct(Text("Appeal submitted"), visibility=AuditVisibility.PUBLIC),
+        DecisionAudit.APPEAL_SUPPORTED: OrdinaryAct(Text("Appeal supported"), visibility=AuditVisibility.PUBLIC),
+        DecisionAudit.APPEAL_DECIDED: PrivilegedAct(
             Text("Appeal decided"),
             lambda n: Plural("{n} appeal decided", "{n} appeals decided", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "decision.appeal_lapsed": OrdinaryAct(
+        DecisionAudit.APPEAL_LAPSED: OrdinaryAct(
             Text("Appeal lapsed for lack of support"), visibility=AuditVisibility.PUBLIC
         ),
-        "decision.superseded": PrivilegedAct(
+        DecisionAudit.SUPERSEDED: PrivilegedAct(
             Text("Decision superseded"),
             lambda n: Plural("{n} decision superseded", "{n} decisions superseded", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "decision.restored": OrdinaryAct(Text("Decision reinstated"), visibility=AuditVisibility.PUBLIC),
-        "decision.action_items_kept": PrivilegedAct(
+        DecisionAudit.RESTORED: OrdinaryAct(Text("Decision reinstated"), visibility=AuditVisibility.PUBLIC),
+        DecisionAudit.ACTION_ITEMS_KEPT: PrivilegedAct(
             Text("Suspended action items resumed"),
             lambda n: Plural("{n} suspension of action items lifted", "{n} suspensions of action items lifted", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "decision.minority_view_deleted": OrdinaryAct(Text("Minority view deleted"), visibility=AuditVisibility.PUBLIC),
-        "decision.minority_view_added": OrdinaryAct(Text("Minority view added"), visibility=AuditVisibility.PUBLIC),
-        "decision.review_scheduled": OrdinaryAct(Text("Decision review scheduled"), visibility=AuditVisibility.PUBLIC),
-        "decision.progress_reported": OrdinaryAct(
+        DecisionAudit.MINORITY_VIEW_DELETED: OrdinaryAct(
+            Text("Minority view deleted"), visibility=AuditVisibility.PUBLIC
+        ),
+        DecisionAudit.MINORITY_VIEW_ADDED: OrdinaryAct(Text("Minority view added"), visibility=AuditVisibility.PUBLIC),
+        DecisionAudit.REVIEW_SCHEDULED: OrdinaryAct(
+            Text("Decision review scheduled"), visibility=AuditVisibility.PUBLIC
+        ),
+        DecisionAudit.PROGRESS_REPORTED: OrdinaryAct(
             Text("Implementation status updated"), visibility=AuditVisibility.PUBLIC
         ),
     },

@@ -13,6 +13,7 @@ from commands.governance.decisions.lookup import (
 )
 from commands.governance.decisions.rules import IMPLEMENTATION_UPDATE_INTERVAL
 from storage import audit
+from storage.audit_kinds import DecisionAudit
 from storage.decisions.appeals import AppealStatus
 from storage.decisions.decisions import Decision
 from storage.members import people
@@ -37,7 +38,7 @@ def lapse_unsupported_appeals(ctx: Context, decision: Decision) -> None:
     tx = ctx.tx
     for case in list_current_challenges_and_appeals(tx, decision):
         if case.state == AppealStatus.GATHERING_SUPPORT:
-            seq = audit.log_event(ctx, "decision.appeal_lapsed", decision, actor=None)
+            seq = audit.log_event(ctx, DecisionAudit.APPEAL_LAPSED, decision, actor=None)
             case.state = AppealStatus.LAPSED
             case.due_at = None
             recompute_decision_status(ctx, decision, seq)

@@ -11,6 +11,7 @@ from bot.i18n import Text
 from commands.governance.disclosures import commands, jobs, lookup, notifications, queries
 from commands.governance.disclosures.handlers import answers, interests, show
 from storage import disclosures
+from storage.audit_kinds import MemberAudit, PolicyAudit
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
@@ -43,8 +44,8 @@ feature = Feature[UnitOfWork](
         ),
     ),
     audit_kinds={
-        "member.interest_declared": OrdinaryAct(Text("Interest declared")),
-        "policy.question_answered": OrdinaryAct(Text("Disclosure made")),
-        "policy.statement_confirmed": OrdinaryAct(Text("Statement of interest confirmed")),
+        MemberAudit.INTEREST_DECLARED: OrdinaryAct(Text("Interest declared")),
+        PolicyAudit.QUESTION_ANSWERED: OrdinaryAct(Text("Disclosure made")),
+        PolicyAudit.STATEMENT_CONFIRMED: OrdinaryAct(Text("Statement of interest confirmed")),
     },
 )

@@ -18,6 +18,7 @@ from commands.governance.objections.services.amendments import apply_amendment_v
 from commands.governance.objections.views import cards
 from commands.polls.api.opening import BindingPollEnded
 from commands.polls.api.voting import MailingListCommentReceived, VoteChanged
+from storage.audit_kinds import CommentAudit, ObjectionAudit
 from storage.objections.objections import (
     DISCUSSION_INBOX_QUERIES,
     HANDLED_OBJECTION_INBOX_QUERIES,
@@ -83,63 +84,71 @@ feature = Feature[UnitOfWork](
         ),
         hooks.minutes_lines_hook(
             {
-                "objection.raised": summaries.make_objection_minutes_line_hook(cards.format_objection_minutes_line),
-                mailing_lists.EMAILED_COMMENT_AUDIT_KIND: summaries.make_objection_minutes_line_hook(
+                ObjectionAudit.RAISED: summaries.make_objection_minutes_line_hook(cards.format_objection_minutes_line),
+                ObjectionAudit.RECEIVED_BY_EMAIL: summaries.make_objection_minutes_line_hook(
                     cards.format_objection_minutes_line
                 ),
-                "objection.responded": summaries.make_objection_minutes_line_hook(cards.format_response_minutes_line),
-                "objection.resolved": summaries.make_objection_minutes_line_hook(cards.format_resolution_minutes_line),
-                "objection.overruled": summaries.make_objection_minutes_line_hook(cards.format_overruling_minutes_line),
+                ObjectionAudit.RESPONDED: summaries.make_objection_minutes_line_hook(
+                    cards.format_response_minutes_line
+                ),
+                ObjectionAudit.RESOLVED: summaries.make_objection_minutes_line_hook(
+                    cards.format_resolution_minutes_line
+                ),
+                ObjectionAudit.OVERRULED: summaries.make_objection_minutes_line_hook(
+                    cards.format_overruling_minutes_line
+                ),
             }
         ),
         hooks.stakeholder_shares_hook(summaries.list_objection_counts_by_stakeholder),
     ),
     audit_kinds={
-        "comment.posted": OrdinaryAct(Text("Comment posted"), visibility=AuditVisibility.PUBLIC),
-        "comment.edited": OrdinaryAct(Text("Comment edited"), visibility=AuditVisibility.PUBLIC),
-        "comment.deleted": OrdinaryAct(Text("Comment deleted"), visibility=AuditVisibility.PUBLIC),
-        "comment.restored": OrdinaryAct(Text("Comment restored"), visibility=AuditVisibility.PUBLIC),
-        "objection.raised": OrdinaryAct(Text("Objection raised"), visibility=AuditVisibility.PUBLIC),
-        "objection.edited": OrdinaryAct(Text("Objection edited"), visibility=AuditVisibility.PUBLIC),
-        mailing_lists.EMAILED_COMMENT_AUDIT_KIND: OrdinaryAct(
+        CommentAudit.POSTED: OrdinaryAct(Text("Comment posted"), visibility=AuditVisibility.PUBLIC),
+        CommentAudit.EDITED: OrdinaryAct(Text("Comment edited"), visibility=AuditVisibility.PUBLIC),
+        CommentAudit.DELETED: OrdinaryAct(Text("Comment deleted"), visibility=AuditVisibility.PUBLIC),
+        CommentAudit.RESTORED: OrdinaryAct(Text("Comment restored"), visibility=AuditVisibility.PUBLIC),
+        ObjectionAudit.RAISED: OrdinaryAct(Text("Objection raised"), visibility=AuditVisibility.PUBLIC),
+        ObjectionAudit.EDITED: OrdinaryAct(Text("Objection edited"), visibility=AuditVisibility.PUBLIC),
+        ObjectionAudit.RECEIVED_BY_EMAIL: OrdinaryAct(
             Text("Comment received by email (unconfirmed)"), visibility=AuditVisibility.PUBLIC
         ),
-        "objection.confirmed": OrdinaryAct(Text("Comment confirmed"), visibility=AuditVisibility.PUBLIC),
-        "objection.supported": OrdinaryAct(Text("Objection supported"), visibility=AuditVisibility.PUBLIC),
-        "objection.support_withdrawn": OrdinaryAct(
+        ObjectionAudit.CONFIRMED: OrdinaryAct(Text("Comment confirmed"), visibility=AuditVisibility.PUBLIC),
+        ObjectionAudit.SUPPORTED: OrdinaryAct(Text("Objection supported"), visibility=AuditVisibility.PUBLIC),
+        ObjectionAudit.SUPPORT_WITHDRAWN: OrdinaryAct(
             Text("Support for an objection withdrawn"), visibility=AuditVisibility.PUBLIC
         ),
-        "objection.responded": OrdinaryAct(Text("Response to an objection posted"), visibility=AuditVisibility.PUBLIC),
-        "objection.hidden": PrivilegedAct(
+        ObjectionAudit.RESPONDED: OrdinaryAct(
+            Text("Response to an objection posted"), visibility=AuditVisibility.PUBLIC
+        ),
+        ObjectionAudit.HIDDEN: PrivilegedAct(
             Text("Comment hidden"),
             lambda n: Plural("comments hidden on {n} occasion", "comments hidden on {n} occasions", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "objection.resolved": OrdinaryAct(Text("Objection resolved"), visibility=AuditVisibility.PUBLIC),
-        "objection.maintained": OrdinaryAct(
+        ObjectionAudit.RESOLVED: OrdinaryAct(Text("Objection resolved"), visibility=AuditVisibility.PUBLIC),
+        ObjectionAudit.MAINTAINED: OrdinaryAct(
             Text("Objection maintained by its author despite a response"), visibility=AuditVisibility.PUBLIC
         ),
-        "objection.escalated": PrivilegedAct(
+        ObjectionAudit.ESCALATED: PrivilegedAct(
             Text("Comment escalated to an objection"),
             lambda n: Plural("{n} comment escalated", "{n} comments escalated", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "objection.overruled": PrivilegedAct(
+        ObjectionAudit.OVERRULED: PrivilegedAct(
             Text("Objection overruled"),
             lambda n: Plural("{n} objection overruled", "{n} objections overruled", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "objection.voided": PrivilegedAct(
+        ObjectionAudit.VOIDED: PrivilegedAct(
             Text("Objection declared invalid because its author was not eligible"),
             lambda n: Plural("{n} objection declared invalid", "{n} objections declared invalid", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "objection.restored": PrivilegedAct(
+        ObjectionAudit.RESTORED: PrivilegedAct(
             Text("Objection reinstated"),
             lambda n: Plural("{n} objection or comment reinstated", "{n} objections or comments reinstated", n=n),
             only_on_others=True,
             visibility=AuditVisibility.PUBLIC,
         ),
-        "objection.withdrawn": OrdinaryAct(Text("Objection withdrawn"), visibility=AuditVisibility.PUBLIC),
+        ObjectionAudit.WITHDRAWN: OrdinaryAct(Text("Objection withdrawn"), visibility=AuditVisibility.PUBLIC),
     },
 )

@@ -16,6 +16,7 @@ from commands.governance.objections import lookup, permissions
 from commands.governance.objections.views import cards, discussion, public_comments
 from storage import audit
 from storage.account import change_notices
+from storage.audit_kinds import PollAudit
 from storage.members import memberships, people
 from storage.objections import comments, objections
 from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
@@ -90,7 +91,7 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     )
     for objection in objections.list_resolved_by(tx, person_id, ResponseDisposition.CHANGES, ctx.inbox_limit):
         assert objection.response_seq is not None, "the caller has responded"
-        edited = audit.find_latest_of_kind(tx, objection.group_id, objection.poll.short_id, "poll.edited")
+        edited = audit.find_latest_of_kind(tx, objection.group_id, objection.poll.short_id, PollAudit.EDITED)
         if edited is None or edited.seq < objection.response_seq:
             yield cards.render_promised_edit_reminder(objection)
     yield from map(

@@ -10,6 +10,7 @@ from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
 from commands.governance.terms import handlers, jobs, notifications, summaries
 from commands.offices.terms_of_office import TERM_END_JOB
+from storage.audit_kinds import MemberAudit
 from storage.offices import elections, seat_limits, terms_of_office
 from storage.session import UnitOfWork
 
@@ -31,11 +32,11 @@ feature = Feature[UnitOfWork](
         hooks.group_page_section_hook(summaries.list_overview_sections),
     ),
     audit_kinds={
-        "member.term_expired": PrivilegedAct(
+        MemberAudit.TERM_EXPIRED: PrivilegedAct(
             Text("Term of office ended"),
             lambda n: Plural("{n} term of office ended", "{n} terms of office ended", n=n),
         ),
-        "member.term_restored": PrivilegedAct(
+        MemberAudit.TERM_RESTORED: PrivilegedAct(
             Text("Term of office restored"),
             lambda n: Plural("{n} term of office restored", "{n} terms of office restored", n=n),
         ),

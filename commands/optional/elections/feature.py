@@ -26,6 +26,7 @@ from commands.optional.elections.handlers import (
     vacancies,
 )
 from commands.polls.api.opening import BindingPollEnded, BindingPollExtending
+from storage.audit_kinds import ElectionAudit
 from storage.offices import elections
 from storage.session import UnitOfWork
 
@@ -72,18 +73,22 @@ feature = Feature[UnitOfWork](
         hooks.make_inbox_hook(notifications.list_election_inbox_items, precheck=elections.ELECTION_INBOX_QUERIES),
     ),
     audit_kinds={
-        "election.nominations_opened": OrdinaryAct(Text("Nominations opened"), visibility=AuditVisibility.PUBLIC),
-        "election.candidate_added": OrdinaryAct(Text("Candidate added"), visibility=AuditVisibility.PUBLIC),
-        "election.candidate_withdrawn": OrdinaryAct(Text("Candidate withdrew"), visibility=AuditVisibility.PUBLIC),
-        "election.seat_assigned": OrdinaryAct(Text("Elected candidate took office"), visibility=AuditVisibility.PUBLIC),
-        "election.term_ended": OrdinaryAct(Text("Term of office ended"), visibility=AuditVisibility.PUBLIC),
-        "election.vacancy_offered": OrdinaryAct(Text("Vacant seat offered to the runner-up")),
-        "election.vacancy_declined": OrdinaryAct(Text("Vacant seat declined")),
-        "election.vacancy_filled": OrdinaryAct(
+        ElectionAudit.NOMINATIONS_OPENED: OrdinaryAct(Text("Nominations opened"), visibility=AuditVisibility.PUBLIC),
+        ElectionAudit.CANDIDATE_ADDED: OrdinaryAct(Text("Candidate added"), visibility=AuditVisibility.PUBLIC),
+        ElectionAudit.CANDIDATE_WITHDRAWN: OrdinaryAct(Text("Candidate withdrew"), visibility=AuditVisibility.PUBLIC),
+        ElectionAudit.SEAT_ASSIGNED: OrdinaryAct(
+            Text("Elected candidate took office"), visibility=AuditVisibility.PUBLIC
+        ),
+        ElectionAudit.TERM_ENDED: OrdinaryAct(Text("Term of office ended"), visibility=AuditVisibility.PUBLIC),
+        ElectionAudit.VACANCY_OFFERED: OrdinaryAct(Text("Vacant seat offered to the runner-up")),
+        ElectionAudit.VACANCY_DECLINED: OrdinaryAct(Text("Vacant seat declined")),
+        ElectionAudit.VACANCY_FILLED: OrdinaryAct(
             Text("Vacant seat filled by the runner-up"), visibility=AuditVisibility.PUBLIC
         ),
-        "election.offer_expired": OrdinaryAct(Text("Offer of a vacant seat expired")),
-        "election.nominated": OrdinaryAct(Text("Nomination submitted"), visibility=AuditVisibility.ANONYMOUS),
-        "election.nomination_declined": OrdinaryAct(Text("Nomination declined"), visibility=AuditVisibility.ANONYMOUS),
+        ElectionAudit.OFFER_EXPIRED: OrdinaryAct(Text("Offer of a vacant seat expired")),
+        ElectionAudit.NOMINATED: OrdinaryAct(Text("Nomination submitted"), visibility=AuditVisibility.ANONYMOUS),
+        ElectionAudit.NOMINATION_DECLINED: OrdinaryAct(
+            Text("Nomination declined"), visibility=AuditVisibility.ANONYMOUS
+        ),
     },
 )

@@ -11,6 +11,7 @@ from commands.offices.elections import (
 )
 from commands.optional.elections.handlers.vacancies import update_seat_offers
 from storage import audit
+from storage.audit_kinds import ElectionAudit
 from storage.members import people
 from storage.offices import elections
 from storage.offices.elections import CandidateStatus
@@ -37,6 +38,6 @@ def expire_seat_offers(ctx: Context, group: GroupProfile) -> None:
                 candidate.status = CandidateStatus.DECLINED
                 poll = get_latest_election_poll(tx, election.key)
                 audit.log_event(
-                    ctx, "election.offer_expired", poll, {"participant": candidate.participant_number}, actor=None
+                    ctx, ElectionAudit.OFFER_EXPIRED, poll, {"participant": candidate.participant_number}, actor=None
                 )
         update_seat_offers(ctx, election)

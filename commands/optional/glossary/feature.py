@@ -11,6 +11,7 @@ from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.optional.glossary import commands, handlers, lookup, queries
 from storage.optional import glossary
+from storage.optional.audit_kinds import GlossaryAudit
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
@@ -43,8 +44,8 @@ feature = Feature[UnitOfWork](
         hooks.group_page_section_hook(handlers.list_overview_sections),
     ),
     audit_kinds={
-        "glossary.added": OrdinaryAct(Text("Glossary term added")),
-        "glossary.changed": OrdinaryAct(Text("Glossary definition changed")),
-        "glossary.removed": OrdinaryAct(Text("Glossary term removed")),
+        GlossaryAudit.ADDED: OrdinaryAct(Text("Glossary term added")),
+        GlossaryAudit.CHANGED: OrdinaryAct(Text("Glossary definition changed")),
+        GlossaryAudit.REMOVED: OrdinaryAct(Text("Glossary term removed")),
     },
 )

@@ -47,6 +47,7 @@ from storage import audit
 from storage.db.normalize import contains_words, normalize_name, normalize_term
 from storage.groups import groups
 from storage.optional import glossary
+from storage.optional.audit_kinds import GlossaryAudit
 from storage.optional.glossary import GlossaryEntry
 from storage.session import UnitOfWork
 
@@ -64,7 +65,7 @@ DAILY_EDIT_QUOTA: Final = DailyQuota(
     format_limit_reached=lambda n: Text(
         "You have reached the daily limit of {n} glossary edits. Try again tomorrow.", n=n
     ),
-    audit_kinds=("glossary.added", "glossary.changed"),
+    audit_kinds=(GlossaryAudit.ADDED, GlossaryAudit.CHANGED),
 )
 
 
@@ -95,7 +96,7 @@ def undo_glossary_change(ctx: Context, saved: GlossaryChange) -> Reply:
     glossary.save_entry(
         ctx.tx, ctx.group.id, old.key, old.term, old.definition, old.link, old.author_number, old.updated_at
     )
-    _log_change(ctx, "glossary.changed" if current else "glossary.added", old.term, old.definition, old.link)
+    _log_change(ctx, GlossaryAudit.CHANGED if current else GlossaryAudit.ADDED, old.term, old.definition, old.link)
     return Reply.from_text(Text("{word}: {meaning}", word=old.term, meaning=old.definition))
 
 
@@ -197,7 +198,7 @@ def _save_entry(
     # A different link is a different resource, which the original contributor has not shared.
     author = before.author_number if before and link and link == before.link else ctx.membership.participant_number
     glossary.save_entry(ctx.tx, ctx.group.id, key, word, meaning, link, author, ctx.now)
-    _log_change(ctx, "glossary.changed" if before else "glossary.added", word, meaning, link)
+    _log_change(ctx, GlossaryAudit.CHANGED if before else GlossaryAudit.ADDED, word, meaning, link)
     saved = StatusLine(Text("Saved:"), Text("{word}: {meaning}", word=word, meaning=meaning))
     hint = Paragraph(Text("Anyone can look up this term in the glossary or with {help}.", help=Code(f"/help {word}")))
     if not ctx.tx.capabilities.get(ctx.account).has_commands:
@@ -213,12 +214,12 @@ def remove_glossary_entry(ctx: Context, command: RemoveGlossaryEntry) -> Reply:
     """Remove a term from the glossary, and offer to undo it."""
     entry = EntrySnapshot.model_validate(command.term)
     ctx.tx.delete(command.term)
-    _log_change(ctx, "glossary.removed", entry.term, "", "")
+    _log_change(ctx, GlossaryAudit.REMOVED, entry.term, "", "")
     undo_buttons = make_undo_buttons(ctx, RemoveGlossaryEntry, GlossaryChange(entry.term, entry, new_content=None))
     return Reply(render_undoable_change(Text("Removed:"), verbatim_text(entry.term), buttons=undo_buttons))
 
 
-def _log_change(ctx: Context, kind: str, word: str, meaning: str, link: str) -> None:
+def _log_change(ctx: Context, kind: GlossaryAudit, word: str, meaning: str, link: str) -> None:
     audit.log_event(ctx, kind, audit.AuditSubject(ctx.group.id, ""), {"word": word}, text=meaning, link=link)
 
 

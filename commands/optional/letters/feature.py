@@ -12,6 +12,7 @@ from bot.i18n import Plural, Text
 from commands.optional.letters import commands, handlers
 from commands.optional.letters.notifications import list_edited_letter_inbox_items
 from commands.polls.commands import SignLetter
+from storage.audit_kinds import PollAudit
 from storage.polls import polls, signatures
 from storage.session import UnitOfWork
 
@@ -38,25 +39,25 @@ feature = Feature[UnitOfWork](
         hooks.make_inbox_hook(list_edited_letter_inbox_items, precheck=(signatures.OPEN_LETTER_INBOX_QUERY,)),
     ),
     audit_kinds={
-        "poll.signed": OrdinaryAct(Text("Letter signed"), visibility=AuditVisibility.PUBLIC),
-        "poll.signature_withdrawn": OrdinaryAct(Text("Signature withdrawn"), visibility=AuditVisibility.PUBLIC),
-        "poll.signature_verified": PrivilegedAct(
+        PollAudit.SIGNED: OrdinaryAct(Text("Letter signed"), visibility=AuditVisibility.PUBLIC),
+        PollAudit.SIGNATURE_WITHDRAWN: OrdinaryAct(Text("Signature withdrawn"), visibility=AuditVisibility.PUBLIC),
+        PollAudit.SIGNATURE_VERIFIED: PrivilegedAct(
             Text("Signature verified"),
             lambda n: Plural("{n} signature verified", "{n} signatures verified", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "poll.signature_unverified": PrivilegedAct(
+        PollAudit.SIGNATURE_UNVERIFIED: PrivilegedAct(
             Text("Signature verification removed"),
             lambda n: Plural("{n} verification undone", "{n} verifications undone", n=n),
             visibility=AuditVisibility.PUBLIC,
         ),
-        "poll.signature_restored": PrivilegedAct(
+        PollAudit.SIGNATURE_RESTORED: PrivilegedAct(
             Text("Signature restored"),
             lambda n: Plural("signatures restored on {n} occasion", "signatures restored on {n} occasions", n=n),
             only_on_others=True,
             visibility=AuditVisibility.PUBLIC,
         ),
-        "poll.signature_removed": PrivilegedAct(
+        PollAudit.SIGNATURE_REMOVED: PrivilegedAct(
             Text("Signature removed"),
             lambda n: Plural("signatures removed on {n} occasion", "signatures removed on {n} occasions", n=n),
             visibility=AuditVisibility.PUBLIC,

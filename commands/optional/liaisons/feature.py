@@ -22,6 +22,7 @@ from commands.optional.liaisons.handlers import mediation, requests, show, trans
 from commands.optional.liaisons.handlers.transitions import FOLLOW_UP_JOB
 from commands.optional.subgroups.commands import ApplyToParentGroup
 from storage.optional import liaisons, subgroups
+from storage.optional.audit_kinds import LiaisonAudit
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
@@ -75,18 +76,18 @@ feature = Feature[UnitOfWork](
     ),
     # None of these is public, because they quote other groups.
     audit_kinds={
-        "liaison.sent": OrdinaryAct(Text("Liaison request sent")),
-        "liaison.offered": OrdinaryAct(Text("Liaison request offered to all related groups")),
-        "liaison.help_offered": OrdinaryAct(Text("Help offered")),
-        "liaison.claimed": OrdinaryAct(Text("Liaison request claimed")),
-        "liaison.referred": OrdinaryAct(Text("Liaison request referred")),
-        "liaison.progress_reported": OrdinaryAct(Text("Interim response to a liaison request sent")),
-        "liaison.responded": OrdinaryAct(Text("Response to a liaison request sent")),
-        "liaison.disputed": OrdinaryAct(Text("Response to a liaison request disputed")),
-        "liaison.accepted": OrdinaryAct(Text("Response to a liaison request accepted")),
-        "liaison.declined": OrdinaryAct(Text("Liaison request declined")),
-        "liaison.withdrawn": OrdinaryAct(Text("Liaison request or offer withdrawn")),
-        "liaison.lapsed": OrdinaryAct(Text("Open liaison request or offer expired")),
-        transitions.UNDONE_AUDIT_KIND: OrdinaryAct(Text("Change to a liaison request undone")),
+        LiaisonAudit.SENT: OrdinaryAct(Text("Liaison request sent")),
+        LiaisonAudit.OFFERED: OrdinaryAct(Text("Liaison request offered to all related groups")),
+        LiaisonAudit.HELP_OFFERED: OrdinaryAct(Text("Help offered")),
+        LiaisonAudit.CLAIMED: OrdinaryAct(Text("Liaison request claimed")),
+        LiaisonAudit.REFERRED: OrdinaryAct(Text("Liaison request referred")),
+        LiaisonAudit.PROGRESS_REPORTED: OrdinaryAct(Text("Interim response to a liaison request sent")),
+        LiaisonAudit.RESPONDED: OrdinaryAct(Text("Response to a liaison request sent")),
+        LiaisonAudit.DISPUTED: OrdinaryAct(Text("Response to a liaison request disputed")),
+        LiaisonAudit.ACCEPTED: OrdinaryAct(Text("Response to a liaison request accepted")),
+        LiaisonAudit.DECLINED: OrdinaryAct(Text("Liaison request declined")),
+        LiaisonAudit.WITHDRAWN: OrdinaryAct(Text("Liaison request or offer withdrawn")),
+        LiaisonAudit.LAPSED: OrdinaryAct(Text("Open liaison request or offer expired")),
+        LiaisonAudit.UNDONE: OrdinaryAct(Text("Change to a liaison request undone")),
     },
 )

@@ -9,6 +9,7 @@ from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.optional.policies import commands, handlers, queries
+from storage.audit_kinds import PolicyAudit
 from storage.charters import policies
 from storage.session import UnitOfWork
 
@@ -29,7 +30,7 @@ feature = Feature[UnitOfWork](
     commands=collect_handlers(handlers.router),
     resources=queries.RESOURCES,
     audit_kinds={
-        "policy.changed": OrdinaryAct(Text("Participation policy changed")),
+        PolicyAudit.CHANGED: OrdinaryAct(Text("Participation policy changed")),
     },
     hooks=(hooks.help_topics_hook({"participation policy": "policy"}),),
 )

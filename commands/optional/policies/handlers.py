@@ -26,6 +26,7 @@ from commands.optional.policies.commands import (
 )
 from storage import audit, disclosures
 from storage.account import delivery_log
+from storage.audit_kinds import PolicyAudit
 from storage.charters import policies
 from storage.charters.policies import ParticipationPolicy
 from storage.digests import pinned_card
@@ -145,7 +146,9 @@ def _save_policy(ctx: Context, before: ParticipationPolicy, policy: Participatio
     row.terms, row.proposal_question, row.member_question, row.named_questions = policy
     old = _format_arguments(before)
     changed = {name: new for name, new in _format_arguments(policy).items() if new != old[name]}
-    audit.append_entry(tx, group.id, "policy.changed", ctx.now, actor=ctx.membership.participant_number, facts=changed)
+    audit.append_entry(
+        tx, group.id, PolicyAudit.CHANGED, ctx.now, actor=ctx.membership.participant_number, facts=changed
+    )
     if "terms" in changed:
         pinned_card.refresh_pinned_card(tx, group.id)
         for meeting in meetings.list_upcoming(tx, group.id, _MAX_MEETINGS_REFRESHED):

@@ -18,6 +18,7 @@ from commands.optional.subgroups import (
     summaries,
 )
 from storage.optional import subgroups
+from storage.optional.audit_kinds import SubgroupAudit
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
@@ -46,13 +47,13 @@ feature = Feature[UnitOfWork](
     ),
     # These entries are never public, because they name a group that may be private.
     audit_kinds={
-        "subgroup.proposed": OrdinaryAct(Text("Application to become a subgroup submitted")),
-        "subgroup.approved": OrdinaryAct(Text("Subgroup approved")),
-        "subgroup.extended": PrivilegedAct(
+        SubgroupAudit.PROPOSED: OrdinaryAct(Text("Application to become a subgroup submitted")),
+        SubgroupAudit.APPROVED: OrdinaryAct(Text("Subgroup approved")),
+        SubgroupAudit.EXTENDED: PrivilegedAct(
             Text("Mandate changed"),
             lambda n: Plural("{n} mandate changed", "{n} mandates changed", n=n),
         ),
-        "subgroup.removed": PrivilegedAct(
+        SubgroupAudit.REMOVED: PrivilegedAct(
             Text("Link between subgroup and parent group removed"),
             lambda n: Plural(
                 "{n} link with a subgroup or parent group removed",
@@ -60,6 +61,6 @@ feature = Feature[UnitOfWork](
                 n=n,
             ),
         ),
-        "subgroup.undone": OrdinaryAct(Text("Change to the link between subgroup and parent group undone")),
+        SubgroupAudit.UNDONE: OrdinaryAct(Text("Change to the link between subgroup and parent group undone")),
     },
 )

@@ -35,6 +35,7 @@ from storage import audit
 from storage.digests import pinned_card
 from storage.members import memberships
 from storage.optional import subgroups
+from storage.optional.audit_kinds import SubgroupAudit
 from storage.optional.subgroups import ParentLink, ParentLinkStatus
 from storage.session import UnitOfWork
 
@@ -108,7 +109,7 @@ def apply_to_parent_group(ctx: Context, command: ApplyToParentGroup) -> Reply:
             raise CommandError(text)
     until = resolve_due_date(ctx, "until", command.until, parent.timezone) if command.until else None
     link = subgroups.propose_parent_link(tx, group.id, parent.id, until, ctx.now)
-    _publish_link_change(ctx, link, "subgroup.proposed")
+    _publish_link_change(ctx, link, SubgroupAudit.PROPOSED)
     coordinates_parent = any(
         coordinator.person_id == ctx.person.id for coordinator in memberships.list_coordinators(tx, parent.id)
     )
@@ -148,7 +149,7 @@ def approve_subgroup(ctx: Context, command: ApproveSubgroup) -> Reply:
         raise CommandError(text, buttons=views.make_link_buttons(link, ctx.group.id))
     _require_can_link(ctx.tx, link)
     link.state = ParentLinkStatus.AGREED
-    _publish_link_change(ctx, link, "subgroup.approved")
+    _publish_link_change(ctx, link, SubgroupAudit.APPROVED)
     return Reply(
         (
             Paragraph(views.format_link_status(link, ctx.now)),
@@ -189,7 +190,7 @@ def undo_link_change(ctx: Context, saved: LinkChange) -> Reply:
     link.state = saved.state
     link.reason = saved.reason
     link.ends_at = saved.ends_at
-    _publish_link_change(ctx, link, "subgroup.undone")
+    _publish_link_change(ctx, link, SubgroupAudit.UNDONE)
     return Reply.from_text(views.format_link_status(link, ctx.now))
 
 
@@ -202,7 +203,7 @@ def extend_mandate(ctx: Context, command: ExtendMandate) -> Reply:
     undo_buttons = _make_undo_buttons(ctx, ExtendMandate, link)
     link.ends_at = until
     link.reason = command.reason
-    _publish_link_change(ctx, link, "subgroup.extended")
+    _publish_link_change(ctx, link, SubgroupAudit.EXTENDED)
     return Reply.from_text(views.format_link_status(link, ctx.now), *undo_buttons)
 
 
@@ -212,7 +213,7 @@ def end_subgroup_link(ctx: Context, command: EndSubgroupLink) -> Reply:
     link = command.other
     undo_buttons = _make_undo_buttons(ctx, EndSubgroupLink, link)
     link.state = ParentLinkStatus.ENDED
-    _publish_link_change(ctx, link, "subgroup.removed")
+    _publish_link_change(ctx, link, SubgroupAudit.REMOVED)
     return Reply.from_text(views.format_link_status(link, ctx.now), *undo_buttons)
 
 
@@ -236,7 +237,7 @@ def _make_undo_buttons(
     return make_undo_buttons(ctx, command, saved)
 
 
-def _publish_link_change(ctx: Context, link: ParentLink, audit_kind: str) -> None:
+def _publish_link_change(ctx: Context, link: ParentLink, audit_kind: SubgroupAudit) -> None:
     """Log a changed link in both groups, notify the other group's coordinators, and reschedule its jobs."""
     tx = ctx.tx
     group_id = ctx.group.id
@@ -245,7 +246,7 @@ def _publish_link_change(ctx: Context, link: ParentLink, audit_kind: str) -> Non
     facts: dict[str, AuditValue] = {"subgroup": link.subgroup.name, "parent": link.parent.name}
     if link.ends_at is not None:
         facts["until"] = audit_chain.format_timestamp(link.ends_at)
-    if audit_kind == "subgroup.extended":
+    if audit_kind == SubgroupAudit.EXTENDED:
         facts["reason"] = link.reason
     audit.append_entry(tx, group_id, audit_kind, ctx.now, actor=ctx.membership.participant_number, facts=facts)
     audit.append_entry(

@@ -17,6 +17,7 @@ from commands.polls.selectors.charter_limits import format_rule_source, get_min_
 from commands.polls.selectors.details import count_people_who_voted, is_poll_result_certain
 from commands.polls.views.labels import make_details_button
 from storage import audit
+from storage.audit_kinds import PollAudit
 from storage.charters import charters
 from storage.objections import objections
 from storage.polls import participation, poll_changes, polls
@@ -129,7 +130,7 @@ def _require_time_after_recount(ctx: Context, poll: Poll) -> None:
 
     Otherwise a coordinator could learn someone's vote by removing the others and closing at once.
     """
-    recount = audit.find_latest_of_kind(ctx.tx, poll.group_id, poll.short_id, "poll.recounted")
+    recount = audit.find_latest_of_kind(ctx.tx, poll.group_id, poll.short_id, PollAudit.RECOUNTED)
     if recount is not None and ctx.now < (until := recount.created_at + MIN_TIME_OPEN_AFTER_VOTER_REMOVAL):
         text = Text(
             "This secret ballot must stay open until {until}, because some voters were removed. This"

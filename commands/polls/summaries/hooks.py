@@ -7,6 +7,7 @@ from typing import Final
 from bot.framework import hooks
 from bot.framework.summaries import SummarySection
 from commands.polls.summaries import calendars, digests, email_updates, minutes, overview, participation
+from storage.audit_kinds import PollAudit
 
 SUMMARY_HOOKS: Final = (
     hooks.summary_items_hook(
@@ -24,7 +25,7 @@ SUMMARY_HOOKS: Final = (
         }
     ),
     hooks.minutes_lines_hook(
-        {"poll.opened": minutes.make_opened_minutes_line, "poll.closed": minutes.make_closed_minutes_line}
+        {PollAudit.OPENED: minutes.make_opened_minutes_line, PollAudit.CLOSED: minutes.make_closed_minutes_line}
     ),
     hooks.calendar_events_hook(calendars.list_deadline_events),
     hooks.email_updates_hook(email_updates.list_result_updates),

@@ -42,6 +42,7 @@ from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME, apply_star
 from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule
 from storage import audit, reminders
 from storage.account import change_notices, notifications
+from storage.audit_kinds import RotationAudit
 from storage.db import short_ids
 from storage.db.normalize import normalize_name
 from storage.groups import groups
@@ -170,7 +171,7 @@ def create_rotation(ctx: Context, command: CreateRotation) -> Reply:
     platform_role.reserve_platform_role(ctx, rotation)
     audit.log_event(
         ctx,
-        "rotation.created",
+        RotationAudit.CREATED,
         rotation,
         {
             "role": rotation.role,
@@ -332,7 +333,7 @@ def undo_end_rotation(ctx: Context, saved: EndedRotation) -> Reply:
         for other in rotations.list_active(tx, rotation.group_id)
     ):
         raise undo_conflict_error()
-    audit.log_event(ctx, "rotation.resumed", rotation)
+    audit.log_event(ctx, RotationAudit.RESUMED, rotation)
     with replanning(ctx):
         rotation.has_ended = False
         for turn_id, state, ends_at in saved.turns:
@@ -363,7 +364,7 @@ def end_rotation(ctx: Context, command: EndRotation) -> Reply:
             Text("This cannot be undone, because a member has already accepted or declined a turn in the rotation."),
             views.make_end_button(rotation.group_id, rotation.key),
         )
-    audit_seq = audit.log_event(ctx, "rotation.ended", rotation, reason=command.reason)
+    audit_seq = audit.log_event(ctx, RotationAudit.ENDED, rotation, reason=command.reason)
     with replanning(ctx):
         rotation.has_ended = True
     platform_role.sync_platform_roles(ctx, rotation.group_id)

@@ -10,6 +10,7 @@ from commands.rotation.rules.confirmation import CONFIRMATION_NOTICE_PERIOD
 from commands.rotation.rules.plan import RotationState, list_serving_assignees
 from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule, match_turns_to_periods
 from storage import audit
+from storage.audit_kinds import TurnAudit
 from storage.db import short_ids
 from storage.rotation import turns
 from storage.rotation.rotations import Rotation
@@ -58,7 +59,7 @@ def _update_due_turn(ctx: Context, state: RotationState, turn: Turn) -> datetime
         was_served = turn.state != TurnStatus.PLANNED and bool(list_serving_assignees(turn))
         row.state = TurnStatus.ENDED if was_served else TurnStatus.SKIPPED
         turns.cancel_swap_requests(ctx.tx, turn.id)
-        audit.log_event(ctx, "turn.ended" if was_served else "turn.skipped", turn, actor=None)
+        audit.log_event(ctx, TurnAudit.ENDED if was_served else TurnAudit.SKIPPED, turn, actor=None)
         return row.ends_at
     if state.schedule.get_day(turn.starts_at) in state.rotation.series.skipped_days:
         call_off_turn(ctx, turn, TurnStatus.SKIPPED)

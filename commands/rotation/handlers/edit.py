@@ -35,6 +35,7 @@ from commands.rotation.permissions import require_active_rotation
 from commands.rotation.rules.confirmation import DAY
 from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule
 from storage import audit
+from storage.audit_kinds import RotationAudit, TurnAudit
 from storage.groups import groups
 from storage.rotation import pools, rotations, turns
 from storage.rotation.pools import PoolMember
@@ -252,7 +253,7 @@ def skip_period(ctx: Context, rotation: Rotation, period: TurnPeriod, reason: st
         series = replace(series, skipped_days=frozenset({*kept, day}))
         undo = _save_settings(ctx, rotation, {"series": series.serialize()}, reason)
         for turn in skipped_turns:
-            audit.log_event(ctx, "turn.skipped", turn, reason=reason)
+            audit.log_event(ctx, TurnAudit.SKIPPED, turn, reason=reason)
     text = Text(
         "The turn from {day} to {until} will be skipped.",
         day=ShortDay(period.starts_at),
@@ -279,7 +280,7 @@ def _save_settings(ctx: Context, rotation: Rotation, settings: _Settings, reason
         platform_role.require_can_choose_holders(ctx, edited["platform_role_address"], edited["platform_role_name"])
     # The entry is public, and a role's address names the workspace.
     facts = {name: value for name, value in new.items() if not name.startswith("platform_role")}
-    audit.log_event(ctx, "rotation.edited", rotation, facts, reason=reason)
+    audit.log_event(ctx, RotationAudit.EDITED, rotation, facts, reason=reason)
     skipped_before = rotation.series.skipped_days
     for name, value in new.items():
         setattr(rotation, name, Series.deserialize(value) if name == "series" else value)

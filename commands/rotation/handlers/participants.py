@@ -31,6 +31,7 @@ from commands.rotation.rules.plan import is_in_pool
 from commands.rotation.rules.schedule import TurnPeriod
 from storage import audit
 from storage.account import change_notices, notifications
+from storage.audit_kinds import RotationAudit, TurnAudit
 from storage.members import memberships
 from storage.rotation import pools, rotations, turns
 from storage.rotation.pools import PoolMember
@@ -66,7 +67,7 @@ def override_turn(ctx: Context, command: OverrideTurn) -> Reply:
         "previous": [holder.participant for holder in former],
         "new": member.participant_number,
     }
-    audit.log_event(ctx, "turn.overridden", turn, facts, reason=command.reason)
+    audit.log_event(ctx, TurnAudit.OVERRIDDEN, turn, facts, reason=command.reason)
     with replanning(ctx):
         mark_planned_turn_as_assigned(ctx, turn)
         for holder in former:
@@ -140,7 +141,7 @@ def _set_opt_out(ctx: Context, command: OptOutOfRotation, member: PoolMember) ->
             if command.rejoin
             else Text("You have already opted out of this rotation.")
         )
-    kind = "rotation.opted_in" if command.rejoin else "rotation.opted_out"
+    kind = RotationAudit.OPTED_IN if command.rejoin else RotationAudit.OPTED_OUT
     audit_seq = audit.log_event(ctx, kind, rotation, {"participant": member.participant_number})
     person_ids = notifications.list_person_ids_for_participants(tx, rotation.group_id, [member.participant_number])
     change_notices.add_change_notice(ctx, audit_seq, rotation.role, person_ids)

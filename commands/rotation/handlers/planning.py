@@ -33,6 +33,7 @@ from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.rules.schedule import TurnSchedule
 from commands.rotation.summaries import find_next_facilitator_turn
 from storage import audit
+from storage.audit_kinds import TurnAudit
 from storage.digests import pinned_card
 from storage.members import memberships, people
 from storage.rotation import pools, rotations, turns
@@ -207,11 +208,11 @@ def _apply_assignment(ctx: Context, turn: Turn, assignment: PlannedAssignment) -
             "holders": [*numbers],
             "backup": backup_number,
         }
-        audit.log_event(ctx, "turn.assigned", turn, facts, actor=None)
+        audit.log_event(ctx, TurnAudit.ASSIGNED, turn, facts, actor=None)
     if turn.starts_at <= now:
         turns.cancel_swap_requests(tx, turn.id)
         turns.get_row_for_edit(tx, turn.id, now).state = TurnStatus.RUNNING
-        audit.log_event(ctx, "turn.started", turn, {"holders": [*numbers]}, actor=None)
+        audit.log_event(ctx, TurnAudit.STARTED, turn, {"holders": [*numbers]}, actor=None)
 
 
 def _set_backup(ctx: Context, turn: Turn, number: int) -> None:

@@ -19,6 +19,7 @@ from commands.rotation.permissions import require_can_swap
 from commands.rotation.rules.confirmation import TurnOfferKind, find_turn_offer_kind
 from commands.rotation.rules.plan import RotationState, is_taking_part_in_rotation
 from storage import audit
+from storage.audit_kinds import TurnAudit
 from storage.groups import groups
 from storage.rotation import pools, rotations, turns
 from storage.rotation.rotations import Rotation
@@ -149,7 +150,7 @@ def explain_order(ctx: Context, state: RotationState) -> list[LazyText]:
 
 def get_override_reason(tx: UnitOfWork, turn: Turn) -> str:
     """Return the reason for the latest override or skip, or "". It may concern someone's health, so is not public."""
-    kind = "turn.skipped" if turn.is_called_off else "turn.overridden"
+    kind = TurnAudit.SKIPPED if turn.is_called_off else TurnAudit.OVERRIDDEN
     entry = audit.find_latest_of_kind(tx, turn.group_id, turn.short_id, kind)
     return (audit.find_personal_value(tx, turn.group_id, entry.seq, "reason") or "") if entry else ""
 

@@ -45,6 +45,7 @@ from commands.rotation.rules.confirmation import (
 from commands.rotation.rules.plan import is_taking_part_in_rotation
 from storage import audit
 from storage.account import change_notices, notifications
+from storage.audit_kinds import TurnAudit
 from storage.rotation import rotations, turns
 from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
 
@@ -86,7 +87,7 @@ def confirm_turn(ctx: Context, command: ConfirmTurn) -> Reply:
                 command=Code("/member back"),
             )
             raise CommandError(text)
-        audit.log_event(ctx, "turn.accepted", turn)
+        audit.log_event(ctx, TurnAudit.ACCEPTED, turn)
         with replanning(ctx):
             mark_planned_turn_as_assigned(ctx, turn)
             turns.set_assignment_status(ctx.tx, holder.id, AssigneeStatus.CONFIRMED, ctx.now)
@@ -109,7 +110,7 @@ def _take_over(ctx: Context, turn: Turn, kind: TurnOfferKind) -> None:
         replaced = []
     require_not_assigned(turn, member)
     audit.log_event(
-        ctx, "turn.taken_over", turn, {"previous": [holder.participant for holder in replaced], "new": number}
+        ctx, TurnAudit.TAKEN_OVER, turn, {"previous": [holder.participant for holder in replaced], "new": number}
     )
     with replanning(ctx):
         for former in replaced:
@@ -132,7 +133,7 @@ def decline_turn(ctx: Context, command: DeclineTurn) -> Reply:
     holder = turn.find_holder(number)
     if kind is TurnOfferKind.RECLAIM or (holder and holder.state == AssigneeStatus.STEPPING_DOWN):
         raise CommandError(Text("You have already declined this turn."))
-    audit_kind = "turn.swap_declined" if kind is TurnOfferKind.SWAP else "turn.declined"
+    audit_kind = TurnAudit.SWAP_DECLINED if kind is TurnOfferKind.SWAP else TurnAudit.DECLINED
     audit_seq = audit.log_event(ctx, audit_kind, turn, reason=command.reason)
     with replanning(ctx):
         if kind is TurnOfferKind.SWAP:
@@ -266,7 +267,7 @@ def _accept_swap(ctx: Context, turn: Turn) -> Reply:
             Text("This swap is no longer possible, because the turns have changed since it was requested.")
         )
     audit.log_event(
-        ctx, "turn.swapped", turn, {"previous": requester, "new": number, "for": other.short_id if other else ""}
+        ctx, TurnAudit.SWAPPED, turn, {"previous": requester, "new": number, "for": other.short_id if other else ""}
     )
     with replanning(ctx):
         _hand_over(ctx, turn, their_assignment, number, AssigneeStatus.SWAPPED if other else AssigneeStatus.HANDED_OVER)

@@ -22,6 +22,7 @@ from storage.db.base import (
 from storage.db.session import Session
 from storage.groups.tables import Participant
 from storage.members.memberships import make_participant_name_expression
+from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
 
 
@@ -143,7 +144,7 @@ def list_minute_notes(session: Session, group_id: int, short_id: str, kind: str)
 
 def get_meeting_change_reason(session: Session, meeting: Meeting) -> str:
     """Return the reason for the last edit or cancellation, or "" if none was given or it was erased."""
-    kinds = "meeting.edited", "meeting.cancelled", "meeting.schedule_restored"
+    kinds = MeetingAudit.EDITED, MeetingAudit.CANCELLED, MeetingAudit.SCHEDULE_RESTORED
     query = (
         select(make_personal_text_expression(col(AuditEntry.group_id), col(AuditEntry.seq), "reason"))
         .where(

@@ -7,6 +7,7 @@ from sqlmodel import select
 
 from bot.models.interactions import Form
 from storage import audit
+from storage.audit_kinds import PollAudit
 from storage.polls.polls import PollRow
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
@@ -131,7 +132,7 @@ async def test_verification_accepts_no_other_reopening(world: World, line: str, 
 
     def reopen(tx: UnitOfWork) -> None:
         poll = tx.exec(select(PollRow)).one()
-        kind = "poll.time_withdrawn" if is_logged else "poll.reopened"
+        kind = PollAudit.TIME_WITHDRAWN if is_logged else PollAudit.REOPENED
         audit.append_entry(tx, poll.group_id, kind, world.now, actor=1, subject="P-1")
         poll.state = PollStatus.OPEN
 

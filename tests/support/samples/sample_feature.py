@@ -43,6 +43,7 @@ from bot.frozen import frozen
 from bot.i18n import Code, Text, verbatim_text
 from bot.jobs.outbox_dispatcher import OutboxDispatcher
 from bot.jobs.scheduler import Scheduler
+from bot.models.audit_chain import AuditKind
 from bot.models.interactions import FieldType, Form, MessageContent, PlatformUserGroup, Reply, Suggestion, UserLocale
 from bot.models.members import Role
 from bot.ports import Clock, Gateway
@@ -83,6 +84,28 @@ class Cup:
         return f"cup{self.group_id}x{self.number}"
 
 
+class TeaAudit(AuditKind):
+    FOUNDED = "tea.founded"
+    SEATED = "tea.seated"
+    CUP = "tea.cup"
+    DRUNK = "tea.drunk"
+    RECOMMENDED = "tea.recommended"
+    BREWED = "tea.brewed"
+    SPILT = "tea.spilt"
+    # The others are named after their command or job.
+    HELLO = "tea.hello"
+    WATCH = "tea.watch"
+    SIP = "tea.sip"
+    POUR = "tea.pour"
+    SHUT = "tea.shut"
+    BREAK = "tea.break"
+    DEMOLISH = "tea.demolish"
+    WARM = "tea.warm"
+    COOL = "tea.cool"
+    WHISTLE = "tea.whistle"
+    BURST = "tea.burst"
+
+
 def _make_reply(text: Text, *buttons: Button) -> Reply:
     blocks: list[Block] = [Paragraph(text)]
     if buttons:
@@ -108,7 +131,7 @@ def create_house(ctx: TeaContext, command: CreateHouse) -> Reply:
     group_id = groups.create_group(tx, ctx.generate_key(), command.name, "UTC", "en", now)
     groups.add_channel(tx, group_id, ctx.request.channel.without_thread, now)
     memberships.add_membership(tx, group_id, person_id, 1, ctx.request.platform_info.name, Role.COORDINATOR, now)
-    audit.append_entry(tx, group_id, "tea.founded", now, actor=1)
+    audit.append_entry(tx, group_id, TeaAudit.FOUNDED, now, actor=1)
     return _make_reply(Text("{name} is open.", name=command.name))
 
 
@@ -134,7 +157,7 @@ def join_house(ctx: TeaContext, command: JoinHouse) -> Reply:
         ctx.now,
         pending=command.pending,
     )
-    audit.append_entry(ctx.tx, ctx.group.id, "tea.seated", ctx.now, actor=participant, facts={"role": command.role})
+    audit.append_entry(ctx.tx, ctx.group.id, TeaAudit.SEATED, ctx.now, actor=participant, facts={"role": command.role})
     return _make_reply(Text("Welcome."))
 
 
@@ -178,7 +201,7 @@ def log_command(ctx: TeaContext, command: Command) -> Reply:
         audit.append_entry(
             ctx.tx,
             ctx.group.id,
-            type(command).path.replace(" ", "."),
+            TeaAudit(type(command).path.replace(" ", ".")),
             ctx.now,
             actor=membership.participant_number if membership else None,
         )
@@ -205,7 +228,7 @@ def take_cup(ctx: TeaContext, command: TakeCup) -> Reply:
     audit.append_entry(
         ctx.tx,
         ctx.group.id,
-        "tea.cup",
+        TeaAudit.CUP,
         ctx.now,
         actor=ctx.membership.participant_number,
         subject=f"C-{number}",
@@ -275,7 +298,7 @@ def drink_cup(ctx: TeaContext, command: DrinkCup) -> Reply:
     audit.append_entry(
         ctx.tx,
         ctx.group.id,
-        "tea.drunk",
+        TeaAudit.DRUNK,
         ctx.now,
         actor=ctx.membership.participant_number,
         subject=f"C-{command.cup.number}",
@@ -295,7 +318,7 @@ class RecommendCup(Command):
 
 def recommend_cup(ctx: TeaContext, command: RecommendCup) -> Reply:
     """Log a recommendation, and repeat its text."""
-    audit.append_entry(ctx.tx, ctx.group.id, "tea.recommended", ctx.now, actor=ctx.membership.participant_number)
+    audit.append_entry(ctx.tx, ctx.group.id, TeaAudit.RECOMMENDED, ctx.now, actor=ctx.membership.participant_number)
     return _make_reply(Text("C-{number}: {words}", number=command.cup.number, words=command.words))
 
 
@@ -339,7 +362,7 @@ def change_cup(ctx: TeaContext, command: BreakCup | WarmCup | CoolCup) -> Reply:
     audit.append_entry(
         ctx.tx,
         ctx.group.id,
-        path.replace(" ", "."),
+        TeaAudit(path.replace(" ", ".")),
         ctx.now,
         actor=ctx.membership.participant_number,
         subject=f"C-{cup.number}",
@@ -389,7 +412,7 @@ def brew_tea(ctx: TeaContext, command: BrewTea) -> Reply:
     audit.append_entry(
         ctx.tx,
         ctx.group.id,
-        "tea.brewed",
+        TeaAudit.BREWED,
         ctx.now,
         actor=ctx.membership.participant_number,
         facts={"title": command.title_, "sort": command.sort, "sides": list(command.sides)},
@@ -546,7 +569,7 @@ def spill_tea(ctx: TeaContext, command: SpillTea) -> Reply:
     """Raise a `CommandError` or an unexpected exception, before or after writing."""
     if command.how.startswith("late"):
         allocate_number(ctx.tx, ctx.group.id, CUP_ID_PREFIX)
-        audit.append_entry(ctx.tx, ctx.group.id, "tea.spilt", ctx.now, actor=ctx.membership.participant_number)
+        audit.append_entry(ctx.tx, ctx.group.id, TeaAudit.SPILT, ctx.now, actor=ctx.membership.participant_number)
     if command.how.endswith("refuse"):
         raise CommandError(Text("Mind the carpet."))
     raise ZeroDivisionError("the handle came off")
@@ -574,7 +597,7 @@ def announce_whistle(ctx: TeaContext, cup: Cup) -> None:
     audit.append_entry(
         ctx.tx,
         cup.group_id,
-        ctx.request.path.replace(" ", "."),
+        TeaAudit(ctx.request.path.replace(" ", ".")),
         ctx.now,
         actor=None,
         subject=f"C-{cup.number}",

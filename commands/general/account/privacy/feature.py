@@ -10,6 +10,7 @@ from bot.framework.router import collect_handlers
 from bot.i18n import Plural, Text
 from commands.general.account.privacy import commands, jobs, lookup, notifications
 from commands.general.account.privacy.handlers import erasure, show
+from storage.audit_kinds import MemberAudit
 from storage.services import retention
 from storage.session import UnitOfWork
 
@@ -37,8 +38,8 @@ feature = Feature[UnitOfWork](
         hooks.make_inbox_hook(notifications.list_erasure_warnings, precheck=(retention.ERASURE_COUNTDOWN_INBOX_QUERY,)),
     ),
     audit_kinds={
-        erasure.ERASED_AUDIT_KIND: OrdinaryAct(Text("Personal data erased")),
-        erasure.ANONYMIZED_AUDIT_KIND: PrivilegedAct(
+        MemberAudit.ERASED: OrdinaryAct(Text("Personal data erased")),
+        MemberAudit.ANONYMIZED: PrivilegedAct(
             Text("Personal data erased by a coordinator"),
             lambda n: Plural("{n} person’s data erased", "{n} people’s data erased", n=n),
         ),

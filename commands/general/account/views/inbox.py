@@ -34,6 +34,7 @@ from commands.general.account.commands import ShowHelp, ShowInbox, UpdatePersona
 from commands.general.groups.commands import ShowGroup
 from commands.polls.commands import ListPolls
 from storage.account.change_notices import ChangeNotice
+from storage.audit_kinds import PollAudit
 from storage.services.activity import GroupActivity
 
 _INTRODUCTION = Text("Convenor helps working groups run polls, reach consensus and keep a record of their decisions.")
@@ -240,7 +241,7 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
         buttons,
         is_informational=True,
         public_line=public_line,
-        depends_on_vote=notice.entry.kind == "poll.cancelled",
+        depends_on_vote=notice.entry.kind == PollAudit.CANCELLED,
         speed=notice.speed,
         expires_at=notice.deadline,
         ignores_holiday=notice.speed is Speed.AT_ONCE,  # These include recalls and rulings on appeals.

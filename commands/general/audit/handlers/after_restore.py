@@ -12,6 +12,7 @@ from bot.models.members import GroupStatus
 from commands.context import Context
 from storage import audit
 from storage.account import delivery_log
+from storage.audit_kinds import LogAudit
 from storage.db import short_ids
 from storage.engine import outbox
 from storage.groups import groups
@@ -33,10 +34,10 @@ def record_backup_restore(ctx: Context, since: datetime) -> None:
     tx = ctx.tx
     group = ctx.group
     facts = {"since": audit_chain.format_timestamp(since)}
-    entry = audit.find_latest_of_kind(tx, group.id, "", audit.BACKUP_RESTORED_AUDIT_KIND)
+    entry = audit.find_latest_of_kind(tx, group.id, "", LogAudit.BACKUP_RESTORED)
     if entry is not None and json.loads(entry.body)["facts"] == facts:
         return
-    audit.append_entry(tx, group.id, audit.BACKUP_RESTORED_AUDIT_KIND, ctx.now, actor=None, facts=facts)
+    audit.append_entry(tx, group.id, LogAudit.BACKUP_RESTORED, ctx.now, actor=None, facts=facts)
     for kind in SHORT_ID_ENTITY_KINDS:
         short_ids.skip_numbers_after_restore(tx, group.id, kind)
     if group.status is not GroupStatus.CLOSED:
@@ -50,14 +51,12 @@ def announce_backup_restore(ctx: Context) -> None:
     """
     tx = ctx.tx
     group = ctx.group
-    entry = audit.find_latest_of_kind(tx, group.id, "", audit.BACKUP_RESTORED_AUDIT_KIND)
+    entry = audit.find_latest_of_kind(tx, group.id, "", LogAudit.BACKUP_RESTORED)
     if entry is not None and group.status is not GroupStatus.CLOSED:
         for channel in groups.list_channel_addresses(tx, group.id):
             # The cards may show lost changes.
             outbox.refresh_newest_cards(tx, channel, MAX_REFRESHED_CARDS)
-            outbox.enqueue_card(
-                tx, audit.BACKUP_RESTORED_AUDIT_KIND, f"{group.id}/{entry.seq}", channel, entry.created_at
-            )
+            outbox.enqueue_card(tx, LogAudit.BACKUP_RESTORED, f"{group.id}/{entry.seq}", channel, entry.created_at)
         if recipients.list_paused(tx, group, ctx.now):
             delivery_log.schedule_coordinator_notification_planning(tx, group.id, ctx.now)
 
@@ -66,7 +65,7 @@ def explain_entity_lost_in_restore(ctx: Context, event: ClickedEntityNotFound) -
     """Return a note that the entity was lost, if the group was recently restored from a backup."""
     if ctx.group_or_none is None:
         return None
-    entry = audit.find_latest_of_kind(ctx.tx, ctx.group.id, "", audit.BACKUP_RESTORED_AUDIT_KIND)
+    entry = audit.find_latest_of_kind(ctx.tx, ctx.group.id, "", LogAudit.BACKUP_RESTORED)
     if entry is None or ctx.now - entry.created_at > LOST_ENTITY_NOTICE_PERIOD:
         return None
     return Text(

@@ -26,6 +26,7 @@ from commands.general.groups.notifications import CHANNEL_REMOVED_BY_ADMIN_MESSA
 from commands.general.groups.permissions import require_usable_channel
 from commands.offices import offices, procedures
 from storage import audit
+from storage.audit_kinds import GroupAudit
 from storage.digests import pinned_card
 from storage.engine import outbox
 from storage.groups import dead_letters, groups
@@ -133,7 +134,7 @@ def _remove_channel(ctx: Context, ref: ChannelRef) -> Reply:
     entry_number = audit.append_entry(
         tx,
         group.id,
-        "group.channel_released",
+        GroupAudit.CHANNEL_RELEASED,
         ctx.now,
         actor=None,
         facts={"channel": str(ref)},
@@ -203,7 +204,7 @@ def _log_channel_change(ctx: Context, change: str, channel: ChannelRef) -> None:
     audit.append_entry(
         ctx.tx,
         ctx.group.id,
-        "group.channels_changed",
+        GroupAudit.CHANNELS_CHANGED,
         ctx.now,
         actor=ctx.membership.participant_number,
         facts=facts,

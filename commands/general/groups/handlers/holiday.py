@@ -19,6 +19,7 @@ from bot.parse.series import parse_pause
 from commands.context import Context
 from commands.general.groups.commands import PauseGroup, ResumeGroup
 from storage.audit import append_entry
+from storage.audit_kinds import GroupAudit
 from storage.groups import groups
 
 router = CommandRouter()
@@ -77,7 +78,7 @@ def _set_holiday(ctx: Context, holiday: DayRange | None) -> Reply:
     groups.get_group_row(ctx.tx, ctx.group.id).holiday = holiday
     facts = {"setting": "holiday", "value": holiday.serialize() if holiday else ""}
     actor = ctx.membership.participant_number
-    append_entry(ctx.tx, ctx.group.id, "group.setting_changed", ctx.now, actor=actor, facts=facts)
+    append_entry(ctx.tx, ctx.group.id, GroupAudit.SETTING_CHANGED, ctx.now, actor=actor, facts=facts)
     ctx = replace(ctx, group_or_none=replace(ctx.group, holiday=holiday))
     lines = [format_holiday(holiday), *ctx.emit_event(GroupHolidayChanged())]
 

@@ -19,6 +19,7 @@ from commands.context import Context
 from commands.general.groups.commands import ConfirmMailingList
 from commands.general.groups.notifications import CONSENT_CODE_LIFETIME, MAILING_LIST_CONSENT_MESSAGE
 from storage import audit
+from storage.audit_kinds import GroupAudit
 from storage.engine import outbox
 from storage.groups import groups, mailing_lists
 from storage.integrations import recipients
@@ -102,7 +103,7 @@ def confirm_mailing_list(ctx: Context, command: ConfirmMailingList) -> Reply:
     audit.append_entry(
         tx,
         ctx.group.id,
-        "group.channels_changed",
+        GroupAudit.CHANNELS_CHANGED,
         ctx.now,
         actor=ctx.membership.participant_number,
         facts=facts,

@@ -37,6 +37,7 @@ from commands.general.groups.rules import (
     plan_stakeholder_changes,
 )
 from storage.audit import append_entry
+from storage.audit_kinds import GroupAudit
 from storage.db.normalize import make_confusable_skeleton, normalize_name
 from storage.digests import pinned_card
 from storage.engine import outbox
@@ -263,7 +264,7 @@ def _log_setting_change(ctx: Context, setting: str, value: AuditValue) -> None:
     append_entry(
         ctx.tx,
         ctx.group.id,
-        "group.setting_changed",
+        GroupAudit.SETTING_CHANGED,
         ctx.now,
         actor=ctx.membership.participant_number,
         facts=facts,
@@ -315,7 +316,7 @@ def _apply_stakeholder_plan(ctx: Context, changes: StakeholderChangePlan) -> lis
             append_entry(
                 tx,
                 group.id,
-                "group.stakeholder_renamed",
+                GroupAudit.STAKEHOLDER_RENAMED,
                 ctx.now,
                 actor=ctx.membership.participant_number,
                 facts=facts,

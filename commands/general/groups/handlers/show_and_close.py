@@ -22,6 +22,7 @@ from commands.general.groups.handlers.holiday import find_holiday, format_holida
 from commands.general.groups.notifications import GROUP_CLOSED_MESSAGE
 from commands.general.groups.permissions import require_can_close_group
 from storage.audit import append_entry
+from storage.audit_kinds import GroupAudit
 from storage.charters import charters
 from storage.engine import outbox
 from storage.groups import groups
@@ -107,7 +108,7 @@ def close_group(ctx: Context, command: CloseGroup) -> Reply:
     groups.get_group_row(tx, group.id).status = GroupStatus.CLOSED
     reason = {"reason": (ctx.generate_key(), command.reason)} if command.reason else {}
     entry_number = append_entry(
-        tx, group.id, "group.closed", ctx.now, actor=ctx.membership.participant_number, personal=reason
+        tx, group.id, GroupAudit.CLOSED, ctx.now, actor=ctx.membership.participant_number, personal=reason
     )
     for channel in groups.list_channel_addresses(tx, group.id):
         outbox.refresh_newest_cards(tx, channel, MAX_CARDS_REFRESHED_ON_CLOSE)

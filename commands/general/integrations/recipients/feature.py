@@ -10,6 +10,7 @@ from bot.framework.member_events import MemberDeactivated
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.general.integrations.recipients import commands, handlers, lookup, notifications
+from storage.audit_kinds import RecipientAudit
 from storage.integrations import recipients
 from storage.session import UnitOfWork
 
@@ -34,6 +35,6 @@ feature = Feature[UnitOfWork](
         listen_for(MembersRemoved, notifications.notify_coordinators_if_paused),
     ),
     audit_kinds={
-        handlers.RESUMED_AUDIT_KIND: OrdinaryAct(Text("Delivery to a webhook or mailing list resumed")),
+        RecipientAudit.RESUMED: OrdinaryAct(Text("Delivery to a webhook or mailing list resumed")),
     },
 )

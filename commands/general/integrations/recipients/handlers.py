@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Final
-
 from bot.blocks import Block, ButtonRow, Heading, Paragraph
 from bot.errors import NothingChanged
 from bot.framework.router import CommandRouter
@@ -17,13 +15,11 @@ from commands.general.integrations.recipients.notifications import (
     make_resume_and_remove_buttons,
 )
 from storage import audit
+from storage.audit_kinds import RecipientAudit
 from storage.integrations import recipients, webhooks
 from storage.integrations.recipients import RecipientKind
 
 router = CommandRouter()
-
-
-RESUMED_AUDIT_KIND: Final = "recipient.resumed"
 
 
 @router.command()
@@ -69,7 +65,7 @@ def resume_paused_recipient(ctx: Context, command: ResumeRecipient) -> Reply:
     audit.append_entry(
         tx,
         ctx.group.id,
-        RESUMED_AUDIT_KIND,
+        RecipientAudit.RESUMED,
         ctx.now,
         actor=ctx.membership.participant_number,
         facts={"kind": recipient.kind},

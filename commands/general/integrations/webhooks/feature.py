@@ -10,6 +10,7 @@ from bot.framework.resources import Query, WebhookEventType
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.general.integrations.webhooks import commands, handlers, jobs, lookup, notifications, queries
+from storage.audit_kinds import WebhookAudit
 from storage.integrations import webhooks
 from storage.session import UnitOfWork
 
@@ -50,8 +51,8 @@ feature = Feature[UnitOfWork](
     ),
     hooks=(hooks.make_inbox_hook(notifications.list_inbox_items, precheck=(webhooks.WEBHOOK_INBOX_QUERY,)),),
     audit_kinds={
-        "webhook.added": OrdinaryAct(Text("Webhook added")),
-        "webhook.removed": OrdinaryAct(Text("Webhook removed")),
-        handlers.MANUAL_SEND_AUDIT_KIND: OrdinaryAct(Text("Event sent to a webhook manually")),
+        WebhookAudit.ADDED: OrdinaryAct(Text("Webhook added")),
+        WebhookAudit.REMOVED: OrdinaryAct(Text("Webhook removed")),
+        WebhookAudit.TESTED: OrdinaryAct(Text("Event sent to a webhook manually")),
     },
 )

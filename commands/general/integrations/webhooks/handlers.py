@@ -39,6 +39,7 @@ from commands.general.integrations.webhooks.views import (
     render_delivery_queued_reply,
 )
 from storage import audit
+from storage.audit_kinds import WebhookAudit
 from storage.db import short_ids
 from storage.engine import outbox, vault
 from storage.groups import groups
@@ -50,7 +51,6 @@ router = CommandRouter()
 
 MAX_WEBHOOKS_PER_GROUP: Final = 5
 """The number of webhooks that one group can have."""
-MANUAL_SEND_AUDIT_KIND: Final = "webhook.tested"
 MAX_MANUAL_SENDS_PER_DAY: Final = 30
 _PAUSED: Final = Text("This webhook is paused until a coordinator resumes it.")
 
@@ -101,7 +101,7 @@ def add_webhook(ctx: Context, command: AddWebhook) -> Reply:
     tx.add(webhook)
     web.save_secret(tx, webhook.key, f"{command.url} {secret}")
     audit.append_entry(
-        tx, group.id, "webhook.added", ctx.now, actor=ctx.membership.participant_number, facts={"host": host}
+        tx, group.id, WebhookAudit.ADDED, ctx.now, actor=ctx.membership.participant_number, facts={"host": host}
     )
     for channel in groups.list_channel_addresses(tx, group.id):
         outbox.enqueue_message(tx, WEBHOOK_ADDED_MESSAGE, webhook.key, channel, ctx.now)
@@ -153,7 +153,7 @@ def remove_webhook(ctx: Context, command: RemoveWebhook) -> Reply:
     audit.append_entry(
         ctx.tx,
         ctx.group.id,
-        "webhook.removed",
+        WebhookAudit.REMOVED,
         ctx.now,
         actor=ctx.membership.participant_number,
         facts={"host": host},
@@ -208,7 +208,7 @@ def _log_manual_send(ctx: Context, webhook: Webhook) -> None:
         raise CommandError(_PAUSED, buttons=(make_recipient_list_button(webhook),))
     if (
         tx.count_recent_audit_entries(
-            ctx.group.id, membership, (MANUAL_SEND_AUDIT_KIND,), get_quota_day_start(ctx), ctx.now
+            ctx.group.id, membership, (WebhookAudit.TESTED,), get_quota_day_start(ctx), ctx.now
         )[0]
         >= MAX_MANUAL_SENDS_PER_DAY
     ):
@@ -221,7 +221,7 @@ def _log_manual_send(ctx: Context, webhook: Webhook) -> None:
     audit.append_entry(
         tx,
         ctx.group.id,
-        MANUAL_SEND_AUDIT_KIND,
+        WebhookAudit.TESTED,
         ctx.now,
         actor=membership.participant_number,
         facts={"host": webhook.host},

@@ -26,6 +26,7 @@ from commands.general.members.lookup import get_member
 from commands.general.members.rules import TimeSpan, add_span, extend_to_midnight, subtract_span
 from commands.general.members.views import members as views
 from commands.offices import offices
+from storage.audit_kinds import MemberAudit
 from storage.groups import groups
 from storage.members import memberships
 from storage.members.memberships import Member
@@ -125,7 +126,7 @@ def set_absence(ctx: Context, command: SetAbsence) -> Reply:
     personal = {"since": span[0].isoformat(), "until": span[1].isoformat()}
     log_member_event(
         ctx,
-        "member.absence_changed",
+        MemberAudit.ABSENCE_CHANGED,
         member.participant_number,
         {"state": "here" if command.cancel else "away"},
         personal,

@@ -15,7 +15,7 @@ from bot.errors import CommandError, invalid_argument_error, not_found_error
 from bot.framework.calls import button_for, by_number
 from bot.framework.router import CommandRouter
 from bot.i18n import LazyText, Plural, ShortDay, Text
-from bot.models.audit_chain import AuditValue, format_timestamp
+from bot.models.audit_chain import AuditKind, AuditValue, format_timestamp
 from bot.models.delivery_log import Speed
 from bot.models.interactions import Reply
 from bot.models.members import Role
@@ -26,6 +26,7 @@ from commands.general.members.commands import AlternateActionChoice, ManageAlter
 from commands.general.members.handlers.changes import log_member_event
 from commands.general.members.lookup import get_member
 from storage.account import change_notices, delivery_log
+from storage.audit_kinds import MemberAudit
 from storage.charters import charters
 from storage.members import alternates, memberships
 from storage.members.memberships import Member
@@ -115,9 +116,9 @@ def _request_alternate(ctx: Context, caller: Member, other: Member, until: datet
         earlier.ended_at = ctx.now
         replaced = memberships.find_by_number(tx, ctx.group.id, earlier.stand_in.number)
         if replaced and replaced.id != other.id and earlier.accepted_at and not earlier.has_lapsed(ctx.now):
-            _log(ctx, "member.alternate_ended", caller, replaced, earlier.proxy_until)
+            _log(ctx, MemberAudit.ALTERNATE_ENDED, caller, replaced, earlier.proxy_until)
     alternates.add_request(tx, caller.id, other.id, ctx.now, until)
-    _log(ctx, "member.alternate_requested", caller, other, until)
+    _log(ctx, MemberAudit.ALTERNATE_REQUESTED, caller, other, until)
     delivery_log.schedule_notification_planning(tx, other.person_id, ctx.now)
     text = Text("{name} has been asked to be your alternate.", name=other.name)
     if until is not None:
@@ -125,16 +126,16 @@ def _request_alternate(ctx: Context, caller: Member, other: Member, until: datet
     return Reply.from_parts(text, *forecast.make_forecast(ctx, [other.person_id], Speed.AT_ONCE).render())
 
 
-def _log(ctx: Context, kind: str, member: Member, stand_in: Member, proxy_until: datetime | None) -> None:
+def _log(ctx: Context, kind: AuditKind, member: Member, stand_in: Member, proxy_until: datetime | None) -> None:
     facts: dict[str, AuditValue] = {"alternate": stand_in.participant_number}
     if proxy_until is not None:
         facts["proxy_until"] = format_timestamp(proxy_until)
     seq = log_member_event(ctx, kind, member.participant_number, facts)
-    if kind == "member.alternate_requested":  # A request has an inbox item of its own.
+    if kind == MemberAudit.ALTERNATE_REQUESTED:  # A request has an inbox item of its own.
         return
     headline = _format_change(kind, is_proxy=proxy_until is not None, is_for_stand_in=member.person_id == ctx.person.id)
     person_ids = [member.person_id, stand_in.person_id]
-    speed = Speed.DAILY if kind == "member.alternate_ended" else Speed.AT_ONCE
+    speed = Speed.DAILY if kind == MemberAudit.ALTERNATE_ENDED else Speed.AT_ONCE
     change_notices.add_change_notice(
         ctx, seq, ctx.group.name, person_ids, headline=serialize_text(headline), speed=speed
     )
@@ -142,13 +143,13 @@ def _log(ctx: Context, kind: str, member: Member, stand_in: Member, proxy_until:
 
 def _format_change(kind: str, *, is_proxy: bool, is_for_stand_in: bool) -> Text:
     """Say what the answer to a request, or the end of an arrangement, means for the other person."""
-    if kind == "member.alternate_accepted":
+    if kind == MemberAudit.ALTERNATE_ACCEPTED:
         return (
             Text("Your request for a proxy has been accepted.")
             if is_proxy
             else Text("Your request for an alternate has been accepted.")
         )
-    if kind == "member.alternate_declined":
+    if kind == MemberAudit.ALTERNATE_DECLINED:
         return (
             Text("Your request for a proxy has been declined.")
             if is_proxy
@@ -260,7 +261,7 @@ def _answer_request(ctx: Context, caller: Member, other: Member, *, accepted: bo
         )
     if not accepted:
         request.ended_at = ctx.now
-        _log(ctx, "member.alternate_declined", other, caller, until)
+        _log(ctx, MemberAudit.ALTERNATE_DECLINED, other, caller, until)
         return Reply.from_text(
             Text("You have declined to hold a proxy for {name}.", name=other.name)
             if until
@@ -272,7 +273,7 @@ def _answer_request(ctx: Context, caller: Member, other: Member, *, accepted: bo
     elif reason := _explain_proxy_refusal(ctx, other, caller):
         raise CommandError(reason)
     request.accepted_at = ctx.now
-    _log(ctx, "member.alternate_accepted", other, caller, until)
+    _log(ctx, MemberAudit.ALTERNATE_ACCEPTED, other, caller, until)
     if until is None:
         text = Text(
             "You are now the alternate for {name}. In future polls, you will vote when they cannot.",
@@ -313,7 +314,7 @@ def _end_arrangement(ctx: Context, caller: Member, other: Member) -> Reply:
         if current is None or current.alternate_membership_id != stand_in.id:
             continue
         current.ended_at = ctx.now
-        _log(ctx, "member.alternate_ended", member, stand_in, current.proxy_until)
+        _log(ctx, MemberAudit.ALTERNATE_ENDED, member, stand_in, current.proxy_until)
         if current.proxy_until:
             return Reply.from_text(
                 Text("{name} no longer holds a proxy for {other}.", name=stand_in.name, other=member.name)

@@ -9,7 +9,7 @@ from typing import Final
 from bot.errors import CommandError
 from bot.framework.events import MemberLeft
 from bot.i18n import Text
-from bot.models.audit_chain import AuditValue
+from bot.models.audit_chain import AuditKind, AuditValue
 from bot.models.delivery_log import DeliveryReason
 from bot.models.members import TERM_RENEWAL_PERIOD, GroupStatus, InvitationStatus, JoinMethod, Role
 from commands.context import Context
@@ -19,6 +19,7 @@ from commands.offices import offices, seat_limits
 from commands.offices.terms_of_office import Office
 from storage.account import delegations, delivery_log, linking, reach
 from storage.audit import append_entry
+from storage.audit_kinds import MemberAudit
 from storage.groups.tables import StakeholderGroup
 from storage.members import memberships
 from storage.members.memberships import Member
@@ -32,7 +33,7 @@ _NO_DELAY: Final = timedelta()
 
 def log_member_event(
     ctx: Context,
-    kind: str,
+    kind: AuditKind,
     participant: int,
     facts: Mapping[str, AuditValue] | None = None,
     personal: Mapping[str, str] | None = None,
@@ -116,7 +117,7 @@ def add_membership(
     }
     facts |= {} if planned.can_vote else {"votes": "no"}
     facts |= {"user_group": user_group_name} if user_group_name else {}
-    log_member_event(ctx, "member.added" if caller else "member.joined", number, facts, {"name": name, **details})
+    log_member_event(ctx, MemberAudit.ADDED if caller else MemberAudit.JOINED, number, facts, {"name": name, **details})
     office = Office(planned.role, planned.term_ends_at, planned.can_vote)
     if office != Office(base_role) and (member := memberships.find_member(ctx.tx, membership_id)):
         offices.change_office(ctx, member, office)
@@ -140,7 +141,7 @@ def assign_placeholder_membership(
     memberships.mark_joined(ctx.tx, member, ctx.now)
     log_member_event(
         ctx,
-        "member.account_assigned",
+        MemberAudit.ACCOUNT_ASSIGNED,
         member.participant_number,
         {"previous": former_participant} if former_participant else {},
     )
@@ -198,7 +199,7 @@ def approve_membership(ctx: Context, member: Member, join_method: JoinMethod) ->
     memberships.approve_member(ctx.tx, member, join_method, ctx.now)
     log_member_event(
         ctx,
-        "member.approved",
+        MemberAudit.APPROVED,
         member.participant_number,
         {"stakeholder": member.stakeholder, "role": member.role.value},
     )
@@ -218,7 +219,7 @@ def request_stakeholder_or_role_change(
         "stakeholder": stakeholder.name if stakeholder else member.stakeholder,
         "role": role.value,
     }
-    log_member_event(ctx, "member.change_requested", member.participant_number, facts)
+    log_member_event(ctx, MemberAudit.CHANGE_REQUESTED, member.participant_number, facts)
 
 
 def approve_or_decline_change_request(ctx: Context, member: Member, *, approved: bool) -> None:
@@ -236,7 +237,7 @@ def approve_or_decline_change_request(ctx: Context, member: Member, *, approved:
         row.stakeholder_changed_at = ctx.now
     log_member_event(
         ctx,
-        "member.change_decided",
+        MemberAudit.CHANGE_DECIDED,
         member.participant_number,
         {"state": "agreed" if approved else "declined"},
     )
@@ -258,7 +259,7 @@ def set_stakeholder(
     row.stakeholder_changed_at = stakeholder_changed_at or row.stakeholder_changed_at
     log_member_event(
         ctx,
-        "member.stakeholder_changed",
+        MemberAudit.STAKEHOLDER_CHANGED,
         member.participant_number,
         {"from": member.stakeholder, "to": stakeholder.name, "state": _format_state(pending=pending)},
     )
@@ -344,7 +345,7 @@ def update_region_and_affiliation(ctx: Context, member: Member, details: Mapping
         row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
         row.region = details.get("region", row.region)
         row.affiliation = details.get("affiliation", row.affiliation)
-        log_member_event(ctx, "member.details_changed", member.participant_number, personal=details)
+        log_member_event(ctx, MemberAudit.DETAILS_CHANGED, member.participant_number, personal=details)
         # The change may exceed a seat limit, which the coordinators' inbox then reports.
         delivery_log.schedule_coordinator_notification_planning(ctx.tx, ctx.group.id, ctx.now)
 
@@ -367,7 +368,7 @@ def end_membership(
     offices.require_no_api_token(ctx)
     offices.require_can_remove(ctx, member)
     removed = member.person_id != ctx.person.id
-    kind = "member.removed" if removed else "member.left"
+    kind = MemberAudit.REMOVED if removed else MemberAudit.LEFT
     seq = log_member_event(ctx, kind, member.participant_number, personal={"reason": reason})
     offices.end_membership(ctx, member, seq, removed=removed)
     if handover_delay:

@@ -43,6 +43,7 @@ from commands.general.members.permissions import require_email_delivery
 from commands.general.members.views import invitations as views
 from commands.offices import offices
 from storage.account import delegations, delivery_log, notifications
+from storage.audit_kinds import MemberAudit
 from storage.members import invitations, memberships, people
 from storage.members.memberships import Member
 from storage.rotation import rotations
@@ -221,7 +222,7 @@ def invite_address_to_existing_membership(ctx: Context, member: Member, address:
         row.invitation_note = None  # The email would attribute it to the wrong person.
     row.added_by_number = ctx.membership.participant_number
     row.invitation_status = InvitationStatus.PENDING
-    changes.log_member_event(ctx, "member.invited", member.participant_number)
+    changes.log_member_event(ctx, MemberAudit.INVITED, member.participant_number)
 
 
 def add_person_with_email(ctx: Context, name: str, address: str, language: str = "") -> int:
@@ -314,7 +315,7 @@ def decline_invitation(ctx: Context, command: DeclineInvitation) -> Reply:
     if member.invitation_status:
         offices.require_no_api_token(ctx)
         memberships.end_membership(ctx.tx, member.id, ctx.now)
-        changes.log_member_event(ctx, "member.invitation_declined", member.participant_number)
+        changes.log_member_event(ctx, MemberAudit.INVITATION_DECLINED, member.participant_number)
         ctx.emit_event(MemberLeft(member.participant_number))
     elif settings := notifications.find_settings(ctx.tx, member.person_id):
         frequency = replace(settings.schedule, frequency=NotificationFrequency.CHANNEL_ONLY)
@@ -336,6 +337,6 @@ def accept_invitation(ctx: Context, participant: int) -> None:
     if row.invited_mailbox_digest is not None:
         invitations.delete_emails(ctx.tx, ctx.group.id, row.invited_mailbox_digest)
         row.invited_mailbox_digest = None
-    changes.log_member_event(ctx, "member.invitation_accepted", member.participant_number)
+    changes.log_member_event(ctx, MemberAudit.INVITATION_ACCEPTED, member.participant_number)
     delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
     SEND_INVITATIONS_JOB.schedule(ctx.tx, ctx.group, ctx.now)

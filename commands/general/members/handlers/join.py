@@ -42,6 +42,7 @@ from commands.general.members.views import members as views
 from commands.general.members.views.invitations import contains_web_address
 from commands.offices import seat_limits
 from commands.offices.terms_of_office import Office
+from storage.audit_kinds import MemberAudit
 from storage.groups import groups
 from storage.groups.tables import StakeholderGroup
 from storage.members import memberships
@@ -318,7 +319,7 @@ def _rename_caller(ctx: Context, name: str, member: Member) -> bool:
         raise invalid_argument_error("name", Text("A name cannot contain a web address: {name}", name=name))
     old_name = member.name.removesuffix(f" {member.participant_number}")
     memberships.rename_person(ctx.tx, ctx.account, member.person_id, old_name, name)
-    changes.log_member_event(ctx, "member.details_changed", member.participant_number, personal={"name": name})
+    changes.log_member_event(ctx, MemberAudit.DETAILS_CHANGED, member.participant_number, personal={"name": name})
     return True
 
 

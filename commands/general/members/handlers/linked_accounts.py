@@ -38,6 +38,7 @@ from commands.general.members.views import accounts as views
 from commands.offices import offices
 from storage.account import delegations, delivery_log, erased_accounts, linking, notifications
 from storage.account.linking import LinkCode
+from storage.audit_kinds import MemberAudit
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, people
@@ -120,7 +121,7 @@ def _issue_member_link(ctx: Context, person_ref: PersonRef) -> Reply:
     delegations.revoke_delegations(tx, member.person_id, ctx.now)
     account = people.add_account(tx, member.person_id, AccountRef.from_email_account_key(ctx.generate_key()))
     delegations.add_delegation(tx, account)
-    changes.log_member_event(ctx, "member.link_issued", member.participant_number)
+    changes.log_member_event(ctx, MemberAudit.LINK_ISSUED, member.participant_number)
     return views.render_member_sign_in_link(
         member.name, ctx.web_links.make_sign_in_url(account), _create_code(ctx, member.person_id, account)
     )

@@ -33,6 +33,7 @@ from commands.general.members.notifications import VOTES_VOIDED_MESSAGE
 from commands.general.members.views import members as views
 from commands.offices import offices
 from storage.account import delivery_log
+from storage.audit_kinds import MemberAudit
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, role_mappings
@@ -292,7 +293,7 @@ def _restore_memberships(ctx: Context, membership_ids: Sequence[int]) -> list[st
     _require_can_return(ctx, members)
     for member in members:
         offices.restore_membership(
-            ctx, member, changes.log_member_event(ctx, "member.reinstated", member.participant_number)
+            ctx, member, changes.log_member_event(ctx, MemberAudit.REINSTATED, member.participant_number)
         )
         FINALIZE_REMOVAL_JOB.cancel(ctx.tx, member)
     ctx.emit_event(MembersChanged(tuple(member.participant_number for member in members)))

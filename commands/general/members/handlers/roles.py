@@ -39,10 +39,11 @@ from commands.general.members.permissions import (
 )
 from commands.general.members.reach import list_reach_rows
 from commands.general.members.views import members as views
-from commands.offices import offices, procedures, seat_limits, terms_of_office
+from commands.offices import offices, seat_limits, terms_of_office
 from commands.offices.offices import ChangeAuthority
 from commands.offices.terms_of_office import Office
 from storage import audit
+from storage.audit_kinds import MemberAudit, PollAudit
 from storage.groups import groups
 from storage.members import alternates, memberships
 from storage.members.memberships import Member
@@ -171,7 +172,7 @@ def _appoint_as_administrator(ctx: Context, member: Member, office: Office) -> R
     seq = audit.append_entry(
         ctx.tx,
         ctx.group.id,
-        procedures.APPOINTED_BY_ADMINISTRATOR_AUDIT_KIND,
+        MemberAudit.APPOINTED,
         ctx.now,
         actor=None,
         subject=f"#{member.participant_number}",
@@ -208,12 +209,12 @@ def undo_leaving(ctx: Context, saved: Departure) -> Reply:
     if member is None or member.id != saved.membership_id or member.ended_at is None or member.is_removed:
         raise undo_conflict_error()
     if member.role.rank > Role.MEMBER.rank and audit.count_system_entries(
-        ctx.tx, member.group_id, "poll.closed", member.ended_at
+        ctx.tx, member.group_id, PollAudit.CLOSED, member.ended_at
     ):
         raise undo_conflict_error()  # That poll may have given their seat to somebody else.
     changes.require_seats_to_return_to(ctx, [member])
     offices.restore_membership(
-        ctx, member, changes.log_member_event(ctx, "member.reinstated", member.participant_number)
+        ctx, member, changes.log_member_event(ctx, MemberAudit.REINSTATED, member.participant_number)
     )
     ctx.emit_event(MembersChanged((member.participant_number,)))
     text = Text(

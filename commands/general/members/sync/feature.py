@@ -19,6 +19,7 @@ from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
 from commands.general.members.sync import commands, jobs, lookup, notifications, summaries
 from commands.general.members.sync.handlers import changed_ids, presence, role_mappings
+from storage.audit_kinds import SyncAudit
 from storage.members import role_mappings as mapping_storage
 from storage.members import sync_state
 from storage.session import UnitOfWork
@@ -60,16 +61,16 @@ feature = Feature[UnitOfWork](
         hooks.summary_items_hook({SummarySection.UPCOMING: summaries.list_lapsed_membership_lines}),
     ),
     audit_kinds={
-        "sync.member_deactivated": OrdinaryAct(Text("Member left the channel or lost a Slack or Discord role")),
-        "sync.member_reactivated": OrdinaryAct(Text("Member reactivated")),
-        "sync.role_mapping_added": PrivilegedAct(
+        SyncAudit.MEMBER_DEACTIVATED: OrdinaryAct(Text("Member left the channel or lost a Slack or Discord role")),
+        SyncAudit.MEMBER_REACTIVATED: OrdinaryAct(Text("Member reactivated")),
+        SyncAudit.ROLE_MAPPING_ADDED: PrivilegedAct(
             Text("Platform role or user group linked"),
             lambda n: Plural("{n} platform role linked", "{n} platform roles linked", n=n),
         ),
-        "sync.role_mapping_removed": PrivilegedAct(
+        SyncAudit.ROLE_MAPPING_REMOVED: PrivilegedAct(
             Text("Slack or Discord role or user group unlinked"),
             lambda n: Plural("{n} platform role unlinked", "{n} platform roles unlinked", n=n),
         ),
-        "sync.membership_expired": OrdinaryAct(Text("Membership lapsed after a month without access to the group")),
+        SyncAudit.MEMBERSHIP_EXPIRED: OrdinaryAct(Text("Membership lapsed after a month without access to the group")),
     },
 )

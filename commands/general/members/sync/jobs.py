@@ -9,6 +9,7 @@ from commands.general.members.sync.handlers.presence import (
     make_context_for_group,
 )
 from commands.offices import offices
+from storage.audit_kinds import SyncAudit
 from storage.members import people
 from storage.members.memberships import Member
 
@@ -17,5 +18,7 @@ def end_lapsed_membership(ctx: Context, member: Member) -> None:
     """End the membership of somebody who has been deactivated for 30 days, so that others take over their work."""
     people.lock_group(ctx.tx, member.group_id)
     group_ctx = make_context_for_group(ctx, member.group_id)
-    offices.end_membership(group_ctx, member, log_member_sync_audit_entry(group_ctx, "sync.membership_expired", member))
+    offices.end_membership(
+        group_ctx, member, log_member_sync_audit_entry(group_ctx, SyncAudit.MEMBERSHIP_EXPIRED, member)
+    )
     group_ctx.emit_event(MemberLeft(member.participant_number))

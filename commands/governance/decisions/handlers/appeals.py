@@ -67,6 +67,7 @@ from commands.polls.api import results
 from commands.polls.api.opening import group_rules
 from storage import audit
 from storage.account import change_notices, delivery_log, notifications
+from storage.audit_kinds import DecisionAudit
 from storage.decisions import appeals, decisions
 from storage.decisions.appeals import AppealCase, AppealStatus, AppealSupporter
 from storage.decisions.decisions import Decision, DecisionStatus
@@ -86,7 +87,7 @@ def challenge_outcome(ctx: Context, command: ChallengeOutcome) -> Reply:
         ctx.now,
         get_challenge_response_period(group_rules.get_poll_policy(tx, get_decision_poll(tx, decision)).appeal_stages),
     )
-    seq = audit.log_event(ctx, "decision.challenged", decision, reason=command.reason)
+    seq = audit.log_event(ctx, DecisionAudit.CHALLENGED, decision, reason=command.reason)
     _add_appeal_case(ctx, decision, seq, 0, AppealStage(""), due_at)
     recompute_decision_status(ctx, decision, seq)
     responders = list_challenge_responder_numbers(tx, decision)
@@ -114,7 +115,9 @@ def respond_to_challenge(ctx: Context, command: RespondToChallenge) -> Reply:
         "appeal_until": audit_chain.format_timestamp(until) if until else "",
     }
     rationale = command.text if changed else ""
-    seq = audit.log_event(ctx, "decision.challenge_answered", decision, facts, answer=command.text, rationale=rationale)
+    seq = audit.log_event(
+        ctx, DecisionAudit.CHALLENGE_ANSWERED, decision, facts, answer=command.text, rationale=rationale
+    )
     challenges = filter_open_challenges_and_appeals(list_current_challenges_and_appeals(tx, decision))
     responder = memberships.get_participant(ctx.tx, ctx.group.id, ctx.membership.participant_number)
     for case in challenges:
@@ -157,7 +160,7 @@ def accept_challenge_response(ctx: Context, command: AcceptChallengeResponse) ->
     """Settle the caller's challenge by accepting the response to it."""
     decision = command.decision
     ctx = make_party_context(ctx, decision)
-    seq = audit.log_event(ctx, "decision.response_accepted", decision)
+    seq = audit.log_event(ctx, DecisionAudit.RESPONSE_ACCEPTED, decision)
     for case in filter(is_challenge_response_awaiting_acceptance, list_own_challenges_and_appeals(ctx, decision)):
         case.is_settled = True
     recompute_decision_status(ctx, decision, seq)
@@ -179,7 +182,7 @@ def appeal_outcome(ctx: Context, command: AppealOutcome) -> Reply:
     assert next_stage is not None, "require_can_appeal ensures that a stage is left"
     level, stage = next_stage
     facts = {"to": stage.deciding_body} if stage.deciding_body else {}
-    seq = audit.log_event(ctx, "decision.appealed", decision, facts, reason=command.reason)
+    seq = audit.log_event(ctx, DecisionAudit.APPEALED, decision, facts, reason=command.reason)
     for case in list_own_challenges_and_appeals(ctx, decision):
         case.is_settled = True
     due_at = _compute_ruling_deadline(ctx, stage) if stage.min_supporters == 1 else None
@@ -222,7 +225,7 @@ def support_appeal(ctx: Context, command: SupportAppeal) -> Reply:
         for case in list_current_challenges_and_appeals(tx, decision)
         if case.state == AppealStatus.GATHERING_SUPPORT
     )
-    seq = audit.log_event(ctx, "decision.appeal_supported", decision)
+    seq = audit.log_event(ctx, DecisionAudit.APPEAL_SUPPORTED, decision)
     tx.add(
         AppealSupporter(
             case_id=appeal.id, group_id=appeal.group_id, participant_number=ctx.membership.participant_number
@@ -257,7 +260,7 @@ def decide_appeal(ctx: Context, command: DecideAppeal) -> Reply:
         "disposition": ruling.value,
         "appeal_until": audit_chain.format_timestamp(until) if until else "",
     }
-    seq = audit.log_event(ctx, "decision.appeal_decided", decision, facts, answer=command.text)
+    seq = audit.log_event(ctx, DecisionAudit.APPEAL_DECIDED, decision, facts, answer=command.text)
     confirmed = ruling is AppealRuling.CONFIRMED
     responder = memberships.get_participant(ctx.tx, ctx.group.id, ctx.membership.participant_number)
     appeal.record_response(AppealStatus(ruling), responder, seq)
@@ -357,7 +360,7 @@ def _restore_superseded(ctx: Context, changed: Decision) -> None:
         if not earlier or results.get_outcome(tx, get_decision_poll(tx, later)).is_adopted:
             continue
         for _, (first, *item_decisions) in groupby(earlier, lambda decision: decision.changed_seq):
-            seq = audit.log_event(ctx, "decision.restored", first, {"previous": later.short_id}, actor=None)
+            seq = audit.log_event(ctx, DecisionAudit.RESTORED, first, {"previous": later.short_id}, actor=None)
             for decision in (first, *item_decisions):
                 status = (
                     DecisionStatus.ANSWERED

@@ -35,6 +35,7 @@ from commands.polls.api.opening import group_rules
 from commands.polls.api.results import determination, is_adopting_designation
 from storage import audit
 from storage.account import delivery_log
+from storage.audit_kinds import DecisionAudit
 from storage.db import short_ids
 from storage.db.base import format_short_id
 from storage.db.normalize import normalize_name
@@ -91,7 +92,7 @@ def record_decision_or_request_determination(ctx: Context, event: PollEnded) -> 
         if adopted:
             facts["items"] = [item.item_number for item in adopted]
         entity = audit.AuditSubject(poll.group_id, f"D-{number}")
-        kind = "decision.adopted" if has_passed else "decision.rejected"
+        kind = DecisionAudit.ADOPTED if has_passed else DecisionAudit.REJECTED
         seq = audit.log_event(ctx, kind, entity, facts, actor=None)
         _add_decisions(ctx, (poll, *adopted), number, seq, is_adopted=has_passed)
 
@@ -129,7 +130,7 @@ def _determine_if_unopposed(ctx: Context, poll: Poll) -> bool:
     if challenge_until:
         facts["challenge_until"] = audit_chain.format_timestamp(challenge_until)
     seq = audit.log_event(
-        ctx, "decision.unopposed", audit.AuditSubject(poll.group_id, f"D-{number}"), facts, actor=None
+        ctx, DecisionAudit.UNOPPOSED, audit.AuditSubject(poll.group_id, f"D-{number}"), facts, actor=None
     )
     (row,) = _add_decisions(ctx, [poll], number, seq)
     row.outcome = designation
@@ -274,7 +275,7 @@ def determine_single_outcome(ctx: Context, command: DetermineOutcome) -> Reply:
     if challenge_until:
         facts["challenge_until"] = audit_chain.format_timestamp(challenge_until)
     entity = audit.AuditSubject(poll.group_id, format_short_id("D", number, poll.item_number))
-    seq = audit.log_event(ctx, "decision.determined", entity, facts, rationale=rationale)
+    seq = audit.log_event(ctx, DecisionAudit.DETERMINED, entity, facts, rationale=rationale)
     store_determination(ctx, [poll], number, seq, outcome, challenge_until, before)
     pending_outcomes.clear_pending(tx, poll.id)
     if poll.parent_id is None or before is not None:

@@ -33,6 +33,7 @@ from commands.polls.api import results
 from commands.polls.api.opening import group_rules
 from commands.polls.api.results import item_lists
 from storage import audit
+from storage.audit_kinds import DecisionAudit
 from storage.decisions import decisions
 from storage.engine import outbox
 from storage.objections import objections
@@ -77,7 +78,7 @@ def determine_item_outcomes(ctx: Context, command: DetermineOutcome) -> Reply:
     if until:
         facts["challenge_until"] = audit_chain.format_timestamp(until)
     entity = audit.AuditSubject(parent.group_id, f"D-{number}")
-    seq = audit.log_event(ctx, "decision.determined", entity, facts, rationale=command.rationale)
+    seq = audit.log_event(ctx, DecisionAudit.DETERMINED, entity, facts, rationale=command.rationale)
     for assignment in assignments:
         determination.store_determination(ctx, assignment.items, number, seq, assignment.outcome, until)
     determination.add_multipart_decision_if_complete(ctx, parent, seq, until, has_rationale=True)

@@ -27,6 +27,7 @@ from commands.governance.decisions.permissions import (
 from commands.polls.api import results
 from storage import audit
 from storage.account import delivery_log
+from storage.audit_kinds import DecisionAudit
 from storage.decisions import appeals, decisions
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
@@ -41,7 +42,7 @@ def add_minority_view(ctx: Context, command: AddMinorityView) -> Reply:
     decision = command.decision
     views = {view.author_number: view.text for view in appeals.list_minority_views(ctx.tx, decision.id)}
     require_change(views.get(ctx.membership.participant_number), command.text)
-    seq = audit.log_event(ctx, "decision.minority_view_added", decision, text=command.text)
+    seq = audit.log_event(ctx, DecisionAudit.MINORITY_VIEW_ADDED, decision, text=command.text)
     appeals.set_minority_view(ctx.tx, decision.id, decision.group_id, ctx.membership.participant_number, seq)
     decision.mark_changed(seq, ctx.now)
     return Reply.from_text(Text("Your minority view has been recorded: “{text}”", text=command.text))
@@ -61,7 +62,7 @@ def undo_delete_minority_view(ctx: Context, saved: DeletedMinorityView) -> Reply
     author = ctx.membership.participant_number
     if appeals.find_minority_view(ctx.tx, decision.id, author) is not None:
         raise undo_conflict_error()
-    seq = audit.log_event(ctx, "decision.minority_view_added", decision, {"restores": saved.text_seq})
+    seq = audit.log_event(ctx, DecisionAudit.MINORITY_VIEW_ADDED, decision, {"restores": saved.text_seq})
     appeals.set_minority_view(ctx.tx, decision.id, decision.group_id, author, saved.text_seq)
     decision.mark_changed(seq, ctx.now)
     return Reply.from_text(Text("Your minority view is visible again."))
@@ -81,7 +82,7 @@ def delete_minority_view(ctx: Context, command: DeleteMinorityView) -> Reply:
         raise CommandError(Text("You have no minority view on this decision. Only its author can delete one."))
     undo = make_undo_buttons(ctx, DeleteMinorityView, DeletedMinorityView(decision.key, view.seq))
     ctx.tx.delete(view)
-    seq = audit.log_event(ctx, "decision.minority_view_deleted", decision)
+    seq = audit.log_event(ctx, DecisionAudit.MINORITY_VIEW_DELETED, decision)
     decision.mark_changed(seq, ctx.now)
     subject = Text("Your minority view on “{question}”", question=decision.poll.question)
     return Reply(render_undoable_change(Text("Deleted:"), subject, buttons=undo))
@@ -95,7 +96,7 @@ def schedule_decision_review(ctx: Context, command: ScheduleDecisionReview) -> R
     if when <= ctx.now:
         raise invalid_argument_error("when", Text("That date is in the past. Choose a future date."))
     require_change(decision.review_at, when)
-    seq = audit.log_event(ctx, "decision.review_scheduled", decision, {"review": audit_chain.format_timestamp(when)})
+    seq = audit.log_event(ctx, DecisionAudit.REVIEW_SCHEDULED, decision, {"review": audit_chain.format_timestamp(when)})
     decision.mark_changed(seq, ctx.now)
     decision.review_at = when
     for membership in memberships.list_facilitators(ctx.tx, decision.group_id):
@@ -123,7 +124,7 @@ def supersede_decision(ctx: Context, command: SupersedeDecision) -> Reply:
                 decision=later.short_id,
             ),
         )
-    seq = audit.log_event(ctx, "decision.superseded", decision, {"by": later.short_id})
+    seq = audit.log_event(ctx, DecisionAudit.SUPERSEDED, decision, {"by": later.short_id})
     item_decisions = [
         affected for affected in decisions.list_for_poll_items(ctx.tx, decision.poll_id) if affected.is_in_force
     ]

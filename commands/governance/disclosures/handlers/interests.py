@@ -24,6 +24,7 @@ from commands.governance.disclosures.rules import ANSWER_CHOICES, Answer
 from commands.polls.commands import RecuseFromPoll
 from storage import audit, disclosures
 from storage.account import delivery_log
+from storage.audit_kinds import PolicyAudit
 from storage.charters import policies
 from storage.polls import alternates
 from storage.polls.polls import Poll
@@ -116,7 +117,7 @@ def _confirm_statement(ctx: Context) -> Reply:
     if row.requested_at is not None:
         row.requested_at = None
         subject = audit.AuditSubject(group_id, f"#{number}")
-        audit.log_event(ctx, "policy.statement_confirmed", subject, {"participant": number})
+        audit.log_event(ctx, PolicyAudit.STATEMENT_CONFIRMED, subject, {"participant": number})
         schedule_yearly_request(ctx, group_id, number)
     return Reply.from_text(Text("You have confirmed your statement of interest: “{statement}”", statement=row.text))
 

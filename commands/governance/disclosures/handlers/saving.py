@@ -11,12 +11,11 @@ from bot.models.disclosures import DisclosureQuestion
 from commands.context import Context
 from commands.governance.disclosures.rules import Answer
 from storage import audit
+from storage.audit_kinds import MemberAudit, PolicyAudit
 from storage.disclosures import Disclosure
 from storage.engine import outbox
 from storage.polls.polls import Poll
 
-_INTEREST_AUDIT_KIND: Final = "member.interest_declared"
-_ANSWER_AUDIT_KIND: Final = "policy.question_answered"
 _QUOTA: Final = DailyQuota(
     member_limit=30,
     new_member_limit=15,
@@ -24,7 +23,7 @@ _QUOTA: Final = DailyQuota(
     format_limit_reached=lambda count: Text(
         "You have reached the daily limit of {maximum} disclosures. Try again tomorrow.", maximum=count
     ),
-    audit_kinds=(_INTEREST_AUDIT_KIND, _ANSWER_AUDIT_KIND),
+    audit_kinds=(MemberAudit.INTEREST_DECLARED, PolicyAudit.QUESTION_ANSWERED),
 )
 
 
@@ -54,7 +53,7 @@ def save_answer(
         "participant": row.author_number,
         "question": row.prompt or question.value,
     }
-    kind = _INTEREST_AUDIT_KIND if question is DisclosureQuestion.INTEREST else _ANSWER_AUDIT_KIND
+    kind = MemberAudit.INTEREST_DECLARED if question is DisclosureQuestion.INTEREST else PolicyAudit.QUESTION_ANSWERED
     subject = poll or audit.AuditSubject(row.group_id, f"#{row.author_number}")
     row.seq = audit.log_event(
         ctx, kind, subject, facts, jurisdiction=row.jurisdiction, choice=row.choice or "", text=row.text

@@ -14,6 +14,7 @@ from commands.governance.objections import lookup
 from commands.governance.objections.models import DiscussionCommentPosted
 from storage import audit
 from storage.account import delivery_log, notifications
+from storage.audit_kinds import CommentAudit
 from storage.db import short_ids
 from storage.objections.objections import Objection, ObjectionKind, ObjectionStatus
 from storage.polls.polls import Poll
@@ -24,7 +25,7 @@ DISCUSSION_QUOTA = DailyQuota(
     member_limit=30,
     new_member_limit=10,
     facilitator_limit=100,
-    audit_kinds=("comment.posted", "comment.edited"),
+    audit_kinds=(CommentAudit.POSTED, CommentAudit.EDITED),
     format_limit_reached=lambda n: Plural(
         "You have reached the daily limit of {n} comment. Try again tomorrow.",
         "You have reached the daily limit of {n} comments. Try again tomorrow.",
@@ -56,7 +57,7 @@ def post_comment(ctx: Context, poll: Poll, text: str, thread: Sequence[Objection
         state=ObjectionStatus.POSTED,
         author_number=author,
         raised_at=ctx.now,
-        text_seq=audit.log_event(ctx, "comment.posted", subject, {"poll": poll.short_id}, text=text),
+        text_seq=audit.log_event(ctx, CommentAudit.POSTED, subject, {"poll": poll.short_id}, text=text),
         stakeholder=ctx.membership.stakeholder,
         parent_id=thread[0].id if thread else None,
     )
@@ -81,13 +82,13 @@ def edit_comment(ctx: Context, comment: Objection, text: str) -> None:
     """Replace the text of a comment, and mark it as edited."""
     require_change(comment.text, text)
     require_remaining_quota(ctx, DISCUSSION_QUOTA)
-    comment.text_seq = audit.log_event(ctx, "comment.edited", comment, text=text)
+    comment.text_seq = audit.log_event(ctx, CommentAudit.EDITED, comment, text=text)
     comment.edited_at = ctx.now
 
 
 def delete_comment(ctx: Context, comment: Objection) -> None:
     """Remove a comment from the discussion. Its replies stay."""
-    audit.log_event(ctx, "comment.deleted", comment)
+    audit.log_event(ctx, CommentAudit.DELETED, comment)
     comment.state = ObjectionStatus.WITHDRAWN
 
 
@@ -95,5 +96,5 @@ def restore_comment(ctx: Context, comment: Objection) -> None:
     """Restore a deleted comment, unless a facilitator has hidden it since."""
     if comment.state != ObjectionStatus.WITHDRAWN:
         raise undo_conflict_error()
-    audit.log_event(ctx, "comment.restored", comment)
+    audit.log_event(ctx, CommentAudit.RESTORED, comment)
     comment.state = ObjectionStatus.POSTED

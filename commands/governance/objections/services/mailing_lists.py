@@ -16,12 +16,12 @@ from commands.governance.objections.services import quotas
 from commands.polls.api.voting import MailingListCommentReceived, guests
 from storage import audit
 from storage.account import delivery_log
+from storage.audit_kinds import ObjectionAudit
 from storage.db import short_ids
 from storage.engine import outbox
 from storage.objections import objections
 from storage.objections.objections import Objection, ObjectionStatus
 
-EMAILED_COMMENT_AUDIT_KIND: Final = "objection.received_by_email"
 _MAX_PARAGRAPHS: Final = 20
 """Limit for appending to a comment, because every longer version stays in the audit log."""
 
@@ -42,7 +42,7 @@ def add_emailed_comment(ctx: Context, event: MailingListCommentReceived) -> None
     combined = f"{earlier.text}\n{text}" if earlier and earlier.state == ObjectionStatus.OPEN else ""
     facts = {"poll": poll.short_id, "kind": ObjectionKindChoice.COMMENT.value}
     if earlier and 0 < len(combined) <= MAX_OBJECTION_LENGTH and combined.count("\n") < _MAX_PARAGRAPHS:
-        seq = audit.log_event(ctx, EMAILED_COMMENT_AUDIT_KIND, earlier, facts, actor=participant, text=combined)
+        seq = audit.log_event(ctx, ObjectionAudit.RECEIVED_BY_EMAIL, earlier, facts, actor=participant, text=combined)
         earlier.reopen_with_text(seq)
     else:
         # The sender is unverified, so their role must not raise the quota.
@@ -52,7 +52,7 @@ def add_emailed_comment(ctx: Context, event: MailingListCommentReceived) -> None
         number = short_ids.allocate_number(tx, poll.group_id, "objection")
         seq = audit.log_event(
             ctx,
-            EMAILED_COMMENT_AUDIT_KIND,
+            ObjectionAudit.RECEIVED_BY_EMAIL,
             audit.AuditSubject(poll.group_id, f"O-{number}"),
             facts,
             actor=participant,
@@ -77,6 +77,6 @@ def add_emailed_comment(ctx: Context, event: MailingListCommentReceived) -> None
 
 def confirm_comment(ctx: Context, comment: Objection) -> None:
     """Record that an emailed comment is really its sender's."""
-    audit.log_event(ctx, "objection.confirmed", comment, actor=comment.author_number)
+    audit.log_event(ctx, ObjectionAudit.CONFIRMED, comment, actor=comment.author_number)
     comment.is_unconfirmed = False
     outbox.refresh_cards(ctx.tx, "poll card", comment.poll.key)

@@ -9,6 +9,7 @@ from commands.governance.objections.models import Hiding
 from commands.governance.objections.services import responding
 from commands.polls.api import voting
 from storage import audit
+from storage.audit_kinds import ObjectionAudit
 from storage.engine import outbox
 from storage.objections import comments, objections
 from storage.objections.objections import Objection, ObjectionKind, ObjectionStatus
@@ -19,7 +20,7 @@ def hide(ctx: Context, comment: Objection, reason: str) -> Hiding:
     """Hide a comment and all unanswered ones with the same text."""
     seq = moderation.record_hiding(
         ctx,
-        "objection.hidden",
+        ObjectionAudit.HIDDEN,
         comment,
         author_number=comment.author_number,
         title=comment.poll.question,
@@ -39,14 +40,14 @@ def unhide(ctx: Context, saved: Hiding) -> None:
     for objection_id, status in saved.old_statuses:
         tx.get_one(Objection, objection_id).restore_status(status)
     moderation.record_unhiding(
-        ctx, "objection.restored", comment, author_number=comment.author_number, hiding_seq=saved.seq
+        ctx, ObjectionAudit.RESTORED, comment, author_number=comment.author_number, hiding_seq=saved.seq
     )
     outbox.refresh_cards(tx, "poll card", comment.poll.key.partition(".")[0])
 
 
 def escalate(ctx: Context, comment: Objection) -> None:
     """Turn a comment into an objection and notify its author. The deadline of an open poll may be extended."""
-    audit.log_event(ctx, "objection.escalated", comment)
+    audit.log_event(ctx, ObjectionAudit.ESCALATED, comment)
     if comment.is_discussion:
         comment.parent = None
         comment.state = ObjectionStatus.OPEN

@@ -5,6 +5,7 @@ from __future__ import annotations
 from bot.framework.quotas import DailyQuota, get_quota_day_start, require_remaining_quota
 from bot.i18n import Plural, Text
 from commands.context import Context
+from storage.audit_kinds import ObjectionAudit
 from storage.members import memberships
 from storage.objections import comments, objections
 from storage.objections.objections import Objection
@@ -57,5 +58,5 @@ def require_comment_quota(ctx: Context, poll: Poll, author: int | None, earlier:
     # Rewording is limited too, because every version stays in the audit log.
     member = memberships.find_latest_by_number(ctx.tx, poll.group_id, earlier.author_number)
     assert member is not None, "even a guest has a membership"
-    edited, *_ = ctx.tx.count_recent_audit_entries(poll.group_id, member, ("objection.edited",), since, ctx.now)
+    edited, *_ = ctx.tx.count_recent_audit_entries(poll.group_id, member, (ObjectionAudit.EDITED,), since, ctx.now)
     require_remaining_quota(ctx, DAILY_COMMENT_QUOTA, used=edited)

@@ -29,6 +29,7 @@ from commands.polls.api.results import determination
 from commands.polls.api.voting import guests
 from storage import audit
 from storage.account import delivery_log, notifications
+from storage.audit_kinds import ObjectionAudit
 from storage.db import short_ids
 from storage.engine import outbox
 from storage.members import memberships
@@ -216,7 +217,7 @@ def publish(ctx: Context, poll: Poll, objection: Objection, submission: Submissi
     is_stored = objection in tx
     seq = audit.log_event(
         ctx,
-        "objection.edited" if is_stored else "objection.raised",
+        ObjectionAudit.EDITED if is_stored else ObjectionAudit.RAISED,
         objection,
         {"poll": poll.short_id, "kind": "comment" if objection.is_comment else "objection"},
         actor=objection.author_number,

@@ -20,6 +20,7 @@ from commands.polls.api import voting
 from commands.polls.api.voting import guests
 from storage import audit
 from storage.account import delivery_log
+from storage.audit_kinds import ObjectionAudit
 from storage.engine import outbox
 from storage.members import memberships
 from storage.objections import comments, objections
@@ -43,7 +44,7 @@ def respond(ctx: Context, objection: Objection, text: str, resolution: ResponseD
 
 def record_response(ctx: Context, objection: Objection, text: str, resolution: ResponseDisposition) -> None:
     """Log and store the caller's response. Still only the author can resolve the objection."""
-    seq = audit.log_event(ctx, "objection.responded", objection, {"resolution": resolution.value}, answer=text)
+    seq = audit.log_event(ctx, ObjectionAudit.RESPONDED, objection, {"resolution": resolution.value}, answer=text)
     objection.responder = memberships.get_participant(ctx.tx, ctx.group.id, ctx.membership.participant_number)
     objection.response_seq = seq
     objection.resolution = resolution
@@ -69,7 +70,7 @@ def respond_to_comments(ctx: Context, command: RespondToObjection) -> CommentsAn
     facts: dict[str, AuditValue] = {"resolution": command.resolution.value}
     if others:
         facts["others"] = [comment.short_id for comment in others]
-    seq = audit.log_event(ctx, "objection.responded", first, facts, answer=command.text)
+    seq = audit.log_event(ctx, ObjectionAudit.RESPONDED, first, facts, answer=command.text)
     status = ObjectionStatus.RESPONSE_WITHHELD if poll.publishes_responses_together else ObjectionStatus.ANSWERED
     answered = sum(
         comments.respond_to_identical_comments(tx, comment, status, command.resolution, responder, seq)
@@ -92,7 +93,7 @@ def respond_to_comments(ctx: Context, command: RespondToObjection) -> CommentsAn
 
 def maintain(ctx: Context, objection: Objection) -> ObjectionMaintained:
     """Reopen the caller's objection after a response, so that it needs another response."""
-    audit.log_event(ctx, "objection.maintained", objection, actor=objection.author_number)
+    audit.log_event(ctx, ObjectionAudit.MAINTAINED, objection, actor=objection.author_number)
     objection.state = ObjectionStatus.OPEN
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
     notify(ctx, objection.poll.proposer_number, actor=objection.author_number)
@@ -112,7 +113,7 @@ def add_support(ctx: Context, objection: Objection, *, may_replace_vote: bool) -
             raise confirmations.replace_vote_error()
         voting.remove_caller_vote(ctx, poll)
         poll = get_objected_poll_item(ctx, objection)
-    audit.log_event(ctx, "objection.supported", objection)
+    audit.log_event(ctx, ObjectionAudit.SUPPORTED, objection)
     objections.set_support(ctx.tx, objection, ctx.membership.participant_number)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
     return None if objection.is_comment else voting.format_objector_vote(poll)
@@ -122,7 +123,7 @@ def withdraw_support(ctx: Context, objection: Objection) -> None:
     """Withdraw the caller's support for an objection."""
     supporter = guests.find_caller_participant_number(ctx)
     assert supporter is not None, "a supporter has a participant number"
-    audit.log_event(ctx, "objection.support_withdrawn", objection, actor=supporter)
+    audit.log_event(ctx, ObjectionAudit.SUPPORT_WITHDRAWN, objection, actor=supporter)
     objections.set_support(ctx.tx, objection, supporter, is_withdrawn=True)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
 

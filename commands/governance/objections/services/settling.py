@@ -12,6 +12,7 @@ from commands.governance.objections.services import anonymous, responding
 from commands.polls.api import voting
 from storage import audit
 from storage.account import change_notices, delivery_log, notifications
+from storage.audit_kinds import ObjectionAudit
 from storage.engine import outbox
 from storage.members import memberships
 from storage.objections import objections
@@ -23,7 +24,7 @@ from storage.polls.states import PollStatus
 
 def resolve(ctx: Context, objection: Objection) -> Settlement:
     """End an objection because its author is satisfied, and notify whoever responded."""
-    audit.log_event(ctx, "objection.resolved", objection, actor=objection.author_number)
+    audit.log_event(ctx, ObjectionAudit.RESOLVED, objection, actor=objection.author_number)
     responding.notify(ctx, objection.responder_number, actor=objection.author_number)
     _notify_objectors(ctx, objection)
     return _settle(ctx, objection, ObjectionStatus.RESOLVED)
@@ -31,21 +32,21 @@ def resolve(ctx: Context, objection: Objection) -> Settlement:
 
 def withdraw(ctx: Context, objection: Objection) -> Settlement:
     """End an objection at its author's request."""
-    audit.log_event(ctx, "objection.withdrawn", objection, actor=objection.author_number)
+    audit.log_event(ctx, ObjectionAudit.WITHDRAWN, objection, actor=objection.author_number)
     _notify_objectors(ctx, objection)
     return _settle(ctx, objection, ObjectionStatus.WITHDRAWN)
 
 
 def void(ctx: Context, objection: Objection) -> None:
     """End an objection whose author was never entitled to join."""
-    audit.log_event(ctx, "objection.voided", objection)
+    audit.log_event(ctx, ObjectionAudit.VOIDED, objection)
     _notify_objectors(ctx, objection)
     _settle(ctx, objection, ObjectionStatus.WITHDRAWN)
 
 
 def overrule(ctx: Context, objection: Objection, reason: str) -> Settlement:
     """End an objection by the caller's ruling, and notify its author."""
-    seq = audit.log_event(ctx, "objection.overruled", objection, ruling=reason)
+    seq = audit.log_event(ctx, ObjectionAudit.OVERRULED, objection, ruling=reason)
     responding.notify_author(ctx, objection)
     objection.ruled_by = memberships.get_participant(ctx.tx, ctx.group.id, ctx.membership.participant_number)
     objection.ruling_seq = seq
@@ -81,7 +82,7 @@ def reinstate_own(ctx: Context, saved: Settlement) -> Objection:
         anonymous.require_no_anonymous_objection(ctx, poll, permissions.require_eligible_objector(ctx, poll))
         if voting.is_objection_a_vote(poll):
             voting.cast_objection_vote(ctx, poll, objection.text)
-    audit.log_event(ctx, "objection.restored", objection, actor=objection.author_number)
+    audit.log_event(ctx, ObjectionAudit.RESTORED, objection, actor=objection.author_number)
     _reinstate(ctx, objection, poll, saved.old_state)
     return objection
 
@@ -94,7 +95,7 @@ def reinstate_overruled(ctx: Context, saved: Settlement) -> Objection:
         voter = polls.find_voter(ctx.tx, poll.id, author)
         if voter is not None and voter.choice not in (None, "", "object"):
             raise undo_conflict_error()  # The author has since cast a different vote.
-    seq = audit.log_event(ctx, "objection.restored", objection, audit.make_affected_facts(ctx, [author]))
+    seq = audit.log_event(ctx, ObjectionAudit.RESTORED, objection, audit.make_affected_facts(ctx, [author]))
     _reinstate(ctx, objection, poll, saved.old_state)
     if not objection.is_anonymous:
         person_ids = notifications.list_person_ids_for_participants(ctx.tx, objection.group_id, [author])

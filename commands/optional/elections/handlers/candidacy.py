@@ -40,6 +40,7 @@ from commands.optional.elections.rules import (
 from commands.polls.api import opening
 from storage import audit
 from storage.account import delivery_log
+from storage.audit_kinds import ElectionAudit
 from storage.members import memberships
 from storage.offices import elections
 from storage.offices.elections import Candidate, CandidateStatus, Election
@@ -189,7 +190,7 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
     }
     if election.affiliation_limit:
         facts["per_organisation"] = election.affiliation_limit
-    audit.log_event(ctx, "election.nominations_opened", poll, facts)
+    audit.log_event(ctx, ElectionAudit.NOMINATIONS_OPENED, poll, facts)
     invited = set(memberships.list_active_person_ids(tx, group.id)) - {ctx.person.id}
     # Nobody is invited to stand for a lower role.
     officers = memberships.list_facilitators(tx, group.id)
@@ -240,7 +241,7 @@ def add_candidacy(ctx: Context, poll: Poll, statement: str) -> Reply:
     candidate.organization = organization
     candidate.term_number = term
     audit.log_event(
-        ctx, "election.candidate_added", poll, {"participant": member.participant_number}, statement=statement
+        ctx, ElectionAudit.CANDIDATE_ADDED, poll, {"participant": member.participant_number}, statement=statement
     )
     opening.refresh_poll_card(tx, poll)
     return views.render_candidacy_saved(poll, statement)
@@ -263,7 +264,7 @@ def withdraw_candidate(ctx: Context, named_poll: Poll, candidate: Candidate) -> 
     tx = ctx.tx
     poll = get_latest_election_poll(tx, named_poll.subject)
     candidate.status = CandidateStatus.WITHDRAWN
-    audit.log_event(ctx, "election.candidate_withdrawn", poll, {"participant": candidate.participant_number})
+    audit.log_event(ctx, ElectionAudit.CANDIDATE_WITHDRAWN, poll, {"participant": candidate.participant_number})
     opening.refresh_poll_card(tx, poll)
     return views.render_candidacy_withdrawn(
         poll, make_undo_buttons(ctx, WithdrawCandidacy, Withdrawal(poll_key=poll.key))
@@ -284,6 +285,6 @@ def undo_withdrawal(ctx: Context, saved: Withdrawal) -> Reply:
     opening.require_poll_open(poll, ctx.now)
     require_room_for_candidate_on_ballot(candidates, candidate)
     candidate.status = CandidateStatus.STANDING
-    audit.log_event(ctx, "election.candidate_added", poll, {"participant": candidate.participant_number})
+    audit.log_event(ctx, ElectionAudit.CANDIDATE_ADDED, poll, {"participant": candidate.participant_number})
     opening.refresh_poll_card(tx, poll)
     return Reply.from_text(Text("Your candidacy has been reinstated."))

@@ -23,6 +23,7 @@ from commands.optional.elections.handlers import candidacy, vacancies
 from commands.polls.commands import NominateCandidate
 from storage import audit
 from storage.account import change_notices, delivery_log, notifications
+from storage.audit_kinds import ElectionAudit
 from storage.members import memberships
 from storage.offices import elections
 from storage.offices.elections import CandidateStatus
@@ -98,7 +99,7 @@ def _nominate_other(ctx: Context, poll: Poll, person: PersonRef, reason: str) ->
     permissions.require_eligible_candidate(ctx, poll, election, member)
     permissions.require_nomination_quota(ctx)
     # The entry does not name the nominee, who is not listed anywhere unless they accept.
-    entry = audit.log_event(ctx, "election.nominated", poll, reason=reason)
+    entry = audit.log_event(ctx, ElectionAudit.NOMINATED, poll, reason=reason)
     candidate = nominee or elections.add_candidate(tx, election, member.participant_number, ctx.now)
     candidate.nomination_seq = entry
     delivery_log.schedule_notification_planning(tx, member.person_id, ctx.now)
@@ -123,7 +124,7 @@ def withdraw_candidacy(ctx: Context, command: WithdrawCandidacy) -> Reply:
     if not candidate.has_unanswered_nomination:
         return candidacy.withdraw_candidate(ctx, poll, candidate)
     candidate.status = CandidateStatus.DECLINED
-    seq = audit.log_event(ctx, "election.nomination_declined", poll)
+    seq = audit.log_event(ctx, ElectionAudit.NOMINATION_DECLINED, poll)
     # Whoever nominated them may want to look for somebody else.
     nomination_seq = candidate.nomination_seq
     assert nomination_seq is not None, "they have been nominated"

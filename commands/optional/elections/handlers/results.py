@@ -10,6 +10,7 @@ from datetime import datetime
 from bot.errors import CommandError
 from bot.framework.events import MembersChanged, PollEndReason
 from bot.i18n import Text
+from bot.models.audit_chain import AuditKind
 from bot.models.members import Role
 from bot.rendering.formatter import format_plain_text
 from commands.context import Context
@@ -25,6 +26,7 @@ from commands.optional.elections.handlers import candidacy
 from commands.optional.elections.rules import get_time_for_counting_free_seats
 from commands.polls.api import opening
 from storage import audit
+from storage.audit_kinds import ElectionAudit
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.offices import elections
@@ -218,7 +220,7 @@ def _seat_winners(ctx: Context, event: opening.BindingPollEnded, election: Elect
         for index in tied:
             by_option[index].rank = rank
     for rank, candidate in enumerate(winners, 1):
-        award_seat(ctx, poll, election, candidate, "election.seat_assigned")
+        award_seat(ctx, poll, election, candidate, ElectionAudit.SEAT_ASSIGNED)
         candidate.status = CandidateStatus.ELECTED
         candidate.rank = rank
         candidate.has_seat = True
@@ -229,7 +231,7 @@ def _seat_winners(ctx: Context, event: opening.BindingPollEnded, election: Elect
     ctx.emit_event(MembersChanged(tuple(candidate.participant_number for candidate in (*winners, *outgoing))))
 
 
-def award_seat(ctx: Context, poll: PollBase, election: Election, candidate: Candidate, kind: str) -> int | None:
+def award_seat(ctx: Context, poll: PollBase, election: Election, candidate: Candidate, kind: AuditKind) -> int | None:
     """Log a candidate's election, give them the seat's role unless theirs is higher, and notify them.
 
     Returns:
@@ -261,5 +263,5 @@ def _end_term(ctx: Context, poll: PollBase, election: Election, candidate: Candi
     if offices.end_term(ctx, member, election.role):
         candidate.has_term_ended = True
         facts = {"participant": member.participant_number, **Office.after_term(member).audit_facts}
-        audit.log_event(ctx, "election.term_ended", poll, facts, actor=None)
+        audit.log_event(ctx, ElectionAudit.TERM_ENDED, poll, facts, actor=None)
     elections.clear_held_seats(tx, member.group_id, member.participant_number)

@@ -26,6 +26,7 @@ from commands.optional.elections.lookup import list_winners_who_vacated_seat
 from commands.polls.api import opening
 from storage import audit
 from storage.account import delivery_log
+from storage.audit_kinds import ElectionAudit
 from storage.engine import outbox
 from storage.members import memberships
 from storage.members.memberships import Member
@@ -97,7 +98,7 @@ def update_seat_offers(ctx: Context, election: Election) -> None:
             candidate.offered_at = ctx.now
             poll = get_latest_election_poll(tx, election.key)
             audit.log_event(
-                ctx, "election.vacancy_offered", poll, {"participant": candidate.participant_number}, actor=None
+                ctx, ElectionAudit.VACANCY_OFFERED, poll, {"participant": candidate.participant_number}, actor=None
             )
             outbox.schedule_job(
                 tx,
@@ -132,7 +133,7 @@ def accept_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> Reply:
     if leaver is not None and leaver.ended_at is not None:
         offices.end_term(ctx, leaver, election.role)
     leavers[0].has_seat = False
-    if entry := results.award_seat(ctx, poll, election, candidate, "election.vacancy_filled"):
+    if entry := results.award_seat(ctx, poll, election, candidate, ElectionAudit.VACANCY_FILLED):
         offices.announce_change(ctx, entry)
     candidate.status = CandidateStatus.FILLED_VACANCY
     candidate.has_seat = True
@@ -143,7 +144,7 @@ def accept_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> Reply:
 def decline_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> Reply:
     """Decline a vacant seat, which is then offered to the next runner-up."""
     candidate.status = CandidateStatus.DECLINED
-    audit.log_event(ctx, "election.vacancy_declined", poll, {"participant": candidate.participant_number})
+    audit.log_event(ctx, ElectionAudit.VACANCY_DECLINED, poll, {"participant": candidate.participant_number})
     update_seat_offers(ctx, elections.get_by_key(ctx.tx, poll.subject))
     return Reply.from_text(Text("You have declined the vacant seat."))
 

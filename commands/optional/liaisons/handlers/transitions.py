@@ -32,6 +32,7 @@ from storage.engine.outbox import JobType
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.optional import liaisons, subgroups
+from storage.optional.audit_kinds import LiaisonAudit
 from storage.optional.liaisons import (
     LiaisonEvent,
     LiaisonEventKind,
@@ -45,7 +46,6 @@ OPEN_REQUEST_OFFER_CARD_KIND = "liaison offer"
 RESPONSE_CARD_KIND = "liaison respond"
 """The card that announces a response. Its subject is `<request key>/<event id>`."""
 FOLLOW_UP_JOB: Final = JobType[LiaisonSide]("liaison follow_up", "liaison")
-UNDONE_AUDIT_KIND = "liaison.undone"
 
 
 class LiaisonRequestChanges(TypedDict, total=False):
@@ -161,7 +161,7 @@ def apply_request_event(
             ctx,
             party,
             party.group_id if kind is LiaisonEventKind.LAPSED else group_id,
-            f"liaison.{kind}",
+            LiaisonAudit(f"liaison.{kind}"),
             facts,
         )
         is_bystander = request.state == LiaisonStatus.OFFERED and party.group_id != request.sender_group_id
@@ -178,7 +178,7 @@ def _log_for_party(
     ctx: Context,
     party: LiaisonSide,
     acting_group_id: int,
-    kind: str,
+    kind: LiaisonAudit,
     facts: Mapping[str, AuditValue],
 ) -> None:
     """Add an entry to one party's audit log. Only the acting group learns which member acted."""
@@ -311,7 +311,7 @@ def restore_undo_snapshot(ctx: Context, saved: UndoableEvent) -> LiaisonSide:
     earlier = saved.before.sides_by_group_id
     for party in liaisons.list_request_sides(tx, side.request_id):
         if party.last_visible_event_id in (None, saved.event_id):
-            _log_for_party(ctx, party, ctx.group.id, UNDONE_AUDIT_KIND, {})
+            _log_for_party(ctx, party, ctx.group.id, LiaisonAudit.UNDONE, {})
         if party.group_id in earlier:
             party.sqlmodel_update(earlier[party.group_id])
         else:

@@ -28,6 +28,7 @@ from commands.optional.meetings.rules.timing import ANNOUNCEMENT_LEAD_TIME, find
 from commands.optional.meetings.views import cards
 from storage import audit
 from storage.engine import outbox
+from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import agenda_items, meetings
 from storage.optional.meetings.agenda_items import AgendaItem
 from storage.optional.meetings.meetings import Meeting
@@ -225,7 +226,7 @@ def add_agenda_item(ctx: Context, command: AddAgendaItem) -> Reply:
     elif other_business is not None:
         position = other_business.position
         other_business.position = position + 1
-    seq = audit.log_event(ctx, "meeting.agenda_item_added", meeting, text=command.text)
+    seq = audit.log_event(ctx, MeetingAudit.AGENDA_ITEM_ADDED, meeting, text=command.text)
     tx.add(
         AgendaItem(
             group_id=meeting.group_id,

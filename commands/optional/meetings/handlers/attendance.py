@@ -24,13 +24,13 @@ from storage import audit
 from storage.account import delivery_log
 from storage.db.normalize import normalize_name
 from storage.members import memberships, people
+from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import meetings
 from storage.optional.meetings.meetings import Attendance, Meeting, MeetingStatus, RsvpResponse
 
 router = CommandRouter()
 
 
-ATTENDED_AUDIT_KIND: Final = "meeting.attended"
 DAILY_GUEST_ADDITION_QUOTA: Final = DailyQuota(
     member_limit=100,
     new_member_limit=10,
@@ -39,7 +39,7 @@ DAILY_GUEST_ADDITION_QUOTA: Final = DailyQuota(
         "You have reached the daily limit of {n} attendees that you can record. Ask a coordinator to record the rest.",
         n=n,
     ),
-    audit_kinds=(ATTENDED_AUDIT_KIND,),
+    audit_kinds=(MeetingAudit.ATTENDED,),
 )
 
 
@@ -112,7 +112,7 @@ def _mark_absent(ctx: Context, meeting: Meeting, participant: int, name: str) ->
     if needs_chair and not can_chair_meeting(ctx, meeting):
         raise permission_denied_error(Text("Only {name} or a facilitator can change their attendance.", name=name))
     meetings.set_attendance(ctx.tx, meeting, participant, before.rsvp, None, None if ctx.is_undo else caller)
-    kind = "meeting.attendee_removed" if needs_chair else "meeting.missed"
+    kind = MeetingAudit.ATTENDEE_REMOVED if needs_chair else MeetingAudit.MISSED
     audit.log_event(ctx, kind, meeting, member_facts={"participant": participant})
     return Reply(cards.render_marked_absent(name))
 
@@ -136,7 +136,7 @@ def mark_present(ctx: Context, meeting: Meeting, participant: int) -> bool:
     ):
         return is_present
     meetings.set_attendance(ctx.tx, meeting, participant, before.rsvp if before else None, ctx.now, caller)
-    audit.log_event(ctx, ATTENDED_AUDIT_KIND, meeting, member_facts={"participant": participant})
+    audit.log_event(ctx, MeetingAudit.ATTENDED, meeting, member_facts={"participant": participant})
     return True
 
 

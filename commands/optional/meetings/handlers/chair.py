@@ -20,6 +20,7 @@ from commands.optional.meetings.permissions import is_in_session, require_can_ch
 from commands.optional.meetings.views.cards import format_title_and_time
 from commands.polls.api import opening
 from storage import audit
+from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import meetings
 
 router = CommandRouter()
@@ -52,5 +53,5 @@ def confirm_meeting_with_empty_agenda(ctx: Context, command: ConfirmMeetingWithE
     if not meeting.is_confirmed:
         meeting.is_confirmed = True
         meetings.mark_changed(ctx.tx, meeting, ctx.now)
-        audit.log_event(ctx, "meeting.confirmed", meeting)
+        audit.log_event(ctx, MeetingAudit.CONFIRMED, meeting)
     return Reply((StatusLine(Text("Meeting confirmed:"), format_title_and_time(meeting, ctx.group.name)),))

@@ -16,19 +16,12 @@ from bot.i18n import LazyText
 from commands.context import Context
 from commands.optional.meetings.handlers import agenda, approval
 from commands.optional.meetings.lookup import find_facilitator_rotation_turn
-from commands.optional.meetings.models import (
-    ADJOURNED_AUDIT_KIND,
-    FLOOR_GIVEN_AUDIT_KIND,
-    ITEM_TAKEN_UP_AUDIT_KIND,
-    NOTE_ADDED_AUDIT_KIND,
-    NOTE_RESTORED_AUDIT_KIND,
-    NOTE_STRUCK_AUDIT_KIND,
-)
 from commands.optional.meetings.rules.speaking_order import list_delivered_speeches
 from commands.optional.meetings.views import minutes_text
 from commands.optional.meetings.views.minutes_text import MinuteEntry, MinutesView
 from storage import audit
 from storage.members import memberships, people
+from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import agenda_items, meetings, speakers
 from storage.optional.meetings.agenda_items import AgendaItem, MinuteNote
 from storage.optional.meetings.meetings import Attendance, Meeting, RsvpResponse
@@ -49,13 +42,14 @@ def compile_minutes(registry: Registry[UnitOfWork], tx: UnitOfWork, meeting: Mee
     acting_chairs = {
         entry.actor_number
         for entry in meeting_entries
-        if entry.kind in (ITEM_TAKEN_UP_AUDIT_KIND, FLOOR_GIVEN_AUDIT_KIND, ADJOURNED_AUDIT_KIND) and entry.actor_number
+        if entry.kind in (MeetingAudit.AGENDA_ITEM_STARTED, MeetingAudit.SPEAKER_CALLED, MeetingAudit.ADJOURNED)
+        and entry.actor_number
     }
     turn = find_facilitator_rotation_turn(tx, meeting)
     turn_holders = turn.holders if turn else ()
     chairs = acting_chairs or {assignee.participant for assignee in turn_holders}
     is_chaired = any(
-        entry.kind in (ITEM_TAKEN_UP_AUDIT_KIND, ADJOURNED_AUDIT_KIND) and entry.actor_number
+        entry.kind in (MeetingAudit.AGENDA_ITEM_STARTED, MeetingAudit.ADJOURNED) and entry.actor_number
         for entry in meeting_entries
     )
     # If nobody took up an item, the current one is unknown, so everything counts as any other business.
@@ -64,7 +58,7 @@ def compile_minutes(registry: Registry[UnitOfWork], tx: UnitOfWork, meeting: Mee
         (
             _parse_facts(entry.body).get("members")
             for entry in reversed(meeting_entries)
-            if entry.kind == ADJOURNED_AUDIT_KIND
+            if entry.kind == MeetingAudit.ADJOURNED
         ),
         None,
     )
@@ -74,7 +68,7 @@ def compile_minutes(registry: Registry[UnitOfWork], tx: UnitOfWork, meeting: Mee
         agenda_items=items,
         is_chaired=is_chaired,
         ended_at=meeting.ended_at
-        if any(entry.kind == ADJOURNED_AUDIT_KIND and entry.actor_number for entry in meeting_entries)
+        if any(entry.kind == MeetingAudit.ADJOURNED and entry.actor_number for entry in meeting_entries)
         else None,
         entries=[*_list_minute_lines(registry, tx, meeting, items, entries, first_position, present)],
         attendees=present,
@@ -148,9 +142,9 @@ def _list_minute_lines(
     speeches = iter(list_delivered_speeches(speakers.list_speeches(tx, meeting.id)))
     notes = {note.seq: (note, text) for note, text in _format_notes(tx, meeting)}
     for entry in entries:
-        if entry.kind == ITEM_TAKEN_UP_AUDIT_KIND and entry.subject == meeting.short_id:
+        if entry.kind == MeetingAudit.AGENDA_ITEM_STARTED and entry.subject == meeting.short_id:
             current_position = _parse_facts(entry.body)["topic"]
-        elif entry.kind == FLOOR_GIVEN_AUDIT_KIND and entry.subject == meeting.short_id:
+        elif entry.kind == MeetingAudit.SPEAKER_CALLED and entry.subject == meeting.short_id:
             if (speech := next(speeches, None)) and speech.is_point_of_order:
                 yield MinuteEntry(current_position, minutes_text.format_point_of_order(speech.speaker.name))
         elif entry.seq in notes:
@@ -191,7 +185,7 @@ def _format_notes(tx: UnitOfWork, meeting: Meeting) -> Iterator[tuple[MinuteNote
 
 def list_meeting_notes(tx: UnitOfWork, meeting: Meeting) -> list[MinuteNote]:
     """List a meeting's notes in order, including struck ones. Users refer to a note by its position."""
-    return agenda_items.list_minute_notes(tx, meeting.group_id, meeting.short_id, NOTE_ADDED_AUDIT_KIND)
+    return agenda_items.list_minute_notes(tx, meeting.group_id, meeting.short_id, MeetingAudit.NOTE_ADDED)
 
 
 def get_strike_entries_by_note_seq(tx: UnitOfWork, meeting: Meeting) -> dict[int, MinuteNote]:
@@ -204,7 +198,7 @@ def get_strike_entries_by_note_seq(tx: UnitOfWork, meeting: Meeting) -> dict[int
             _parse_facts(entry.audit_body)["note"]: entry
             for entry in agenda_items.list_minute_notes(tx, meeting.group_id, meeting.short_id, kind)
         }
-        for kind in (NOTE_STRUCK_AUDIT_KIND, NOTE_RESTORED_AUDIT_KIND)
+        for kind in (MeetingAudit.NOTE_REMOVED, MeetingAudit.NOTE_RESTORED)
     )
     return {seq: entry for seq, entry in struck.items() if seq not in restored or restored[seq].seq < entry.seq}
 

@@ -14,14 +14,10 @@ from commands.context import Context
 from commands.optional.meetings.commands import AddMinuteNote, StrikeMinuteNote
 from commands.optional.meetings.handlers.in_session import render_chair_controls
 from commands.optional.meetings.handlers.minutes import get_strike_entries_by_note_seq, list_meeting_notes
-from commands.optional.meetings.models import (
-    NOTE_ADDED_AUDIT_KIND,
-    NOTE_RESTORED_AUDIT_KIND,
-    NOTE_STRUCK_AUDIT_KIND,
-)
 from commands.optional.meetings.permissions import can_chair_meeting, is_in_session, require_can_add_note
 from commands.optional.meetings.views import minutes_text
 from storage import audit
+from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import agenda_items, meetings
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
 
@@ -54,7 +50,7 @@ def add_note(ctx: Context, command: AddMinuteNote) -> Reply:
         if command.replaces
         else ()
     )
-    audit.log_event(ctx, NOTE_ADDED_AUDIT_KIND, meeting, facts, text=command.text)
+    audit.log_event(ctx, MeetingAudit.NOTE_ADDED, meeting, facts, text=command.text)
     meetings.refresh_card(ctx.tx, meeting)
     controls = (
         render_chair_controls(ctx, meeting)
@@ -107,7 +103,7 @@ def strike_or_restore_note(ctx: Context, command: StrikeMinuteNote) -> Reply:
     authors = [target.author_number] if target.author_number else []
     audit.log_event(
         ctx,
-        NOTE_RESTORED_AUDIT_KIND if command.restore else NOTE_STRUCK_AUDIT_KIND,
+        MeetingAudit.NOTE_RESTORED if command.restore else MeetingAudit.NOTE_REMOVED,
         meeting,
         {"note": target.seq, **audit.make_affected_facts(ctx, authors)},
         text=command.reason,

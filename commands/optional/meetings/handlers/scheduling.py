@@ -75,6 +75,7 @@ from storage.db.short_ids import allocate_number
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
+from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import meetings
 from storage.optional.meetings.meetings import Meeting, MeetingSnapshot, MeetingStatus, RsvpResponse
 
@@ -223,7 +224,7 @@ def _add_meeting(
         changed_at=ctx.now,
     )
     ctx.tx.save(meeting)
-    audit.log_event(ctx, "meeting.scheduled", meeting, _make_audit_facts(meeting))
+    audit.log_event(ctx, MeetingAudit.SCHEDULED, meeting, _make_audit_facts(meeting))
     enqueue_platform_scheduled_event(ctx, meeting)
     return announce_meeting_if_due(ctx, meeting)
 
@@ -333,14 +334,14 @@ def undo_meeting_change(ctx: Context, saved: MeetingChange) -> Reply:
     if (
         next_meeting := meetings.find_by_key(tx, saved.next_meeting_key)
     ) and next_meeting.state == MeetingStatus.PLANNED:
-        audit.log_event(ctx, "meeting.cancelled", next_meeting)
+        audit.log_event(ctx, MeetingAudit.CANCELLED, next_meeting)
         next_meeting.state = MeetingStatus.CANCELLED
         next_meeting.is_agenda_posted = False
         meetings.mark_changed(tx, next_meeting, ctx.now)
         schedule_meeting_jobs(ctx, next_meeting)
     meeting.sqlmodel_update(original)
     meetings.mark_changed(tx, meeting, ctx.now)
-    seq = audit.log_event(ctx, "meeting.schedule_restored", meeting, _make_audit_facts(meeting))
+    seq = audit.log_event(ctx, MeetingAudit.SCHEDULE_RESTORED, meeting, _make_audit_facts(meeting))
     if saved.cleared_rsvps is not None:
         answered = (participant for participant, response in meetings.list_rsvps(tx, meeting.id) if response)
         notified = (
@@ -490,7 +491,7 @@ def _save_edit(ctx: Context, meeting: Meeting, after: MeetingSnapshot, reason: s
     notified_count = notify_schedule_change(ctx, meeting, after.starts_at) if is_moved else 0
     meeting.sqlmodel_update(dict(after))
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
-    audit.log_event(ctx, "meeting.edited", meeting, _make_audit_facts(meeting), reason=reason)
+    audit.log_event(ctx, MeetingAudit.EDITED, meeting, _make_audit_facts(meeting), reason=reason)
     announce_meeting_if_due(ctx, meeting)
     return notified_count
 
@@ -574,7 +575,7 @@ def _save_cancellation(ctx: Context, meeting: Meeting, reason: str = "") -> None
     meeting.state = MeetingStatus.CANCELLED
     meeting.resumes_after = None
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
-    audit.log_event(ctx, "meeting.cancelled", meeting, reason=reason)
+    audit.log_event(ctx, MeetingAudit.CANCELLED, meeting, reason=reason)
     schedule_meeting_jobs(ctx, meeting)
 
 

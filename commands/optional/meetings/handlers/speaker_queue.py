@@ -24,6 +24,7 @@ from commands.optional.meetings.permissions import is_in_session, require_in_ses
 from commands.optional.meetings.views import in_session
 from commands.optional.meetings.views.in_session import RunningMeetingView
 from storage import audit
+from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import meetings
 from storage.optional.meetings.meetings import Meeting
 from storage.optional.meetings.speakers import Speech
@@ -160,6 +161,6 @@ def give_floor(ctx: Context, command: GiveFloor) -> Reply:
         )
     mark_present(ctx, meeting, participant)
     mark_present(ctx, meeting, ctx.membership.participant_number)
-    audit.log_event(ctx, "meeting.speaker_called", meeting, member_facts={"participant": participant})
+    audit.log_event(ctx, MeetingAudit.SPEAKER_CALLED, meeting, member_facts={"participant": participant})
     _lock_in_next_speaker(ctx, meeting)
     return Reply(render_chair_controls(ctx, meeting))

@@ -28,6 +28,7 @@ from commands.polls.services.notices import list_proposer_ids
 from commands.polls.services.opening.recurring import find_next_round
 from storage import audit
 from storage.account import change_notices
+from storage.audit_kinds import PollAudit
 from storage.objections import objections
 from storage.polls import ballots, office_votes, participation, poll_items, poll_series, polls, secret_ballots
 from storage.polls.polls import Poll
@@ -101,7 +102,7 @@ def finalize_cancellation(ctx: Context, poll: Poll) -> None:
         log_poll_event(
             ctx,
             poll,
-            "poll.counted",
+            PollAudit.COUNTED,
             None,
             member_facts={"tally": result_facts.make_full_result_facts(result)},
         )
@@ -132,7 +133,7 @@ def reopen_poll(ctx: Context, poll: Poll) -> None:
         schedule_closing_jobs(ctx, poll, poll.closes_at)
     else:
         OPEN_POLL_JOB.schedule(tx, poll, max(poll.opens_at, ctx.now))
-    log_poll_event(ctx, poll, "poll.reopened", ctx.membership.participant_number, change=PollChangeKind.REOPENED)
+    log_poll_event(ctx, poll, PollAudit.REOPENED, ctx.membership.participant_number, change=PollChangeKind.REOPENED)
 
 
 def _require_no_votes(tx: UnitOfWork, poll: Poll) -> None:
@@ -172,9 +173,9 @@ def _get_voters_to_notify(ctx: Context, poll: Poll) -> set[int]:
     return voter_ids | mentioned_ids if poll.is_binding else voter_ids - mentioned_ids
 
 
-def _get_cancellation_kind(poll: Poll) -> str:
+def _get_cancellation_kind(poll: Poll) -> PollAudit:
     """Return the kind of audit entry that records the cancellation of a poll or item."""
-    return "poll.cancelled" if poll.parent_id is None else "poll.item_cancelled"
+    return PollAudit.CANCELLED if poll.parent_id is None else PollAudit.ITEM_CANCELLED
 
 
 # Items of a multipart poll
@@ -207,7 +208,7 @@ def _reopen_item(ctx: Context, item: Poll) -> None:
     row.state = parent.state
     row.ended_at = None
     row.result = None
-    log_poll_event(ctx, item, "poll.reopened", ctx.membership.participant_number, change=PollChangeKind.REOPENED)
+    log_poll_event(ctx, item, PollAudit.REOPENED, ctx.membership.participant_number, change=PollChangeKind.REOPENED)
     if parent.state == PollStatus.OPEN:
         _update_parent_versions(ctx, item.model_copy(update={"state": parent.state}), keeps_buttons=False)
         poll_items.mark_voters_unfinished(tx, parent.id, item.id)

@@ -24,6 +24,7 @@ from commands.polls.services.closing.items import stop_voting, tally_next_item_b
 from commands.polls.services.closing.tie_breaking import store_tie_if_any
 from commands.polls.services.closing_jobs import cancel_closing_jobs
 from commands.polls.services.opening.scheduled import finish_check_in_round
+from storage.audit_kinds import PollAudit
 from storage.groups import groups
 from storage.members import people
 from storage.objections import objections
@@ -139,11 +140,11 @@ def _log_count(ctx: Context, poll: Poll, count: _FinalCount, actor: int | None) 
             {"item": number, **result_facts.make_full_result_facts(result)}
             for number, result in poll_items.list_item_results(ctx.tx, poll.id)
         ]
-    log_poll_event(ctx, poll, "poll.closed", actor, facts, member_facts=member_facts)
+    log_poll_event(ctx, poll, PollAudit.CLOSED, actor, facts, member_facts=member_facts)
 
 
 def _close_open_call(ctx: Context, poll: Poll, actor: int | None) -> None:
-    log_poll_event(ctx, poll, "poll.closed", actor)
+    log_poll_event(ctx, poll, PollAudit.CLOSED, actor)
     if poll.purpose:  # An election follows, in which later members must not vote as founders.
         _end_forming(ctx.tx, poll)
     end_poll(ctx, poll, PollStatus.CLOSED, None, PollEndReason.COMMENTS_CLOSED)

@@ -9,6 +9,7 @@ from commands.polls.selectors.batches import get_item_batch_size
 from commands.polls.selectors.details import compute_result
 from commands.polls.services import multipart
 from commands.polls.services.audit_log import log_poll_event
+from storage.audit_kinds import PollAudit
 from storage.objections import objections
 from storage.objections.objections import PollObjections
 from storage.polls import poll_items, polls
@@ -23,7 +24,7 @@ def stop_voting(ctx: Context, parent: Poll) -> None:
     facts = {"from": format_timestamp(parent.closes_at), "closes": format_timestamp(ctx.now)}
     polls.get_poll_row(ctx.tx, parent.id).closes_at = ctx.now
     multipart.sync_items_with_parent(ctx.tx, parent.id)
-    log_poll_event(ctx, parent, "poll.closed_early", ctx.membership.participant_number, facts)
+    log_poll_event(ctx, parent, PollAudit.CLOSED_EARLY, ctx.membership.participant_number, facts)
     CLOSE_POLL_JOB.schedule(ctx.tx, parent, ctx.now)
 
 

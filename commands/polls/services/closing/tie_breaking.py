@@ -26,6 +26,7 @@ from commands.polls.selectors import result_facts
 from commands.polls.selectors.details import build_poll_details, iter_ballot_counts
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing import binding_polls
+from storage.audit_kinds import PollAudit
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
@@ -95,7 +96,7 @@ def _announce_sources(ctx: Context, poll: Poll, tie: PollTie, sources: tuple[str
     facts: dict[str, AuditValue] = {"pool": _list_pool_labels(poll, tie), "sources": list(sources)}
     if previous:
         facts["instead_of"] = list(previous)
-    log_poll_event(ctx, poll, "poll.draw_announced", ctx.membership.participant_number, facts)
+    log_poll_event(ctx, poll, PollAudit.DRAW_ANNOUNCED, ctx.membership.participant_number, facts)
     outbox.refresh_cards(tx, DRAW_MESSAGE_KIND, poll.key)
     if not tie.draw_sources:
         _post_draw_card(ctx, poll)
@@ -121,7 +122,7 @@ def _break_tie(ctx: Context, poll: Poll, tie: PollTie, numbers: tuple[str, ...],
         "outcome": result_facts.make_public_result_facts(result),
     }
     member_facts: dict[str, AuditValue] = {"result": result_facts.make_full_result_facts(result)}
-    log_poll_event(ctx, poll, ties.TIE_DRAWN_AUDIT_KIND, actor, facts, member_facts=member_facts)
+    log_poll_event(ctx, poll, PollAudit.DRAWN, actor, facts, member_facts=member_facts)
     tie.draw_values = numbers
     tie.drawn_order = drawn_order
     tie.ranking_counts = ()  # The rankings of a secret poll must not outlive the count.

@@ -20,6 +20,7 @@ from commands.polls.services.closing_jobs import schedule_closing_jobs
 from commands.polls.services.opening.time_options import match_time_options
 from commands.polls.views import labels
 from storage.account import change_notices, delivery_log, notifications
+from storage.audit_kinds import PollAudit
 from storage.engine import outbox
 from storage.groups import groups
 from storage.polls import polls
@@ -58,7 +59,7 @@ def undo_time_choice(ctx: Context, saved: ChosenTime) -> Poll:
     if poll is None or poll.state != PollStatus.CLOSED or poll.closes_at <= ctx.now:
         raise undo_conflict_error()
     require_can_manage(ctx, poll)
-    seq = log_poll_event(ctx, poll, "poll.time_withdrawn", ctx.membership.participant_number)
+    seq = log_poll_event(ctx, poll, PollAudit.TIME_WITHDRAWN, ctx.membership.participant_number)
     polls.update_poll(ctx.tx, poll.id, state=PollStatus.OPEN, ended_at=None, result=None, result_message_subject="")
     schedule_closing_jobs(ctx, poll, poll.closes_at)
     if saved.meeting_short_id:

@@ -24,6 +24,7 @@ from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing_jobs import cancel_closing_jobs, schedule_closing_jobs
 from commands.polls.services.opening.validation import MAX_POLL_DURATION
 from commands.polls.services.roll.eligibility import restore_votes_from_alternates
+from storage.audit_kinds import PollAudit
 from storage.polls import poll_changes, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
@@ -87,7 +88,7 @@ def postpone_deadline_for_objection(ctx: Context, poll: Poll) -> None:
         return
     until = ctx.now.replace(second=0, microsecond=0) + TIME_OPEN_AFTER_LATE_OBJECTION
     facts = move_deadline(ctx, poll, until)
-    log_poll_event(ctx, poll, "poll.postponed", None, facts, change=PollChangeKind.POSTPONED)
+    log_poll_event(ctx, poll, PollAudit.POSTPONED, None, facts, change=PollChangeKind.POSTPONED)
 
 
 def require_time_to_read_edit(tx: UnitOfWork, edited_at: datetime, poll: Poll) -> None:
@@ -143,7 +144,7 @@ def extend_deadline_for_edit(ctx: Context, item: Poll, edited_at: datetime, reas
     log_poll_event(
         ctx,
         parent,
-        "poll.extended",
+        PollAudit.EXTENDED,
         ctx.membership.participant_number,
         facts,
         reason=reason,

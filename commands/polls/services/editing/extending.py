@@ -21,6 +21,7 @@ from commands.polls.services.notices import notify_proposer
 from commands.polls.services.opening.validation import MAX_POLL_DURATION
 from storage import audit
 from storage.account import change_notices
+from storage.audit_kinds import PollAudit
 from storage.objections import objections
 from storage.polls import poll_changes, polls
 from storage.polls.polls import Poll
@@ -51,7 +52,7 @@ def extend_poll(ctx: Context, command: ExtendPoll) -> PollExtended:
     seq = log_poll_event(
         ctx,
         poll,
-        "poll.extended",
+        PollAudit.EXTENDED,
         ctx.membership.participant_number,
         facts,
         reason=command.reason,
@@ -82,7 +83,7 @@ def undo_extension(ctx: Context, saved: Extension) -> None:
         if item.ended_at is None and item.edited_at is not None:
             _restore_quorum(tx, item, closes_at)
     poll_changes.delete_change(tx, poll.id, saved.seq)
-    log_poll_event(ctx, poll, "poll.deadline_restored", ctx.membership.participant_number, facts)
+    log_poll_event(ctx, poll, PollAudit.DEADLINE_RESTORED, ctx.membership.participant_number, facts)
     change_notices.retract_change_notice(tx, poll.group_id, saved.seq, ctx.now)
 
 
@@ -93,7 +94,7 @@ def _require_undoable(ctx: Context, poll: Poll, items: Sequence[Poll], saved: Ex
         change.seq > saved.seq for part in (poll, *items) for change in poll_changes.list_changes(tx, part.id)
     ):
         raise undo_conflict_error()
-    recounted = audit.find_latest_of_kind(tx, poll.group_id, poll.short_id, "poll.recounted")
+    recounted = audit.find_latest_of_kind(tx, poll.group_id, poll.short_id, PollAudit.RECOUNTED)
     # After a recount, the remaining voters need time to reconsider.
     if recounted is not None and recounted.seq > saved.seq:
         raise undo_conflict_error()

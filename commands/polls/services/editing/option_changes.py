@@ -26,6 +26,7 @@ from commands.polls.services.opening.validation import check_poll_options, conve
 from commands.polls.services.vote_invalidation import compute_text_versions
 from commands.polls.views import confirmations, labels
 from storage.account import delivery_log
+from storage.audit_kinds import PollAudit
 from storage.polls import ballots, poll_changes, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
@@ -177,7 +178,7 @@ def _renumber_ballots(tx: UnitOfWork, poll: Poll, edited: Poll) -> None:
 def _log_change(ctx: Context, edited: Poll, edit: PollEdit, reason: str) -> int:
     actor = ctx.membership.participant_number
     facts: dict[str, AuditValue] = {"digest": edited.current_text_digest}
-    audit_kind = "poll.options_added" if edit.added_options else "poll.options_removed"
+    audit_kind = PollAudit.OPTIONS_ADDED if edit.added_options else PollAudit.OPTIONS_REMOVED
     # See `has_changed_options` for why the public does not get the options yet.
     seq = log_poll_event(
         ctx, edited, audit_kind, actor, facts, member_facts={"options": [*edited.options]}, reason=reason

@@ -12,6 +12,7 @@ from commands.polls.rules.options import list_matching_option_keys
 from commands.polls.selectors.added_options import AddedOption, list_hideable_options
 from commands.polls.views import edits
 from storage import audit
+from storage.audit_kinds import PollAudit
 from storage.polls import poll_changes, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
@@ -24,7 +25,7 @@ def hide_option(ctx: Context, command: HidePollOption) -> OptionHidden:
     facts = audit.make_affected_facts(ctx, [option.author_number])
     seq = moderation.record_hiding(
         ctx,
-        "poll.option_hidden",
+        PollAudit.OPTION_HIDDEN,
         poll,
         facts,
         author_number=option.author_number,
@@ -42,7 +43,7 @@ def undo_hide_option(ctx: Context, saved: HiddenOption) -> None:
         raise permission_denied_error(edits.OPTION_NOT_HIDEABLE_ERROR)
     poll = polls.get_by_key(ctx.tx, saved.poll_key)
     moderation.record_unhiding(
-        ctx, "poll.option_unhidden", poll, author_number=saved.author_number, hiding_seq=saved.seq
+        ctx, PollAudit.OPTION_UNHIDDEN, poll, author_number=saved.author_number, hiding_seq=saved.seq
     )
     poll_changes.delete_change(ctx.tx, poll.id, saved.seq)
 

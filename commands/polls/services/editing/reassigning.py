@@ -13,6 +13,7 @@ from commands.polls.commands import ReassignPoll
 from commands.polls.selectors.determination import find_neutrality_conflict
 from commands.polls.services.audit_log import log_poll_event
 from storage.account import change_notices, delivery_log, notifications
+from storage.audit_kinds import PollAudit
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.polls import interests
@@ -29,7 +30,7 @@ def reassign_poll(ctx: Context, command: ReassignPoll) -> PollReassigned:
     last = reassignments[-1] if reassignments else None
     if last and last.from_number == number and last.to_number == new_manager.participant_number:
         raise CommandError(Text("This poll has already been reassigned to {name}.", name=new_manager.name))
-    seq = log_poll_event(ctx, poll, "poll.reassigned", number, {"to": new_manager.participant_number})
+    seq = log_poll_event(ctx, poll, PollAudit.REASSIGNED, number, {"to": new_manager.participant_number})
     tx.add(
         PollReassignment(
             poll_id=poll.id,

@@ -22,6 +22,7 @@ from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.notices import notify_proposer
 from commands.polls.services.opening.validation import check_schedule
 from storage.account import change_notices
+from storage.audit_kinds import PollAudit
 from storage.polls import poll_items, polls
 from storage.polls.polls import Poll
 
@@ -61,7 +62,7 @@ def move_scheduled_poll(
     OPEN_POLL_JOB.cancel(ctx.tx, poll)
     OPEN_POLL_JOB.schedule(ctx.tx, poll, opens_at)
     facts = {"opens": format_timestamp(opens_at), "closes": format_timestamp(closes_at), **extra_facts}
-    return log_poll_event(ctx, poll, "poll.rescheduled", ctx.membership.participant_number, facts)
+    return log_poll_event(ctx, poll, PollAudit.RESCHEDULED, ctx.membership.participant_number, facts)
 
 
 def _require_valid_dates(ctx: Context, poll: Poll, opens_at: datetime, closes_at: datetime) -> None:

@@ -8,6 +8,7 @@ from commands.context import Context
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import keep_open_for
 from storage.account import delivery_log
+from storage.audit_kinds import PollAudit
 from storage.polls import ballots, participation, poll_items, secret_ballots
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, VoteVisibility
@@ -25,5 +26,5 @@ def restart_voting(ctx: Context, poll: Poll) -> None:
     poll_items.delete_item_ballots(tx, poll.id)
     if poll.visibility == VoteVisibility.SECRET:
         secret_ballots.restart_with_new_secret(tx, poll.id, ctx.generate_key())
-    log_poll_event(ctx, poll, "poll.restarted", None, facts, change=PollChangeKind.RENEWED)
+    log_poll_event(ctx, poll, PollAudit.RESTARTED, None, facts, change=PollChangeKind.RENEWED)
     delivery_log.schedule_bulk_notification_planning(tx, voters, ctx.now, repeat=poll.key)

@@ -10,6 +10,7 @@ from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import keep_open_for
 from commands.polls.services.voting.ballot_box import remove_vote
 from commands.polls.services.voting.proxies import void_proxy_votes
+from storage.audit_kinds import BallotAudit, PollAudit
 from storage.polls import alternates, poll_items, polls, voter_rolls
 from storage.polls.polls import Poll
 
@@ -30,7 +31,7 @@ def remove_voters(ctx: Context, poll: Poll, participants: tuple[int, ...]) -> No
         roll_entry = voter_rolls.find_by_number(tx, poll.id, participant)
         if voter is None or roll_entry is None:
             continue
-        remove_vote(ctx, poll, voter, "ballot.voided")
+        remove_vote(ctx, poll, voter, BallotAudit.VOIDED)
         void_proxy_votes(ctx, poll, participant)
         voter_rolls.remove_from_roll(tx, poll.id, voter.membership_id)
         poll_items.delete_voter_ballots_and_recusals(tx, poll.id, voter.membership_id)
@@ -44,4 +45,6 @@ def remove_voters(ctx: Context, poll: Poll, participants: tuple[int, ...]) -> No
         return
     polls.get_poll_row(tx, poll.id).roll_sizes = roll
     facts = keep_open_for(ctx, poll, MIN_TIME_OPEN_AFTER_VOTER_REMOVAL)
-    log_poll_event(ctx, poll, "poll.recounted", ctx.membership.participant_number, {"participants": removed, **facts})
+    log_poll_event(
+        ctx, poll, PollAudit.RECOUNTED, ctx.membership.participant_number, {"participants": removed, **facts}
+    )

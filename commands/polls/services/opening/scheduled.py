@@ -17,6 +17,7 @@ from commands.polls.services.opening.audit_facts import make_poll_audit_facts
 from commands.polls.services.roll.eligibility import count_independent_voters
 from commands.polls.views.closing import render_restart_offer
 from storage.account import change_notices, notifications
+from storage.audit_kinds import PollAudit
 from storage.charters.charters import PollCharter
 from storage.engine import outbox
 from storage.groups import groups
@@ -31,7 +32,7 @@ MAX_UNANSWERED_ROUNDS = 3
 def schedule_opening(ctx: Context, poll: Poll, charter: PollCharter, actor: int | None) -> None:
     """Schedule `jobs.open_scheduled_poll` for a stored poll, and log it. `actor` is None for a further round."""
     OPEN_POLL_JOB.schedule(ctx.tx, poll, poll.opens_at)
-    log_poll_event(ctx, poll, "poll.scheduled", actor, make_poll_audit_facts(ctx.tx, poll, charter))
+    log_poll_event(ctx, poll, PollAudit.SCHEDULED, actor, make_poll_audit_facts(ctx.tx, poll, charter))
 
 
 def find_obstacle_to_opening(
@@ -73,7 +74,7 @@ def finish_check_in_round(ctx: Context, poll: Poll, result: PollResult) -> None:
     if (scheduled := poll_series.find_scheduled_poll(tx, poll.id)) is None:
         return
     dropped = polls.get_by_key(tx, scheduled.key)
-    seq = _cancel_scheduled(ctx, dropped, "poll.series_stopped", PollChangeKind.UNANSWERED)
+    seq = _cancel_scheduled(ctx, dropped, PollAudit.SERIES_STOPPED, PollChangeKind.UNANSWERED)
     group_ctx = replace(ctx, group_or_none=people.get_group(tx, poll.group_id))
     proposer_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, [dropped.proposer_number])
     change_notices.add_change_notice(
@@ -85,7 +86,7 @@ def finish_check_in_round(ctx: Context, poll: Poll, result: PollResult) -> None:
     )
 
 
-def _cancel_scheduled(ctx: Context, poll: Poll, audit_kind: str, kind: PollChangeKind) -> int:
+def _cancel_scheduled(ctx: Context, poll: Poll, audit_kind: PollAudit, kind: PollChangeKind) -> int:
     """Cancel a scheduled poll, and return the sequence number of the audit entry."""
     row = polls.get_poll_row(ctx.tx, poll.id)
     row.state = PollStatus.CANCELLED
@@ -96,6 +97,6 @@ def _cancel_scheduled(ctx: Context, poll: Poll, audit_kind: str, kind: PollChang
 
 def cancel_unopenable_poll(ctx: Context, poll: Poll, kind: PollChangeKind) -> None:
     """Cancel a scheduled poll that cannot open, log the cause, and post a card that says why."""
-    _cancel_scheduled(ctx, poll, "poll.opening_failed", kind)
+    _cancel_scheduled(ctx, poll, PollAudit.OPENING_FAILED, kind)
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
         outbox.enqueue_card(ctx.tx, POLL_CARD_KIND, poll.key, channel, ctx.now)

@@ -22,6 +22,7 @@ from commands.polls.services.opening.scheduled import cancel_unopenable_poll, fi
 from commands.polls.services.opening.validation import MIN_POLL_DURATION, PollDraft
 from commands.polls.services.roll.eligibility import add_alternates, compute_current_roll_sizes
 from storage.account import delivery_log
+from storage.audit_kinds import PollAudit
 from storage.charters import charters
 from storage.charters.charters import PollCharter
 from storage.engine import outbox
@@ -97,7 +98,7 @@ def start_voting(
     _announce_opening(ctx, poll, plan)
 
     facts = make_poll_audit_facts(tx, opened, plan.charter)
-    log_poll_event(ctx, opened, "poll.opened", actor, facts, member_facts=make_voter_facts(tx, opened, alternates))
+    log_poll_event(ctx, opened, PollAudit.OPENED, actor, facts, member_facts=make_voter_facts(tx, opened, alternates))
     return opened
 
 

@@ -14,6 +14,7 @@ from bot.rendering.phrases import join_lines
 from commands.context import Context
 from commands.polls.selectors.details import list_open_votable_polls
 from commands.polls.services.audit_log import log_poll_event
+from storage.audit_kinds import PollAudit
 from storage.polls import polls, voter_rolls
 
 
@@ -47,5 +48,5 @@ def move_voter_to_stakeholder(ctx: Context, event: StakeholderChosen) -> LazyTex
         roll_entry.stakeholder = stakeholder
         polls.get_poll_row(tx, poll.id).roll_sizes = roll
         facts: dict[str, AuditValue] = {"participant": event.participant_number, "stakeholder": stakeholder}
-        log_poll_event(ctx, poll, "poll.stakeholder_changed", None, facts)
+        log_poll_event(ctx, poll, PollAudit.STAKEHOLDER_CHANGED, None, facts)
     return join_lines(*unchanged) if unchanged else None

@@ -14,6 +14,7 @@ from commands.polls.services.voting.ballot_box import remove_vote, update_object
 from commands.polls.services.voting.proxies import void_proxy_votes
 from commands.polls.views.labels import RECUSED_NOTICE
 from storage.account import delivery_log
+from storage.audit_kinds import BallotAudit, PollAudit
 from storage.polls import alternates, poll_items, polls, voter_rolls
 from storage.polls.polls import Poll, Voter
 from storage.polls.states import ExclusionReason
@@ -47,7 +48,7 @@ def recuse_from_poll(ctx: Context, poll: Poll, reason: str) -> VoterRecused:
     facts: dict[str, AuditValue] = {"participant": voter.participant_number, "roll": roll_facts}
     if alternate is not None:
         facts["alternate"] = alternate.participant_number
-    seq = log_poll_event(ctx, poll, "poll.recused", voter.participant_number, facts, reason=reason)
+    seq = log_poll_event(ctx, poll, PollAudit.RECUSED, voter.participant_number, facts, reason=reason)
 
     if poll.parent_id is None:
         alternates.exclude_voter(tx, poll.id, voter.membership_id, ExclusionReason.RECUSED, seq)
@@ -66,7 +67,7 @@ def _void_votes(ctx: Context, poll: Poll, voter: Voter) -> None:
     """Void the caller's objections to items, their own vote, and those that they cast by proxy."""
     for item in polls.list_poll_items(ctx.tx, poll.id, ctx.person.id):
         if item.voter is not None and item.voter.choice == OBJECT:
-            remove_vote(ctx, item, item.voter, "ballot.voided")
+            remove_vote(ctx, item, item.voter, BallotAudit.VOIDED)
             update_objection(ctx, item, item.voter, new_vote=None)
-    remove_vote(ctx, poll, voter, "ballot.voided")
+    remove_vote(ctx, poll, voter, BallotAudit.VOIDED)
     void_proxy_votes(ctx, poll, voter.participant_number)

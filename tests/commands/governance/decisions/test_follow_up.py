@@ -9,7 +9,7 @@ import pytest
 
 from bot.models.interactions import Form
 from storage import audit
-from storage.decisions.implementation import STATUS_UPDATE_AUDIT_KIND
+from storage.audit_kinds import DecisionAudit
 from tests.support.harness import World
 from tests.support.scenarios.adopted_report import RECOMMENDATIONS, UPDATES, adopt_report, run_query
 from tests.support.scenarios.consensus_group import GNSO, create_determined_decision
@@ -141,7 +141,7 @@ async def test_older_audit_entries_for_single_items_are_understood(world: World)
     async def record_status(subject: str, state: str) -> str:
         await world.app.store.write(
             lambda tx: audit.append_entry(
-                tx, 1, STATUS_UPDATE_AUDIT_KIND, world.now, actor=1, subject=subject, facts={"state": state}
+                tx, 1, DecisionAudit.PROGRESS_REPORTED, world.now, actor=1, subject=subject, facts={"state": state}
             )
         )
         return (await ben.send("/decision D-1")).text

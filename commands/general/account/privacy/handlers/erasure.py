@@ -25,6 +25,7 @@ from commands.general.account.privacy.permissions import require_can_erase_own_d
 from commands.offices import offices
 from storage import audit
 from storage.account import delegations
+from storage.audit_kinds import MemberAudit
 from storage.members import memberships, people
 from storage.members.memberships import Member
 from storage.services import erasure, merging, personal_data, retention
@@ -32,11 +33,6 @@ from storage.services.personal_data import Participation
 from storage.services.retention import RetentionCountdown
 
 router = CommandRouter()
-
-
-ERASED_AUDIT_KIND = "member.erased"
-MEMBER_LEFT_AUDIT_KIND = "member.left"
-ANONYMIZED_AUDIT_KIND = "member.anonymized"
 
 
 @router.command(precondition=require_can_erase_own_data)
@@ -84,7 +80,7 @@ def anonymize_member(ctx: Context, command: AnonymizeMember) -> Reply:
     audit.append_entry(
         tx,
         member.group_id,
-        ANONYMIZED_AUDIT_KIND,
+        MemberAudit.ANONYMIZED,
         ctx.now,
         actor=ctx.membership.participant_number,
         subject=f"#{member.participant_number}",
@@ -175,11 +171,11 @@ def _leave_group(
     if member is not None:
         group_ctx.emit_event(MemberDeactivated(participant))
         entry_number = audit.append_entry(
-            tx, group.id, MEMBER_LEFT_AUDIT_KIND, now, actor=actor, subject=f"#{participant}", facts=facts
+            tx, group.id, MemberAudit.LEFT, now, actor=actor, subject=f"#{participant}", facts=facts
         )
         offices.end_membership(group_ctx, member, entry_number)
         group_ctx.emit_event(MemberLeft(participant))
-    audit.append_entry(tx, group.id, ERASED_AUDIT_KIND, now, actor=actor, subject=f"#{participant}", facts=facts)
+    audit.append_entry(tx, group.id, MemberAudit.ERASED, now, actor=actor, subject=f"#{participant}", facts=facts)
 
 
 def erase_voter_data_after_poll(ctx: Context, event: PollEnded) -> None:

@@ -14,6 +14,7 @@ from bot.framework.member_events import (
     ProfileReported,
 )
 from bot.framework.router import CommandRouter
+from bot.models.audit_chain import AuditKind
 from bot.models.interactions import Reply, RequestSource
 from bot.models.member_sync import MemberStatus
 from bot.models.members import GroupStatus, Role, RoleSyncMode
@@ -30,6 +31,7 @@ from commands.general.members.sync.handlers.role_mappings import AutoJoinPolicy
 from commands.offices import offices
 from storage.account import delivery_log, linking
 from storage.audit import append_entry
+from storage.audit_kinds import SyncAudit
 from storage.groups import dead_letters
 from storage.members import memberships, people, sync_requests, sync_state
 from storage.members import role_mappings as mapping_storage
@@ -146,17 +148,17 @@ def _deactivate_member(ctx: Context, member: Member) -> None:
     memberships.get_membership_row(ctx.tx, member.id).deactivated_at = ctx.now
     END_LAPSED_MEMBERSHIP_JOB.schedule(ctx.tx, member, ctx.now + MAX_DEACTIVATION_PERIOD)
     ctx.emit_event(MemberDeactivated(member.participant_number))
-    _publish_change(ctx, "sync.member_deactivated", member)
+    _publish_change(ctx, SyncAudit.MEMBER_DEACTIVATED, member)
     delivery_log.schedule_coordinator_notification_planning(ctx.tx, ctx.group.id, ctx.now)
 
 
 def _reactivate_member(ctx: Context, member: Member) -> None:
     memberships.get_membership_row(ctx.tx, member.id).deactivated_at = None
     END_LAPSED_MEMBERSHIP_JOB.cancel(ctx.tx, member)
-    _publish_change(ctx, "sync.member_reactivated", member)
+    _publish_change(ctx, SyncAudit.MEMBER_REACTIVATED, member)
 
 
-def _publish_change(ctx: Context, kind: str, member: Member) -> None:
+def _publish_change(ctx: Context, kind: AuditKind, member: Member) -> None:
     """Log a change of activation and emit `MembersChanged`."""
     log_member_sync_audit_entry(ctx, kind, member)
     status = ctx.request.platform_info.member_status
@@ -168,7 +170,7 @@ def _publish_change(ctx: Context, kind: str, member: Member) -> None:
     )
 
 
-def log_member_sync_audit_entry(ctx: Context, kind: str, member: Member) -> int:
+def log_member_sync_audit_entry(ctx: Context, kind: AuditKind, member: Member) -> int:
     """Append an audit entry about a member, with no actor, and return its number."""
     facts = {"participant": member.participant_number}
     return append_entry(

@@ -32,7 +32,7 @@ from bot.framework.steps import (
     add_role_holders_in_batches,
 )
 from bot.i18n import LazyText, Plural, Text
-from bot.models.audit_chain import AuditValue
+from bot.models.audit_chain import AuditKind, AuditValue
 from bot.models.interactions import FieldType, Form, FormField, PlatformUserGroup, Reply
 from bot.models.member_sync import MemberStatus
 from bot.models.members import JoinMethod, Role, RoleSyncMode
@@ -43,6 +43,7 @@ from commands.general.members.sync.commands import ReplaceDeletedRole
 from commands.offices import offices
 from storage.account import erased_accounts
 from storage.audit import AuditSubject, append_entry, log_event
+from storage.audit_kinds import MemberAudit, SyncAudit
 from storage.db.normalize import normalize_name
 from storage.groups import groups
 from storage.members import memberships, people, role_mappings, sync_requests, sync_state
@@ -93,7 +94,7 @@ def add_role_mapping(ctx: Context, event: RoleMappingAdded) -> LazyText:
     tx.add(mapping)
     _update_sync_mode(ctx)
     facts = {"role": role.name, "stakeholder": event.stakeholder, "group_role": event.group_role.value}
-    _log_mapping_event(ctx, "sync.role_mapping_added", facts)
+    _log_mapping_event(ctx, SyncAudit.ROLE_MAPPING_ADDED, facts)
     add_role_holders(ctx, RoleHoldersListed(role))
     sync_requests.request_group_sync(tx, group.id, ctx.now + event.sync_delay)
     if event.group_role is not Role.MEMBER:
@@ -141,7 +142,7 @@ def remove_role_mapping(ctx: Context, event: RoleMappingRemoved) -> LazyText | N
     for member in memberships.list_dependent_on_platform_role(ctx.tx, ctx.group.id, mapping.platform_role_id):
         _end_dependent_membership(ctx, member)
     _update_sync_mode(ctx)
-    _log_mapping_event(ctx, "sync.role_mapping_removed", {"role": mapping.name})
+    _log_mapping_event(ctx, SyncAudit.ROLE_MAPPING_REMOVED, {"role": mapping.name})
     return Text("The platform role {role} is no longer linked to this group.", role=mapping.name)
 
 
@@ -170,7 +171,7 @@ def _end_dependent_membership(ctx: Context, member: Member) -> None:
     ctx.emit_event(MemberDeactivated(member.participant_number))
     subject = AuditSubject(member.group_id, f"#{member.participant_number}")
     offices.end_membership(
-        ctx, member, log_event(ctx, "member.removed", subject, {"participant": member.participant_number})
+        ctx, member, log_event(ctx, MemberAudit.REMOVED, subject, {"participant": member.participant_number})
     )
     ctx.emit_event(MemberLeft(member.participant_number))
 
@@ -236,7 +237,7 @@ def _get_or_add_stakeholder(tx: UnitOfWork, group_id: int, name: str) -> int:
     return match.id
 
 
-def _log_mapping_event(ctx: Context, kind: str, facts: dict[str, str]) -> None:
+def _log_mapping_event(ctx: Context, kind: AuditKind, facts: dict[str, str]) -> None:
     actor = ctx.membership_or_none.participant_number if ctx.membership_or_none else None
     append_entry(ctx.tx, ctx.group.id, kind, ctx.now, actor=actor, facts=dict(facts))
 
@@ -355,7 +356,7 @@ def _add_mapped_member(
     append_entry(
         tx,
         group.id,
-        "member.joined",
+        MemberAudit.JOINED,
         ctx.now,
         actor=number,
         subject=f"#{number}",
@@ -382,7 +383,7 @@ def _set_stakeholder(ctx: Context, member: Member, mapping: RoleMapping, platfor
     append_entry(
         ctx.tx,
         ctx.group.id,
-        "member.stakeholder_changed",
+        MemberAudit.STAKEHOLDER_CHANGED,
         ctx.now,
         actor=member.participant_number,
         subject=f"#{member.participant_number}",
@@ -460,5 +461,5 @@ def _replace_mapping(ctx: Context, old: RoleMapping, role: PlatformUserGroup, sy
     role_mappings.delete_mapping(ctx.tx, old.id)
     memberships.replace_platform_role(ctx.tx, ctx.group.id, old.platform_role_id, role.platform_role_id)
     texts = ctx.emit_event(RoleMappingAdded(role, old.stakeholder_name, old.role, sync_delay))
-    _log_mapping_event(ctx, "sync.role_mapping_removed", {"role": old.name})
+    _log_mapping_event(ctx, SyncAudit.ROLE_MAPPING_REMOVED, {"role": old.name})
     return Reply(tuple(map(Paragraph, texts)))

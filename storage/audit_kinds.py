@@ -1,0 +1,299 @@
+"""The kinds of audit entry of the core features. Their values are hashed into the log, so they never change.
+
+The feature that writes a kind describes it in `Feature.audit_kinds`.
+"""
+
+from bot.models.audit_chain import AuditKind
+
+
+class ActionItemAudit(AuditKind):
+    """Entries about action items."""
+
+    ADDED = "action.added"
+    EDITED = "action.edited"
+    ASSIGNED = "action.assigned"
+    TAKEN = "action.taken"
+    NOTE_ADDED = "action.note_added"
+    NOTE_EDITED = "action.note_edited"
+    NOTE_DELETED = "action.note_deleted"
+    NOTE_HIDDEN = "action.note_hidden"
+    NOTE_RESTORED = "action.note_restored"
+    DECLINED = "action.declined"
+    RESCHEDULED = "action.rescheduled"
+    COMPLETED = "action.completed"
+    CANCELLED = "action.cancelled"
+    REOPENED = "action.reopened"
+
+
+class BallotAudit(AuditKind):
+    """Entries about ballots."""
+
+    CAST = "ballot.cast"
+    ENTERED = "ballot.entered"
+    CAST_BY_PROXY = "ballot.cast_by_proxy"
+    WITHDRAWN = "ballot.withdrawn"
+    VOIDED = "ballot.voided"
+
+
+class CharterAudit(AuditKind):
+    """Entries about charters."""
+
+    ADOPTED = "charter.adopted"
+    PROPOSED = "charter.proposed"
+    REJECTED = "charter.rejected"
+
+
+class CommentAudit(AuditKind):
+    """Entries about comments."""
+
+    POSTED = "comment.posted"
+    EDITED = "comment.edited"
+    DELETED = "comment.deleted"
+    RESTORED = "comment.restored"
+
+
+class DecisionAudit(AuditKind):
+    """Entries about decisions."""
+
+    APPEAL_PERIOD_SUSPENDED = "decision.appeal_period_suspended"
+    APPEAL_PERIOD_RESUMED = "decision.appeal_period_resumed"
+    ADOPTED = "decision.adopted"
+    REJECTED = "decision.rejected"
+    DETERMINED = "decision.determined"
+    UNOPPOSED = "decision.unopposed"
+    CHALLENGED = "decision.challenged"
+    CHALLENGE_ANSWERED = "decision.challenge_answered"
+    RESPONSE_ACCEPTED = "decision.response_accepted"
+    APPEALED = "decision.appealed"
+    APPEAL_SUPPORTED = "decision.appeal_supported"
+    APPEAL_DECIDED = "decision.appeal_decided"
+    APPEAL_LAPSED = "decision.appeal_lapsed"
+    SUPERSEDED = "decision.superseded"
+    RESTORED = "decision.restored"
+    ACTION_ITEMS_KEPT = "decision.action_items_kept"
+    MINORITY_VIEW_DELETED = "decision.minority_view_deleted"
+    MINORITY_VIEW_ADDED = "decision.minority_view_added"
+    REVIEW_SCHEDULED = "decision.review_scheduled"
+    PROGRESS_REPORTED = "decision.progress_reported"
+
+
+class DigestAudit(AuditKind):
+    """Entries about digests."""
+
+    SCHEDULED = "digest.scheduled"
+
+
+class ElectionAudit(AuditKind):
+    """Entries about elections."""
+
+    NOMINATIONS_OPENED = "election.nominations_opened"
+    CANDIDATE_ADDED = "election.candidate_added"
+    CANDIDATE_WITHDRAWN = "election.candidate_withdrawn"
+    SEAT_ASSIGNED = "election.seat_assigned"
+    TERM_ENDED = "election.term_ended"
+    VACANCY_OFFERED = "election.vacancy_offered"
+    VACANCY_DECLINED = "election.vacancy_declined"
+    VACANCY_FILLED = "election.vacancy_filled"
+    OFFER_EXPIRED = "election.offer_expired"
+    NOMINATED = "election.nominated"
+    NOMINATION_DECLINED = "election.nomination_declined"
+
+
+class GroupAudit(AuditKind):
+    """Entries about groups."""
+
+    CREATED = "group.created"
+    SETTING_CHANGED = "group.setting_changed"
+    STAKEHOLDER_RENAMED = "group.stakeholder_renamed"
+    CHANNELS_CHANGED = "group.channels_changed"
+    CHANNEL_RELEASED = "group.channel_released"
+    MODULES_CHANGED = "group.modules_changed"
+    CLOSED = "group.closed"
+    EXPORTED = "group.exported"
+
+
+class LogAudit(AuditKind):
+    """Entries about the audit log itself."""
+
+    ROWS_CHANGED = "audit.rows_changed"
+    """It holds the changes to audited rows, if their transaction has no other entry for them."""
+    BACKUP_RESTORED = "audit.backup_restored"
+    """It says since when entries were lost."""
+
+
+class MemberAudit(AuditKind):
+    """Entries about members."""
+
+    ERASED = "member.erased"
+    ANONYMIZED = "member.anonymized"
+    INTEREST_DECLARED = "member.interest_declared"
+    JOINED = "member.joined"
+    ADDED = "member.added"
+    INVITATION_ACCEPTED = "member.invitation_accepted"
+    ACCOUNT_ASSIGNED = "member.account_assigned"
+    INVITED = "member.invited"
+    INVITATION_DECLINED = "member.invitation_declined"
+    APPROVED = "member.approved"
+    CHANGE_REQUESTED = "member.change_requested"
+    CHANGE_DECIDED = "member.change_decided"
+    STAKEHOLDER_CHANGED = "member.stakeholder_changed"
+    DETAILS_CHANGED = "member.details_changed"
+    ROLE_CHANGED = "member.role_changed"
+    APPOINTED = "member.appointed"
+    ABSENCE_CHANGED = "member.absence_changed"
+    REMOVED = "member.removed"
+    REINSTATED = "member.reinstated"
+    LEFT = "member.left"
+    LINK_ISSUED = "member.link_issued"
+    ALTERNATE_REQUESTED = "member.alternate_requested"
+    ALTERNATE_ACCEPTED = "member.alternate_accepted"
+    ALTERNATE_DECLINED = "member.alternate_declined"
+    ALTERNATE_ENDED = "member.alternate_ended"
+    TERM_EXPIRED = "member.term_expired"
+    TERM_RESTORED = "member.term_restored"
+
+
+class ObjectionAudit(AuditKind):
+    """Entries about objections."""
+
+    RAISED = "objection.raised"
+    EDITED = "objection.edited"
+    RECEIVED_BY_EMAIL = "objection.received_by_email"
+    CONFIRMED = "objection.confirmed"
+    SUPPORTED = "objection.supported"
+    SUPPORT_WITHDRAWN = "objection.support_withdrawn"
+    RESPONDED = "objection.responded"
+    HIDDEN = "objection.hidden"
+    RESOLVED = "objection.resolved"
+    MAINTAINED = "objection.maintained"
+    ESCALATED = "objection.escalated"
+    OVERRULED = "objection.overruled"
+    VOIDED = "objection.voided"
+    RESTORED = "objection.restored"
+    WITHDRAWN = "objection.withdrawn"
+
+
+class OfficeAudit(AuditKind):
+    """Entries about offices."""
+
+    APPOINTED = "office.appointed"
+    EXTENDED = "office.extended"
+    CHANGED = "office.changed"
+    REMOVED = "office.removed"
+    RESIGNED = "office.resigned"
+    CHANGED_BY_VOTE = "office.changed_by_vote"
+
+
+class PolicyAudit(AuditKind):
+    """Entries about participation policies and disclosures."""
+
+    CHANGED = "policy.changed"
+    QUESTION_ANSWERED = "policy.question_answered"
+    STATEMENT_CONFIRMED = "policy.statement_confirmed"
+
+
+class PollAudit(AuditKind):
+    """Entries about polls."""
+
+    SCHEDULED = "poll.scheduled"
+    OPENED = "poll.opened"
+    OPENING_FAILED = "poll.opening_failed"
+    SERIES_STOPPED = "poll.series_stopped"
+    RESCHEDULED = "poll.rescheduled"
+    EDITED = "poll.edited"
+    CORRECTED = "poll.corrected"
+    OPTIONS_ADDED = "poll.options_added"
+    OPTION_HIDDEN = "poll.option_hidden"
+    OPTION_UNHIDDEN = "poll.option_unhidden"
+    OPTIONS_REMOVED = "poll.options_removed"
+    POSTPONED = "poll.postponed"
+    DEADLINE_RESTORED = "poll.deadline_restored"
+    EXTENDED = "poll.extended"
+    RESTARTED = "poll.restarted"
+    REMINDER_SENT = "poll.reminder_sent"
+    VOTERS_ADMITTED = "poll.voters_admitted"
+    VOTERS_MERGED = "poll.voters_merged"
+    RECOUNTED = "poll.recounted"
+    RECUSED = "poll.recused"
+    STAKEHOLDER_CHANGED = "poll.stakeholder_changed"
+    VOTER_DEPARTED = "poll.voter_departed"
+    VOTER_RETURNED = "poll.voter_returned"
+    ALTERNATE_REVOKED = "poll.alternate_revoked"
+    REASSIGNED = "poll.reassigned"
+    CANCELLED = "poll.cancelled"
+    ITEM_CANCELLED = "poll.item_cancelled"
+    TIME_WITHDRAWN = "poll.time_withdrawn"
+    COUNTED = "poll.counted"
+    REOPENED = "poll.reopened"
+    CLOSED_EARLY = "poll.closed_early"
+    CLOSED = "poll.closed"
+    CANDIDATES_EXCLUDED = "poll.candidates_excluded"
+    EXECUTION_FAILED = "poll.execution_failed"
+    DRAW_ANNOUNCED = "poll.draw_announced"
+    DRAWN = "poll.drawn"
+    """A draw broke a tie."""
+    SIGNED = "poll.signed"
+    SIGNATURE_WITHDRAWN = "poll.signature_withdrawn"
+    SIGNATURE_VERIFIED = "poll.signature_verified"
+    SIGNATURE_UNVERIFIED = "poll.signature_unverified"
+    SIGNATURE_RESTORED = "poll.signature_restored"
+    SIGNATURE_REMOVED = "poll.signature_removed"
+
+
+class RecipientAudit(AuditKind):
+    """Entries about webhooks and mailing lists that were paused."""
+
+    RESUMED = "recipient.resumed"
+
+
+class ReminderAudit(AuditKind):
+    """Entries about reminders."""
+
+    ADDED = "reminder.added"
+    ADDRESSED = "reminder.addressed"
+    EDITED = "reminder.edited"
+    CANCELLED = "reminder.cancelled"
+
+
+class RotationAudit(AuditKind):
+    """Entries about rotations."""
+
+    CREATED = "rotation.created"
+    EDITED = "rotation.edited"
+    OPTED_OUT = "rotation.opted_out"
+    OPTED_IN = "rotation.opted_in"
+    ENDED = "rotation.ended"
+    RESUMED = "rotation.resumed"
+
+
+class SyncAudit(AuditKind):
+    """Entries about members' presence and roles on a chat platform."""
+
+    MEMBER_DEACTIVATED = "sync.member_deactivated"
+    MEMBER_REACTIVATED = "sync.member_reactivated"
+    ROLE_MAPPING_ADDED = "sync.role_mapping_added"
+    ROLE_MAPPING_REMOVED = "sync.role_mapping_removed"
+    MEMBERSHIP_EXPIRED = "sync.membership_expired"
+
+
+class TurnAudit(AuditKind):
+    """Entries about turns of a rotation."""
+
+    ASSIGNED = "turn.assigned"
+    ACCEPTED = "turn.accepted"
+    DECLINED = "turn.declined"
+    SWAP_DECLINED = "turn.swap_declined"
+    SWAPPED = "turn.swapped"
+    TAKEN_OVER = "turn.taken_over"
+    OVERRIDDEN = "turn.overridden"
+    STARTED = "turn.started"
+    ENDED = "turn.ended"
+    SKIPPED = "turn.skipped"
+
+
+class WebhookAudit(AuditKind):
+    """Entries about webhooks."""
+
+    ADDED = "webhook.added"
+    REMOVED = "webhook.removed"
+    TESTED = "webhook.tested"
