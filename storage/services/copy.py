@@ -14,6 +14,7 @@ import sqlalchemy as sa
 from sqlmodel import col, func, select
 
 from bot.frozen import frozen
+from storage.db.base import PydanticJson
 from storage.db.database import (
     INCOMPLETE_COPY_TABLE,
     Database,
@@ -23,6 +24,7 @@ from storage.db.database import (
 )
 from storage.db.errors import StorageError, StorageErrorKind, to_storage_error
 from storage.db.registry import metadata
+from storage.db.session import AUDITED_COLUMN_NAMES
 from storage.groups.tables import Group
 from storage.services import restore_check
 from storage.services.verification import require_verified_groups
@@ -142,7 +144,16 @@ def select_all_rows(source: sa.Connection) -> RowSelection:
             f"The source has tables that Convenor does not know: {', '.join(unknown)}."
             " Install the plugin that created them, or drop them.",
         )
-    return {table: select(table) for name, table in metadata.tables.items() if name in names}
+    tables = (table for name, table in metadata.tables.items() if name in names)
+    return {
+        table: sa.select(*(sa.type_coerce(column, _get_copy_type(column)) for column in table.c)) for table in tables
+    }
+
+
+def _get_copy_type(column: sa.Column[Any]) -> sa.types.TypeEngine[Any]:
+    """Return the type in which a column is copied. Audited JSON is not parsed, because the log hashes its bytes."""
+    is_audited = column.name in AUDITED_COLUMN_NAMES.get(column.table.name, ())
+    return sa.Text() if is_audited and isinstance(column.type, PydanticJson) else column.type
 
 
 def _mark_target(target: Database) -> None:
@@ -244,6 +255,7 @@ def _copy_table(
 ) -> Iterator[tuple[int, int]]:
     """Copy one table, and yield the numbers of rows that were read and written in each batch."""
     own_references = [key for key in table.foreign_keys if key.column.table is table]
+    insert = sa.insert(sa.table(table.name, *(sa.column(column.name, _get_copy_type(column)) for column in table.c)))
     postponed: list[sa.Update] = []
     # Key order also keeps the order in which secret ballots were cast out of the copy.
     ordered = query.order_by(*table.primary_key).execution_options(yield_per=COPY_BATCH_SIZE)
@@ -259,7 +271,7 @@ def _copy_table(
                         postponed.append(sa.update(table).where(key.column == own_id).values({key.parent: other_id}))
                         row[key.parent.name] = None
             if rows:
-                target.execute(sa.insert(table), rows)
+                target.execute(insert, rows)
             yield len(batch), len(rows)
     for update in postponed:
         target.execute(update)

@@ -24,7 +24,7 @@ from storage.services.copy import copy_database, copy_rows
 from storage.services.migrate import migrate_database
 from tests.storage import migration_fixtures
 from tests.support.database.postgres import DatabasePool
-from tests.support.database.verification import update_with_log
+from tests.support.database.verification import tamper_with_database, update_with_log
 from tests.support.harness import START, World
 from tests.support.processes.program import run_convenor
 from tests.support.scenarios.groups import create_group
@@ -170,3 +170,18 @@ def test_selected_rows_can_be_changed_on_the_way(filled: Database, tmp_path: Pat
         create_schema(target)
         assert copy_rows(source, target, selection, ignore_progress, lambda _, row: [{**row, "name": "Zoe"}]) == 1
         assert target.execute(sa.select(col(Person.id), col(Person.name))).all() == [(2, "Zoe")]
+
+
+@pytest.mark.sqlite
+async def test_audited_json_is_copied_byte_for_byte(world: World, tmp_path: Path) -> None:
+    """Another version of Convenor may have serialised the value differently."""
+    ana, *_ = await create_group(world)
+    await ana.send('/poll open "Adopt the draft?"')
+    tamper_with_database(world.url, "UPDATE poll SET options = '[ ]'")
+    with (
+        Database(world.url).read_snapshot() as source,
+        Database(f"sqlite:///{tmp_path}/copy.db").begin_schema_change() as target,
+    ):
+        create_schema(target)
+        copy_rows(source, target, copy.select_all_rows(source), ignore_progress)
+        assert target.scalar(sa.text("SELECT options FROM poll")) == "[ ]"
