@@ -82,7 +82,7 @@ def select_audience(tx: UnitOfWork, routes: Collection[MentionRoute]) -> Audienc
         mapping.platform_role_id
         for mapping in role_mappings.list_for_group(tx, ordered[0].group_id)
         if mapping.platform_role_id in held
-        and mapping.workspace == role_mappings.get_workspace_address(channel)
+        and mapping.workspace == channel.whole_workspace
         and mapping.is_mentionable
         and not mapping.is_deleted
     )[:MAX_MENTIONS]

@@ -8,7 +8,7 @@ from sqlmodel import Field, Relationship, col, func, select
 
 from bot.addresses import ChannelRef
 from bot.models.members import Role
-from storage.db.base import Model, RetainedText, datetime_column, enum_column
+from storage.db.base import Model, RetainedText, address_column, datetime_column, enum_column
 from storage.db.session import Session
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
@@ -27,7 +27,7 @@ class RoleMapping(Model, table=True):
 
     id: int = Field(default=None, primary_key=True)
     group_id: int = Field(foreign_key="group.id")
-    workspace: RetainedText = Field(index=True)
+    workspace: ChannelRef = address_column(ChannelRef, index=True)
     platform_role_id: RetainedText = Field(index=True)
     name: RetainedText
     """As it is mentioned: "@delegates"."""
@@ -81,7 +81,7 @@ def list_for_group(session: Session, group_id: int) -> list[RoleMapping]:
     return list(session.read_all(_OF_GROUP, group_id=group_id))
 
 
-def list_for_all_groups_in_workspace(session: Session, workspace: str) -> list[RoleMapping]:
+def list_for_all_groups_in_workspace(session: Session, workspace: ChannelRef) -> list[RoleMapping]:
     """List the mappings of all groups in a workspace."""
     query = _MAPPINGS.where(RoleMapping.workspace == workspace)
     return list(session.exec(query.order_by(col(RoleMapping.group_id), col(RoleMapping.id))))
@@ -113,16 +113,9 @@ def list_voting_role_names(session: Session, group_id: int) -> list[str]:
     return list(session.exec(query.order_by(col(RoleMapping.id))))
 
 
-def get_workspace_address(channel: ChannelRef) -> str:
-    """Return the address of a channel's workspace."""
-    return str(ChannelRef(channel.platform, channel.workspace, ""))
-
-
 def list_for_group_in_workspace(session: Session, group_id: int, channel: ChannelRef) -> list[RoleMapping]:
     """List a group's mappings in the workspace of a channel."""
-    return [
-        mapping for mapping in list_for_group(session, group_id) if mapping.workspace == get_workspace_address(channel)
-    ]
+    return [mapping for mapping in list_for_group(session, group_id) if mapping.workspace == channel.whole_workspace]
 
 
 def list_deleted_roles(session: Session, group_id: int) -> list[DeletedPlatformRole]:

@@ -32,7 +32,7 @@ class AccountPresence(NamedTuple):
     """An account, with the channels and workspaces that it has left."""
 
     account: AccountRef
-    left_channels: tuple[str, ...]
+    left_channels: tuple[ChannelRef, ...]
 
     def has_left(self, channel: ChannelRef) -> bool:
         """Return whether the account has left a channel or its workspace."""
@@ -43,11 +43,9 @@ class AccountPresence(NamedTuple):
         return self.account.platform == channel.platform and self.account.workspace in ("", channel.workspace)
 
 
-def _is_in(channel: ChannelRef, container: str) -> bool:
+def _is_in(channel: ChannelRef, container: ChannelRef) -> bool:
     """Return whether `container` is the channel or contains it. `discord:/` is all of Discord."""
-    address = str(channel)
-    prefix = container.replace(":/", ":")
-    return address == container or (container.endswith("/") and address.startswith(prefix))
+    return container in (channel, channel.whole_workspace, channel.whole_workspace.without_workspace)
 
 
 def _list_accounts(session: Session, person_id: int) -> list[Account]:
@@ -57,12 +55,10 @@ def _list_accounts(session: Session, person_id: int) -> list[Account]:
 def set_channel_presence(session: Session, account: AccountRef, channel: ChannelRef, *, is_present: bool) -> None:
     """Record that an account is in a channel, or has left it. A reference without a channel means the workspace."""
     row = session.exec(select(Account).where(Account.ref == account)).first()
-    if row is None or (not is_present and str(channel) in row.left_channels):
+    if row is None or (not is_present and channel in row.left_channels):
         return
     left = row.left_channels
-    updated = (
-        tuple(address for address in left if not _is_in(channel, address)) if is_present else (*left, str(channel))
-    )
+    updated = tuple(address for address in left if not _is_in(channel, address)) if is_present else (*left, channel)
     if updated != left:  # Any assignment would count as a write.
         row.left_channels = updated
 

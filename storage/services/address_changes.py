@@ -20,7 +20,6 @@ from storage.db.base import get_column
 from storage.engine.outbox import OutboxEntry
 from storage.groups.tables import Account, GroupChannel, Membership, address_prefix_condition
 from storage.integrations.tokens import ApiToken
-from storage.members import people
 from storage.members.role_mappings import RoleMapping
 from storage.reminders import Reminder
 from storage.rotation.rotations import Rotation
@@ -81,14 +80,10 @@ def move_channel(session: Session, old: ChannelRef, new: ChannelRef) -> None:
 
     The address is also replaced in the left channels of the group's deactivated members.
     """
-    old_address = str(old)
-    new_address = str(new)
     for column in _CHANNEL_COLUMNS:
-        session.exec(_replace_address(column, old_address, new_address))
+        session.exec(_replace_address(column, str(old), str(new)))
     session.exec(
-        sa.update(GroupChannel)
-        .where(col(GroupChannel.address) == new)
-        .values(shared_address=people.get_shared_channel_address(new))
+        sa.update(GroupChannel).where(col(GroupChannel.address) == new).values(shared_address=new.without_workspace)
     )
 
     # Members who had left the old channel have left the new one.
@@ -99,8 +94,8 @@ def move_channel(session: Session, old: ChannelRef, new: ChannelRef) -> None:
     )
     accounts = select(Account.id, Account.left_channels).where(col(Account.person_id).in_(departed))
     for account_id, channels in session.exec(accounts.with_for_update()).all():
-        if old_address in channels:
-            moved = tuple(new_address if channel == old_address else channel for channel in channels)
+        if old in channels:
+            moved = tuple(new if channel == old else channel for channel in channels)
             session.exec(sa.update(Account).where(col(Account.id) == account_id).values(left_channels=moved))
 
 

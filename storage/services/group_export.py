@@ -317,7 +317,7 @@ class _GroupRows:
         self._keys = set[str]().union(*(self._read_column(name, "key") for name in keyed))
         self._ids = {name: self._read_column(name, "id") for name in ("group", "membership", "person")}
         self._accounts = self._read_column("account", "ref")
-        self._channels = self._read_column("channel", "address")
+        self._channels = set(map(ChannelRef.parse, self._read_column("channel", "address")))
         self._role_ids = self._read_column("role_mapping", "platform_role_id")
         self._notified_keys = self._read_column("notification", "entity_key")
         self._exported_jobs = set[tuple[object, ...]]()
@@ -393,17 +393,15 @@ class _GroupRows:
             case _:
                 yield row
 
-    def _is_own_channel_or_workspace(self, address: str) -> bool:
-        if address.endswith("/"):
-            return any(channel.startswith(address) for channel in self._channels)
-        return address in self._channels
+    def _is_own_channel_or_workspace(self, address: ChannelRef) -> bool:
+        return any(address in (channel, channel.whole_workspace) for channel in self._channels)
 
     def _is_own_secret(self, row: Mapping[str, Any]) -> bool:
         owners = {EMAIL_ADDRESS_NAMESPACE: self._accounts, COMMAND_SECRETS_NAMESPACE: self._keys}
         return row["key"] in owners.get(row["namespace"], ())
 
     def _is_own_message(self, channel: ChannelRef, subject_id: str) -> bool:
-        if str(channel.without_thread) in self._channels:
+        if channel.without_thread in self._channels:
             return subject_id in self._keys or subject_id in self._ids["group"]
         is_to_participant = channel.is_private and str(channel.recipient_account) in self._accounts
         return subject_id in self._keys and (

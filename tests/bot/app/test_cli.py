@@ -338,7 +338,8 @@ def test_check_reports_foreign_key_violations(tmp_path: Path) -> None:
     make_database(tmp_path / "convenor.db")
     with closing(sqlite3.connect(tmp_path / "convenor.db")) as connection:
         connection.executescript(
-            "INSERT INTO channel (address, name, group_id, added_at) VALUES ('x', '', 9, '2026-12-01')"
+            "INSERT INTO channel (address, shared_address, is_sync_unfinished, name, group_id, added_at)"
+            " VALUES ('x:/y', 'x:/y', false, '', 9, '2026-12-01')"
         )
     result = run_convenor("check", folder=tmp_path)
     assert "error  integrity: 1 rows refer to missing rows" in result.stdout

@@ -42,7 +42,6 @@ from storage.db.normalize import make_confusable_skeleton, normalize_name
 from storage.digests import pinned_card
 from storage.engine import outbox
 from storage.groups import groups
-from storage.members import role_mappings
 from storage.offices.seat_limits import SeatLimit, list_seat_limits, replace_seat_limits
 
 router = CommandRouter()
@@ -64,7 +63,7 @@ def validate_group_name(ctx: Context, name: str, group_id: int | None = None) ->
         return [FieldError("name", Text("The name must contain letters or numbers."))]
     if make_confusable_skeleton(name) == "convenor":
         return [FieldError("name", Text("This name could be confused with Convenor itself. Choose a different name."))]
-    same_name = groups.list_by_name_in_workspace(ctx.tx, role_mappings.get_workspace_address(origin), normalized)
+    same_name = groups.list_by_name_in_workspace(ctx.tx, origin.whole_workspace, normalized)
     if any(group.id != group_id for group in same_name):
         message = Text("A group called “{name}” already exists here. Choose a different name.", name=name)
         return [FieldError("name", message)]

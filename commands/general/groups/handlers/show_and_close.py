@@ -26,7 +26,7 @@ from storage.audit_kinds import GroupAudit
 from storage.charters import charters
 from storage.engine import outbox
 from storage.groups import groups
-from storage.members import memberships, role_mappings
+from storage.members import memberships
 from storage.polls import voter_rolls
 from storage.services import activity
 
@@ -74,9 +74,7 @@ def show_group_list(ctx: Context, command: ListGroups) -> Reply:
     offset = (command.page - 1) * PAGE_SIZE
     next_page = ButtonRow((button_for(Text("Next page"), partial(ListGroups, page=command.page + 1)),))
     own_groups = groups.list_joined_groups(tx, ctx.person.id) if ctx.person.id is not None else []
-    public_groups = groups.list_public_in_workspace(
-        tx, role_mappings.get_workspace_address(origin), PAGE_SIZE + 1, offset
-    )
+    public_groups = groups.list_public_in_workspace(tx, origin.whole_workspace, PAGE_SIZE + 1, offset)
     own_ids = {group.group_id for group in own_groups}
     blocks = views.render_group_list(
         own_groups, [group for group in public_groups[:PAGE_SIZE] if group.id not in own_ids]

@@ -56,11 +56,7 @@ def sync_member_status(ctx: Context, command: SyncMemberStatus) -> Reply:
         return Reply(())
     tx = ctx.tx
     channel = ctx.request.channel
-    mappings = (
-        mapping_storage.list_for_all_groups_in_workspace(tx, mapping_storage.get_workspace_address(channel))
-        if status.role_ids
-        else []
-    )
+    mappings = mapping_storage.list_for_all_groups_in_workspace(tx, channel.whole_workspace) if status.role_ids else []
     for group_id in sorted({mapping.group_id for mapping in mappings if mapping.platform_role_id in status.role_ids}):
         people.lock_group(tx, group_id)
         group_ctx = make_context_for_group(ctx, group_id)
@@ -201,7 +197,7 @@ def mark_roles_deleted(ctx: Context, command: MarkRolesDeleted) -> Reply:
     """
     tx = ctx.tx
     channel = ctx.request.channel
-    for mapping in mapping_storage.list_for_all_groups_in_workspace(tx, mapping_storage.get_workspace_address(channel)):
+    for mapping in mapping_storage.list_for_all_groups_in_workspace(tx, channel.whole_workspace):
         if mapping.platform_role_id not in command.roles or mapping.is_deleted:
             continue
         people.lock_group(tx, mapping.group_id)

@@ -83,7 +83,7 @@ def add_role_mapping(ctx: Context, event: RoleMappingAdded) -> LazyText:
         role_mappings.delete_mapping(tx, previous.id)
     mapping = RoleMapping(
         group_id=group.id,
-        workspace=role_mappings.get_workspace_address(ctx.request.channel),
+        workspace=ctx.request.channel.whole_workspace,
         platform_role_id=role.platform_role_id,
         name=role.name,
         stakeholder_id=stakeholder_id,
@@ -267,7 +267,7 @@ def apply_platform_roles(ctx: Context, status: MemberStatus, name: str, auto_joi
     reported = [
         mapping
         for mapping in mappings
-        if mapping.workspace == role_mappings.get_workspace_address(ctx.request.channel) and not mapping.is_deleted
+        if mapping.workspace == ctx.request.channel.whole_workspace and not mapping.is_deleted
     ]
     held, lost = (
         {mapping.platform_role_id for mapping in reported if status.has_role(mapping.platform_role_id) is is_held}
