@@ -88,6 +88,8 @@ class Param:
     """The field of the declaration, which may end in an underscore."""
     type: ParamType
     required: bool
+    value_type: object = None
+    """The Python type of its field, or None for a parameter that the engine adds."""
 
     @cached_property
     def syntax(self) -> ValueSyntax:
@@ -303,11 +305,12 @@ def _make_signature(command: type[Command]) -> CommandSignature:
     hints = get_type_hints(annotated, vars(sys.modules[command.__module__]), include_extras=True)
     declared: list[Param] = []
     for field in own_fields:
-        param_types = [annotation for annotation in get_args(hints[field.name]) if type(annotation) in _DEFAULT_SYNTAX]
+        annotations = get_args(hints[field.name])
+        param_types = [annotation for annotation in annotations if type(annotation) in _DEFAULT_SYNTAX]
         if len(param_types) != 1:
             raise TypeError(f"{command.__name__}.{field.name} needs exactly one parameter type")
         required = field.default is MISSING and field.default_factory is MISSING
-        declared.append(Param(field.name.rstrip("_"), field.name, param_types[0], required))
+        declared.append(Param(field.name.rstrip("_"), field.name, param_types[0], required, annotations[0]))
     params = [*declared]
     if command.confirm.when and SKIP_CONFIRMATION_PARAM not in hints:
         params.append(

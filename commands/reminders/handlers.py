@@ -41,8 +41,9 @@ from commands.reminders.permissions import (
 from commands.reminders.recipients import render_delivery_notes
 from commands.reminders.services import ReminderChange
 from storage import reminders
+from storage.reminders import Reminder
 
-router = CommandRouter()
+router = CommandRouter(Reminder)
 
 
 @router.command(customize_form=customize_add_form)

@@ -8,6 +8,9 @@ from commands import FEATURES
 from commands.action_items.commands import AddActionItem, CancelActionItem
 from commands.action_items.permissions import require_can_cancel
 from commands.context import Context
+from commands.reminders.permissions import require_can_edit
+from storage.action_items import ActionItem
+from storage.reminders import Reminder
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
@@ -31,7 +34,12 @@ async def test_guard_and_precondition_run_before_the_handler(world: World) -> No
 
 def test_guard_for_an_unknown_parameter_is_rejected() -> None:
     with pytest.raises(TypeError, match="CancelActionItem has no parameter item"):
-        CommandRouter().command(guards={"item": require_can_cancel})(handle_cancel)
+        CommandRouter(ActionItem).command(guards={"item": require_can_cancel})(handle_cancel)
+
+
+def test_guard_for_another_entity_than_the_routers_is_rejected() -> None:
+    with pytest.raises(TypeError, match=r"pass the type of CancelActionItem\.action"):
+        CommandRouter(Reminder).command(guards={"action": require_can_edit})(handle_cancel)
 
 
 def test_handlers_are_collected_in_the_order_of_their_declarations() -> None:

@@ -12,7 +12,7 @@ from bot.errors import (
 )
 from bot.framework.calls import page_button_for, undo_buttons_for, unparsed
 from bot.framework.feature import passes_guard
-from bot.framework.router import CommandRouter
+from bot.framework.router import CommandRouter, guard_for
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import Text
 from bot.models.delivery_log import Speed
@@ -61,8 +61,10 @@ from storage import action_items
 from storage.action_items import ActionItem, ActionItemStatus
 from storage.audit_kinds import ActionItemAudit
 from storage.db.normalize import normalize_name
+from storage.decisions.decisions import Decision
+from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(ActionItem)
 
 
 CHAT_PAGE_SIZE = 20
@@ -91,7 +93,10 @@ def show_own_action_items(ctx: Context) -> Reply | None:
 
 
 @router.command(
-    guards={"decision": require_decision_in_force, "poll": require_poll_allows_follow_up},
+    guards={
+        "decision": guard_for(Decision, require_decision_in_force),
+        "poll": guard_for(Poll, require_poll_allows_follow_up),
+    },
     customize_form=customize_action_item_form,
     render_overview_without_arguments=show_own_action_items,
 )

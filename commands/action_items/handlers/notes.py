@@ -25,7 +25,7 @@ from storage.account import change_notices
 from storage.action_items import ActionItem, ProgressNote
 from storage.audit_kinds import ActionItemAudit
 
-router = CommandRouter()
+router = CommandRouter(ActionItem)
 
 NOTE_EDIT_QUOTA = DailyQuota(
     member_limit=30,

@@ -51,7 +51,7 @@ from storage.optional.audit_kinds import GlossaryAudit
 from storage.optional.glossary import GlossaryEntry
 from storage.session import UnitOfWork
 
-router = CommandRouter()
+router = CommandRouter(GlossaryEntry)
 
 
 MAX_ENTRIES: Final = 500

@@ -39,7 +39,7 @@ from storage.optional.audit_kinds import SubgroupAudit
 from storage.optional.subgroups import ParentLink, ParentLinkStatus
 from storage.session import UnitOfWork
 
-router = CommandRouter()
+router = CommandRouter(ParentLink)
 
 
 APPLICATION_COOLDOWN = timedelta(days=30)

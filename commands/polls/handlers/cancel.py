@@ -9,8 +9,9 @@ from commands.polls.commands import CancelPoll, ReopenPoll
 from commands.polls.permissions import require_can_cancel, require_can_reopen
 from commands.polls.services.closing import cancelling
 from commands.polls.views import closing
+from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(Poll)
 
 
 @router.command(guards={"poll": require_can_cancel})

@@ -13,8 +13,9 @@ from commands.polls.forms.managing import customize_time_form
 from commands.polls.permissions import require_can_choose_time
 from commands.polls.services.closing import time_choice
 from commands.polls.views import closing
+from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(Poll)
 
 
 def undo_time_choice(ctx: Context, saved: ChosenTime) -> Reply:

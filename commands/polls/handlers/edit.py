@@ -11,8 +11,9 @@ from commands.polls.forms.managing import customize_edit_form
 from commands.polls.permissions import require_can_reword
 from commands.polls.services.editing import rewording
 from commands.polls.views import editing
+from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(Poll)
 
 
 @router.command(guards={"poll": require_can_reword}, customize_form=customize_edit_form)

@@ -11,8 +11,9 @@ from commands.polls.commands import ExtendPoll
 from commands.polls.permissions import require_can_extend
 from commands.polls.services.editing import extending
 from commands.polls.views import managing
+from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(Poll)
 
 
 def undo_extension(ctx: Context, saved: Extension) -> Reply:

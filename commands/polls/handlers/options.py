@@ -13,8 +13,9 @@ from commands.polls.commands import AddPollOption, HidePollOption, RemovePollOpt
 from commands.polls.forms.managing import customize_hiding_form, customize_removal_form
 from commands.polls.services.editing import option_changes, option_hiding
 from commands.polls.views import editing
+from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(Poll)
 
 
 @router.command(guards={"poll": permissions.require_can_add_option})

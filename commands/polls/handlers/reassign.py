@@ -10,8 +10,9 @@ from commands.polls.forms.managing import customize_reassign_form
 from commands.polls.permissions import require_can_reassign
 from commands.polls.services.editing import reassigning
 from commands.polls.views import managing
+from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(Poll)
 
 
 @router.command(guards={"poll": require_can_reassign}, customize_form=customize_reassign_form)

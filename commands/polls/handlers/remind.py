@@ -9,8 +9,9 @@ from commands.polls.commands import RemindVoters
 from commands.polls.permissions import require_can_remind
 from commands.polls.services import notices
 from commands.polls.views import managing
+from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(Poll)
 
 
 @router.command(guards={"poll": require_can_remind})

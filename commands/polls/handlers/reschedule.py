@@ -11,8 +11,9 @@ from commands.polls.commands import ReschedulePoll
 from commands.polls.permissions import require_can_reschedule
 from commands.polls.services.editing import rescheduling
 from commands.polls.views import managing
+from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(Poll)
 
 
 def undo_rescheduling(ctx: Context, saved: ScheduleChange) -> Reply:

@@ -10,8 +10,9 @@ from commands.polls.forms.managing import customize_draw_form
 from commands.polls.permissions import get_unbroken_tie
 from commands.polls.services.closing import tie_breaking
 from commands.polls.views import closing
+from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(Poll)
 
 
 @router.command(guards={"poll": get_unbroken_tie}, customize_form=customize_draw_form)

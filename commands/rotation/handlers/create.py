@@ -55,7 +55,7 @@ from storage.rotation import rotations, turns
 from storage.rotation.rotations import Rotation, format_numbers
 from storage.rotation.turns import AssigneeStatus, TurnStatus
 
-router = CommandRouter()
+router = CommandRouter(Rotation)
 
 
 MAX_ACTIVE_ROTATIONS = 20

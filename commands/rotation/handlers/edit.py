@@ -42,7 +42,7 @@ from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation, format_numbers
 from storage.rotation.turns import TurnStatus
 
-router = CommandRouter()
+router = CommandRouter(Rotation)
 
 
 _EDITABLE_COLUMNS: Final = (

@@ -8,7 +8,7 @@ from typing import Any
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error
 from bot.framework.events import MemberLeft, MembersChanged
 from bot.framework.params import PersonRef
-from bot.framework.router import CommandRouter
+from bot.framework.router import CommandRouter, guard_for
 from bot.i18n import LazyText, Text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
@@ -35,9 +35,10 @@ from storage.audit_kinds import RotationAudit, TurnAudit
 from storage.members import memberships
 from storage.rotation import pools, rotations, turns
 from storage.rotation.pools import PoolMember
+from storage.rotation.rotations import Rotation
 from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
 
-router = CommandRouter()
+router = CommandRouter(Turn)
 
 MAX_NAMED_MEMBERS = 10
 """The most members that one command can add or opt out. Each opt-out replans, and has its own Undo."""
@@ -89,7 +90,7 @@ def _list_replaced_holders(ctx: Context, turn: Turn, person: PersonRef | None) -
     return [holder]
 
 
-@router.command(guards={"rotation": require_active_rotation})
+@router.command(guards={"rotation": guard_for(Rotation, require_active_rotation)})
 def set_rotation_opt_out(ctx: Context, command: OptOutOfRotation) -> Reply:
     """Opt members out of a rotation, or back in. Only coordinators can do so for someone else.
 

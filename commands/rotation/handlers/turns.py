@@ -49,7 +49,7 @@ from storage.audit_kinds import TurnAudit
 from storage.rotation import rotations, turns
 from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
 
-router = CommandRouter()
+router = CommandRouter(Turn)
 
 
 _STATUS_AFTER_COVER: Final = {

@@ -15,7 +15,7 @@ from bot.errors import CommandError, invalid_argument_error, not_found_error
 from bot.framework.calls import button_for, by_number
 from bot.framework.router import CommandRouter
 from bot.i18n import LazyText, Plural, ShortDay, Text
-from bot.models.audit_chain import AuditKind, AuditValue, format_timestamp
+from bot.models.audit_chain import AuditValue, format_timestamp
 from bot.models.delivery_log import Speed
 from bot.models.interactions import Reply
 from bot.models.members import Role
@@ -126,7 +126,7 @@ def _request_alternate(ctx: Context, caller: Member, other: Member, until: datet
     return Reply.from_parts(text, *forecast.make_forecast(ctx, [other.person_id], Speed.AT_ONCE).render())
 
 
-def _log(ctx: Context, kind: AuditKind, member: Member, stand_in: Member, proxy_until: datetime | None) -> None:
+def _log(ctx: Context, kind: MemberAudit, member: Member, stand_in: Member, proxy_until: datetime | None) -> None:
     facts: dict[str, AuditValue] = {"alternate": stand_in.participant_number}
     if proxy_until is not None:
         facts["proxy_until"] = format_timestamp(proxy_until)

@@ -10,8 +10,9 @@ from commands.governance.decisions.commands import DetermineOutcome
 from commands.governance.decisions.handlers import determination
 from commands.governance.decisions.handlers.forms import customize_determination_form
 from commands.governance.decisions.handlers.item_determination import determine_item_outcomes
+from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(Poll)
 
 
 @router.command(

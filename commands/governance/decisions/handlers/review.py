@@ -33,7 +33,7 @@ from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
 from storage.members import memberships
 
-router = CommandRouter()
+router = CommandRouter(Decision)
 
 
 @router.command(guards={"decision": require_in_force})

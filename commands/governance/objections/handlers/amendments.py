@@ -6,7 +6,7 @@ from functools import partial
 
 from bot.errors import CommandError
 from bot.framework.calls import button_for
-from bot.framework.router import CommandRouter
+from bot.framework.router import CommandRouter, guard_for
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from commands.context import Context
@@ -19,8 +19,10 @@ from commands.governance.objections.permissions import (
 from commands.governance.objections.services import amendments
 from commands.governance.objections.views import confirmations
 from commands.polls.api import opening
+from storage.objections.objections import Objection
+from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(Objection)
 
 
 @router.command(guards={"objection": require_can_accept_amendment})
@@ -40,7 +42,10 @@ def accept_amendment(ctx: Context, command: AcceptAmendment) -> Reply:
     return amendments.accept(ctx, objection)
 
 
-@router.command(guards={"item": require_can_open_amendment_vote}, suggestion_filters={"only": is_unresolved_amendment})
+@router.command(
+    guards={"item": guard_for(Poll, require_can_open_amendment_vote)},
+    suggestion_filters={"only": is_unresolved_amendment},
+)
 def open_amendment_vote(ctx: Context, command: VoteOnAmendments) -> Reply:
     """Open a ranked vote between an item's amendments and its current text."""
     vote = amendments.open_vote(ctx, command)

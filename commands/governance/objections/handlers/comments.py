@@ -23,8 +23,9 @@ from commands.governance.objections.models import DeletedComment, Hiding
 from commands.governance.objections.services import discussion, mailing_lists, moderating
 from commands.governance.objections.views import public_comments
 from commands.governance.objections.views.discussion import render_comment_posted
+from storage.objections.objections import Objection
 
-router = CommandRouter()
+router = CommandRouter(Objection)
 
 
 @router.command(guards={"objection": permissions.require_can_reply}, customize_form=forms.customize_reply_form)

@@ -7,7 +7,7 @@ from functools import partial
 from bot.blocks import Block, Button
 from bot.errors import require_change
 from bot.framework.feature import passes_guard
-from bot.framework.router import CommandRouter
+from bot.framework.router import CommandRouter, guard_for
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
 from bot.models.interactions import Reply
@@ -30,8 +30,9 @@ from commands.governance.objections.services import anonymous, raising, respondi
 from commands.governance.objections.views import cards, confirmations, public_comments
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls import polls
+from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(Objection)
 
 
 def show_proposals_to_object_to(ctx: Context) -> Reply | None:
@@ -43,7 +44,7 @@ def show_proposals_to_object_to(ctx: Context) -> Reply | None:
 
 
 @router.command(
-    guards={"poll": permissions.require_open_or_awaiting_outcome},
+    guards={"poll": guard_for(Poll, permissions.require_open_or_awaiting_outcome)},
     suggestion_filters={"poll": partial(passes_guard, permissions.require_open_for_objections)},
     suggest_text=items.suggest_poll_items,
     customize_form=forms.customize_objection_form,

@@ -24,7 +24,7 @@ from storage.objections import comments, objections
 from storage.objections.objections import Objection, ObjectionStatus, ObjectionSupporter
 from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(Poll)
 
 MAX_COMMENTS_IN_DETAILS = 3
 COMMENTS_PER_MESSAGE = 10

@@ -48,7 +48,7 @@ from storage.polls import binding_polls, polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-router = CommandRouter()
+router = CommandRouter(Poll)
 
 
 DEFAULT_NOMINATION_DAYS = 14

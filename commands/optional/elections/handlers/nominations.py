@@ -29,7 +29,7 @@ from storage.offices import elections
 from storage.offices.elections import CandidateStatus
 from storage.polls.polls import Poll
 
-router = CommandRouter()
+router = CommandRouter(Poll)
 
 
 def customize_candidacy_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:

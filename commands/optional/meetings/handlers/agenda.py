@@ -34,7 +34,7 @@ from storage.optional.meetings.agenda_items import AgendaItem
 from storage.optional.meetings.meetings import Meeting
 from storage.session import UnitOfWork
 
-router = CommandRouter()
+router = CommandRouter(Meeting)
 
 
 MAX_AGENDA_ITEMS: Final = 25

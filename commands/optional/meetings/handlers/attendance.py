@@ -28,7 +28,7 @@ from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import meetings
 from storage.optional.meetings.meetings import Attendance, Meeting, MeetingStatus, RsvpResponse
 
-router = CommandRouter()
+router = CommandRouter(Meeting)
 
 
 DAILY_GUEST_ADDITION_QUOTA: Final = DailyQuota(

@@ -22,8 +22,9 @@ from commands.polls.api import opening
 from storage import audit
 from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import meetings
+from storage.optional.meetings.meetings import Meeting
 
-router = CommandRouter()
+router = CommandRouter(Meeting)
 
 
 @router.command(guards={"meeting": require_in_session}, is_implied_target=is_in_session)

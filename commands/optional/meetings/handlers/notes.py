@@ -21,7 +21,7 @@ from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import agenda_items, meetings
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
 
-router = CommandRouter()
+router = CommandRouter(Meeting)
 
 
 MAX_NOTES_IN_STRIKE_MENU: Final = 25

@@ -79,7 +79,7 @@ from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import meetings
 from storage.optional.meetings.meetings import Meeting, MeetingSnapshot, MeetingStatus, RsvpResponse
 
-router = CommandRouter()
+router = CommandRouter(Meeting)
 
 
 MAX_PLANNED_MEETINGS: Final = 20

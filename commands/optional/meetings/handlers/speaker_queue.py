@@ -29,7 +29,7 @@ from storage.optional.meetings import meetings
 from storage.optional.meetings.meetings import Meeting
 from storage.optional.meetings.speakers import Speech
 
-router = CommandRouter()
+router = CommandRouter(Meeting)
 
 
 ALREADY_DONE_TEXT = Text("This action has already been completed.")
