@@ -110,7 +110,7 @@ async def prepare_database(directory: Path) -> None:
 
 def _post_on_list(tx: UnitOfWork, now: datetime) -> None:
     """Record the last poll as posted to a mailing list, where anyone can reply to it."""
-    poll = polls.find_by_number(tx, 1, POLLS, None)
+    poll = polls.find_by_number(tx, 1, POLLS)
     assert poll is not None
     groups.add_channel(tx, poll.group_id, ChannelRef("web", "", LIST_ADDRESS), now)
     tx.save_sent_email(TrackedEmail(POST_ID, AccountRef("web", "", LIST_ADDRESS), (poll.key,), "", now, poll.closes_at))

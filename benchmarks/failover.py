@@ -35,7 +35,7 @@ from storage.engine.outbox import OutboxEntry, OutboxState
 from storage.groups import groups
 from storage.groups.tables import GroupChannel
 from storage.members import people
-from storage.polls.polls import PollRow
+from storage.polls.polls import Poll
 from storage.services.store import Store
 from storage.session import UnitOfWork
 from tests.adapters.discord import payloads
@@ -279,7 +279,7 @@ async def _wait_for_deliveries(url: str) -> None:
 def _count_stored_effects(url: str) -> Counter[str]:
     engine = Database(url).engine
     with Session(engine) as session:
-        texts = [*session.exec(select(PollRow.question)), *session.exec(select(ActionItem.text))]
+        texts = [*session.exec(select(Poll.question)), *session.exec(select(ActionItem.text))]
         votes = session.exec(
             select(AuditEntry.kind).where(AuditEntry.kind == "ballot.cast", AuditEntry.subject == POLL)
         ).all()

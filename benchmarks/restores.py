@@ -108,5 +108,5 @@ def _load_stored_results(tx: UnitOfWork) -> dict[str, str]:
             UserLocale(),
             PlainMarkup(),
         )
-        for poll in polls.list_polls(tx, 1, PollStatus.CLOSED, None, 100)
+        for poll in polls.list_polls(tx, 1, PollStatus.CLOSED, 100)
     }

@@ -30,7 +30,7 @@ from bot.models.interactions import Reply, Request, RequestSource
 from bot.parse.parser import CommandParser
 from commands.polls.views.labels import make_vote_button
 from storage import audit
-from storage.polls import ballots, polls
+from storage.polls import ballots, polls, voters
 from storage.services.store import ReconnectingConnection
 from storage.session import UnitOfWork
 
@@ -41,7 +41,7 @@ STEPS: dict[str, tuple[tuple[Any, str], ...]] = {
     "begin the transaction": ((ReconnectingConnection, "begin"),),
     "look up the idempotency key": ((UnitOfWork, "find_stored_reply"),),
     "load the caller and the group": ((UnitOfWork, "load_caller_info"),),
-    "load the poll and the caller's ballot": ((polls, "find_by_key"),),
+    "load the poll and the caller's ballot": ((voters, "find_poll_by_key"),),
     "check permissions and the vote, and build the reply": ((execution, "execute_prepared_command"),),
     "store the vote": ((ballots, "cast_ballot"),),
     "append the audit entry": ((audit, "append_entry"),),
@@ -87,7 +87,7 @@ class StepProfiler:
 
 async def make_yes_payload(group: BenchGroup) -> str:
     """Return the payload of the poll's Yes button."""
-    poll = await group.app.store.read(lambda tx: polls.find_by_number(tx, 1, 1, None))
+    poll = await group.app.store.read(lambda tx: polls.find_by_number(tx, 1, 1))
     assert poll is not None
     button = make_vote_button(poll, Text("Yes"), choice="yes")
     return payloads.encode_payload(button.path, button.values)

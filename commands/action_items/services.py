@@ -112,7 +112,7 @@ def _find_source_poll(ctx: Context, command: AddActionItem) -> Poll | None:
     require_poll_allows_follow_up(ctx, poll)
     if not command.item:
         return poll
-    poll_item = polls.find_by_number(ctx.tx, poll.group_id, poll.number, None, command.item)
+    poll_item = polls.find_by_number(ctx.tx, poll.group_id, poll.number, command.item)
     if poll_item is None:
         raise invalid_argument_error("item", Text("Item {item} was not found in this poll.", item=command.item))
     return poll_item

@@ -10,11 +10,11 @@ from storage.offices import elections
 from storage.offices.elections import Election
 from storage.offices.seat_limits import SeatHolder, SeatLimit, SeatLimitKind
 from storage.polls import binding_polls
-from storage.polls.polls import PollBase
+from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def get_latest_election_poll(tx: UnitOfWork, election_key: str) -> PollBase:
+def get_latest_election_poll(tx: UnitOfWork, election_key: str) -> Poll:
     """Return an election's vote, or its call for nominations if the vote has not opened."""
     poll = binding_polls.find_latest_by_subject(
         tx, elections.ELECTION_BINDING_POLL_KIND, election_key

@@ -44,9 +44,9 @@ from storage.groups.modules import switch_modules
 from storage.members import alternates, disqualifications, memberships
 from storage.members.memberships import Member
 from storage.offices import elections
-from storage.polls import binding_polls, office_votes, purpose, voter_rolls
+from storage.polls import binding_polls, office_votes, polls, voter_rolls
 from storage.polls.office_votes import OfficeVote
-from storage.polls.polls import PollBase
+from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 OFFICE_CHANGE_MESSAGE_KIND: Final = "office changes"
@@ -303,7 +303,7 @@ def require_not_party(ctx: Context, member: Member) -> None:
     Raises:
         CommandError: They have.
     """
-    for poll in binding_polls.list_open_by_binding_kind(ctx.tx, member.group_id, purpose.CHARTER_BINDING_POLL_KIND):
+    for poll in binding_polls.list_open_by_binding_kind(ctx.tx, member.group_id, polls.CHARTER_BINDING_POLL_KIND):
         if voter_rolls.find_by_number(ctx.tx, poll.id, member.participant_number):
             text = Text(
                 "{name} has a vote on the decision rules in {poll}. Until it closes, no one else can make this"
@@ -400,7 +400,7 @@ def require_no_pending_vote(ctx: Context) -> None:
             poll=Code(vote.poll.short_id),
         )
         raise CommandError(text, buttons=(_make_details_button(vote.poll),))
-    for poll in binding_polls.list_open_by_binding_kind(ctx.tx, ctx.group.id, purpose.CHARTER_BINDING_POLL_KIND):
+    for poll in binding_polls.list_open_by_binding_kind(ctx.tx, ctx.group.id, polls.CHARTER_BINDING_POLL_KIND):
         text = Text(
             "Members are voting on the decision rules in {poll}. Please wait until the vote has concluded.",
             poll=Code(poll.short_id),
@@ -517,7 +517,7 @@ def _make_frozen_error(member: Member, vote: OfficeVote) -> CommandError:
     return CommandError(text, buttons=(_make_details_button(vote.poll),))
 
 
-def _make_details_button(poll: PollBase) -> Button:
+def _make_details_button(poll: Poll) -> Button:
     return button_for(Text("Details"), partial(ShowPoll, poll=unparsed(poll.key)), poll.group_id)
 
 
@@ -549,7 +549,7 @@ def change_office(
     ctx: Context,
     member: Member,
     new_office: Office,
-    authority: ChangeAuthority | PollBase = ChangeAuthority.CALLER,
+    authority: ChangeAuthority | Poll = ChangeAuthority.CALLER,
 ) -> None:
     """Change a member's role, vote or term.
 
@@ -564,7 +564,7 @@ def change_office(
     Raises:
         CommandError: See `require_can_change_office`.
     """
-    if isinstance(authority, PollBase):
+    if isinstance(authority, Poll):
         disqualifications.lift_disqualification(ctx.tx, member.group_id, member.person_id, new_office.role.value)
         elections.clear_held_seats(ctx.tx, member.group_id, member.participant_number)
         _save_office(ctx, member, new_office, authority.id)

@@ -17,7 +17,7 @@ from commands.polls.models import PollDetails, QuorumReduction
 from storage.objections.comments import PollWithUnansweredComments
 from storage.polls.alternates import AvailableAlternate
 from storage.polls.poll_series import PollRecurrence
-from storage.polls.polls import Poll, PollBase
+from storage.polls.polls import Poll
 
 # Opening
 
@@ -79,7 +79,7 @@ class PollEdited:
     voters: AffectedVoters | None
     withdrawn_statements: Sequence[Block]
     """What other features say about statements that applied only to the old wording."""
-    next_round: PollBase | None
+    next_round: Poll | None
 
 
 @frozen
@@ -89,7 +89,7 @@ class OptionsAdded:
     poll: Poll
     options: tuple[str, ...]
     can_caller_vote: bool
-    next_round: PollBase | None
+    next_round: Poll | None
 
 
 @frozen
@@ -99,7 +99,7 @@ class OptionsRemoved:
     poll: Poll
     options: tuple[str, ...]
     voters: AffectedVoters | None
-    next_round: PollBase | None
+    next_round: Poll | None
 
 
 @frozen
@@ -256,7 +256,7 @@ class PollCanceled:
     poll: Poll
     forecast: Forecast
     can_reopen: bool
-    next_round: PollBase | None
+    next_round: Poll | None
 
 
 @frozen

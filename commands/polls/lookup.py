@@ -16,12 +16,14 @@ from bot.models.interactions import Suggestion, SystemActor
 from commands.context import Context
 from commands.polls.commands import ListPolls
 from commands.polls.models import AwaitingPoll
+from commands.polls.selectors.own_voter import get_own_voters
 from commands.polls.views import lists
 from storage.db.normalize import normalize_name
 from storage.members import people
-from storage.polls import participation, polls
+from storage.polls import participation, polls, voters
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus, VoteVisibility
+from storage.polls.voters import Voter, has_voted
 
 _SHORT_ID_PATTERN = rf"(?i)(?:p[-\s]?)?([0-9]{{1,9}})((?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?)"
 
@@ -38,9 +40,9 @@ def get_poll(ctx: Context, raw: str, *, is_key: bool) -> Poll:
     if ctx.request.actor is SystemActor.SCHEDULER:
         poll = polls.find_and_lock(ctx.tx, raw)
     elif is_key:
-        poll = polls.find_by_key(ctx.tx, ctx.group.id, raw, ctx.person.id)
+        poll = voters.find_poll_by_key(ctx.tx, ctx.group.id, raw, ctx.person.id)
     elif match := re.fullmatch(_SHORT_ID_PATTERN, raw.strip()):
-        poll = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), ctx.person.id, match[2][1:])
+        poll = voters.find_poll_by_number(ctx.tx, ctx.group.id, int(match[1]), match[2][1:], ctx.person.id)
     if poll is None:
         text = Text("No poll matching “{input}” was found in this group.", input=raw)
         show = button_for(Text("View polls"), ListPolls)
@@ -58,20 +60,21 @@ def suggest_polls(ctx: Context, raw: str, is_suitable: SuggestionFilter) -> Sequ
     query = normalize_name(raw)
     match = re.fullmatch(_SHORT_ID_PATTERN, query.rstrip("."))
     if match and "." in query:  # A dot after a short id asks for the items of that poll.
-        parent = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), None)
-        items = polls.list_poll_items(ctx.tx, parent.id, ctx.person.id) if parent else ()
+        parent = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]))
+        items = polls.list_poll_items(ctx.tx, parent.id) if parent else ()
+        own = get_own_voters(ctx, items)
         matching_items = (
             item for item in items if f"{item.item_number}.".startswith(f"{match[2]}."[1:]) and is_suitable(item)
         )
         return [
-            Suggestion(item.short_id, lists.format_poll_suggestion(item))
+            Suggestion(item.short_id, lists.format_poll_suggestion(item, own[item.id]))
             for item in islice(matching_items, MAX_MENU_OPTIONS)
         ]
     # Open polls are listed separately, because they may be older than the newest polls.
     by_id = {
         poll.id: poll
         for state in (PollStatus.OPEN, None)
-        for poll in polls.list_polls(ctx.tx, ctx.group.id, state, ctx.person.id, 4 * MAX_MENU_OPTIONS)
+        for poll in polls.list_polls(ctx.tx, ctx.group.id, state, 4 * MAX_MENU_OPTIONS)
     }
     matches = [
         poll
@@ -81,9 +84,15 @@ def suggest_polls(ctx: Context, raw: str, is_suitable: SuggestionFilter) -> Sequ
         or poll.short_id.casefold().startswith(query)
         or query in normalize_name(poll.question)
     ]
+    own = get_own_voters(ctx, matches)
     matches = [poll for poll in matches if is_suitable(poll)]
-    matches.sort(key=lambda poll: (poll.state != PollStatus.OPEN, poll.has_voted or poll.voter is None, -poll.number))
-    return [Suggestion(poll.short_id, lists.format_poll_suggestion(poll)) for poll in matches[:MAX_MENU_OPTIONS]]
+    matches.sort(
+        key=lambda poll: (poll.state != PollStatus.OPEN, own[poll.id] is None or has_voted(own[poll.id]), -poll.number)
+    )
+    return [
+        Suggestion(poll.short_id, lists.format_poll_suggestion(poll, own[poll.id]))
+        for poll in matches[:MAX_MENU_OPTIONS]
+    ]
 
 
 def list_awaiting_and_proposed_polls(
@@ -103,15 +112,15 @@ def list_awaiting_and_proposed_polls(
     """
     if ctx.person.id is None:
         return [], []
-    on_roll, proposed = polls.list_open_for_person(ctx.tx, ctx.person.id)
+    on_roll, proposed = voters.list_open_polls(ctx.tx, ctx.person.id)
     objected_ids = participation.list_objected_poll_ids(ctx.tx, ctx.person.id) if on_roll else ()
     awaiting = [
-        _make_awaiting_poll(ctx, poll)
-        for poll in on_roll
+        _make_awaiting_poll(ctx, poll, voter)
+        for poll, voter in on_roll
         if (
-            needs_call_to_vote(ctx, poll)
-            or (poll.voter and poll.voter.entered_by_number)
-            or (include_edited and _is_edited(poll))
+            needs_call_to_vote(ctx, poll, voter)
+            or voter.entered_by_number
+            or (include_edited and _is_edited(poll, voter))
         )
         and ctx.now < poll.closes_at
         and (poll.id not in objected_ids or poll.group_id in ctx.mention_group_ids)
@@ -119,19 +128,19 @@ def list_awaiting_and_proposed_polls(
     return awaiting, proposed
 
 
-def needs_call_to_vote(ctx: Context, poll: Poll) -> bool:
+def needs_call_to_vote(ctx: Context, poll: Poll, voter: Voter) -> bool:
     """Return whether the caller is asked to vote. Mentions and a secret ballot's notifications ask voters too."""
     if poll.group_id in ctx.mention_group_ids:
         return True
-    return not poll.has_voted or (ctx.is_planning_notifications and poll.visibility == VoteVisibility.SECRET)
+    return not voter.has_voted or (ctx.is_planning_notifications and poll.visibility == VoteVisibility.SECRET)
 
 
-def _make_awaiting_poll(ctx: Context, poll: Poll) -> AwaitingPoll:
+def _make_awaiting_poll(ctx: Context, poll: Poll, voter: Voter) -> AwaitingPoll:
     if ctx.group_or_none is not None and ctx.group.id == poll.group_id:
-        return AwaitingPoll(poll, ctx.group, other_group_name="")
+        return AwaitingPoll(poll, voter, ctx.group, other_group_name="")
     group = people.get_group(ctx.tx, poll.group_id)
-    return AwaitingPoll(poll, group, other_group_name=group.name)
+    return AwaitingPoll(poll, voter, group, other_group_name=group.name)
 
 
-def _is_edited(poll: Poll) -> bool:
-    return poll.corrected_at is not None or (poll.voter is not None and poll.voter.changed_seq is not None)
+def _is_edited(poll: Poll, voter: Voter) -> bool:
+    return poll.corrected_at is not None or voter.changed_seq is not None

@@ -18,7 +18,7 @@ from storage.members import memberships, people
 from storage.members.memberships import Member
 from storage.objections.objections import Objection, ObjectionKind, ObjectionStatus
 from storage.polls.pending_outcomes import PendingOutcomeRow
-from storage.polls.polls import HAS_RECORD_DATE_CONDITION, PollRow
+from storage.polls.polls import HAS_RECORD_DATE_CONDITION, Poll
 from storage.polls.states import PollStatus
 from storage.polls.voter_rolls import RollEntry
 
@@ -33,7 +33,7 @@ def find_membership_with_standing(session: Session, group_id: int, person_id: in
 
 def _has_objected_condition(member: Member) -> sa.ColumnElement[bool]:
     return sa.exists().where(
-        col(Objection.poll_id) == PollRow.id,
+        col(Objection.poll_id) == Poll.id,
         col(Objection.author_number) == member.participant_number,
         col(Objection.kind) == ObjectionKind.OBJECTION,
         col(Objection.state).not_in((ObjectionStatus.WITHDRAWN, ObjectionStatus.RESOLVED)),
@@ -54,7 +54,7 @@ def _is_on_roll_condition(member: Member) -> sa.ColumnElement[bool]:
         Membership.group_id == member.group_id, Membership.number == member.participant_number
     )
     return sa.exists().where(
-        col(RollEntry.poll_id) == func.coalesce(PollRow.parent_id, PollRow.id),
+        col(RollEntry.poll_id) == func.coalesce(Poll.parent_id, Poll.id),
         col(RollEntry.membership_id).in_(membership_ids),
     )
 
@@ -70,7 +70,7 @@ def can_contest(session: Session, member: Member, decision: Decision | None = No
         is_voter &= col(Decision.state) != DecisionStatus.IN_FORCE
     query = (
         select(Decision.id)
-        .join(PollRow, col(PollRow.id) == Decision.poll_id)
+        .join(Poll, col(Poll.id) == Decision.poll_id)
         .where(
             Decision.group_id == member.group_id,
             col(Decision.outcome).is_not(None),
@@ -88,10 +88,10 @@ def can_contest(session: Session, member: Member, decision: Decision | None = No
 
 def _is_party(session: Session, member: Member) -> bool:
     """Return whether somebody has a ballot with a record date, an objection, an appeal or a mediation to finish."""
-    is_open = col(PollRow.state) == PollStatus.OPEN
-    is_undecided = is_open | sa.exists().where(col(PendingOutcomeRow.poll_id) == PollRow.id)
-    in_poll = select(PollRow.id).where(
-        PollRow.group_id == member.group_id,
+    is_open = col(Poll.state) == PollStatus.OPEN
+    is_undecided = is_open | sa.exists().where(col(PendingOutcomeRow.poll_id) == Poll.id)
+    in_poll = select(Poll.id).where(
+        Poll.group_id == member.group_id,
         (is_open & HAS_RECORD_DATE_CONDITION & _is_on_roll_condition(member))
         | (is_undecided & _has_objected_condition(member)),
     )

@@ -27,7 +27,7 @@ from storage.objections.objections import (
     select_public_comment_poll_ids,
     update_objections,
 )
-from storage.polls.polls import IS_TOP_LEVEL_CONDITION, PollRow
+from storage.polls.polls import IS_TOP_LEVEL_CONDITION, Poll
 from storage.polls.states import PollStatus
 
 
@@ -49,7 +49,7 @@ class CommentCounts(NamedTuple):
 _REMOVED_STATUSES = ObjectionStatus.WITHDRAWN, ObjectionStatus.HIDDEN
 _IS_COMMENT = col(Objection.kind) != ObjectionKind.OBJECTION
 _ARE_COMMENTS = _IS_COMMENT, col(Objection.state).not_in(_REMOVED_STATUSES)
-_COMMENTED_POLL = aliased(PollRow, name="commented_poll")
+_COMMENTED_POLL = aliased(Poll, name="commented_poll")
 _IS_CANCELLED = sa.exists().where(
     col(_COMMENTED_POLL.id) == Objection.poll_id, col(_COMMENTED_POLL.state) == PollStatus.CANCELLED
 )
@@ -89,14 +89,14 @@ def count_comments_by_poll(session: Session, poll_ids: Collection[int]) -> dict[
 _GROUP_ID = sa.bindparam("group_id", type_=sa.Integer)
 _COMMENT = aliased(Objection, name="comment")
 _HAS_UNANSWERED = sa.exists().where(
-    col(_COMMENT.poll_id) == PollRow.id,
+    col(_COMMENT.poll_id) == Poll.id,
     col(_COMMENT.state) == ObjectionStatus.OPEN,
     col(_COMMENT.response_seq).is_(None),
 )
-_RUNNING = select(PollRow.id).where(
-    PollRow.group_id == _GROUP_ID,
-    PollRow.method == VotingMethod.COMMENTS,
-    (col(PollRow.state) == "open") | ((col(PollRow.state) == "closed") & _HAS_UNANSWERED),
+_RUNNING = select(Poll.id).where(
+    Poll.group_id == _GROUP_ID,
+    Poll.method == VotingMethod.COMMENTS,
+    (col(Poll.state) == "open") | ((col(Poll.state) == "closed") & _HAS_UNANSWERED),
 )
 _COUNTS_FOR_GROUP = _COUNTS.where(col(Objection.group_id) == _GROUP_ID, col(Objection.poll_id).in_(_RUNNING))
 
@@ -219,31 +219,31 @@ class PollWithUnansweredComments(NamedTuple):
 
 
 _POLL_COLUMNS = (
-    col(PollRow.id),
-    col(PollRow.key),
-    col(PollRow.number),
-    col(PollRow.group_id),
-    col(PollRow.question),
-    col(PollRow.closes_at),
+    col(Poll.id),
+    col(Poll.key),
+    col(Poll.number),
+    col(Poll.group_id),
+    col(Poll.question),
+    col(Poll.closes_at),
 )
-_ITEM = aliased(PollRow, name="item")
+_ITEM = aliased(Poll, name="item")
 _UNANSWERED_POLLS = (
     sa.select(*_POLL_COLUMNS, func.count())
-    .join(_ITEM, (col(_ITEM.id) == PollRow.id) | (col(_ITEM.parent_id) == PollRow.id))
+    .join(_ITEM, (col(_ITEM.id) == Poll.id) | (col(_ITEM.parent_id) == Poll.id))
     .join(Objection, col(Objection.poll_id) == _ITEM.id)
     .where(
-        col(PollRow.method) == VotingMethod.COMMENTS,
-        col(PollRow.state) != PollStatus.CANCELLED,
+        col(Poll.method) == VotingMethod.COMMENTS,
+        col(Poll.state) != PollStatus.CANCELLED,
         IS_TOP_LEVEL_CONDITION,
         _IS_COMMENT,
         AWAITS_RESPONSE_CONDITION,
     )
     .group_by(*_POLL_COLUMNS)
-    .order_by(col(PollRow.closes_at), col(PollRow.id))
+    .order_by(col(Poll.closes_at), col(Poll.id))
 )
 
 
-_SELECTED = aliased(PollRow, name="selected")
+_SELECTED = aliased(Poll, name="selected")
 
 
 def _is_poll_or_parent(poll_ids: sa.Select[Any]) -> sa.ColumnElement[bool]:
@@ -251,14 +251,14 @@ def _is_poll_or_parent(poll_ids: sa.Select[Any]) -> sa.ColumnElement[bool]:
     parent_ids = select(func.coalesce(col(_SELECTED.parent_id), col(_SELECTED.id))).where(
         col(_SELECTED.id).in_(poll_ids)
     )
-    return col(PollRow.id).in_(parent_ids)
+    return col(Poll.id).in_(parent_ids)
 
 
 _IS_RESPONDER = sa.exists().where(
-    col(Membership.group_id) == PollRow.group_id,
+    col(Membership.group_id) == Poll.group_id,
     col(Membership.person_id) == sa.bindparam("person_id"),
     ACTIVE_MEMBERSHIP_CONDITION,
-    (col(Membership.number) == PollRow.proposer_number) | IS_FACILITATOR_CONDITION,
+    (col(Membership.number) == Poll.proposer_number) | IS_FACILITATOR_CONDITION,
 )
 _TO_ANSWER = _UNANSWERED_POLLS.where(
     _is_poll_or_parent(select_public_comment_poll_ids(sa.bindparam("person_id"), ObjectionStatus.OPEN)), _IS_RESPONDER
@@ -286,7 +286,7 @@ _IS_NEW_TO_PERSON = sa.exists().where(
     col(Membership.group_id) == Objection.group_id,
     col(Membership.person_id) == sa.bindparam("person_id"),
     ACTIVE_MEMBERSHIP_CONDITION,
-    func.coalesce(col(Objection.number) > _OWN_LATEST_IN_THREAD, col(Membership.number) == PollRow.proposer_number),
+    func.coalesce(col(Objection.number) > _OWN_LATEST_IN_THREAD, col(Membership.number) == Poll.proposer_number),
 )
 _NEW_IN_DISCUSSIONS = (
     OBJECTION_QUERY.where(IS_ON_UNDECIDED_POLL_CONDITION, col(Objection.state) == ObjectionStatus.POSTED)

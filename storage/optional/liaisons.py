@@ -37,7 +37,7 @@ from storage.groups.tables import (
 )
 from storage.members.people import GROUP_COLUMNS
 from storage.optional.subgroups import LiaisonTargetGroup
-from storage.polls.polls import PollRow
+from storage.polls.polls import Poll
 
 
 class LiaisonStatus(StrEnum):
@@ -186,7 +186,7 @@ class LiaisonEvent(Model, table=True):
     due_at: datetime = datetime_column()
     created_at: datetime = datetime_column()
 
-    poll: PollRow | None = Relationship()
+    poll: Poll | None = Relationship()
 
 
 @frozen

@@ -13,7 +13,7 @@ from storage.polls.alternates import DEPARTED_VOTER_COUNT_QUERY, RECUSAL_COUNT_Q
 from storage.polls.interests import PollReassignment
 from storage.polls.poll_changes import PollChange
 from storage.polls.poll_series import PollRecurrence
-from storage.polls.polls import PollRow
+from storage.polls.polls import Poll
 
 
 class PollAnnotations(NamedTuple):
@@ -33,7 +33,7 @@ class PollAnnotations(NamedTuple):
 
 _POLL_ID = sa.bindparam("poll_id", type_=sa.Integer)
 _ANNOTATIONS = sa.select(
-    make_participant_name_expression(col(PollRow.group_id), col(PollRow.proposer_number)),
+    make_participant_name_expression(col(Poll.group_id), col(Poll.proposer_number)),
     RECUSAL_COUNT_QUERY.correlate(None).scalar_subquery(),
     DEPARTED_VOTER_COUNT_QUERY.correlate(None).scalar_subquery(),
     sa.exists().where(col(PollChange.poll_id) == _POLL_ID),
@@ -41,7 +41,7 @@ _ANNOTATIONS = sa.select(
     sa.exists().where(col(Disclosure.poll_id) == _POLL_ID),
     sa.exists().where(col(PollReassignment.poll_id) == _POLL_ID),
     sa.exists().where(col(PollRecurrence.poll_id) == _POLL_ID),
-).where(col(PollRow.id) == _POLL_ID)
+).where(col(Poll.id) == _POLL_ID)
 
 
 def get_annotations(session: Session, poll_id: int) -> PollAnnotations:

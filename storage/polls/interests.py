@@ -18,7 +18,7 @@ from storage.groups.tables import (
     Participant,
     select_rows_in_person_groups,
 )
-from storage.polls.polls import PollRow
+from storage.polls.polls import Poll
 
 
 class PollReassignment(Model, table=True):
@@ -78,55 +78,55 @@ def list_conflicted_participant_numbers(session: Session, poll_id: int) -> list[
 
 _IS_CONFLICTED = sa.exists().where(
     _IS_INTEREST,
-    col(Disclosure.poll_id) == PollRow.id,
+    col(Disclosure.poll_id) == Poll.id,
     col(Disclosure.author_number) == Membership.number,
 )
 
 
 def list_conflicted_poll_item_numbers(session: Session, parent_id: int, participant: int) -> list[str]:
     """List the item numbers of a multipart poll in which a participant has an interest. "" is the poll itself."""
-    within = (col(PollRow.id) == parent_id) | (col(PollRow.parent_id) == parent_id)
+    within = (col(Poll.id) == parent_id) | (col(Poll.parent_id) == parent_id)
     theirs = sa.exists().where(
         _IS_INTEREST,
-        col(Disclosure.poll_id) == PollRow.id,
+        col(Disclosure.poll_id) == Poll.id,
         col(Disclosure.author_number) == participant,
     )
-    query = select(PollRow.item_number).where(within, theirs)
+    query = select(Poll.item_number).where(within, theirs)
     return list(session.exec(query))
 
 
-CONFLICTED_POLL_INBOX_QUERY = select_rows_in_person_groups(PollRow, col(PollRow.ended_at).is_(None), _IS_CONFLICTED)
+CONFLICTED_POLL_INBOX_QUERY = select_rows_in_person_groups(Poll, col(Poll.ended_at).is_(None), _IS_CONFLICTED)
 """The inbox query for unfinished polls in which the person has declared an interest."""
 
 
 # Reassigned polls
 
 
-_MANAGES = (col(PollRow.proposer_number) == Membership.number) | col(Membership.role).in_(
+_MANAGES = (col(Poll.proposer_number) == Membership.number) | col(Membership.role).in_(
     (Role.FACILITATOR, Role.COORDINATOR)
 )
 _HAS_REASSIGNED = sa.exists().where(
-    col(PollReassignment.poll_id) == PollRow.id,
+    col(PollReassignment.poll_id) == Poll.id,
     col(PollReassignment.from_number) == Membership.number,
 )
 _TO_REASSIGN = (
     sa.select(
-        col(PollRow.group_id),
+        col(Poll.group_id),
         col(Group.name),
-        col(PollRow.key),
-        make_short_id_expression(PollRow, "P"),
-        col(PollRow.question),
+        col(Poll.key),
+        make_short_id_expression(Poll, "P"),
+        col(Poll.question),
     )
-    .join_from(Membership, PollRow, col(PollRow.group_id) == Membership.group_id)
-    .join(Group, col(Group.id) == PollRow.group_id)
+    .join_from(Membership, Poll, col(Poll.group_id) == Membership.group_id)
+    .join(Group, col(Group.id) == Poll.group_id)
     .where(
         col(Membership.person_id) == sa.bindparam("person_id"),
         ACTIVE_MEMBERSHIP_CONDITION,
         _MANAGES,
-        col(PollRow.ended_at).is_(None),
+        col(Poll.ended_at).is_(None),
     )
     .where(_IS_CONFLICTED, ~_HAS_REASSIGNED)
-    .order_by(col(PollRow.closes_at), col(PollRow.id))
+    .order_by(col(Poll.closes_at), col(Poll.id))
 )
 
 
@@ -142,15 +142,15 @@ def list_reassignments(session: Session, poll_id: int) -> list[PollReassignment]
 
 
 REASSIGNED_POLL_INBOX_QUERY = (
-    select(PollRow.key)
-    .join_from(PollReassignment, PollRow)
+    select(Poll.key)
+    .join_from(PollReassignment, Poll)
     .join(
         Membership,
-        (col(Membership.group_id) == PollRow.group_id) & (col(Membership.number) == PollReassignment.to_number),
+        (col(Membership.group_id) == Poll.group_id) & (col(Membership.number) == PollReassignment.to_number),
     )
     .where(
         Membership.person_id == sa.bindparam("person", type_=sa.Integer),
-        col(PollRow.ended_at).is_(None),
+        col(Poll.ended_at).is_(None),
     )
     .distinct()
 )

@@ -13,7 +13,7 @@ from bot.models.disclosures import DisclosureQuestion
 from storage.db.session import Session
 from storage.disclosures import Disclosure
 from storage.objections.objections import Objection, ObjectionKind, ObjectionSupporter, is_about_poll_condition
-from storage.polls.polls import PollRow
+from storage.polls.polls import Poll
 from storage.polls.states import ExclusionReason, PollStatus
 from storage.polls.voter_rolls import RollEntry, poll_roll_condition
 
@@ -38,7 +38,7 @@ def _select_involved(poll_id: int) -> sa.Select[*tuple[Any, ...]]:
         return select(number.label("number"), sa.literal(kind.value).label("kind"))
 
     is_on_cancelled_item = sa.exists().where(
-        col(PollRow.id) == Objection.poll_id, col(PollRow.id) != poll_id, col(PollRow.state) == PollStatus.CANCELLED
+        col(Poll.id) == Objection.poll_id, col(Poll.id) != poll_id, col(Poll.state) == PollStatus.CANCELLED
     )
     involved = sa.union_all(
         select_as(Involvement.DECLARED_INTEREST, col(Disclosure.author_number)).where(

@@ -11,12 +11,12 @@ from storage.account.delivery_log import Notification
 from storage.db.base import get_table
 from storage.db.session import Session
 from storage.groups.tables import Membership
-from storage.polls.polls import PollRow
+from storage.polls.polls import Poll
 from storage.polls.states import VoteVisibility
 from storage.polls.voter_rolls import RollEntry
 
 _IS_ENTRY = sa.and_(
-    col(RollEntry.poll_id) == select(PollRow.id).where(PollRow.key == sa.bindparam("poll_key")).scalar_subquery(),
+    col(RollEntry.poll_id) == select(Poll.id).where(Poll.key == sa.bindparam("poll_key")).scalar_subquery(),
     col(RollEntry.membership_id).in_(select(Membership.id).where(Membership.person_id == sa.bindparam("person"))),
 )
 _UPDATE_ENTRY = sa.update(get_table(RollEntry)).where(_IS_ENTRY)
@@ -36,7 +36,7 @@ def record_bounced(session: Session, entries: Iterable[Notification]) -> None:
 
 def reset_for_membership(session: Session, group_id: int, membership_id: int) -> None:
     """Mark a voter as not notified of any unfinished poll, because the notices went to somebody else."""
-    unfinished = select(PollRow.id).where(PollRow.group_id == group_id, col(PollRow.ended_at).is_(None))
+    unfinished = select(Poll.id).where(Poll.group_id == group_id, col(Poll.ended_at).is_(None))
     is_unfinished = col(RollEntry.poll_id).in_(unfinished)
     entries = sa.update(get_table(RollEntry)).where(col(RollEntry.membership_id) == membership_id, is_unfinished)
     session.send(entries.values(notified_at=None))
@@ -46,10 +46,8 @@ def list_times_in_open_secret_polls(session: Session, group_id: int, membership_
     """List when a voter was notified, or None if they were not, for each of their unfinished secret polls."""
     query = (
         select(RollEntry.notified_at)
-        .join(PollRow, col(PollRow.id) == RollEntry.poll_id)
-        .where(
-            PollRow.group_id == group_id, col(PollRow.ended_at).is_(None), PollRow.visibility == VoteVisibility.SECRET
-        )
+        .join(Poll, col(Poll.id) == RollEntry.poll_id)
+        .where(Poll.group_id == group_id, col(Poll.ended_at).is_(None), Poll.visibility == VoteVisibility.SECRET)
         .where(RollEntry.membership_id == membership_id)
     )
     return list(session.scalars(query))

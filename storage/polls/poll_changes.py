@@ -21,7 +21,7 @@ from storage.db.base import (
 )
 from storage.db.session import Session
 from storage.groups.tables import Participant
-from storage.polls.polls import PollBase, PollRow
+from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus
 
 
@@ -66,7 +66,7 @@ for _field in ("reason", "ruling"):
 
 
 def add_change(
-    session: Session, poll: PollBase, seq: int, kind: PollChangeKind, actor: int | None, edit: PollEdit | None = None
+    session: Session, poll: Poll, seq: int, kind: PollChangeKind, actor: int | None, edit: PollEdit | None = None
 ) -> None:
     """Record that the audit entry `seq` changed a poll."""
     session.add(PollChange(poll_id=poll.id, group_id=poll.group_id, seq=seq, kind=kind, actor_number=actor, edit=edit))
@@ -88,11 +88,9 @@ def delete_change(session: Session, poll_id: int, seq: int) -> None:
 
 def count_restarted_secret_polls(session: Session, group_id: int) -> int:
     """Count the open polls in which everyone must vote again because votes were lost."""
-    was_renewed = sa.exists().where(
-        col(PollChange.poll_id) == PollRow.id, col(PollChange.kind) == PollChangeKind.RENEWED
-    )
+    was_renewed = sa.exists().where(col(PollChange.poll_id) == Poll.id, col(PollChange.kind) == PollChangeKind.RENEWED)
     return session.exec(
-        select(func.count()).where(PollRow.group_id == group_id, PollRow.state == PollStatus.OPEN, was_renewed)
+        select(func.count()).where(Poll.group_id == group_id, Poll.state == PollStatus.OPEN, was_renewed)
     ).one()
 
 

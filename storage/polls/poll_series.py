@@ -7,7 +7,7 @@ from sqlmodel.sql.expression import SelectOfScalar
 from bot.dates.series import Series
 from storage.db.base import Model, RetainedText, series_column
 from storage.db.session import Session
-from storage.polls.polls import PollRow
+from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 from storage.polls.text_versions import TextVersions
 
@@ -31,38 +31,36 @@ def find_recurrence(session: Session, poll_id: int) -> PollRecurrence | None:
     return session.get(PollRecurrence, poll_id)
 
 
-_IS_OF_POLL = col(PollRecurrence.poll_id) == PollRow.id
+_IS_OF_POLL = col(PollRecurrence.poll_id) == Poll.id
 _OWN = aliased(PollRecurrence, name="own")
 
 
-def _select_others(poll_id: int) -> SelectOfScalar[PollRow]:
+def _select_others(poll_id: int) -> SelectOfScalar[Poll]:
     """Select the other polls of a poll's series."""
-    query = (
-        select(PollRow).join(PollRecurrence, _IS_OF_POLL).join(_OWN, col(_OWN.series_id) == PollRecurrence.series_id)
-    )
-    return query.where(_OWN.poll_id == poll_id, PollRow.id != poll_id)
+    query = select(Poll).join(PollRecurrence, _IS_OF_POLL).join(_OWN, col(_OWN.series_id) == PollRecurrence.series_id)
+    return query.where(_OWN.poll_id == poll_id, Poll.id != poll_id)
 
 
-def find_scheduled_poll(session: Session, poll_id: int) -> PollRow | None:
+def find_scheduled_poll(session: Session, poll_id: int) -> Poll | None:
     """Return the poll of the same series that is scheduled to open."""
-    return session.exec(_select_others(poll_id).where(PollRow.state == PollStatus.SCHEDULED)).first()
+    return session.exec(_select_others(poll_id).where(Poll.state == PollStatus.SCHEDULED)).first()
 
 
 def list_scheduled_recurrences(session: Session, group_id: int) -> list[PollRecurrence]:
     """List the recurrence of the next round of each of a group's running series."""
     query = (
         select(PollRecurrence)
-        .join(PollRow, _IS_OF_POLL)
-        .where(PollRow.group_id == group_id, PollRow.state == PollStatus.SCHEDULED)
+        .join(Poll, _IS_OF_POLL)
+        .where(Poll.group_id == group_id, Poll.state == PollStatus.SCHEDULED)
     )
-    return list(session.exec(query.order_by(col(PollRow.number))))
+    return list(session.exec(query.order_by(col(Poll.number))))
 
 
 def list_interrupted_recurrences(session: Session, group_id: int) -> list[PollRecurrence]:
     """List the recurrence of each round that a holiday has cancelled, unless its series has continued."""
-    query = select(PollRecurrence).join(PollRow, _IS_OF_POLL).where(col(PollRecurrence.is_interrupted))
-    query = query.where(PollRow.group_id == group_id, PollRow.state == PollStatus.CANCELLED)
-    return list(session.exec(query.order_by(col(PollRow.number))))
+    query = select(PollRecurrence).join(Poll, _IS_OF_POLL).where(col(PollRecurrence.is_interrupted))
+    query = query.where(Poll.group_id == group_id, Poll.state == PollStatus.CANCELLED)
+    return list(session.exec(query.order_by(col(Poll.number))))
 
 
 def was_cancelled_by_holiday(session: Session, poll_id: int) -> bool:
@@ -74,14 +72,14 @@ def was_cancelled_by_holiday(session: Session, poll_id: int) -> bool:
     return recurrence.is_interrupted or session.exec(later).first() is not None
 
 
-def list_earlier_polls(session: Session, poll_id: int, limit: int) -> list[PollRow]:
+def list_earlier_polls(session: Session, poll_id: int, limit: int) -> list[Poll]:
     """List the earlier polls of the same series that have opened, newest first."""
-    query = _select_others(poll_id).where(PollRecurrence.poll_id < poll_id, PollRow.text_versions != TextVersions())
+    query = _select_others(poll_id).where(PollRecurrence.poll_id < poll_id, Poll.text_versions != TextVersions())
     return list(session.exec(query.order_by(col(PollRecurrence.poll_id).desc()).limit(limit)))
 
 
 def find_next_poll_key(session: Session, poll_id: int) -> str | None:
     """Return the key of the next poll of the same series, once it has opened."""
-    query = _select_others(poll_id).where(PollRecurrence.poll_id > poll_id, PollRow.text_versions != TextVersions())
+    query = _select_others(poll_id).where(PollRecurrence.poll_id > poll_id, Poll.text_versions != TextVersions())
     poll = session.exec(query.order_by(col(PollRecurrence.poll_id)).limit(1)).first()
     return poll.key if poll else None

@@ -13,7 +13,7 @@ from sqlmodel import col, select
 from storage.members import memberships, role_mappings, sync_state
 from storage.members.role_mappings import RoleMapping
 from storage.polls.ballots import Ballot, SecretVoter
-from storage.polls.polls import PollRow
+from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
 if TYPE_CHECKING:
@@ -33,10 +33,10 @@ def list_selectable_role_mappings(session: Session, group_id: int, membership_id
     if not others:
         return []
     voted = (
-        sa.exists().where(col(votes.poll_id) == col(PollRow.id), col(votes.membership_id) == membership_id)
+        sa.exists().where(col(votes.poll_id) == col(Poll.id), col(votes.membership_id) == membership_id)
         for votes in (Ballot, SecretVoter)
     )
-    counted = select(PollRow.id).where(PollRow.group_id == group_id, PollRow.state != PollStatus.OPEN, sa.or_(*voted))
+    counted = select(Poll.id).where(Poll.group_id == group_id, Poll.state != PollStatus.OPEN, sa.or_(*voted))
     if session.scalar(counted.limit(1)) is not None:
         return []
     return [

@@ -15,15 +15,25 @@ import sqlalchemy as sa
 from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
-from sqlmodel import Field
 
 from bot.frozen import frozen
-from storage.db.base import Model, RetainedStrings, RetainedText, enum_column, json_column
-from storage.polls.states import PollStatus
 
 _MAX_BUTTON_VERSIONS: Final = 20
 """The number of later edits after which a button expires, even if none of them changed its meaning."""
 _as_json: Final = json.JSONEncoder(sort_keys=True, check_circular=False).encode
+
+
+EXTRA_TEXT_NAMES: Final = ("text", "link")
+"""The texts of a poll, other than its question, that are only stored and shown.
+
+To add one, name it here, and declare it as a column of `Poll` and as a parameter of the poll commands. It can then be
+entered and edited, and appears in the audit log, in the details and on the web page.
+"""
+
+
+def get_extra_texts(source: object) -> dict[str, Any]:
+    """Return the `EXTRA_TEXT_NAMES` of a poll or a command, with their values."""
+    return {name: getattr(source, name) for name in EXTRA_TEXT_NAMES}
 
 
 def compute_digest(*texts: object) -> str:
@@ -45,7 +55,7 @@ class TextVersions:
         """The digest for a vote that is cast now."""
         return self.ballot_digests[0]
 
-    def is_digest_counted(self, digest: str) -> bool:
+    def is_digest_counted(self, digest: str | None) -> bool:
         """Return whether a ballot with this digest counts."""
         return digest in self.ballot_digests
 
@@ -57,51 +67,6 @@ class TextVersions:
             tuple(dict.fromkeys((ballot_digest, *self.ballot_digests))),
             tuple(dict.fromkeys((button_digest, *self.button_digests[:_MAX_BUTTON_VERSIONS]))),
         )
-
-
-class ExtraPollTexts(Model):
-    """The texts of a poll, other than its question, that are only stored and shown.
-
-    To add one, declare it here and as a parameter of the poll commands. It can then be entered and edited,
-    and appears in the audit log, in the details and on the web page.
-    """
-
-    text: RetainedText = ""
-    link: RetainedText = ""
-
-    @staticmethod
-    def extract(source: object) -> dict[str, Any]:
-        """Return these fields of a poll or a command, by name."""
-        return {name: getattr(source, name) for name in ExtraPollTexts.model_fields}
-
-
-class PollTexts(ExtraPollTexts):
-    """The columns of a poll from which its digests are computed."""
-
-    id: int = Field(default=None, primary_key=True)
-    key: RetainedText = Field(unique=True)
-    item_number: RetainedText = ""
-    """The number that an item has in the text, such as "35.2". Empty unless this is an item."""
-    state: PollStatus = enum_column(PollStatus)
-    question: RetainedText
-    options: RetainedStrings = json_column(tuple[str, ...], default=())
-    """Empty if the method defines the options."""
-    text_versions: TextVersions = json_column(TextVersions, default=TextVersions())
-    """The digests of the texts for which votes count. There are none until the poll opens."""
-
-    @property
-    def has_opened(self) -> bool:
-        """Whether voting has ever begun."""
-        return bool(self.text_versions.ballot_digests)
-
-    @property
-    def current_text_digest(self) -> str:
-        """The digest of all current texts, for buttons and the audit log. Empty until the poll opens."""
-        return next(iter(self.text_versions.button_digests), "")
-
-    def is_current_text(self, digest: str) -> bool:
-        """Return whether a button, form or email showed the current text. A typed command has the digest ""."""
-        return not digest or digest in self.text_versions.button_digests
 
 
 class _Position(FunctionElement[int]):

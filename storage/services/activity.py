@@ -22,7 +22,7 @@ from storage.groups.tables import (
     current_membership_condition,
 )
 from storage.members import memberships
-from storage.polls.polls import IS_TOP_LEVEL_CONDITION, PollRow
+from storage.polls.polls import IS_TOP_LEVEL_CONDITION, Poll
 from storage.polls.voter_rolls import RollEntry
 
 
@@ -70,7 +70,7 @@ class OpenItemCounts(NamedTuple):
     """None if the group has never sent or received one."""
 
 
-def _count_open(model: type[PollRow | ActionItem], *conditions: sa.ColumnElement[bool]) -> sa.ScalarSelect[int]:
+def _count_open(model: type[Poll | ActionItem], *conditions: sa.ColumnElement[bool]) -> sa.ScalarSelect[int]:
     is_open = (col(model.group_id) == Group.id, col(model.state) == "open", *conditions)
     return select(func.count()).where(*is_open).correlate(Group, Membership).scalar_subquery()
 
@@ -86,8 +86,8 @@ _FACILITATOR = (
 # Automatic correlation would reach only the directly enclosing query.
 _IS_ON_ROLL = (
     sa.exists()
-    .where(col(RollEntry.poll_id) == PollRow.id, col(RollEntry.number) == Membership.number)
-    .correlate(PollRow, Membership)
+    .where(col(RollEntry.poll_id) == Poll.id, col(RollEntry.number) == Membership.number)
+    .correlate(Poll, Membership)
 )
 # Built once, because the inbox runs it.
 _OWN_GROUPS = (
@@ -98,9 +98,9 @@ _OWN_GROUPS = (
         col(Membership.is_pending_approval),
         DEACTIVATED_MEMBERSHIP_CONDITION,
         col(Membership.has_lost_platform_role),
-        _count_open(PollRow, IS_TOP_LEVEL_CONDITION),
+        _count_open(Poll, IS_TOP_LEVEL_CONDITION),
         _count_open(ActionItem),
-        _count_open(PollRow, IS_TOP_LEVEL_CONDITION, col(PollRow.opens_at) <= Membership.joined_at, ~_IS_ON_ROLL),
+        _count_open(Poll, IS_TOP_LEVEL_CONDITION, col(Poll.opens_at) <= Membership.joined_at, ~_IS_ON_ROLL),
         _FACILITATOR,
         col(Group.slug),
     )
@@ -120,7 +120,7 @@ def list_group_activity(session: Session, person_id: int, now: datetime) -> list
     return [GroupActivity(*row) for row in rows]
 
 
-_OPEN_ITEM_COUNTS = select(_count_open(PollRow, IS_TOP_LEVEL_CONDITION), _count_open(ActionItem)).where(
+_OPEN_ITEM_COUNTS = select(_count_open(Poll, IS_TOP_LEVEL_CONDITION), _count_open(ActionItem)).where(
     Group.id == sa.bindparam("group_id")
 )
 

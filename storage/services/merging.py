@@ -26,7 +26,7 @@ from storage.db.session import Session
 from storage.digests.subscriptions import DigestSubscription
 from storage.groups.tables import IS_EMAIL_ONLY_CONDITION, Account, Group, Membership, Person
 from storage.members import people
-from storage.polls.polls import IS_TOP_LEVEL_CONDITION, PollRow
+from storage.polls.polls import IS_TOP_LEVEL_CONDITION, Poll
 from storage.polls.voter_rolls import RollEntry
 from storage.services.retention import RetentionCountdown
 from storage.services.sent_emails import InvitationQuota
@@ -91,16 +91,16 @@ def list_polls_with_both_on_roll(session: Session, first_id: int, second_id: int
 
     def is_on_roll(person_id: int) -> sa.Exists:
         is_own = (col(Membership.id) == RollEntry.membership_id, col(Membership.person_id) == person_id)
-        return sa.exists().where(col(RollEntry.poll_id) == PollRow.id, *is_own)
+        return sa.exists().where(col(RollEntry.poll_id) == Poll.id, *is_own)
 
     is_unfinished = (
-        col(PollRow.ended_at).is_(None),
+        col(Poll.ended_at).is_(None),
         IS_TOP_LEVEL_CONDITION,
         col(Group.status) != GroupStatus.CLOSED,
     )
-    query = select(make_short_id_expression(PollRow, "P"), Group.name).join(Group, col(Group.id) == PollRow.group_id)
+    query = select(make_short_id_expression(Poll, "P"), Group.name).join(Group, col(Group.id) == Poll.group_id)
     statement = query.where(*is_unfinished, is_on_roll(first_id), is_on_roll(second_id)).order_by(
-        col(Group.name), col(PollRow.number)
+        col(Group.name), col(Poll.number)
     )
     return [(short_id, group) for short_id, group in session.exec(statement).all()]
 

@@ -32,7 +32,7 @@ from storage.db.row_changes import AUDITED_TABLES, AuditedTable, LoggedValue, Ro
 from storage.groups.tables import Group, Membership, Participant
 from storage.polls import ballots
 from storage.polls.ballots import Ballot
-from storage.polls.polls import PollRow
+from storage.polls.polls import Poll, PollMotion
 from storage.polls.states import PollStatus, VoteVisibility
 from storage.polls.voter_rolls import RollEntry
 
@@ -43,13 +43,15 @@ _GROUP_TABLE: Final = get_table(Group)
 _MEMBERSHIP_TABLE: Final = get_table(Membership)
 _PARTICIPANT_TABLE: Final = get_table(Participant)
 _PERSONAL_VALUE_TABLE: Final = get_table(PersonalValue)
-_POLL_TABLE: Final = get_table(PollRow)
+_POLL_TABLE: Final = get_table(Poll)
 _ROLL_ENTRY_TABLE: Final = get_table(RollEntry)
 
 MAX_NAMED_DIFFERENCES: Final = 200
 """The number of differences that are described for one group. Further ones are only counted."""
 _MAX_QUOTED_LENGTH: Final = 100
-_FINAL_TABLE_NAMES: Final = frozenset((_POLL_TABLE.name, _BALLOT_TABLE.name, _ROLL_ENTRY_TABLE.name))
+_FINAL_TABLE_NAMES: Final = frozenset(
+    (_POLL_TABLE.name, get_table(PollMotion).name, _BALLOT_TABLE.name, _ROLL_ENTRY_TABLE.name)
+)
 """The tables whose rows are final once their poll has closed. Their keys begin with the poll's id."""
 
 _Values = Mapping[str, LoggedValue]

@@ -444,7 +444,7 @@ async def test_stakeholder_groups_are_those_of_the_record_date(world: World) -> 
     await ben.send("/member recall @ana")
 
     def list_groups(tx: UnitOfWork) -> list[str]:
-        poll = polls.find_by_number(tx, get_main_group_id(tx), 1, None)
+        poll = polls.find_by_number(tx, get_main_group_id(tx), 1)
         assert poll is not None
         return [
             entry.stakeholder for number in range(1, 5) if (entry := voter_rolls.find_by_number(tx, poll.id, number))

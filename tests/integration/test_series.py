@@ -18,7 +18,8 @@ from bot.dates.series import DayRange, Series
 from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
-from storage.polls import poll_series, polls
+from storage.polls import poll_series
+from storage.polls.polls import Poll
 from storage.reminders import Reminder
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, World
@@ -54,7 +55,7 @@ async def find_upcoming(world: World, kind: str) -> Upcoming | None:
             meeting = tx.exec(select(Meeting).where(Meeting.state == MeetingStatus.PLANNED)).one_or_none()
             return Upcoming(meeting.short_id, meeting.title, meeting.series, meeting.starts_at) if meeting else None
         for recurrence in poll_series.list_scheduled_recurrences(tx, group_id=1):
-            poll = polls.get_poll_row(tx, recurrence.poll_id)
+            poll = tx.get_one(Poll, recurrence.poll_id)
             return Upcoming(poll.short_id, poll.question, recurrence.series, poll.opens_at)
         return None
 

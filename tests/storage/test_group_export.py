@@ -21,7 +21,7 @@ from commands import FEATURES
 from storage.db.database import Database
 from storage.db.errors import StorageError
 from storage.db.registry import metadata
-from storage.polls.polls import PollRow
+from storage.polls.polls import Poll
 from storage.polls.states import PollStatus, VoteVisibility
 from storage.services import group_export
 from tests.support.database.verification import update_with_log
@@ -241,7 +241,7 @@ def test_exports_of_all_groups_divide_a_filled_database(filled_file: tuple[Path,
     url = f"sqlite:///{tmp_path}/source.db"
     path, now = filled_file
     shutil.copyfile(path, tmp_path / "source.db")
-    update_with_log(url, PollRow, col(PollRow.state) == PollStatus.OPEN, visibility=VoteVisibility.OPEN)
+    update_with_log(url, Poll, col(Poll.state) == PollStatus.OPEN, visibility=VoteVisibility.OPEN)
     with Database(url).engine.begin() as connection:
         connection.execute(sa.text("DELETE FROM secret_ballot"))
     files = {key: tmp_path / f"{number}.db" for number, key in enumerate(read_column(url, "group", "key"))}

@@ -1,14 +1,17 @@
-"""Polls are changed by assigning to their row, while the read models that commands hold keep their values."""
+"""Polls are changed in place, and what is remembered about them never outlives a change."""
 
 from __future__ import annotations
 
 import pytest
-from pydantic import ValidationError
 
-from storage.polls import polls
+from commands.polls.views.caching import cache_by_poll
+from storage.polls import polls, voters
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
+from storage.polls.text_versions import TextVersions
+from storage.polls.voters import has_voted
 from storage.session import UnitOfWork
+from tests.support.database.statements import record_statements
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
@@ -17,32 +20,41 @@ PROPOSER = 1
 
 
 def get_poll(session: UnitOfWork) -> Poll:
-    poll = polls.find_by_number(session, 1, 1, PROPOSER)
+    poll = polls.find_by_number(session, 1, 1)
     assert poll is not None
     return poll
 
 
-async def test_an_assignment_is_seen_by_later_reads_but_not_by_earlier_ones(world: World) -> None:
+async def test_voter_comes_with_the_poll_and_is_read_again_after_a_write(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/poll "Adopt?" "in 5 days"')
+    await ana.send("/vote P-1 yes")
+
+    def check(session: UnitOfWork) -> None:
+        with record_statements() as statements:
+            poll = voters.find_poll_by_number(session, 1, 1, "", PROPOSER)
+            assert poll is not None
+            assert has_voted(voters.find_for_person(session, poll, PROPOSER))
+        assert len(statements) == 1
+        assert not has_voted(voters.find_for_person(session, poll, PROPOSER + 1))
+        poll.text_versions = TextVersions(("new",), ("new",))
+        assert not has_voted(voters.find_for_person(session, poll, PROPOSER))
+
+    await world.app.store.write(check)
+
+
+async def test_cached_view_is_rendered_again_after_a_change(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll "Adopt?" "in 5 days"')
 
-    def rename(session: UnitOfWork) -> list[str]:
-        (before,), _ = polls.list_open_for_person(session, PROPOSER)
-        polls.get_poll_row(session, before.id).question = "Reject?"
-        refreshed = polls.get_poll_row(session, before.id).question
-        (after,), _ = polls.list_open_for_person(session, PROPOSER)
-        return [before.question, refreshed, after.question]
+    @cache_by_poll
+    def render(poll: Poll) -> list[str]:
+        return [poll.question]
 
-    assert await world.app.store.write(rename) == ["Adopt?", "Reject?", "Reject?"]
-    assert (await world.read_db(get_poll)).question == "Reject?"
-
-
-async def test_a_read_model_cannot_be_changed(world: World) -> None:
-    ana, *_ = await create_group(world)
-    await ana.send('/poll "Adopt?" "in 5 days"')
     poll = await world.read_db(get_poll)
-    with pytest.raises(ValidationError, match="frozen"):
-        setattr(poll, "question", "Reject?")  # noqa: B010 (mypy rejects the assignment, too)
+    assert render(poll) is render(await world.read_db(get_poll))
+    poll.question = "Reject?"
+    assert render(poll) == ["Reject?"]
 
 
 @pytest.mark.parametrize("parts", ["", 'items:"Names | Votes"'])
@@ -55,8 +67,7 @@ async def test_undo_restores_every_column(world: World, line: str, parts: str) -
     def dump(session: UnitOfWork) -> list[dict[str, object]]:
         poll = get_poll(session)
         return [
-            each.model_dump(exclude={"reader_independent", "voter"})
-            for each in (poll, *polls.list_poll_items(session, poll.id))
+            each.model_dump() | each.posting.model_dump() for each in (poll, *polls.list_poll_items(session, poll.id))
         ]
 
     before = await world.read_db(dump)
@@ -73,7 +84,7 @@ async def test_polls_are_listed_by_state_and_by_words(world: World) -> None:
     await ana.send("/poll cancel P-2")
 
     async def list_numbers(state: PollStatus | None, search: str = "") -> list[int]:
-        found = await world.read_db(lambda session: polls.list_polls(session, 1, state, None, 10, search=search))
+        found = await world.read_db(lambda session: polls.list_polls(session, 1, state, 10, search=search))
         return [poll.number for poll in found]
 
     assert await list_numbers(None) == [2, 1]

@@ -57,7 +57,7 @@ def require_can_close_group(ctx: Context) -> None:
     unfinished = [
         poll
         for status in (PollStatus.OPEN, PollStatus.SCHEDULED)
-        for poll in polls.list_polls(ctx.tx, group.id, status, None, MAX_UNFINISHED_POLLS_LISTED)
+        for poll in polls.list_polls(ctx.tx, group.id, status, MAX_UNFINISHED_POLLS_LISTED)
     ]
     if unfinished:
         names = join_and(*(Code(poll.short_id) for poll in unfinished))

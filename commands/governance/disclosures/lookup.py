@@ -11,6 +11,7 @@ from bot.models.disclosures import PROPOSER_QUESTIONS, DisclosureQuestion
 from bot.models.members import GroupStatus, Role
 from commands.context import Context
 from commands.governance.disclosures.permissions import can_answer
+from commands.polls.api.voting import find_own_voter
 from storage import disclosures
 from storage.charters import policies
 from storage.db.normalize import normalize_name
@@ -104,7 +105,7 @@ def load_poll_disclosures(ctx: Context, poll: Poll) -> PollDisclosures:
         *(row.question for row in proposer_answers),
         DisclosureQuestion.JURISDICTION,
         DisclosureQuestion.CONTACT,
-        *((DisclosureQuestion.CAPACITY,) if poll.voter else ()),
+        *((DisclosureQuestion.CAPACITY,) if find_own_voter(ctx, poll) else ()),
     )
     return PollDisclosures(
         proposer_answers,

@@ -18,7 +18,7 @@ from commands.governance.objections.services import anonymous, raising
 from commands.governance.objections.services.discussion import DISCUSSION_QUOTA
 from commands.governance.objections.views import discussion, public_comments
 from commands.polls.api import voting
-from commands.polls.api.voting import format_item_label
+from commands.polls.api.voting import find_own_voter, format_item_label
 from storage.objections import comments
 from storage.objections.objections import CommentOpinion, Objection
 from storage.polls import polls
@@ -44,7 +44,7 @@ def customize_objection_form(ctx: Context, arguments: Mapping[str, Any], form: F
     earlier = raising.find_objection_to_reword(ctx, poll, permissions.require_eligible_objector(ctx, poll))
     if earlier is not None:
         form = form.with_initial_values({"text": earlier.text, "resolve": earlier.remedy})
-    if voting.does_objection_replace_vote(poll):
+    if voting.does_objection_replace_vote(poll, find_own_voter(ctx, poll)):
         warning = Text("You have already voted. If you object under your name, your objection replaces your vote.")
         form = replace(form, subtitle=join_lines(form.subtitle, warning))
     attributions = anonymous.list_author_attribution_choices(ctx, poll) if earlier is None else ()
@@ -157,7 +157,7 @@ def customize_response_form(ctx: Context, arguments: Mapping[str, Any], form: Fo
 
 def _make_bulk_response_form(ctx: Context, comment: Objection, form: Form) -> Form:
     """Adapt the response form to quote a comment and offer others that the same response may suit."""
-    parent = polls.find_by_number(ctx.tx, comment.group_id, comment.poll.number, None)
+    parent = polls.find_by_number(ctx.tx, comment.group_id, comment.poll.number)
     unanswered = comments.list_unanswered(
         ctx.tx, parent.id if parent else comment.poll_id, MAX_COMMENTS_IN_BULK_RESPONSE_MENU + 1
     )

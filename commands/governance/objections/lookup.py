@@ -55,7 +55,7 @@ def _find_by_poll(ctx: Context, raw: str) -> Objection | None:
     """
     number, item_number = parse_short_id_with_item(raw, "p")
     caller = guests.find_caller_participant_number(ctx)
-    poll = polls.find_by_number(ctx.tx, ctx.group.id, number, None, item_number)
+    poll = polls.find_by_number(ctx.tx, ctx.group.id, number, item_number)
     raised = list_objections_and_comments(ctx.tx, poll) if poll else []
     matches = [objection for objection in raised if objection.state in UNRESOLVED_STATUSES]
     matches = [objection for objection in matches if objection.author_number == caller] or matches
@@ -122,8 +122,3 @@ def list_amendments(tx: UnitOfWork, item: Poll) -> list[Objection]:
         for objection in raised
         if objection.state in UNRESOLVED_STATUSES and is_new_wording(item, objection.remedy)
     ]
-
-
-def get_objected_poll_item(ctx: Context, objection: Objection) -> Poll:
-    """Return the item that an objection is about, as the caller sees it."""
-    return polls.get_by_key(ctx.tx, objection.poll.key, ctx.person.id)

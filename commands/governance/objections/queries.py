@@ -38,6 +38,7 @@ from commands.governance.objections.commands import (
 from commands.governance.objections.selectors import available_buttons, comment_impact
 from commands.governance.objections.views import public_comments
 from commands.polls.api.results import ShowPoll
+from commands.polls.api.voting import find_own_voter
 from storage.groups.tables import Participant
 from storage.members.references import StakeholderGroupIndex
 from storage.objections import comments, objections
@@ -95,7 +96,7 @@ def list_objections(ctx: Context, command: ShowPoll, filters: Filters) -> schema
 
     buttons = []
     form = None
-    if poll.voter is not None and ctx.membership_or_none is not None and poll.state == PollStatus.OPEN:
+    if find_own_voter(ctx, poll) is not None and ctx.membership_or_none is not None and poll.state == PollStatus.OPEN:
         label = Text("Object to an item") if poll.item_count else Text("Raise an objection")
         buttons.append(button_for(label, partial(RaiseObjection, poll=poll), poll.group_id))
     if _can_comment_on_page(ctx, poll):

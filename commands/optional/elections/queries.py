@@ -25,7 +25,7 @@ def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
     poll = command.poll
     if poll.purpose not in (elections.NOMINATION_BINDING_POLL_KIND, elections.ELECTION_BINDING_POLL_KIND):
         raise not_found_error(Text("This poll is not part of an election."))
-    election = elections.get_by_key(tx, poll.subject)
+    election = elections.get_by_key(tx, poll.get_motion().subject)
     entries = elections.list_candidates(tx, election.id)
     latest = get_latest_election_poll(tx, election.key)
     candidates = views.list_shown_candidates(entries, is_over=latest.ended_at is not None)

@@ -37,17 +37,17 @@ from commands.optional.elections.commands import OpenElection, WithdrawCandidacy
 from commands.polls.commands import CancelPoll, NominateCandidate, ShowPoll
 from storage.members.memberships import Member
 from storage.offices.elections import Candidate, CandidateStatus, Election
-from storage.polls.polls import PollBase
+from storage.polls.polls import Poll
 
 NOMINATE_LABEL = Text("Nominate someone")
 
 
-def make_details_button(poll: PollBase) -> Button:
+def make_details_button(poll: Poll) -> Button:
     """Make the button that shows a poll's details."""
     return button_for(Text("Details"), partial(ShowPoll, poll=unparsed(poll.key)), poll.group_id)
 
 
-def make_show_vote_button(poll: PollBase) -> Button:
+def make_show_vote_button(poll: Poll) -> Button:
     """Make the button that leads from the call for nominations to the vote."""
     return button_for(Text("View election"), partial(ShowPoll, poll=unparsed(poll.key)), poll.group_id)
 
@@ -57,12 +57,12 @@ def make_new_election_button(group_id: int) -> Button:
     return button_for(Text("New election"), OpenElection, group_id)
 
 
-def make_repeat_election_button(poll: PollBase) -> Button:
+def make_repeat_election_button(poll: Poll) -> Button:
     """Make the button that opens the form for a new election, filled in from a failed one."""
     return button_for(Text("Reopen nominations"), partial(OpenElection, like=unparsed(poll.key)), poll.group_id)
 
 
-def make_stand_for_election_button(poll: PollBase, *, has_stood: bool = False) -> Button:
+def make_stand_for_election_button(poll: Poll, *, has_stood: bool = False) -> Button:
     """Make the button that opens the form for standing, or for editing one's statement."""
     return button_for(
         Text("Edit statement") if has_stood else Text("Nominate yourself"),
@@ -72,26 +72,26 @@ def make_stand_for_election_button(poll: PollBase, *, has_stood: bool = False) -
     )
 
 
-def make_nominate_button(poll: PollBase) -> Button:
+def make_nominate_button(poll: Poll) -> Button:
     """Make the button that nominates another member."""
     return button_for(
         NOMINATE_LABEL, partial(NominateCandidate, poll=unparsed(poll.key), other=True), poll.group_id, open_form=True
     )
 
 
-def make_decline_button(poll: PollBase) -> Button:
+def make_decline_button(poll: Poll) -> Button:
     """Make the button that declines a nomination or a vacant seat."""
     return button_for(Text("Decline"), partial(WithdrawCandidacy, poll=unparsed(poll.key)), poll.group_id)
 
 
-def make_accept_and_decline_buttons(poll: PollBase) -> tuple[Button, ...]:
+def make_accept_and_decline_buttons(poll: Poll) -> tuple[Button, ...]:
     """Return the buttons that answer a nomination or the offer of a vacant seat."""
     return button_for(
         Text("Accept"), partial(NominateCandidate, poll=unparsed(poll.key)), poll.group_id
     ), make_decline_button(poll)
 
 
-def make_withdraw_button(poll: PollBase) -> Button:
+def make_withdraw_button(poll: Poll) -> Button:
     """Make the button that withdraws the caller's candidacy."""
     return button_for(Text("Withdraw candidacy"), partial(WithdrawCandidacy, poll=unparsed(poll.key)), poll.group_id)
 
@@ -124,7 +124,7 @@ def render_election_summary(election: Election, outgoing: Sequence[Member]) -> P
     return Paragraph(join_lines(*texts))
 
 
-def render_election_opened(poll: PollBase, election: Election, outgoing: Sequence[Member]) -> Reply:
+def render_election_opened(poll: Poll, election: Election, outgoing: Sequence[Member]) -> Reply:
     """Render the confirmation that nominations have opened, with an Undo button."""
     deadline = Text("Nominations close {closes}. Voting opens after that.", closes=ShortDateTime(poll.closes_at))
     undo_buttons = undo_buttons_for(partial(CancelPoll, poll=unparsed(poll.key)), poll.group_id)
@@ -170,14 +170,14 @@ def render_candidates(entries: Sequence[Candidate], *, with_statements: bool, is
         )
 
 
-def render_candidacy_saved(poll: PollBase, statement: str) -> Reply:
+def render_candidacy_saved(poll: Poll, statement: str) -> Reply:
     """Render the confirmation that the caller is a candidate."""
     buttons = ButtonRow((make_stand_for_election_button(poll, has_stood=True), make_withdraw_button(poll)))
     quoted = (Paragraph(format_text_or_erased_placeholder(statement)),) if statement else ()
     return Reply((StatusLine(Text("You are now a candidate:"), verbatim_text(poll.question)), *quoted, buttons))
 
 
-def render_candidacy_withdrawn(poll: PollBase, undo_buttons: Sequence[Button]) -> Reply:
+def render_candidacy_withdrawn(poll: Poll, undo_buttons: Sequence[Button]) -> Reply:
     """Render the confirmation that the caller has withdrawn."""
     return Reply(
         (
@@ -187,7 +187,7 @@ def render_candidacy_withdrawn(poll: PollBase, undo_buttons: Sequence[Button]) -
     )
 
 
-def render_invitation_to_stand_for_election(poll: PollBase, other_group: str) -> InboxItem:
+def render_invitation_to_stand_for_election(poll: Poll, other_group: str) -> InboxItem:
     """Render the inbox item that invites a member to stand for election."""
     closes = RelativeTime(poll.closes_at)
     text = Text(
@@ -215,7 +215,7 @@ def render_invitation_to_stand_for_election(poll: PollBase, other_group: str) ->
     )
 
 
-def render_nomination_inbox_item(poll: PollBase, nominator: str, reason: str, other_group: str) -> InboxItem:
+def render_nomination_inbox_item(poll: Poll, nominator: str, reason: str, other_group: str) -> InboxItem:
     """Render the inbox item that asks a nominee to accept."""
     text: LazyText = Text(
         "{name} has nominated you in “{question}”. Please accept or decline before nominations close {closes}.",
@@ -236,7 +236,7 @@ def render_nomination_inbox_item(poll: PollBase, nominator: str, reason: str, ot
 
 
 def render_vacancy_notice(
-    poll: PollBase, leaver: Candidate, successor: Candidate, tied: Sequence[str], other_group: str
+    poll: Poll, leaver: Candidate, successor: Candidate, tied: Sequence[str], other_group: str
 ) -> InboxItem:
     """Render the inbox item that informs coordinators of a vacancy. `tied` names others of the successor's rank."""
     text: LazyText = Text(
@@ -260,7 +260,7 @@ def render_vacancy_notice(
     )
 
 
-def render_seat_offer(poll: PollBase, election: Election, deadline: datetime, other_group: str) -> InboxItem:
+def render_seat_offer(poll: Poll, election: Election, deadline: datetime, other_group: str) -> InboxItem:
     """Render the inbox item that offers a vacant seat."""
     text = Text(
         "As the runner-up, you have been offered a vacant seat: {seat}. The offer expires {deadline}.",

@@ -70,7 +70,7 @@ def list_facilitator_names(tx: UnitOfWork, meeting: Meeting) -> list[str]:
 
 def list_confirmed_attendees(tx: UnitOfWork, poll: Poll, trusted: set[int]) -> set[int]:
     """Return who attended the meeting that agreed on a poll, as recorded by themselves or one of the `trusted`."""
-    meeting = meetings.find_by_number(tx, poll.group_id, parse_short_id_number(poll.meeting_short_id, "m"))
+    meeting = meetings.find_by_number(tx, poll.group_id, poll.meeting_number) if poll.meeting_number else None
     assert meeting is not None, "a meeting is never deleted"
     return {
         attendee.participant_number

@@ -49,11 +49,13 @@ from commands.polls.email_replies.commands import (
     SubmitEmailReplyFromWeb,
 )
 from commands.polls.email_replies.notifications import queue_response
+from commands.polls.selectors.own_voter import find_own_voter, get_own_voters
 from storage import disclosures
 from storage.account import revocations
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
+from storage.polls.voters import has_voted
 from storage.services import sent_emails
 
 router = CommandRouter()
@@ -85,18 +87,19 @@ def show_poll_text_for_email(ctx: Context, command: ShowPollTextForEmail) -> Rep
     is_invited = ctx.membership_or_none is not None and ctx.membership.added_by_participant_number is not None
     notices = format_ai_notices(disclosures.summarize_poll(ctx.tx, poll.id).ai_use)
     text = views.render_poll_text(poll, _list_items(ctx, poll), command.max_words, allow_links=not is_invited)
-    is_asked = poll.voter is not None and poll.voter.participant_number != poll.proposer_number and not poll.has_voted
+    voter = find_own_voter(ctx, poll)
+    is_asked = voter is not None and voter.participant_number != poll.proposer_number and not voter.has_voted
     request = None
-    if is_asked and (proposer := polls.get_proposer_name(ctx.tx, poll)):
+    if is_asked and (proposer := poll.proposer.name):
         request = Heading(Text("{name} asks for your vote.", name=proposer))
-    return Reply.from_parts(notices, request, text, voting.render_voting_facts(ctx.tx, poll))
+    return Reply.from_parts(notices, request, text, voting.render_voting_facts(ctx.tx, poll, voter))
 
 
 def _list_items(ctx: Context, poll: Poll) -> Sequence[Poll]:
     """List a poll's items with the caller's votes."""
     if not poll.item_count:
         return ()
-    return polls.list_poll_items(ctx.tx, poll.id, ctx.person.id)
+    return polls.list_poll_items(ctx.tx, poll.id)
 
 
 # Replies to a personal email
@@ -132,7 +135,7 @@ def _process_reply(ctx: Context, email: TrackedEmail, command: ReceiveReply) -> 
     with use_input_languages(*list_all_input_languages()):
         if not command.sender and command.text.partition("\n")[0].strip(" .!").casefold() in _UNSUBSCRIBE_KEYWORDS:
             return _unsubscribe(ctx, email), False
-    candidates = (polls.find_in_any_group(ctx.tx, key, ctx.person.id) for key in email.poll_keys)
+    candidates = (polls.find_in_any_group(ctx.tx, key) for key in email.poll_keys)
     poll, text = _select_poll([poll for poll in candidates if poll is not None], command.text)
     if poll is None:
         return views.render_no_single_poll_response(), False
@@ -153,9 +156,12 @@ def _process_reply(ctx: Context, email: TrackedEmail, command: ReceiveReply) -> 
 
 def _process_vote(ctx: Context, email: TrackedEmail, poll: Poll, choice: str, reason: str) -> tuple[Reply, bool]:
     """Count a clear vote, unless it would change an earlier one or the email lacked the poll's full text."""
-    if poll.voter is not None and (poll.has_voted or any(item.has_voted for item in _list_items(ctx, poll))):
-        if choice == poll.voter.choice and reason in ("", poll.voter.reason):
-            return views.render_vote_counted(poll, choice, poll.voter.reason, ""), False
+    voter = find_own_voter(ctx, poll)
+    if voter is not None and (
+        voter.has_voted or any(map(has_voted, get_own_voters(ctx, _list_items(ctx, poll)).values()))
+    ):
+        if choice == voter.choice and reason in ("", voter.reason):
+            return views.render_vote_counted(poll, choice, voter.reason, ""), False
         return views.render_vote_change_prompt(poll, choice, reason), False
     if not email.quoted_poll_hash:
         return views.render_web_vote_required(poll, views.INCOMPLETE_TEXT_NOTICE), False
@@ -272,7 +278,7 @@ def receive_mailing_list_comment(ctx: Context, command: ReceiveMailingListCommen
     account = accounts[0] if accounts else AccountRef.from_email_account_key(ctx.generate_key())
     list_context = tx.load_caller_info(account, ctx.request.channel, None)
     person_id = list_context.person.id if list_context.person else None
-    poll = polls.find_in_any_group(tx, email.poll_keys[0], person_id) if email.poll_keys else None
+    poll = polls.find_in_any_group(tx, email.poll_keys[0]) if email.poll_keys else None
     if poll is None or list_context.group is None or poll.group_id != list_context.group.id:
         raise not_found_error(Text("The original email could not be found."))
     ctx = _make_account_context(ctx, account, name=command.name)
@@ -281,9 +287,10 @@ def receive_mailing_list_comment(ctx: Context, command: ReceiveMailingListCommen
         ctx = replace(ctx, person=replace(ctx.person, name=command.sender.partition("@")[0]))
     with use_input_languages(ctx.locale.language, ctx.group.language):
         parsed = voting.parse_email_reply(poll, command.text)
-    if parsed is not None and poll.voter is not None:
+    voter = find_own_voter(ctx, poll)
+    if parsed is not None and voter is not None:
         # This is not a comment even if they have voted. Otherwise a forged post would reveal who has voted.
-        if not poll.has_voted and sent_emails.find_response(tx, key := f"{poll.key} {person_id}") is None:
+        if not voter.has_voted and sent_emails.find_response(tx, key := f"{poll.key} {person_id}") is None:
             queue_response(ctx, key, account, views.render_mailing_list_vote_prompt(poll, parsed[0]))
         return Reply(())
     ctx.emit_event(

@@ -23,7 +23,7 @@ from commands.polls.services.opening.time_options import format_time_option_inpu
 from commands.polls.views import labels
 from storage.polls import ties
 from storage.polls.polls import Poll
-from storage.polls.text_versions import ExtraPollTexts
+from storage.polls.text_versions import get_extra_texts
 
 
 def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
@@ -43,9 +43,7 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     options: Iterable[str] = poll.options
     if poll.method == VotingMethod.AVAILABILITY:
         options = (format_time_option_input(slot, ctx.locale.timezone) for slot in poll.options)
-    return form.with_initial_values(
-        {"question": poll.question, "options": "\n".join(options), **ExtraPollTexts.extract(poll)}
-    )
+    return form.with_initial_values({"question": poll.question, "options": "\n".join(options), **get_extra_texts(poll)})
 
 
 def customize_removal_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:

@@ -11,6 +11,7 @@ from bot.models.interactions import Reply
 from commands.context import Context
 from commands.polls.commands import ListPolls
 from commands.polls.selectors.outcome import get_outcomes_by_poll_id
+from commands.polls.selectors.own_voter import get_own_voters
 from commands.polls.views import lists
 from storage.polls import polls
 from storage.polls.states import PollStatus
@@ -31,7 +32,6 @@ def list_polls(ctx: Context, command: ListPolls) -> Reply:
         ctx.tx,
         group.id,
         PollStatus[command.state.name] if command.state else None,
-        ctx.person.id,
         limit + 1,
         offset,
         command.search,
@@ -45,4 +45,4 @@ def list_polls(ctx: Context, command: ListPolls) -> Reply:
     more_button = next_button if len(matches) > limit else None
     listed_polls = matches[:limit]
     outcomes = get_outcomes_by_poll_id(ctx.tx, listed_polls, public=ctx.is_outsider)
-    return Reply(lists.render_poll_list(listed_polls, outcomes, group, more_button))
+    return Reply(lists.render_poll_list(listed_polls, get_own_voters(ctx, listed_polls), outcomes, group, more_button))

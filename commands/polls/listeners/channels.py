@@ -13,5 +13,5 @@ from storage.polls.states import PollStatus
 
 def post_cards_in_new_channel(ctx: Context, event: ChannelAdded) -> None:
     """Post the cards of the open polls in a channel that was added to the group."""
-    for poll in polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, None, MAX_OPEN_POLLS):
+    for poll in polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, MAX_OPEN_POLLS):
         outbox.enqueue_card(ctx.tx, POLL_CARD_KIND, poll.key, event.channel_address, ctx.now)

@@ -7,6 +7,7 @@ from commands.context import Context
 from commands.polls.models import CallerVote
 from commands.polls.selectors import text_version
 from commands.polls.selectors.choices import get_overall_choice
+from commands.polls.selectors.own_voter import find_own_voter
 from storage.members import memberships
 from storage.polls import alternates, secret_ballots
 from storage.polls.polls import Poll
@@ -15,7 +16,7 @@ from storage.polls.states import ExclusionReason
 
 def get_caller_vote(ctx: Context, poll: Poll) -> CallerVote:
     """Return the caller's vote in a poll, with any recusal, alternate and edits since they voted."""
-    voter = poll.voter
+    voter = find_own_voter(ctx, poll)
     tx = ctx.tx
     if voter is None:
         non_voter = None if ctx.person.id is None else alternates.find_excluded_voter(tx, poll.id, ctx.person.id)
@@ -43,7 +44,7 @@ def get_caller_vote(ctx: Context, poll: Poll) -> CallerVote:
     return CallerVote(
         choice,
         represented_member_name=alternate_for,
-        edit_notices=text_version.describe_edits_since_vote(ctx, poll),
+        edit_notices=text_version.describe_edits_since_vote(ctx, poll, voter),
     )
 
 

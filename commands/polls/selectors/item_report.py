@@ -14,7 +14,7 @@ def render_item_list(ctx: Context, parent: Poll, page: int) -> tuple[Block, ...]
     """Render one page of a poll's items. The result is empty beyond the last page."""
     tx = ctx.tx
     start = (page - 1) * views.ITEMS_PER_PAGE
-    items = polls.list_poll_items(tx, parent.id, ctx.person.id)
+    items = polls.list_poll_items(tx, parent.id)
     labels = {number: outcome.label for number, outcome in get_item_outcomes(tx, parent).items()}
     page_items = [(item, labels.get(item.item_number)) for item in items[start : start + views.ITEMS_PER_PAGE]]
     if not page_items:

@@ -12,6 +12,7 @@ from commands.polls.views import edits
 from storage.polls import poll_changes
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, VoteVisibility
+from storage.polls.voters import Voter
 
 
 def add_text_digest_to_form(form: Form, poll: Poll) -> Form:
@@ -27,16 +28,15 @@ def describe_edits(ctx: Context, poll: Poll, seq: int, *, is_counted: bool) -> l
     return edits.format_edits_since(poll_changes.list_changes(ctx.tx, poll.id), seq, vote_counts=is_counted)
 
 
-def describe_edits_since_vote(ctx: Context, poll: Poll) -> list[LazyText]:
+def describe_edits_since_vote(ctx: Context, poll: Poll, voter: Voter | None) -> list[LazyText]:
     """Describe the edits that the caller should know about since they voted."""
-    voter = poll.voter
     if voter is None:
         return []
     if poll.visibility == VoteVisibility.SECRET:
-        return _describe_edits_to_secret_ballot(ctx, poll, has_voted=poll.has_voted)
+        return _describe_edits_to_secret_ballot(ctx, poll, has_voted=voter.has_voted)
     if voter.changed_seq is None:
         return []
-    return describe_edits(ctx, poll, voter.changed_seq, is_counted=poll.has_voted)
+    return describe_edits(ctx, poll, voter.changed_seq, is_counted=voter.has_voted)
 
 
 def _describe_edits_to_secret_ballot(ctx: Context, poll: Poll, *, has_voted: bool) -> list[LazyText]:

@@ -9,7 +9,7 @@ from commands.polls.selectors.forecasts import forecast_for_roll
 from commands.polls.services.audit_log import log_poll_event
 from storage.account import change_notices, delivery_log, notifications
 from storage.audit_kinds import PollAudit
-from storage.polls import participation, polls
+from storage.polls import participation
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
@@ -28,7 +28,7 @@ def notify_proposer(ctx: Context, poll: Poll, seq: int) -> Forecast:
 
 def remind_voters(ctx: Context, poll: Poll) -> Forecast:
     """Put a poll into the next daily message of those who have not voted, or of everybody in a secret ballot."""
-    polls.get_poll_row(ctx.tx, poll.id).reminded_at = ctx.now
+    poll.posting.reminded_at = ctx.now
     person_ids = set(participation.list_person_ids_to_remind(ctx.tx, poll)) - {ctx.person_id}
     delivery_log.schedule_bulk_notification_planning(ctx.tx, sorted(person_ids), ctx.now, repeat=poll.key)
     log_poll_event(ctx, poll, PollAudit.REMINDER_SENT, ctx.membership.participant_number)

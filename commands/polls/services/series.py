@@ -19,6 +19,7 @@ from commands.polls.services.editing.rescheduling import move_scheduled_poll
 from commands.polls.services.notices import notify_proposer
 from commands.polls.services.opening.recurring import add_round, find_next_round_times, require_at_most_daily
 from storage.account import change_notices, notifications
+from storage.db.base import copy_row
 from storage.polls import poll_series, polls
 from storage.polls.poll_series import PollRecurrence
 from storage.polls.polls import Poll
@@ -64,7 +65,7 @@ def undo_series_edit(ctx: Context, saved: SeriesChange) -> SeriesSchedule:
         raise undo_conflict_error()
     recurrence = require_can_edit_series(ctx, poll)
     series = saved.before
-    original = poll.model_copy(update={"opens_at": saved.opens_at, "closes_at": saved.closes_at})
+    original = copy_row(poll, opens_at=saved.opens_at, closes_at=saved.closes_at)
     times = _find_times(ctx, original, series, recurrence.timezone)
     if times is None or recurrence.series != saved.after:
         raise undo_conflict_error()
@@ -116,7 +117,7 @@ def _restore_duration(poll: Poll, recurrence: PollRecurrence) -> Poll:
         poll.opens_at, recurrence.timezone
     ):
         return poll
-    return poll.model_copy(update={"closes_at": max(poll.closes_at, poll.opens_at + DEFAULT_POLL_DURATION)})
+    return copy_row(poll, closes_at=max(poll.closes_at, poll.opens_at + DEFAULT_POLL_DURATION))
 
 
 def _find_times(ctx: Context, poll: Poll, series: Series, timezone: str) -> tuple[datetime, datetime] | None:

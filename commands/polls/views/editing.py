@@ -20,7 +20,7 @@ from commands.polls.commands import EditPoll, ExtendPoll
 from commands.polls.rules.quorum import count_quorum
 from commands.polls.views import card, edits, labels
 from commands.polls.views.decision_rule import describe_quorum
-from storage.polls.polls import Poll, PollBase
+from storage.polls.polls import Poll
 
 
 def render_edit(edited: PollEdited | OptionsAdded | OptionsRemoved, command: EditPoll) -> Reply:
@@ -127,7 +127,7 @@ def _format_effect(poll: Poll, voters: AffectedVoters, *, were_kept: bool) -> La
     return join_sentences(*sentences)
 
 
-def _render_next_round(next_round: PollBase | None) -> Part:
+def _render_next_round(next_round: Poll | None) -> Part:
     if next_round is None:
         return None
     edit = partial(EditPoll, poll=unparsed(next_round.key))

@@ -10,10 +10,10 @@ from bot.rendering.phrases import join_sentences
 from commands.polls.models import PollOutcome
 from commands.polls.views import labels
 from commands.polls.views.result import is_advisory, is_result_in_favor
-from storage.polls.polls import PollBase
+from storage.polls.polls import Poll
 
 
-def combine_item_outcomes(parent: PollBase, outcomes: Mapping[str, PollOutcome]) -> PollOutcome:
+def combine_item_outcomes(parent: Poll, outcomes: Mapping[str, PollOutcome]) -> PollOutcome:
     """Combine the outcomes of items, keyed by item number, into the outcome of their poll.
 
     For example: "2 of 3 items passed. Passed: items 1 and 3. Rejected: item 2."
@@ -33,7 +33,7 @@ def combine_item_outcomes(parent: PollBase, outcomes: Mapping[str, PollOutcome])
     return PollOutcome(label, _format_items_by_outcome(outcomes), tone, is_adopted=passed > 0)
 
 
-def _combine_undecided_outcomes(parent: PollBase, outcomes: Mapping[str, PollOutcome]) -> PollOutcome:
+def _combine_undecided_outcomes(parent: Poll, outcomes: Mapping[str, PollOutcome]) -> PollOutcome:
     """Combine items of which none was adopted or rejected, and explain why nothing was decided."""
     items = _format_items_by_outcome(outcomes)
     advisory_results = [

@@ -121,7 +121,7 @@ async def test_vote_counts_only_for_the_text_that_the_voter_read(world: World, s
 
 
 async def get_current_button(world: World, model: Model) -> Button:
-    poll = await world.read_db(lambda tx: polls.find_by_number(tx, 1, 1, None))
+    poll = await world.read_db(lambda tx: polls.find_by_number(tx, 1, 1))
     assert poll is not None
     values = {"group": "1", "poll": poll.key, "choice": "yes", "hash": poll.current_text_digest}
     return Button(values, dict(model.texts), {*ITEMS} - model.canceled)

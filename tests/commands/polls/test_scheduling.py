@@ -8,7 +8,7 @@ from sqlmodel import select
 from bot.models.interactions import Form
 from storage import audit
 from storage.audit_kinds import PollAudit
-from storage.polls.polls import PollRow
+from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 from tests.support.database.verification import assert_verified
@@ -131,7 +131,7 @@ async def test_verification_accepts_no_other_reopening(world: World, line: str, 
     await world.advance(days=8)
 
     def reopen(tx: UnitOfWork) -> None:
-        poll = tx.exec(select(PollRow)).one()
+        poll = tx.exec(select(Poll)).one()
         kind = PollAudit.TIME_WITHDRAWN if is_logged else PollAudit.REOPENED
         audit.append_entry(tx, poll.group_id, kind, world.now, actor=1, subject="P-1")
         poll.state = PollStatus.OPEN

@@ -13,13 +13,13 @@ from storage.db.base import SerializedAddress, get_table
 from storage.db.database import Database
 from storage.db.registry import metadata
 from storage.engine.outbox import JobEntry, OutboxEntry
-from storage.polls.polls import PollRow
+from storage.polls.polls import PollPosting
 
 _REFERENCE_COLUMNS: Final = {
     get_table(DeliveryLogEntry).c.entity_key,
     get_table(OutboxEntry).c.subject,
     get_table(OutboxEntry).c.address,
-    get_table(PollRow).c.result_message_subject,
+    get_table(PollPosting).c.result_message_subject,
 }
 """Columns that hold the key or address of something that is also copied."""
 _DUE_COLUMNS: Final = {get_table(JobEntry).c.due_at, get_table(JobEntry).c.available_at}

@@ -34,7 +34,7 @@ async def count_stored_ballots(world: World, poll: str) -> int:
     """Count the ballots in a poll, whether it is open or secret."""
 
     def query(tx: UnitOfWork) -> int:
-        stored_poll = polls.find_by_number(tx, 1, int(poll.removeprefix("P-")), None)
+        stored_poll = polls.find_by_number(tx, 1, int(poll.removeprefix("P-")))
         assert stored_poll is not None
         secret = stored_poll.visibility == "secret"
         return sum(ballots.count_turnout(tx, stored_poll.id, secret=secret).values())

@@ -52,7 +52,7 @@ async def list_roll(world: World, poll: str) -> set[str]:
     """Return the names on a poll's voter roll."""
 
     def query(tx: UnitOfWork) -> set[str]:
-        stored_poll = polls.find_by_number(tx, get_main_group_id(tx), int(poll.removeprefix("P-")), None)
+        stored_poll = polls.find_by_number(tx, get_main_group_id(tx), int(poll.removeprefix("P-")))
         assert stored_poll is not None
         names = audit.get_participant_names(tx, stored_poll.group_id)
         return {names[n] for *_, numbers in voter_rolls.list_roll_sections(tx, stored_poll.id) for n in numbers}

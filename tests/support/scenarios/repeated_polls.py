@@ -50,7 +50,7 @@ _COLUMNS = (
 
 
 def _read_settings(number: int, tx: UnitOfWork) -> dict[str, Any]:
-    poll = polls.find_by_number(tx, 1, number, None)
+    poll = polls.find_by_number(tx, 1, number)
     assert poll is not None, f"P-{number} was not posted"
     items = [(item.item_number, item.question, item.text) for item in polls.list_poll_items(tx, poll.id)]
     return {"items": items, **{name: getattr(poll, name) for name in _COLUMNS}}

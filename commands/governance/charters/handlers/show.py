@@ -23,7 +23,7 @@ from commands.governance.charters.views import overview
 from commands.polls.api.opening import get_binding_poll_duration, group_rules
 from storage.charters import charters
 from storage.charters.charters import StoredCharter
-from storage.polls import purpose as purposes
+from storage.polls import polls
 from storage.polls.polls import Poll
 
 router = CommandRouter()
@@ -107,7 +107,11 @@ def _show_preset(ctx: Context, command: ShowCharter, stored: StoredCharter) -> R
 
 def get_charter_poll_details(ctx: Context, poll: Poll) -> RelatedDetails:
     """Return a button that shows the proposed preset, for the details of a poll on a charter."""
-    stored = charters.find_by_key(ctx.tx, poll.subject) if poll.purpose == purposes.CHARTER_BINDING_POLL_KIND else None
+    stored = (
+        charters.find_by_key(ctx.tx, poll.get_motion().subject)
+        if poll.purpose == polls.CHARTER_BINDING_POLL_KIND
+        else None
+    )
     if stored is None:
         return RelatedDetails()
     read = button_for(

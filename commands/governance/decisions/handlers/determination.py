@@ -44,7 +44,7 @@ from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
 from storage.members import memberships
 from storage.polls import binding_polls, closed, pending_outcomes, polls
-from storage.polls.polls import Poll, PollBase
+from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
@@ -117,7 +117,7 @@ def _determine_if_unopposed(ctx: Context, poll: Poll) -> bool:
         ),
         None,
     )
-    if designation is None:
+    if designation is None or poll.meeting_short_id is None:
         return False
     number = short_ids.allocate_number(tx, poll.group_id, "decision")
     challenge_period = group_rules.get_poll_policy(tx, poll).challenge_period
@@ -140,7 +140,7 @@ def _determine_if_unopposed(ctx: Context, poll: Poll) -> bool:
 
 def _add_decisions(
     ctx: Context,
-    decided_polls: Sequence[PollBase],
+    decided_polls: Sequence[Poll],
     number: int,
     seq: int,
     *,

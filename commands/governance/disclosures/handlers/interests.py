@@ -21,6 +21,7 @@ from commands.governance.disclosures.handlers.saving import save_answer
 from commands.governance.disclosures.jobs import schedule_yearly_request
 from commands.governance.disclosures.lookup import find_previous_answer
 from commands.governance.disclosures.rules import ANSWER_CHOICES, Answer
+from commands.polls.api.voting import find_own_voter
 from commands.polls.commands import RecuseFromPoll
 from storage import audit, disclosures
 from storage.account import delivery_log
@@ -40,7 +41,9 @@ _POLL_ID_PATTERN = rf"(?i)P-[0-9]{{1,9}}(?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?"
 def has_vote(ctx: Context, poll: Poll) -> bool:
     """Return whether the caller can vote in an open poll, even if an alternate is standing in for them."""
     is_open = poll.state == PollStatus.OPEN and ctx.now < poll.closes_at
-    return is_open and (poll.voter is not None or alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person.id))
+    return is_open and (
+        find_own_voter(ctx, poll) is not None or alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person.id)
+    )
 
 
 def declare_interest(ctx: Context, command: Disclose) -> Reply:

@@ -29,7 +29,7 @@ from commands.governance.objections.selectors import items
 from commands.governance.objections.services import anonymous, raising, responding, settling
 from commands.governance.objections.views import cards, confirmations, public_comments
 from storage.objections.objections import Objection, ObjectionStatus
-from storage.polls import polls
+from storage.polls import voters
 from storage.polls.polls import Poll
 
 router = CommandRouter(Objection)
@@ -39,8 +39,8 @@ def show_proposals_to_object_to(ctx: Context) -> Reply | None:
     """Reply to a bare `/object` with a menu of the caller's open polls, or None for an unknown caller."""
     if ctx.person.id is None:
         return None
-    on_roll, _ = polls.list_open_for_person(ctx.tx, ctx.person.id)
-    return cards.render_proposal_menu([poll for poll in on_roll if ctx.now < poll.closes_at])
+    on_roll, _ = voters.list_open_polls(ctx.tx, ctx.person.id)
+    return cards.render_proposal_menu([poll for poll, _ in on_roll if ctx.now < poll.closes_at])
 
 
 @router.command(

@@ -27,7 +27,6 @@ from commands.governance.objections.commands import (
     VoteOnAmendments,
     WithdrawObjection,
 )
-from commands.governance.objections.lookup import get_objected_poll_item
 from commands.governance.objections.views import cards, discussion
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls.states import PollStatus
@@ -91,7 +90,7 @@ def _list_amendment_buttons(ctx: Context, objection: Objection) -> list[Button]:
                 objection.group_id,
             )
         )
-    if passes_guard(permissions.require_can_open_amendment_vote, ctx, get_objected_poll_item(ctx, objection)):
+    if passes_guard(permissions.require_can_open_amendment_vote, ctx, objection.poll):
         buttons.append(
             button_for(
                 Text("Open amendment vote"),

@@ -31,7 +31,7 @@ def get_poll_item_by_number_or_title(ctx: Context, parent: Poll, raw: str) -> Po
     Raises:
         CommandError: No item matches. The error asks for the item.
     """
-    items = polls.list_poll_items(ctx.tx, parent.id, ctx.person.id)
+    items = polls.list_poll_items(ctx.tx, parent.id)
     number = raw.strip().casefold().removeprefix(f"{parent.short_id.casefold()}.")
     match = next((item for item in items if number in (item.item_number, item.question.casefold())), None)
     if match is None:

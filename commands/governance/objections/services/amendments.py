@@ -22,7 +22,7 @@ from commands.governance.objections.commands import (
     SupportObjection,
     VoteOnAmendments,
 )
-from commands.governance.objections.lookup import get_objected_poll_item, list_amendments
+from commands.governance.objections.lookup import list_amendments
 from commands.governance.objections.models import AmendmentVote
 from commands.governance.objections.rules import collapse_whitespace
 from commands.governance.objections.services import responding
@@ -77,7 +77,7 @@ def _record_response(ctx: Context, objection: Objection, text: LazyText, resolut
 
 def accept(ctx: Context, objection: Objection) -> Reply:
     """Replace an item's text with an objection's wording, and record that as the response."""
-    item = get_objected_poll_item(ctx, objection)
+    item = objection.poll
     opening.require_time_to_read_edit(ctx.tx, ctx.now, item)
     _record_response(
         ctx,
@@ -181,7 +181,7 @@ def apply_amendment_vote_result(ctx: Context, event: opening.BindingPollEnded) -
     tx = ctx.tx
     if ranking.purpose != binding_polls.AMENDMENT_BINDING_POLL_KIND or event.end_reason is not PollEndReason.PASSED:
         return
-    key, version, *pairs = ranking.subject.split()
+    key, version, *pairs = ranking.get_motion().subject.split()
     entries = [(int(number), int(seq)) for number, _, seq in (pair.partition(":") for pair in pairs)]
     item = polls.find_in_any_group(tx, key)
     (winner,) = event.winner_indexes

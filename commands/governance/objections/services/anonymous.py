@@ -26,6 +26,7 @@ from commands.governance.objections.commands import (
 from commands.governance.objections.lookup import find_author_participant_number
 from commands.governance.objections.selectors.items import get_poll_item_by_number_or_title
 from commands.polls.api.results import determination
+from commands.polls.api.voting import find_own_voter
 from storage.account import notifications
 from storage.members import memberships, people
 from storage.objections import objections
@@ -47,7 +48,7 @@ def list_author_attribution_choices(ctx: Context, poll: Poll) -> tuple[Suggestio
         ctx.web_links is None
         or not ctx.web_links.can_store_secrets
         or not _allows_anonymity(poll)
-        or poll.voter is None
+        or find_own_voter(ctx, poll) is None
     ):
         return ()
     if ctx.auth_level is AuthLevel.DELEGATED:  # The coordinator could open the link and see who objected.

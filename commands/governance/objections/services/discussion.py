@@ -75,7 +75,7 @@ def post_reply(ctx: Context, comment: Objection, text: str) -> DiscussionComment
         raise CommandError(
             Text("This thread has reached the limit of {n} replies. Add a new comment instead.", n=MAX_REPLIES)
         )
-    return post_comment(ctx, lookup.get_objected_poll_item(ctx, comment), text, thread)
+    return post_comment(ctx, comment.poll, text, thread)
 
 
 def edit_comment(ctx: Context, comment: Objection, text: str) -> None:

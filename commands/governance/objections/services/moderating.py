@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from commands import moderation
 from commands.context import Context
-from commands.governance.objections.lookup import get_objected_poll_item
 from commands.governance.objections.models import Hiding
 from commands.governance.objections.services import responding
 from commands.polls.api import voting
@@ -54,5 +53,5 @@ def escalate(ctx: Context, comment: Objection) -> None:
     comment.kind = ObjectionKind.OBJECTION
     outbox.refresh_cards(ctx.tx, "poll card", comment.poll.key)
     if comment.poll.state == PollStatus.OPEN:
-        voting.postpone_deadline_for_objection(ctx, get_objected_poll_item(ctx, comment))
+        voting.postpone_deadline_for_objection(ctx, comment.poll)
     responding.notify_author(ctx, comment)

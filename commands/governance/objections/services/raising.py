@@ -26,7 +26,7 @@ from commands.governance.objections.services import amendments, anonymous, discu
 from commands.governance.objections.views import cards, confirmations
 from commands.polls.api import voting
 from commands.polls.api.results import determination
-from commands.polls.api.voting import guests
+from commands.polls.api.voting import find_own_voter, guests
 from storage import audit
 from storage.account import delivery_log, notifications
 from storage.audit_kinds import ObjectionAudit
@@ -36,7 +36,7 @@ from storage.members import memberships
 from storage.members.memberships import Member
 from storage.objections import objections
 from storage.objections.objections import Objection, ObjectionKind, ObjectionStatus
-from storage.polls import alternates, voter_rolls
+from storage.polls import alternates, voter_rolls, voters
 from storage.polls.polls import Poll
 
 
@@ -51,12 +51,12 @@ def submit(ctx: Context, command: RaiseObjection) -> SubmissionReceipt:
         poll = items.get_poll_item_by_number_or_title(ctx, poll, command.item)
     permissions.require_open_for_objections(ctx, poll)
     hides_name = command.attribution is not AuthorAttributionChoice.NAME
-    if hides_name and poll.voter is None:
+    if hides_name and find_own_voter(ctx, poll) is None:
         # Joining, or reclaiming the vote from an alternate, in the same second would reveal the author.
         anonymous.require_attribution_allowed(ctx, poll, command.attribution)
     reclaims_vote = alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person.id)
     if reclaims_vote:
-        poll = voting.reclaim_vote_from_alternate(ctx, poll)
+        voting.reclaim_vote_from_alternate(ctx, poll)
     author = permissions.require_eligible_objector(ctx, poll)
     if poll.item_number and command.resolve:
         amendments.require_distinct_amendment_wording(ctx, poll, command.resolve, author)
@@ -73,13 +73,14 @@ def _object_by_name(
     earlier = find_objection_to_reword(ctx, poll, author)
     submission = _read_submission(ctx, command)
     is_vote = voting.is_objection_a_vote(poll)
-    vote_notice = None if is_vote else voting.format_objector_vote(poll)
-    if is_vote and voting.does_objection_replace_vote(poll):
+    voter = find_own_voter(ctx, poll)
+    vote_notice = None if is_vote else voting.format_objector_vote(poll, voter)
+    if is_vote and voting.does_objection_replace_vote(poll, voter):
         # The form has already said so, and objecting to an item is the usual exception to "Agree to all".
         if ctx.is_typed_command and not command.confirmed and not poll.item_number:
             raise confirmations.replace_vote_error()
         vote_notice = Text("Your objection has replaced your earlier vote.")
-    changes_vote = has_reclaimed_vote or (is_vote and not voting.has_caller_voted_object(poll))
+    changes_vote = has_reclaimed_vote or (is_vote and not voting.has_caller_voted_object(voter))
     if not changes_vote and (maintained := _maintain_if_repeated(ctx, earlier, submission)):
         return maintained
 
@@ -196,15 +197,16 @@ def make_objection(
         kind=kind,
         author_number=author,
         is_anonymous=is_anonymous,
-        stakeholder="" if is_anonymous else _get_stakeholder(ctx, poll),
+        stakeholder="" if is_anonymous else _get_stakeholder(ctx, poll, author),
         raised_at=ctx.now,
     )
 
 
-def _get_stakeholder(ctx: Context, poll: Poll) -> str:
-    """Return the stakeholder group that the caller represents in a poll, or ""."""
-    if poll.voter is not None:
-        return voter_rolls.get_stakeholder(ctx.tx, poll.id, poll.voter.membership_id)
+def _get_stakeholder(ctx: Context, poll: Poll, author: int) -> str:
+    """Return the stakeholder group that an author represents in a poll, or ""."""
+    voter = voters.find_for_participant(ctx.tx, poll.id, author)  # The caller may be their proxy.
+    if voter is not None:
+        return voter_rolls.get_stakeholder(ctx.tx, poll.id, voter.membership_id)
     return ctx.membership_or_none.stakeholder if ctx.membership_or_none else ""
 
 

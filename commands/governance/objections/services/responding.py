@@ -9,7 +9,6 @@ from bot.models.members import Role
 from commands.context import Context
 from commands.governance.objections import lookup, permissions
 from commands.governance.objections.commands import RespondToObjection
-from commands.governance.objections.lookup import get_objected_poll_item
 from commands.governance.objections.models import (
     MAILING_LIST_RESPONSE_MESSAGE_KIND,
     CommentsAnswered,
@@ -17,7 +16,7 @@ from commands.governance.objections.models import (
 )
 from commands.governance.objections.views import confirmations
 from commands.polls.api import voting
-from commands.polls.api.voting import guests
+from commands.polls.api.voting import find_own_voter, guests
 from storage import audit
 from storage.account import delivery_log
 from storage.audit_kinds import ObjectionAudit
@@ -60,7 +59,7 @@ def respond_to_comments(ctx: Context, command: RespondToObjection) -> CommentsAn
     tx = ctx.tx
     first = command.objection
     responder = ctx.membership.participant_number
-    poll = polls.find_by_number(tx, first.group_id, first.poll.number, None)
+    poll = polls.find_by_number(tx, first.group_id, first.poll.number)
     assert poll is not None, "a poll is never deleted"
     others = tuple(comment for comment in command.others if comment.id != first.id)
     for comment in others:
@@ -107,16 +106,17 @@ def add_support(ctx: Context, objection: Objection, *, may_replace_vote: bool) -
     Raises:
         CommandError: It would replace their vote, and they have not agreed to that.
     """
-    poll = get_objected_poll_item(ctx, objection)
-    if not objection.is_comment and ctx.now < poll.closes_at and voting.does_objection_replace_vote(poll):
+    poll = objection.poll
+    voter = find_own_voter(ctx, poll)
+    if not objection.is_comment and ctx.now < poll.closes_at and voting.does_objection_replace_vote(poll, voter):
         if not may_replace_vote:
             raise confirmations.replace_vote_error()
         voting.remove_caller_vote(ctx, poll)
-        poll = get_objected_poll_item(ctx, objection)
+        voter = find_own_voter(ctx, poll)
     audit.log_event(ctx, ObjectionAudit.SUPPORTED, objection)
     objections.set_support(ctx.tx, objection, ctx.membership.participant_number)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
-    return None if objection.is_comment else voting.format_objector_vote(poll)
+    return None if objection.is_comment else voting.format_objector_vote(poll, voter)
 
 
 def withdraw_support(ctx: Context, objection: Objection) -> None:

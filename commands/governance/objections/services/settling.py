@@ -6,7 +6,6 @@ from bot.blocks import Button
 from bot.framework.undo import undo_conflict_error
 from commands.context import Context
 from commands.governance.objections import permissions
-from commands.governance.objections.lookup import get_objected_poll_item
 from commands.governance.objections.models import Settlement
 from commands.governance.objections.services import anonymous, responding
 from commands.polls.api import voting
@@ -17,7 +16,7 @@ from storage.engine import outbox
 from storage.members import memberships
 from storage.objections import objections
 from storage.objections.objections import Objection, ObjectionStatus
-from storage.polls import alternates, polls
+from storage.polls import alternates, voters
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
@@ -78,7 +77,7 @@ def reinstate_own(ctx: Context, saved: Settlement) -> Objection:
     objection, poll = _require_reinstatable(ctx, saved, ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)
     if not objection.is_comment and poll.state == PollStatus.OPEN:
         if alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person.id):
-            poll = voting.reclaim_vote_from_alternate(ctx, poll)
+            voting.reclaim_vote_from_alternate(ctx, poll)
         anonymous.require_no_anonymous_objection(ctx, poll, permissions.require_eligible_objector(ctx, poll))
         if voting.is_objection_a_vote(poll):
             voting.cast_objection_vote(ctx, poll, objection.text)
@@ -92,7 +91,7 @@ def reinstate_overruled(ctx: Context, saved: Settlement) -> Objection:
     objection, poll = _require_reinstatable(ctx, saved, ObjectionStatus.OVERRULED)
     author = objection.author_number
     if voting.is_objection_a_vote(poll):
-        voter = polls.find_voter(ctx.tx, poll.id, author)
+        voter = voters.find_for_participant(ctx.tx, poll.id, author)
         if voter is not None and voter.choice not in (None, "", "object"):
             raise undo_conflict_error()  # The author has since cast a different vote.
     seq = audit.log_event(ctx, ObjectionAudit.RESTORED, objection, audit.make_affected_facts(ctx, [author]))
@@ -108,7 +107,7 @@ def _require_reinstatable(ctx: Context, saved: Settlement, *settled_as: Objectio
     objection = objections.find_by_key(ctx.tx, ctx.group.id, saved.objection_key)
     if objection is None or objection.state not in settled_as:
         raise undo_conflict_error()
-    poll = get_objected_poll_item(ctx, objection)
+    poll = objection.poll
     if not objection.is_comment and saved.was_poll_open:
         # A poll that has closed since was counted without the objection.
         permissions.require_open_for_objections(ctx, poll)

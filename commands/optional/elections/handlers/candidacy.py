@@ -181,7 +181,7 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
     )
     tx.save(election)
     for latest in earlier_polls:
-        polls.get_poll_row(tx, latest.id).failed_at = None  # A failure no longer needs attention.
+        latest.get_motion().failed_at = None  # A failure no longer needs attention.
     for member in outgoing:
         elections.add_candidate(tx, election, member.participant_number, ctx.now).is_term_at_stake = True
     facts = {
@@ -221,7 +221,7 @@ def add_candidacy(ctx: Context, poll: Poll, statement: str) -> Reply:
     """
     tx = ctx.tx
     require_nominations_open(ctx, poll)
-    election = elections.get_by_key(tx, poll.subject)
+    election = elections.get_by_key(tx, poll.get_motion().subject)
     member = memberships.find_member(tx, ctx.membership.id)
     assert member is not None, "the caller is a member of the group"
     require_eligible_candidate(ctx, poll, election, member)
@@ -262,7 +262,7 @@ class Withdrawal:
 def withdraw_candidate(ctx: Context, named_poll: Poll, candidate: Candidate) -> Reply:
     """Withdraw a candidate. Votes for them pass to each voter's next choice."""
     tx = ctx.tx
-    poll = get_latest_election_poll(tx, named_poll.subject)
+    poll = get_latest_election_poll(tx, named_poll.get_motion().subject)
     candidate.status = CandidateStatus.WITHDRAWN
     audit.log_event(ctx, ElectionAudit.CANDIDATE_WITHDRAWN, poll, {"participant": candidate.participant_number})
     opening.refresh_poll_card(tx, poll)

@@ -16,7 +16,7 @@ from commands.optional.elections import lookup, permissions, views
 from commands.optional.elections.commands import OpenElection
 from storage.offices import elections
 from storage.polls import binding_polls
-from storage.polls.polls import Poll, PollBase
+from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
@@ -29,7 +29,7 @@ def render_election_details(ctx: Context, poll: Poll) -> RelatedDetails:
     if poll.purpose not in (elections.NOMINATION_BINDING_POLL_KIND, elections.ELECTION_BINDING_POLL_KIND):
         return RelatedDetails()
     tx = ctx.tx
-    election = elections.get_by_key(tx, poll.subject)
+    election = elections.get_by_key(tx, poll.get_motion().subject)
     candidates = elections.list_candidates(tx, election.id)
     latest = get_latest_election_poll(tx, election.key)
     is_member = ctx.membership_or_none is not None
@@ -42,7 +42,7 @@ def render_election_details(ctx: Context, poll: Poll) -> RelatedDetails:
 
 
 def list_election_buttons(
-    ctx: Context, poll: Poll, candidates: Sequence[elections.Candidate], latest: PollBase
+    ctx: Context, poll: Poll, candidates: Sequence[elections.Candidate], latest: Poll
 ) -> list[Button]:
     """List what the caller can do in a poll's election. `latest` is the election's most recent poll."""
     is_member = ctx.membership_or_none is not None
@@ -67,7 +67,7 @@ def list_election_buttons(
     return buttons
 
 
-def _has_failed(tx: UnitOfWork, latest: PollBase, candidates: Sequence[elections.Candidate]) -> bool:
+def _has_failed(tx: UnitOfWork, latest: Poll, candidates: Sequence[elections.Candidate]) -> bool:
     """Return whether an election has ended without filling a seat."""
     return (
         latest.ended_at is not None

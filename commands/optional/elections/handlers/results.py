@@ -15,10 +15,7 @@ from bot.models.members import Role
 from bot.rendering.formatter import format_plain_text
 from commands.context import Context
 from commands.offices import offices, seat_limits
-from commands.offices.elections import (
-    list_affiliation_shortages,
-    list_holders_counted_for_affiliation_limit,
-)
+from commands.offices.elections import list_affiliation_shortages, list_holders_counted_for_affiliation_limit
 from commands.offices.seat_limits import SeatShortage
 from commands.offices.terms_of_office import Office
 from commands.optional.elections import lookup, rules, views
@@ -33,7 +30,7 @@ from storage.offices import elections
 from storage.offices.elections import Candidate, CandidateStatus, Election
 from storage.offices.seat_limits import SeatLimitKind
 from storage.polls import office_votes, personnel, voter_rolls
-from storage.polls.polls import PollBase
+from storage.polls.polls import Poll
 
 
 def open_vote_or_seat_winners(ctx: Context, event: opening.BindingPollEnded) -> None:
@@ -51,7 +48,7 @@ def open_vote_or_seat_winners(ctx: Context, event: opening.BindingPollEnded) -> 
         or event.end_reason is PollEndReason.CANCELLED
     ):
         return
-    election = elections.get_by_key(ctx.tx, poll.subject)
+    election = elections.get_by_key(ctx.tx, poll.get_motion().subject)
     if poll.purpose == elections.NOMINATION_BINDING_POLL_KIND:
         _open_vote(ctx, poll, election)
     elif event.end_reason is PollEndReason.PASSED:
@@ -86,7 +83,7 @@ def _is_for_officers(election: Election) -> bool:
     return election.role.rank > Role.MEMBER.rank
 
 
-def _open_vote(ctx: Context, call: PollBase, election: Election) -> None:
+def _open_vote(ctx: Context, call: Poll, election: Election) -> None:
     """Open the vote: yes or no on a single candidate, approval if there is a seat for each, and otherwise a ranking."""
     tx = ctx.tx
     standing = [candidate for candidate in elections.list_candidates(tx, election.id) if candidate.is_standing]
@@ -231,7 +228,7 @@ def _seat_winners(ctx: Context, event: opening.BindingPollEnded, election: Elect
     ctx.emit_event(MembersChanged(tuple(candidate.participant_number for candidate in (*winners, *outgoing))))
 
 
-def award_seat(ctx: Context, poll: PollBase, election: Election, candidate: Candidate, kind: AuditKind) -> int | None:
+def award_seat(ctx: Context, poll: Poll, election: Election, candidate: Candidate, kind: AuditKind) -> int | None:
     """Log a candidate's election, give them the seat's role unless theirs is higher, and notify them.
 
     Returns:
@@ -254,7 +251,7 @@ def award_seat(ctx: Context, poll: PollBase, election: Election, candidate: Cand
     return entry
 
 
-def _end_term(ctx: Context, poll: PollBase, election: Election, candidate: Candidate) -> None:
+def _end_term(ctx: Context, poll: Poll, election: Election, candidate: Candidate) -> None:
     tx = ctx.tx
     member = memberships.find_latest_by_number(tx, election.group_id, candidate.participant_number)
     assert member is not None, "a membership is never deleted"

@@ -120,7 +120,7 @@ def accept_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> Reply:
     """
     offices.require_no_api_token(ctx)
     tx = ctx.tx
-    election = elections.get_by_key(tx, poll.subject)
+    election = elections.get_by_key(tx, poll.get_motion().subject)
     candidates = elections.list_candidates(tx, election.id)
     leavers = list_winners_who_vacated_seat(tx, election, candidates)
     if candidate not in _list_successors(ctx, election, candidates, len(leavers)):
@@ -145,7 +145,7 @@ def decline_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> Reply:
     """Decline a vacant seat, which is then offered to the next runner-up."""
     candidate.status = CandidateStatus.DECLINED
     audit.log_event(ctx, ElectionAudit.VACANCY_DECLINED, poll, {"participant": candidate.participant_number})
-    update_seat_offers(ctx, elections.get_by_key(ctx.tx, poll.subject))
+    update_seat_offers(ctx, elections.get_by_key(ctx.tx, poll.get_motion().subject))
     return Reply.from_text(Text("You have declined the vacant seat."))
 
 

@@ -39,7 +39,7 @@ def open_consensus_call_from_meeting(ctx: Context, command: OpenConsensusCallFro
         hint = Text("To open a consensus call anyway, use {line}", line=Code(f"/call {command.text}"))
         raise CommandError(Text("{reason} {hint}", reason=error.text, hint=hint), buttons=error.buttons) from error
     reply = opening.open_call_on_meeting_agreement(
-        ctx, command.text, meeting.short_id, allow_duplicate=command.allow_duplicate
+        ctx, command.text, meeting.number, allow_duplicate=command.allow_duplicate
     )
     mark_present(ctx, meeting, ctx.membership.participant_number)
     # A browser goes to the new poll's page, so the reply needs the buttons there too.

@@ -34,7 +34,7 @@ def announce_result(tx: UnitOfWork, poll: Poll, now: datetime) -> None:
     delivery_log.schedule_participant_notification_planning(tx, poll.group_id, [poll.proposer_number], now)
 
     shared_subject = _find_message_to_share(tx, poll, channels, now)
-    polls.get_poll_row(tx, poll.id).result_message_subject = shared_subject or poll.key
+    poll.posting.result_message_subject = shared_subject or poll.key
     if shared_subject is None:
         for channel in channels:
             outbox.enqueue_message(tx, RESULT_MESSAGE_KIND, poll.key, channel, send_at)
@@ -68,7 +68,7 @@ def announce_changed_outcome(ctx: Context, poll: Poll) -> None:
         poll: The poll whose outcome changed.
     """
     subject = ctx.generate_key()
-    polls.get_poll_row(ctx.tx, poll.id).result_message_subject = subject
+    poll.posting.result_message_subject = subject
     delivery_log.schedule_email_only_notification_planning(ctx.tx, poll.group_id, ctx.now)
     delivery_log.schedule_participant_notification_planning(ctx.tx, poll.group_id, [poll.proposer_number], ctx.now)
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):

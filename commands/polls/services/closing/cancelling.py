@@ -98,7 +98,7 @@ def finalize_cancellation(ctx: Context, poll: Poll) -> None:
         secret_ballots.destroy_secret_and_ballots(tx, poll.id)
     else:
         result = compute_result(tx, poll, objections.summarize_objections(tx, poll.id))
-        polls.get_poll_row(tx, poll.id).result = result
+        poll.result = result
         log_poll_event(
             ctx,
             poll,
@@ -122,10 +122,9 @@ def reopen_poll(ctx: Context, poll: Poll) -> None:
     assert poll.ended_at is not None
     had_begun = poll.opens_at <= poll.ended_at
     state = PollStatus.OPEN if had_begun else PollStatus.SCHEDULED
-    row = polls.get_poll_row(tx, poll.id)
-    row.state = state
-    row.ended_at = None
-    row.result = None
+    poll.state = state
+    poll.ended_at = None
+    poll.result = None
     if poll.item_count:
         poll_items.reopen_items(tx, poll.id, state)
     FINALIZE_CANCELLATION_JOB.cancel(tx, poll)
@@ -148,7 +147,7 @@ def _undo_posting(ctx: Context, poll: Poll, reason: str) -> None:
     """Cancel a poll and, if it began a series, the next round too."""
     end_as_canceled(ctx, poll, PollChangeKind.UNDONE, reason)
     if scheduled := poll_series.find_scheduled_poll(ctx.tx, poll.id):
-        end_as_canceled(ctx, polls.get_by_key(ctx.tx, scheduled.key), PollChangeKind.UNDONE)
+        end_as_canceled(ctx, scheduled, PollChangeKind.UNDONE)
 
 
 def _is_counted_later(tx: UnitOfWork, poll: Poll) -> bool:
@@ -187,7 +186,7 @@ def _cancel_item(ctx: Context, item: Poll, reason: str) -> None:
     parent = polls.get_parent_poll(tx, item)
     if all(
         sibling.id == item.id or sibling.state == PollStatus.CANCELLED
-        for sibling in poll_items.list_item_rows(tx, parent.id)
+        for sibling in polls.list_poll_items(tx, parent.id)
     ):
         form_button = button_for(Text("Cancel poll"), partial(CancelPoll, poll=parent), parent.group_id, open_form=True)
         raise CommandError(
@@ -196,7 +195,7 @@ def _cancel_item(ctx: Context, item: Poll, reason: str) -> None:
         )
     end_as_canceled(ctx, item, PollChangeKind.CANCELLED, reason)
     if parent.state == PollStatus.OPEN:
-        _update_parent_versions(ctx, item.model_copy(update={"state": PollStatus.CANCELLED}), keeps_buttons=True)
+        _update_parent_versions(ctx, item, keeps_buttons=True)
         multipart.mark_voters_with_all_items_voted(ctx, parent)
 
 
@@ -204,13 +203,12 @@ def _reopen_item(ctx: Context, item: Poll) -> None:
     """Reopen an item, and ask those who voted only on the other items to vote on it."""
     tx = ctx.tx
     parent = polls.get_parent_poll(tx, item)
-    row = polls.get_poll_row(tx, item.id)
-    row.state = parent.state
-    row.ended_at = None
-    row.result = None
+    item.state = parent.state
+    item.ended_at = None
+    item.result = None
     log_poll_event(ctx, item, PollAudit.REOPENED, ctx.membership.participant_number, change=PollChangeKind.REOPENED)
     if parent.state == PollStatus.OPEN:
-        _update_parent_versions(ctx, item.model_copy(update={"state": parent.state}), keeps_buttons=False)
+        _update_parent_versions(ctx, item, keeps_buttons=False)
         poll_items.mark_voters_unfinished(tx, parent.id, item.id)
 
 
@@ -218,4 +216,4 @@ def _update_parent_versions(ctx: Context, item: Poll, *, keeps_buttons: bool) ->
     """Update the parent's text versions, because its buttons apply only to items that are not cancelled."""
     assert item.parent_id is not None, "the poll is an item"
     versions = vote_invalidation.compute_text_versions(ctx.tx, item, keeps_votes=keeps_buttons)
-    polls.get_poll_row(ctx.tx, item.parent_id).text_versions = versions[item.parent_id]
+    polls.get_parent_poll(ctx.tx, item).text_versions = versions[item.parent_id]

@@ -29,7 +29,7 @@ from storage.groups import groups
 from storage.members import people
 from storage.objections import objections
 from storage.objections.objections import PollObjections
-from storage.polls import poll_changes, poll_items, polls, secret_ballots
+from storage.polls import poll_changes, poll_items, secret_ballots
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus, VoteVisibility
 from storage.session import UnitOfWork
@@ -52,7 +52,7 @@ def close_poll(ctx: Context, poll: Poll, actor: int | None, *, chosen_slot_key: 
         return
 
     tx = ctx.tx
-    poll = binding_polls.exclude_withdrawn_candidates(ctx, poll)
+    binding_polls.exclude_withdrawn_candidates(ctx, poll)
     count = _count_votes(tx, poll, chosen_slot_key)
     _log_count(ctx, poll, count, actor)
     _end_forming(tx, poll)
@@ -72,7 +72,7 @@ def close_on_request(ctx: Context, poll: Poll) -> PollDetails | CountPending:
         stop_voting(ctx, poll)
         return CountPending()
     close_poll(ctx, poll, ctx.membership.participant_number)
-    return build_poll_details(ctx.tx, polls.get_by_key(ctx.tx, poll.key), ctx.group)
+    return build_poll_details(ctx.tx, poll, ctx.group)
 
 
 def end_poll(ctx: Context, poll: Poll, state: PollStatus, result: PollResult | None, end_reason: PollEndReason) -> None:
@@ -83,10 +83,9 @@ def end_poll(ctx: Context, poll: Poll, state: PollStatus, result: PollResult | N
     `jobs.finalize_cancellation`).
     """
     tx = ctx.tx
-    row = polls.get_poll_row(tx, poll.id)
-    row.state = state
-    row.ended_at = ctx.now
-    row.result = result
+    poll.state = state
+    poll.ended_at = ctx.now
+    poll.result = result
     if poll.item_count:
         poll_items.end_items(tx, poll.id, state, ctx.now)
     if poll.visibility == VoteVisibility.SECRET and state is not PollStatus.CANCELLED:
@@ -94,7 +93,7 @@ def end_poll(ctx: Context, poll: Poll, state: PollStatus, result: PollResult | N
     cancel_closing_jobs(tx, poll)
     ctx.emit_event(PollEnded(poll_key=poll.key, short_id=poll.short_id, group_id=poll.group_id, end_reason=end_reason))
     if poll.purpose:
-        binding_polls.carry_out_result(ctx, poll.key, end_reason)
+        binding_polls.carry_out_result(ctx, poll, end_reason)
 
 
 @frozen

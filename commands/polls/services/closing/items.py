@@ -12,7 +12,7 @@ from commands.polls.services.audit_log import log_poll_event
 from storage.audit_kinds import PollAudit
 from storage.objections import objections
 from storage.objections.objections import PollObjections
-from storage.polls import poll_items, polls
+from storage.polls import poll_items
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
@@ -22,7 +22,7 @@ def stop_voting(ctx: Context, parent: Poll) -> None:
     if parent.closes_at <= ctx.now:
         return
     facts = {"from": format_timestamp(parent.closes_at), "closes": format_timestamp(ctx.now)}
-    polls.get_poll_row(ctx.tx, parent.id).closes_at = ctx.now
+    parent.closes_at = ctx.now
     multipart.sync_items_with_parent(ctx.tx, parent.id)
     log_poll_event(ctx, parent, PollAudit.CLOSED_EARLY, ctx.membership.participant_number, facts)
     CLOSE_POLL_JOB.schedule(ctx.tx, parent, ctx.now)
@@ -35,7 +35,7 @@ def continue_batched_count(ctx: Context, parent: Poll) -> bool:
         if parent.result is not None:
             return False
         result = compute_result(tx, parent, objections.summarize_objections(tx, parent.id))
-        polls.get_poll_row(tx, parent.id).result = result
+        parent.result = result
     # The running job may have the same due time as its successor.
     CLOSE_POLL_JOB.cancel(tx, parent)
     CLOSE_POLL_JOB.schedule(tx, parent, ctx.now)

@@ -78,7 +78,7 @@ def _could_be_opposed(tx: UnitOfWork, poll: Poll, closed_at: datetime) -> bool:
     is_unchanged = poll.edited_at is None and all(
         change.kind in _HARMLESS_CHANGES for change in poll_changes.list_changes(tx, poll.id)
     )
-    was_running = not poll.was_posted_late and closed_at - poll.closes_at < _OUTAGE
+    was_running = not poll.posting.was_posted_late and closed_at - poll.closes_at < _OUTAGE
     return was_posted and is_unchanged and was_running and not voter_rolls.count_removed_voters(tx, poll.id)
 
 

@@ -30,7 +30,7 @@ from storage.audit_kinds import PollAudit
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
-from storage.polls import personnel, polls, ties
+from storage.polls import personnel, ties
 from storage.polls.polls import Poll
 from storage.polls.ties import PollTie
 from storage.session import UnitOfWork
@@ -64,7 +64,7 @@ def submit_sources(ctx: Context, command: BreakTie) -> PollDetails | DrawAnnounc
         )
     if are_numbers_of_announced_sources(sources, tie.draw_sources, f"/poll tiebreak {poll.short_id}"):
         _break_tie(ctx, poll, tie, sources, ctx.membership.participant_number)
-        return build_poll_details(ctx.tx, polls.get_by_key(ctx.tx, poll.key), ctx.group)
+        return build_poll_details(ctx.tx, poll, ctx.group)
     _announce_sources(ctx, poll, tie, sources)
     return DrawAnnounced(build_poll_details(ctx.tx, poll, ctx.group))
 
@@ -126,7 +126,7 @@ def _break_tie(ctx: Context, poll: Poll, tie: PollTie, numbers: tuple[str, ...],
     tie.draw_values = numbers
     tie.drawn_order = drawn_order
     tie.ranking_counts = ()  # The rankings of a secret poll must not outlive the count.
-    polls.get_poll_row(tx, poll.id).result = result
+    poll.result = result
     outbox.refresh_cards(tx, DRAW_MESSAGE_KIND, poll.key)
     end_reason = PollEndReason.PASSED if result.has_passed else PollEndReason.FAILED
     if result.has_passed:
@@ -134,7 +134,7 @@ def _break_tie(ctx: Context, poll: Poll, tie: PollTie, numbers: tuple[str, ...],
             PollEnded(poll_key=poll.key, short_id=poll.short_id, group_id=poll.group_id, end_reason=end_reason)
         )
     if poll.purpose:
-        binding_polls.carry_out_result(ctx, poll.key, end_reason)
+        binding_polls.carry_out_result(ctx, poll, end_reason)
 
 
 def _list_pool_labels(poll: Poll, tie: PollTie) -> list[AuditValue]:

@@ -39,8 +39,7 @@ def choose_time(ctx: Context, command: ChoosePollTime) -> TimeChosen:
     find_meeting = ctx.registry.find_hook(scheduled_meeting_hook)
     earlier_meeting = find_meeting(ctx.tx, poll) if find_meeting else None
     close_poll(ctx, poll, ctx.membership.participant_number, chosen_slot_key=format_option_key(index))
-    closed = polls.get_by_key(ctx.tx, poll.key)
-    meeting = find_meeting(ctx.tx, closed) if find_meeting else None
+    meeting = find_meeting(ctx.tx, poll) if find_meeting else None
     if meeting == earlier_meeting:
         meeting = None
     undo_state = None
@@ -60,7 +59,10 @@ def undo_time_choice(ctx: Context, saved: ChosenTime) -> Poll:
         raise undo_conflict_error()
     require_can_manage(ctx, poll)
     seq = log_poll_event(ctx, poll, PollAudit.TIME_WITHDRAWN, ctx.membership.participant_number)
-    polls.update_poll(ctx.tx, poll.id, state=PollStatus.OPEN, ended_at=None, result=None, result_message_subject="")
+    poll.state = PollStatus.OPEN
+    poll.ended_at = None
+    poll.result = None
+    poll.posting.result_message_subject = None
     schedule_closing_jobs(ctx, poll, poll.closes_at)
     if saved.meeting_short_id:
         ctx.emit_event(TimeChoiceUndone(saved.meeting_short_id))

@@ -38,24 +38,22 @@ _JOB_DELAY_MARGIN = timedelta(hours=1)
 """The margin for a job that runs late."""
 
 
-def move_deadline(ctx: Context, poll: Poll, until: datetime, *, extended: bool = False) -> Mapping[str, AuditValue]:
+def move_deadline(ctx: Context, poll: Poll, until: datetime) -> Mapping[str, AuditValue]:
     """Set a poll's deadline, reschedule its jobs, and return the facts for the audit entry.
 
     The reduced quorum applies if the poll is now long enough, and absent members who will be back in time
-    get their vote back from their alternates. `extended` marks it as the one extension that a manager may
-    request.
+    get their vote back from their alternates.
     """
+    old_closes_at = poll.closes_at
     old_rules = poll.rules
     rules = apply_reduced_quorum(ctx.tx, poll, old_rules, get_question_opened_or_edited_at(poll), until)
-    row = polls.get_poll_row(ctx.tx, poll.id)
-    row.closes_at = until
-    row.is_extended = extended or poll.is_extended
-    row.rules = rules
+    poll.closes_at = until
+    poll.rules = rules
     cancel_closing_jobs(ctx.tx, poll)
     schedule_closing_jobs(ctx, poll, until)
     restore_votes_from_alternates(ctx, poll.group_id)  # An absent member may be back before the new deadline.
     facts: dict[str, AuditValue] = {
-        "from": audit_chain.format_timestamp(poll.closes_at),
+        "from": audit_chain.format_timestamp(old_closes_at),
         "closes": audit_chain.format_timestamp(until),
     }
     return facts if rules == old_rules else {**facts, "rules": rules.to_json()}

@@ -48,7 +48,8 @@ def extend_poll(ctx: Context, command: ExtendPoll) -> PollExtended:
         )
     ctx.emit_event(BindingPollExtending(poll, until))
     old_closes_at = poll.closes_at
-    facts = move_deadline(ctx, poll, until, extended=True)
+    poll.is_extended = True
+    facts = move_deadline(ctx, poll, until)
     seq = log_poll_event(
         ctx,
         poll,
@@ -76,7 +77,8 @@ def undo_extension(ctx: Context, saved: Extension) -> None:
     items = polls.list_poll_items(tx, poll.id)
     _require_undoable(ctx, poll, items, saved)
 
-    facts = move_deadline(ctx, poll.model_copy(update={"is_extended": False}), closes_at)
+    poll.is_extended = False
+    facts = move_deadline(ctx, poll, closes_at)
     if rules := _restore_quorum(tx, poll, closes_at):
         facts = {**facts, "rules": rules.to_json()}
     for item in items:
@@ -117,5 +119,5 @@ def _restore_quorum(tx: UnitOfWork, poll: Poll, closes_at: datetime) -> PollRule
     rules = apply_decision_quorum(tx, poll, poll.opens_at, closes_at, get_question_opened_or_edited_at(poll))
     if rules.decision_quorum <= poll.rules.decision_quorum:
         return None
-    polls.get_poll_row(tx, poll.id).rules = rules
+    poll.rules = rules
     return rules

@@ -27,7 +27,8 @@ from commands.polls.services.vote_invalidation import compute_text_versions
 from commands.polls.views import confirmations, labels
 from storage.account import delivery_log
 from storage.audit_kinds import PollAudit
-from storage.polls import ballots, poll_changes, polls
+from storage.db.base import copy_row
+from storage.polls import ballots, poll_changes
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
 from storage.session import UnitOfWork
@@ -143,26 +144,23 @@ def change_options(
     require_valid_fields(check_options(poll.rules, options, field="option"))
     options = tuple(options)
     is_appended = _is_appended(poll, options)
-    edited = poll.model_copy(update={"options": options})
-    versions = compute_text_versions(tx, edited, keeps_votes=is_appended)
-    edited = edited.model_copy(update={"text_versions": versions[poll.id]})
+    before = copy_row(poll)
+    poll.options = options
+    poll.text_versions = compute_text_versions(tx, poll, keeps_votes=is_appended)[poll.id]
     if not is_appended:
-        _renumber_ballots(tx, poll, edited)
-    row = polls.get_poll_row(tx, poll.id)
-    row.options = options
-    row.text_versions = edited.text_versions
+        _renumber_ballots(tx, before, poll)
 
     edit = PollEdit(
-        added_options=tuple(option for option in options if option not in poll.options),
-        removed_options=tuple(option for option in poll.options if option not in options),
+        added_options=tuple(option for option in options if option not in before.options),
+        removed_options=tuple(option for option in before.options if option not in options),
     )
-    seq = _log_change(ctx, edited, edit, reason)
+    seq = _log_change(ctx, poll, edit, reason)
     next_round = find_next_round(tx, poll) if permissions.can_manage_poll(ctx, poll) else None
     if edit.added_options:
-        return OptionsAdded(edited, edit.added_options, permissions.can_vote(ctx, poll), next_round)
-    voter_count = _ask_to_vote_again(ctx, poll, edited, seq)
+        return OptionsAdded(poll, edit.added_options, permissions.can_vote(ctx, poll), next_round)
+    voter_count = _ask_to_vote_again(ctx, before, poll, seq)
     voters = forecast_edit(ctx, poll, invalidated_count=voter_count, valid_count=0)
-    return OptionsRemoved(edited, edit.removed_options, voters, next_round)
+    return OptionsRemoved(poll, edit.removed_options, voters, next_round)
 
 
 def _renumber_ballots(tx: UnitOfWork, poll: Poll, edited: Poll) -> None:

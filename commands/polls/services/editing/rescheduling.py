@@ -37,7 +37,7 @@ def reschedule_poll(ctx: Context, command: ReschedulePoll) -> PollRescheduled:
     _require_valid_dates(ctx, poll, opens_at, closes_at)
     seq = move_scheduled_poll(ctx, poll, opens_at, closes_at, {})
     change = ScheduleChange(poll.key, *old_dates, opens_at, closes_at, seq)
-    return PollRescheduled(polls.get_by_key(ctx.tx, poll.key), notify_proposer(ctx, poll, seq), change)
+    return PollRescheduled(poll, notify_proposer(ctx, poll, seq), change)
 
 
 def undo_rescheduling(ctx: Context, saved: ScheduleChange) -> Poll:
@@ -50,14 +50,15 @@ def undo_rescheduling(ctx: Context, saved: ScheduleChange) -> Poll:
         raise undo_expired_error(Text("This change cannot be undone, because the original opening date has passed."))
     move_scheduled_poll(ctx, poll, saved.old_opens_at, saved.old_closes_at, {})
     change_notices.retract_change_notice(ctx.tx, poll.group_id, saved.seq, ctx.now)
-    return polls.get_by_key(ctx.tx, poll.key)
+    return poll
 
 
 def move_scheduled_poll(
     ctx: Context, poll: Poll, opens_at: datetime, closes_at: datetime, extra_facts: Mapping[str, AuditValue]
 ) -> int:
     """Give a scheduled poll new times, and return the sequence number of the audit entry."""
-    polls.update_poll(ctx.tx, poll.id, opens_at=opens_at, closes_at=closes_at)
+    poll.opens_at = opens_at
+    poll.closes_at = closes_at
     poll_items.copy_parent_state_to_items(ctx.tx, poll.id)
     OPEN_POLL_JOB.cancel(ctx.tx, poll)
     OPEN_POLL_JOB.schedule(ctx.tx, poll, opens_at)

@@ -22,11 +22,11 @@ from commands.polls.services.editing.option_changes import check_options
 from commands.polls.services.opening.method_options import check_choice_limit
 from commands.polls.services.opening.validation import convert_options_to_stored_form, convert_quorum_to_share
 from commands.polls.views.editing import format_current_quorum
-from storage.db.base import format_short_id
+from storage.db.base import copy_row, format_short_id
 from storage.polls import poll_changes
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
-from storage.polls.text_versions import ExtraPollTexts
+from storage.polls.text_versions import get_extra_texts
 from storage.session import UnitOfWork
 
 MAX_CORRECTED_WORDS = 5
@@ -67,7 +67,7 @@ class Revision:
 
     def preview(self, poll: Poll) -> Poll:
         """Return an unsaved copy of the poll with the new texts and rules."""
-        return poll.model_copy(update={**self.texts, "rules": self.rules})
+        return copy_row(poll, **self.texts, rules=self.rules)
 
 
 def parse_revision(ctx: Context, command: EditPoll, extra_facts: Mapping[str, AuditValue]) -> Revision:
@@ -107,7 +107,7 @@ def _parse_texts(ctx: Context, command: EditPoll, rules: PollRules) -> dict[str,
     poll = command.poll
     texts = _get_texts(poll)
     texts["question"] = command.question or poll.question
-    for name, raw in ExtraPollTexts.extract(command).items():
+    for name, raw in get_extra_texts(command).items():
         if raw:
             texts[name] = "" if raw == CLEAR_FIELD_INPUT else raw
     if poll.is_scored and not poll.item_count:
@@ -120,7 +120,7 @@ def _parse_texts(ctx: Context, command: EditPoll, rules: PollRules) -> dict[str,
 
 
 def _get_texts(poll: Poll) -> dict[str, Any]:
-    return {"question": poll.question, **ExtraPollTexts.extract(poll), "options": poll.options}
+    return {"question": poll.question, **get_extra_texts(poll), "options": poll.options}
 
 
 def _validate_new_options(ctx: Context, poll: Poll, rules: PollRules, requested: tuple[str, ...]) -> tuple[str, ...]:

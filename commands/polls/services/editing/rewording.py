@@ -48,7 +48,7 @@ def edit_poll(
 
     effect = _correct_spelling(ctx, poll, revision) if revision.is_correction else _amend(ctx, poll, revision)
     return PollEdited(
-        poll=polls.get_by_key(ctx.tx, poll.key),
+        poll=poll,
         is_correction=revision.is_correction,
         voters=forecast_edit(
             ctx, poll, invalidated_count=effect.invalidated_vote_count, valid_count=effect.valid_vote_count
@@ -66,7 +66,7 @@ def _amend(ctx: Context, poll: Poll, revision: Revision) -> EditEffect:
         # The reduced quorum applies only to a text that people had time to read.
         rules = apply_decision_quorum(ctx.tx, edited, poll.opens_at, poll.closes_at, ctx.now)
         revision = replace(revision, rules=rules)
-        polls.get_poll_row(ctx.tx, poll.id).edited_at = ctx.now
+        poll.edited_at = ctx.now
     effect = vote_invalidation.compute_edit_effect(ctx, edited, keeps_votes=not revision.previous_values)
     edit = PollEdit(
         previous_values=revision.previous_values,
@@ -83,9 +83,9 @@ def _correct_spelling(ctx: Context, poll: Poll, revision: Revision) -> EditEffec
     words = list_corrected_words(ctx.tx, poll, revision.texts)
     require_time_to_read_edit(ctx.tx, ctx.now, poll)
     effect = vote_invalidation.compute_edit_effect(ctx, revision.preview(poll), keeps_votes=True)
-    polls.get_poll_row(ctx.tx, poll.id).corrected_at = ctx.now
+    poll.corrected_at = ctx.now
     if poll.parent_id is not None:
-        polls.get_poll_row(ctx.tx, poll.parent_id).corrected_at = ctx.now
+        polls.get_parent_poll(ctx.tx, poll).corrected_at = ctx.now
     edit = PollEdit(
         previous_values=revision.previous_values, item_number=poll.item_number, corrected_words=tuple(words)
     )
@@ -96,7 +96,7 @@ def _correct_spelling(ctx: Context, poll: Poll, revision: Revision) -> EditEffec
 
 def _store_revision(tx: UnitOfWork, poll: Poll, revision: Revision) -> dict[str, AuditValue]:
     """Assign the new texts and rules, and return the facts for the audit entry."""
-    polls.get_poll_row(tx, poll.id).sqlmodel_update({**revision.texts, "rules": revision.rules})
+    poll.sqlmodel_update({**revision.texts, "rules": revision.rules})
     facts = {**revision.texts, "options": list(revision.texts["options"]), **revision.extra_facts}
     if revision.rules != revision.old_rules:
         facts["rules"] = revision.rules.to_json()

@@ -11,7 +11,7 @@ from commands.polls.services.editing.deadlines import keep_open_for
 from commands.polls.services.voting.ballot_box import remove_vote
 from commands.polls.services.voting.proxies import void_proxy_votes
 from storage.audit_kinds import BallotAudit, PollAudit
-from storage.polls import alternates, poll_items, polls, voter_rolls
+from storage.polls import alternates, poll_items, voter_rolls, voters
 from storage.polls.polls import Poll
 
 
@@ -27,7 +27,7 @@ def remove_voters(ctx: Context, poll: Poll, participants: tuple[int, ...]) -> No
         member.alternate_membership_id: member for member in alternates.list_replaced_members(tx, ctx.group.id, ctx.now)
     }
     for participant in participants:
-        voter = polls.find_voter(tx, poll.id, participant)
+        voter = voters.find_for_participant(tx, poll.id, participant)
         roll_entry = voter_rolls.find_by_number(tx, poll.id, participant)
         if voter is None or roll_entry is None:
             continue
@@ -43,7 +43,7 @@ def remove_voters(ctx: Context, poll: Poll, participants: tuple[int, ...]) -> No
         removed.append(participant)
     if not removed:
         return
-    polls.get_poll_row(tx, poll.id).roll_sizes = roll
+    poll.roll_sizes = roll
     facts = keep_open_for(ctx, poll, MIN_TIME_OPEN_AFTER_VOTER_REMOVAL)
     log_poll_event(
         ctx, poll, PollAudit.RECOUNTED, ctx.membership.participant_number, {"participants": removed, **facts}

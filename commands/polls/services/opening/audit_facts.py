@@ -7,17 +7,17 @@ from collections.abc import Sequence
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from storage.charters.charters import PollCharter
-from storage.polls import personnel, poll_items, voter_rolls
+from storage.polls import personnel, polls, voter_rolls
 from storage.polls.alternates import AvailableAlternate
 from storage.polls.polls import Poll
-from storage.polls.text_versions import ExtraPollTexts
+from storage.polls.text_versions import get_extra_texts
 from storage.session import UnitOfWork
 
 
 def make_poll_audit_facts(tx: UnitOfWork, poll: Poll, poll_charter: PollCharter) -> dict[str, AuditValue]:
     """Return a poll's texts, rules and schedule as audit facts."""
     options = personnel.get_options_for_audit_log(poll) if poll.participant_numbers else poll.options
-    optional: dict[str, AuditValue] = {**ExtraPollTexts.extract(poll), "options": list(options)}
+    optional: dict[str, AuditValue] = {**get_extra_texts(poll), "options": list(options)}
     optional["digest"] = poll.current_text_digest
     if poll.item_count:
         optional["items"] = [
@@ -26,10 +26,10 @@ def make_poll_audit_facts(tx: UnitOfWork, poll: Poll, poll_charter: PollCharter)
                 "question": item.question,
                 **({"text": item.text} if item.text else {}),
             }
-            for item in poll_items.list_item_rows(tx, poll.id)
+            for item in polls.list_poll_items(tx, poll.id)
         ]
     facts: dict[str, AuditValue] = {
-        "question": poll.audit_question or poll.question,
+        "question": poll.audit_question,
         **{name: value for name, value in optional.items() if value},
         "method": poll.method,
         "binding": "yes" if poll.is_binding else "no",

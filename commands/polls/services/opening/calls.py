@@ -14,10 +14,10 @@ from commands.polls.services.opening.comment_periods import find_unanswered_comm
 from commands.polls.services.opening.create import post_poll
 
 
-def post_call(ctx: Context, command: OpenConsensusOrPublicCall, *, meeting_short_id: str = "") -> CallPosted:
+def post_call(ctx: Context, command: OpenConsensusOrPublicCall, *, meeting_number: int | None = None) -> CallPosted:
     """Post a call as a poll, and raise as `post_poll` does. Consensus is found by the charter's method.
 
-    `meeting_short_id` names the meeting whose agreement is put to the absent members.
+    `meeting_number` names the meeting whose agreement is put to the absent members.
     """
     if command.asks_ is CallTypeChoice.CONSENSUS:
         method = get_consensus_rules(ctx, command.kind).method
@@ -28,9 +28,9 @@ def post_call(ctx: Context, command: OpenConsensusOrPublicCall, *, meeting_short
         ctx,
         OpenPoll(**values, method=method),
         publishes_together=command.responses is CommentResponsePublication.PUBLISH_TOGETHER,
-        meeting_short_id=meeting_short_id,
+        meeting_number=meeting_number,
     )
-    if command.allow_duplicate or meeting_short_id:
+    if command.allow_duplicate or meeting_number:
         return CallPosted(posted, unanswered=None)
     # A text's next stage may have a different title, so the proposer hears of any comments without a response.
     return CallPosted(posted, find_unanswered_comments(ctx))

@@ -22,13 +22,12 @@ def require_not_duplicate(tx: UnitOfWork, new_poll: Poll, *, can_override: bool)
     """
     question = normalize_for_comparison(new_poll.question)
     options = [*map(normalize_for_comparison, new_poll.options)]
-    for other in polls.list_unfinished(tx, new_poll.group_id):
+    for poll in polls.list_unfinished(tx, new_poll.group_id):
         if (
-            other.state == PollStatus.OPEN
-            and normalize_for_comparison(other.question) == question
-            and [*map(normalize_for_comparison, other.options)] == options
+            poll.state == PollStatus.OPEN
+            and normalize_for_comparison(poll.question) == question
+            and [*map(normalize_for_comparison, poll.options)] == options
         ):
-            poll = polls.get_by_key(tx, other.key)
             text = Text("A poll on this question is already open.")
             show = button_for(Text("View poll"), partial(commands.ShowPoll, poll=poll), poll.group_id)
             if not can_override:

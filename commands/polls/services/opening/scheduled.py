@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import datetime
 
 from bot.models.polls.poll_rules import MIN_VOTES_FOR_SECRET_RESULT, RollSize, sum_roll_sizes
 from bot.models.polls.results import PollResult
@@ -22,7 +23,7 @@ from storage.charters.charters import PollCharter
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
-from storage.polls import poll_items, poll_series, polls
+from storage.polls import poll_items, poll_series
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus
 
@@ -36,11 +37,11 @@ def schedule_opening(ctx: Context, poll: Poll, charter: PollCharter, actor: int 
 
 
 def find_obstacle_to_opening(
-    ctx: Context, poll: Poll, limits: CharterLimits, roll: tuple[RollSize, ...]
+    ctx: Context, poll: Poll, limits: CharterLimits, roll: tuple[RollSize, ...], closes_at: datetime
 ) -> PollChangeKind | None:
     """Return why a scheduled poll cannot be held under the present charter and roll, or None if it can."""
     rules = poll.rules
-    if not charter_limits.is_scheduled_poll_allowed(limits, poll, rules, poll.closes_at - ctx.now, roll):
+    if not charter_limits.is_scheduled_poll_allowed(limits, poll, rules, closes_at - ctx.now, roll):
         return PollChangeKind.CHARTER_CONFLICT
     if not sum_roll_sizes(roll).eligible_count:
         return PollChangeKind.NO_VOTERS
@@ -73,24 +74,22 @@ def finish_check_in_round(ctx: Context, poll: Poll, result: PollResult) -> None:
         return
     if (scheduled := poll_series.find_scheduled_poll(tx, poll.id)) is None:
         return
-    dropped = polls.get_by_key(tx, scheduled.key)
-    seq = _cancel_scheduled(ctx, dropped, PollAudit.SERIES_STOPPED, PollChangeKind.UNANSWERED)
+    seq = _cancel_scheduled(ctx, scheduled, PollAudit.SERIES_STOPPED, PollChangeKind.UNANSWERED)
     group_ctx = replace(ctx, group_or_none=people.get_group(tx, poll.group_id))
-    proposer_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, [dropped.proposer_number])
+    proposer_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, [scheduled.proposer_number])
     change_notices.add_change_notice(
         group_ctx,
         seq,
         poll.question,
         proposer_ids,
-        serialize_reply(render_restart_offer(dropped)),
+        serialize_reply(render_restart_offer(scheduled)),
     )
 
 
 def _cancel_scheduled(ctx: Context, poll: Poll, audit_kind: PollAudit, kind: PollChangeKind) -> int:
     """Cancel a scheduled poll, and return the sequence number of the audit entry."""
-    row = polls.get_poll_row(ctx.tx, poll.id)
-    row.state = PollStatus.CANCELLED
-    row.ended_at = ctx.now
+    poll.state = PollStatus.CANCELLED
+    poll.ended_at = ctx.now
     poll_items.end_items(ctx.tx, poll.id, PollStatus.CANCELLED, ctx.now)
     return log_poll_event(ctx, poll, audit_kind, None, {"cause": kind.value}, change=kind)
 

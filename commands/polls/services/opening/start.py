@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from bot.addresses import ChannelRef
 from bot.frozen import frozen
 from bot.models.charters import PollPolicy
@@ -25,10 +23,11 @@ from storage.account import delivery_log
 from storage.audit_kinds import PollAudit
 from storage.charters import charters
 from storage.charters.charters import PollCharter
+from storage.db.base import copy_row
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people, sync_requests
-from storage.polls import office_votes, poll_items, poll_series, polls, secret_ballots, voter_rolls
+from storage.polls import office_votes, poll_items, poll_series, secret_ballots, voter_rolls
 from storage.polls.alternates import AvailableAlternate
 from storage.polls.office_votes import OfficeRoll
 from storage.polls.poll_series import PollRecurrence
@@ -58,7 +57,7 @@ def start_voting(
     plan: OpeningPlan,
     actor: int | None,
     recurrence: PollRecurrence | None = None,
-) -> Poll:
+) -> None:
     """Open a stored poll: freeze its roll and rules, schedule its jobs, and post its card.
 
     Args:
@@ -67,39 +66,29 @@ def start_voting(
         plan: The result of `plan_opening`.
         actor: The participant who opens it, or None if it was scheduled.
         recurrence: The poll's recurrence, if it is part of a series.
-
-    Returns:
-        The poll in its open state.
     """
     tx = ctx.tx
     versions = vote_invalidation.compute_text_versions(tx, poll, keeps_votes=False)
-    opened = polls.update_poll(
-        tx,
-        poll.id,
-        opens_at=ctx.now,
-        closes_at=poll.closes_at,
-        text_versions=versions.pop(poll.id),
-        **get_opening_values(poll, plan),
-    )
+    as_proposed = copy_row(poll)
+    poll.opens_at = ctx.now
+    poll.text_versions = versions.pop(poll.id)
+    apply_opening_plan(poll, plan)
     alternates = _freeze_roll(ctx, poll, plan, actor)
-    if alternates:
-        opened = polls.get_by_key(tx, poll.key)  # They have changed the roll sizes.
     if poll.visibility == VoteVisibility.SECRET:
         secret_ballots.add_secret(tx, poll.id, ctx.generate_key())
 
-    schedule_closing_jobs(ctx, opened, poll.closes_at)
+    schedule_closing_jobs(ctx, poll, poll.closes_at)
     if recurrence is not None:
         # Scheduled second, so that this poll closes first if both jobs are due together.
-        schedule_next_round(ctx, poll, recurrence)
+        schedule_next_round(ctx, as_proposed, recurrence)
     if poll.item_count:
         poll_items.copy_parent_state_to_items(tx, poll.id)
-        polls.set_text_versions(tx, versions)
+        poll_items.set_text_versions(tx, versions)
     sync_requests.request_group_sync(tx, poll.group_id, ctx.now)
-    _announce_opening(ctx, poll, plan)
+    _announce_opening(ctx, as_proposed, plan)
 
-    facts = make_poll_audit_facts(tx, opened, plan.charter)
-    log_poll_event(ctx, opened, PollAudit.OPENED, actor, facts, member_facts=make_voter_facts(tx, opened, alternates))
-    return opened
+    facts = make_poll_audit_facts(tx, poll, plan.charter)
+    log_poll_event(ctx, poll, PollAudit.OPENED, actor, facts, member_facts=make_voter_facts(tx, poll, alternates))
 
 
 def _freeze_roll(ctx: Context, poll: Poll, plan: OpeningPlan, actor: int | None) -> list[AvailableAlternate]:
@@ -126,14 +115,16 @@ def _announce_opening(ctx: Context, poll: Poll, plan: OpeningPlan) -> None:
 def start_scheduled_poll(ctx: Context, poll: Poll) -> None:
     """Open a scheduled poll under the charter that is now in force, or cancel it if it can no longer be held."""
     tx = ctx.tx
-    if poll.closes_at - ctx.now < MIN_POLL_DURATION:
+    closes_at = poll.closes_at
+    if closes_at - ctx.now < MIN_POLL_DURATION:
         # After downtime, voters still get the period that was announced.
-        poll = poll.model_copy(update={"closes_at": ctx.now + (poll.closes_at - poll.opens_at)})
+        closes_at = ctx.now + (poll.closes_at - poll.opens_at)
     limits = charter_limits.get_scheduled_poll_limits(tx, poll)
-    roll = compute_current_roll_sizes(tx, poll.group_id, ctx.now, poll.closes_at)
-    if obstacle := find_obstacle_to_opening(ctx, poll, limits, roll):
+    roll = compute_current_roll_sizes(tx, poll.group_id, ctx.now, closes_at)
+    if obstacle := find_obstacle_to_opening(ctx, poll, limits, roll, closes_at):
         cancel_unopenable_poll(ctx, poll, obstacle)
         return
+    poll.closes_at = closes_at
     applies = poll.rules.method in limits.supported_methods
     charters.set_poll_charter(tx, poll.id, limits.stored_charter.id, limits.poll_kind, applies=applies)
     group = people.get_group(tx, poll.group_id)
@@ -173,13 +164,11 @@ def plan_opening_of_draft(ctx: Context, draft: PollDraft) -> OpeningPlan:
     return plan_opening(ctx, ctx.group, draft.poll, charter, draft.roll_sizes, draft.election_or_recall_roll)
 
 
-def get_opening_values(poll: Poll, plan: OpeningPlan) -> dict[str, Any]:
-    """Return the state, rules and roll with which a poll opens, by column."""
-    roll = plan.roll_sizes
-    return {
-        "state": PollStatus.OPEN,
-        # A poll cannot be made binding by removing the other voters.
-        "is_binding": poll.is_binding and plan.rules.decision_quorum <= sum_roll_sizes(roll).eligible_count,
-        "rules": plan.rules,
-        "roll_sizes": roll,
-    }
+def apply_opening_plan(poll: Poll, plan: OpeningPlan) -> None:
+    """Give a poll the state, the rules and the roll sizes with which it opens."""
+    poll.state = PollStatus.OPEN
+    poll.rules = plan.rules
+    poll.roll_sizes = plan.roll_sizes
+    # A poll cannot be made binding by removing the other voters.
+    if plan.rules.decision_quorum > sum_roll_sizes(plan.roll_sizes).eligible_count:
+        poll.is_binding = False

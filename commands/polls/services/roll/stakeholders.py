@@ -6,16 +6,13 @@ from bot.framework.member_events import StakeholderChosen
 from bot.i18n import LazyText, StakeholderName, Text
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus
-from bot.models.polls.poll_rules import (
-    add_voter_to_sizes,
-    remove_voter_from_sizes,
-)
+from bot.models.polls.poll_rules import add_voter_to_sizes, remove_voter_from_sizes
 from bot.rendering.phrases import join_lines
 from commands.context import Context
 from commands.polls.selectors.details import list_open_votable_polls
 from commands.polls.services.audit_log import log_poll_event
 from storage.audit_kinds import PollAudit
-from storage.polls import polls, voter_rolls
+from storage.polls import voter_rolls
 
 
 def move_voter_to_stakeholder(ctx: Context, event: StakeholderChosen) -> LazyText | None:
@@ -46,7 +43,7 @@ def move_voter_to_stakeholder(ctx: Context, event: StakeholderChosen) -> LazyTex
         roll = remove_voter_from_sizes(poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available)
         roll = add_voter_to_sizes(roll, stakeholder, available=roll_entry.is_available)
         roll_entry.stakeholder = stakeholder
-        polls.get_poll_row(tx, poll.id).roll_sizes = roll
+        poll.roll_sizes = roll
         facts: dict[str, AuditValue] = {"participant": event.participant_number, "stakeholder": stakeholder}
         log_poll_event(ctx, poll, PollAudit.STAKEHOLDER_CHANGED, None, facts)
     return join_lines(*unchanged) if unchanged else None

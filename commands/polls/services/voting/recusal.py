@@ -8,6 +8,7 @@ from bot.models.polls.methods import OBJECT
 from bot.models.polls.poll_rules import remove_voter_from_sizes, substitute_alternate_in_sizes
 from commands.context import Context
 from commands.polls.changes import VoterRecused
+from commands.polls.selectors.own_voter import find_own_voter, get_own_voters
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.roll.eligibility import reclaim_vote_from_alternate
 from commands.polls.services.voting.ballot_box import remove_vote, update_objection, update_parent_ballot
@@ -16,8 +17,9 @@ from commands.polls.views.labels import RECUSED_NOTICE
 from storage.account import delivery_log
 from storage.audit_kinds import BallotAudit, PollAudit
 from storage.polls import alternates, poll_items, polls, voter_rolls
-from storage.polls.polls import Poll, Voter
+from storage.polls.polls import Poll
 from storage.polls.states import ExclusionReason
+from storage.polls.voters import Voter
 
 
 def recuse_from_poll(ctx: Context, poll: Poll, reason: str) -> VoterRecused:
@@ -27,9 +29,7 @@ def recuse_from_poll(ctx: Context, poll: Poll, reason: str) -> VoterRecused:
     returning voter would know more than the others.
     """
     tx = ctx.tx
-    if poll.voter is None:
-        poll = reclaim_vote_from_alternate(ctx, poll)
-    voter = poll.voter
+    voter = find_own_voter(ctx, poll) or reclaim_vote_from_alternate(ctx, poll)
     if voter is None:
         raise CommandError(RECUSED_NOTICE)
     alternate = alternates.find_for_member(tx, poll, voter.membership_id, ctx.now) if poll.parent_id is None else None
@@ -55,7 +55,7 @@ def recuse_from_poll(ctx: Context, poll: Poll, reason: str) -> VoterRecused:
     else:
         poll_items.recuse_from_item(tx, poll.id, poll.parent_id, voter.membership_id, seq)
         update_parent_ballot(ctx, polls.get_parent_poll(tx, poll), voter)
-    polls.get_poll_row(tx, poll.id).roll_sizes = roll
+    poll.roll_sizes = roll
     objection = update_objection(ctx, poll, voter, new_vote=None)
     if alternate is not None:
         alternates.add_alternate(tx, poll, alternate)
@@ -65,9 +65,12 @@ def recuse_from_poll(ctx: Context, poll: Poll, reason: str) -> VoterRecused:
 
 def _void_votes(ctx: Context, poll: Poll, voter: Voter) -> None:
     """Void the caller's objections to items, their own vote, and those that they cast by proxy."""
-    for item in polls.list_poll_items(ctx.tx, poll.id, ctx.person.id):
-        if item.voter is not None and item.voter.choice == OBJECT:
-            remove_vote(ctx, item, item.voter, BallotAudit.VOIDED)
-            update_objection(ctx, item, item.voter, new_vote=None)
+    items = polls.list_poll_items(ctx.tx, poll.id)
+    item_voters = get_own_voters(ctx, items)
+    for item in items:
+        item_voter = item_voters[item.id]
+        if item_voter is not None and item_voter.choice == OBJECT:
+            remove_vote(ctx, item, item_voter, BallotAudit.VOIDED)
+            update_objection(ctx, item, item_voter, new_vote=None)
     remove_vote(ctx, poll, voter, BallotAudit.VOIDED)
     void_proxy_votes(ctx, poll, voter.participant_number)

@@ -212,7 +212,7 @@ async def test_proposer_and_member_with_an_interest_are_not_neutral(world: World
     await cleo.send('/disclose interest "I sell coffee"')
 
     def query(tx: UnitOfWork) -> list[str]:
-        poll = polls.find_by_number(tx, 1, 1, None)
+        poll = polls.find_by_number(tx, 1, 1)
         assert poll is not None
         assert interests.list_conflicted_participant_numbers(tx, poll.id) == [2]
         reasons = [determination.find_neutrality_conflict(tx, poll, number) for number in (1, 2, 3)]

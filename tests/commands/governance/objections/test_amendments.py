@@ -22,7 +22,7 @@ PARTS = "1. Purpose\n\n2. Fees\nFees are 5 dollars."
 
 
 async def get_item_text(world: World, item: str) -> tuple[str, str]:
-    poll = await world.read_db(lambda tx: polls.find_by_number(tx, 1, 1, None, item))
+    poll = await world.read_db(lambda tx: polls.find_by_number(tx, 1, 1, item))
     assert poll is not None
     return poll.question, poll.text
 
