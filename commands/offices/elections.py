@@ -42,7 +42,7 @@ def list_affiliation_shortages(
     if not election.affiliation_limit:
         return []
     return list_shortages(
-        [SeatLimit(SeatLimitKind.ORGANIZATION, str(election.affiliation_limit))],
+        [SeatLimit(SeatLimitKind.ORGANIZATION, election.affiliation_limit)],
         [*map(SeatHolder.from_member, holders)],
         [SeatHolder() if member in holders else SeatHolder.from_member(member) for member in candidates],
     )

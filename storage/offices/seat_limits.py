@@ -39,7 +39,8 @@ class StoredSeatLimit(Model, table=True):
     kind: SeatLimitKind = enum_column(SeatLimitKind)
     stakeholder_id: int | None = Field(default=None, foreign_key="stakeholder.id")
     region: RetainedText = ""
-    count_or_percentage: RetainedText
+    maximum: int
+    is_percentage: bool
 
 
 SEAT_LIMIT_INBOX_QUERY = select_rows_in_person_groups(StoredSeatLimit, IS_COORDINATOR_CONDITION)
@@ -60,23 +61,26 @@ class SeatHolder(NamedTuple):
 
 
 class SeatLimit(NamedTuple):
-    """The seats of one stakeholder group, one region, or each organisation: "25", or "40%" of all voters."""
+    """The seats of one stakeholder group, one region, or each organisation.
+
+    It is a value apart from its table, because an election applies limits that are not stored there.
+    """
 
     kind: SeatLimitKind
-    count_or_percentage: str
+    maximum: int
+    """A number of seats, or a percentage of all voters."""
     name: str = ""
     """The name of the stakeholder group or region."""
     stakeholder_id: int | None = None
+    is_percentage: bool = False
 
-    @property
-    def is_percentage(self) -> bool:
-        """Whether the limit is a percentage."""
-        return self.count_or_percentage.endswith("%")
+    def format_maximum(self) -> str:
+        """Format the maximum as people type it: "25" or "40%"."""
+        return f"{self.maximum}%" if self.is_percentage else str(self.maximum)
 
     def count_seats(self, member_count: int) -> int:
         """Return the number of seats in a group of this size. A share allows at least one, so somebody can be first."""
-        number = int(self.count_or_percentage.removesuffix("%"))
-        return max(1, member_count * number // 100) if self.is_percentage else number
+        return max(1, member_count * self.maximum // 100) if self.is_percentage else self.maximum
 
 
 _LIMITS = (
@@ -90,7 +94,7 @@ _LIMITS = (
 def list_seat_limits(session: Session, group_id: int) -> list[SeatLimit]:
     """List a group's limits in the order in which they were entered, except those of closed stakeholder groups."""
     return [
-        SeatLimit(row.kind, row.count_or_percentage, name, row.stakeholder_id)
+        SeatLimit(row.kind, row.maximum, name, row.stakeholder_id, is_percentage=row.is_percentage)
         for row, name in session.read_all(_LIMITS, group_id=group_id)
     ]
 
@@ -106,7 +110,8 @@ def replace_seat_limits(session: Session, group_id: int, limits: Iterable[SeatLi
                 kind=limit.kind,
                 stakeholder_id=limit.stakeholder_id,
                 region=limit.name if limit.kind is SeatLimitKind.REGION else "",
-                count_or_percentage=limit.count_or_percentage,
+                maximum=limit.maximum,
+                is_percentage=limit.is_percentage,
             )
         )
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from functools import partial
 
 from bot.errors import CommandError, FieldError
 from bot.i18n import Code, LazyText, StakeholderName, Text, TextArg, join_and
@@ -45,17 +46,17 @@ def _parse_limit(ctx: Context, item: str, regions: dict[str, str]) -> SeatLimit:
             )
         )
     name = match[1].strip()
-    value = f"{int(match[2])}{'%' if match[3] else ''}"
+    make_limit = partial(SeatLimit, maximum=int(match[2]), is_percentage=bool(match[3]))
     stakeholders = groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)
     # A part of its name is enough for a stakeholder group, so only the full name takes precedence.
     if all(stakeholder.normalized_name != normalize_name(name) for stakeholder in stakeholders):
         if matches_any_translation(name.casefold().replace("organiz", "organis"), "Organisation"):
-            return SeatLimit(SeatLimitKind.ORGANIZATION, value)
+            return make_limit(SeatLimitKind.ORGANIZATION)
         if region := regions.get(normalize_name(name)):
-            return SeatLimit(SeatLimitKind.REGION, value, region)
+            return make_limit(SeatLimitKind.REGION, name=region)
         keyword, _, region = map(str.strip, name.partition(" "))
         if normalize_name(region) and matches_any_translation(keyword, "Region"):
-            return SeatLimit(SeatLimitKind.REGION, value, regions.get(normalize_name(region), region))
+            return make_limit(SeatLimitKind.REGION, name=regions.get(normalize_name(region), region))
     try:
         stakeholder = ctx.registry.entities["stakeholder"].get(ctx, name, is_key=False)
     except CommandError as error:
@@ -65,18 +66,18 @@ def _parse_limit(ctx: Context, item: str, regions: dict[str, str]) -> SeatLimit:
             " For a new region, enter {example}.",
             name=name,
             names=join_and(*names[:_MAX_NAMES_OFFERED], Code("organisation")),
-            example=Code(f"region {name} {value}"),
+            example=Code(f"region {name} {make_limit(SeatLimitKind.REGION).format_maximum()}"),
         )
         raise CommandError(text) from error
-    return SeatLimit(SeatLimitKind.STAKEHOLDER_GROUP, value, stakeholder.name, stakeholder.id)
+    return make_limit(SeatLimitKind.STAKEHOLDER_GROUP, name=stakeholder.name, stakeholder_id=stakeholder.id)
 
 
 def format_seat_limits(ctx: Context) -> LazyText | None:
     """Format the group's seat limits for display, or return None if it has none."""
     parts = [
-        Text("{option} {n}", option=seat_limits.format_name(limit), n=limit.count_or_percentage)
+        Text("{option} {n}", option=seat_limits.format_name(limit), n=limit.format_maximum())
         if limit.name
-        else Text("{n} per organisation", n=limit.count_or_percentage)
+        else Text("{n} per organisation", n=limit.format_maximum())
         for limit in list_seat_limits(ctx.tx, ctx.group.id)
     ]
     return Text("{names}", names=join_and(*parts)) if parts else None
@@ -85,6 +86,6 @@ def format_seat_limits(ctx: Context) -> LazyText | None:
 def format_seat_limits_as_input(ctx: Context) -> str:
     """Format the group's seat limits in the syntax that `parse_seat_limits` accepts."""
     return ", ".join(
-        " ".join(filter(None, (None if limit.stakeholder_id else limit.kind, limit.name, limit.count_or_percentage)))
+        " ".join(filter(None, (None if limit.stakeholder_id else limit.kind, limit.name, limit.format_maximum())))
         for limit in list_seat_limits(ctx.tx, ctx.group.id)
     )

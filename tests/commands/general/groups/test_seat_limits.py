@@ -23,12 +23,12 @@ from tests.support.scenarios.poll_group import list_audit_kinds
 
 LIMITS = st.lists(
     st.builds(
-        lambda limit, seats: limit._replace(count_or_percentage=str(seats)),
+        lambda limit, seats: limit._replace(maximum=seats),
         st.sampled_from(
             [
-                SeatLimit(SeatLimitKind.STAKEHOLDER_GROUP, "", "government", 1),
-                SeatLimit(SeatLimitKind.REGION, "", "West"),
-                SeatLimit(SeatLimitKind.ORGANIZATION, ""),
+                SeatLimit(SeatLimitKind.STAKEHOLDER_GROUP, 1, "government", 1),
+                SeatLimit(SeatLimitKind.REGION, 1, "West"),
+                SeatLimit(SeatLimitKind.ORGANIZATION, 1),
             ]
         ),
         st.integers(1, 3),
@@ -70,7 +70,7 @@ def test_admitting_everyone_who_fits_never_exceeds_a_limit(
         SeatLimitKind.REGION: sum(holder.region.lower() == "west" for holder in seated),
         SeatLimitKind.ORGANIZATION: max(organizations.values(), default=0),
     }
-    assert all(held[limit.kind] <= int(limit.count_or_percentage) for limit in limits)
+    assert all(held[limit.kind] <= limit.maximum for limit in limits)
 
 
 @pytest.mark.parametrize(
