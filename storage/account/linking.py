@@ -68,7 +68,7 @@ class LinkedParticipant(Model, table=True):
 
 def find_private_conversation_id(session: Session, account: AccountRef) -> str | None:
     """Return the stored id of the private conversation with an account."""
-    return session.exec(select(Account.conversation_id).where(Account.ref == account)).first()
+    return session.scalar(select(col(Account.conversation_id)).where(Account.ref == account))
 
 
 def set_private_conversation_id(session: Session, account: AccountRef, conversation_id: str) -> None:

@@ -6,11 +6,12 @@ import asyncio
 from dataclasses import replace
 
 import pytest
+from sqlmodel import col, select
 
 from bot.framework.steps import BATCH_SIZE, INTERRUPTION_DELAY
 from bot.models.interactions import PlatformUserGroup, Response
 from commands.general.members.handlers.import_list import MAX_UNBATCHED_PEOPLE
-from tests.support.database.database_dump import dump_database
+from storage.groups.tables import Membership
 from tests.support.harness import World, format_response
 from tests.support.samples.sample_member_lists import make_civil_user_group
 from tests.support.scenarios.groups import create_group
@@ -23,8 +24,8 @@ IMPORT = f"/member import {' | '.join(f'{name}, government' for name in NAMES)}"
 
 
 async def list_imported_names(world: World) -> list[str]:
-    cells = [cell for cell in await dump_database(world) if (cell.table, cell.column) == ("membership", "name")]
-    return [cell.value for cell in sorted(cells, key=lambda cell: cell.row["number"]) if cell.value in NAMES]
+    query = select(Membership.name).order_by(col(Membership.number))
+    return await world.read_db(lambda tx: [name for name in tx.exec(query) if name in NAMES])
 
 
 async def start_import(world: World, line: str = IMPORT) -> asyncio.Task[Response]:
