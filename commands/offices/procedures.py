@@ -176,7 +176,7 @@ class StaffingHistory:
         if not any(entry.kind in _ROTATION_AUDIT_KINDS for entry in entries):
             return cls(entries, ())
         running = turns.list_in_state(tx, group_id, TurnStatus.RUNNING)
-        return cls(entries, [turn for turn in running if turn.role == Role.FACILITATOR.value])
+        return cls(entries, [turn for turn in running if turn.rotation.role == Role.FACILITATOR.value])
 
     def list_appointees(
         self, subjects: Collection[str], interested: Collection[int], facilitators: Iterable[Member]

@@ -36,9 +36,8 @@ from bot.framework.params import (
 from bot.framework.series import SeriesEdit
 from bot.i18n import Code, Text, join_or
 from bot.models.interactions import PlatformUserGroup
-from commands.rotation.rules.order import TurnSharingRule
 from commands.rotation.rules.role_input import parse_role_name
-from storage.rotation.rotations import Rotation
+from storage.rotation.rotations import Rotation, TurnSharingRule
 from storage.rotation.turns import Turn
 
 MAX_ROLE_NAME_LENGTH = 60

@@ -9,8 +9,9 @@ from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, hand
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
-from commands.rotation import jobs, lookup, notifications, queries, summaries
-from commands.rotation.handlers import create, edit, participants, platform_role, show, turns
+from commands.rotation import jobs, listeners, lookup, notifications, queries, summaries
+from commands.rotation.handlers import create, edit, end, opt_out, show, turns
+from commands.rotation.services import platform_role
 from storage.audit_kinds import RotationAudit, TurnAudit
 from storage.rotation import rotations
 from storage.rotation import turns as stored_turns
@@ -20,9 +21,7 @@ feature = Feature[UnitOfWork](
     name="rotation",
     description=Text("Rotations: take turns as facilitator or in other roles"),
     resources=queries.RESOURCES,
-    commands=collect_handlers(
-        create.router, edit.router, show.router, turns.router, participants.router, platform_role.router
-    ),
+    commands=collect_handlers(create.router, edit.router, show.router, turns.router, opt_out.router, end.router),
     jobs=(
         handle_job(platform_role.CHECK_ROLE_SYNC_JOB, jobs.report_failed_role_sync),
         handle_job(rotations.REPLAN_JOB, jobs.replan_group, long_running=True),
@@ -55,8 +54,8 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(notifications.ASSIGN_PLATFORM_ROLE_MESSAGE, notifications.render_platform_role_update),
     ),
     listeners=(
-        listen_for(MemberLeft, participants.replan_turns_for_changed_members),
-        listen_for(MembersChanged, participants.replan_turns_for_changed_members),
+        listen_for(MemberLeft, listeners.replan_turns_for_changed_members),
+        listen_for(MembersChanged, listeners.replan_turns_for_changed_members),
     ),
     hooks=(
         hooks.make_inbox_hook(notifications.list_inbox_items, precheck=(stored_turns.TURN_INBOX_QUERY,)),

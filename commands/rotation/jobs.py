@@ -6,7 +6,8 @@ Jobs run late after downtime. Members are not notified of what has already passe
 from __future__ import annotations
 
 from commands.context import Context
-from commands.rotation.handlers.planning import replan_turns
+from commands.rotation.rules.roster import make_roster
+from commands.rotation.services.planning import replan_turns
 from storage.account import delivery_log
 from storage.members import memberships, people
 from storage.rotation import rotations, turns
@@ -17,12 +18,12 @@ def replan_group(ctx: Context, rotation: Rotation) -> None:
     """Replan all rotations of a rotation's group, which offers, starts and finishes the turns that are due."""
     people.lock_group(ctx.tx, rotation.group_id)
     ctx.tx.refresh(rotation)  # It may have been edited before the lock was granted.
-    replan_turns(ctx, rotation.group_id, turns.list_unfinished(ctx.tx, rotation.group_id))
+    replan_turns(ctx, rotation.group_id, make_roster(turns.list_unfinished(ctx.tx, rotation.group_id)))
 
 
 def report_failed_role_sync(ctx: Context, rotation: Rotation) -> None:
     """Notify the coordinators if the platform refused to assign a rotation's role."""
     group_id = rotation.group_id
-    if any(failure.rotation_key == rotation.key for failure in rotations.list_failed_role_syncs(ctx.tx, group_id)):
+    if any(failed is rotation for failed in rotations.list_failed_role_syncs(ctx.tx, group_id)):
         for coordinator in memberships.list_coordinators(ctx.tx, group_id):
             delivery_log.schedule_notification_planning(ctx.tx, coordinator.person_id, ctx.now)

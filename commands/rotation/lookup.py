@@ -9,13 +9,17 @@ from functools import partial
 
 from bot.dates import DayBoundary
 from bot.dates.predicates import is_date
-from bot.errors import CommandError, ErrorCode, not_found_error
+from bot.errors import CommandError, ErrorCode, invalid_argument_error, not_found_error
 from bot.framework.feature import SuggestionFilter, passes_guard
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.framework.params import PersonRef
 from bot.i18n import Code, Text, join_and, verbatim_text
+from bot.i18n.input_words import compile_localized_pattern, make_keyword_set
 from bot.models.interactions import Suggestion, SystemActor
+from bot.models.members import Role
 from bot.parse.dates import parse_datetime_argument
+from bot.parse.matchers import SELF_KEYWORDS
+from bot.parse.member_names import format_ambiguous_name
 from bot.parse.tokenizer import parse_short_id_number
 from bot.parse.values import ArgumentConversionError
 from commands.context import Context
@@ -23,11 +27,19 @@ from commands.rotation import views
 from commands.rotation.permissions import require_can_serve
 from commands.rotation.rules.role_input import list_role_synonyms, normalize_role_name
 from storage.db.normalize import filter_matches, normalize_name
+from storage.groups import groups
+from storage.groups.tables import StakeholderGroup
 from storage.members import memberships
+from storage.members.memberships import Member
 from storage.rotation import pools, rotations, turns
 from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
+
+_MENTION_SEPARATOR = r"\s+(?:(?:{and}|&)\s+)?(?=<?@)"
+
+
+_EVERYONE_KEYWORDS = make_keyword_set("everyone all")
 
 
 def get_rotation(ctx: Context, text: str, *, is_key: bool) -> Rotation:
@@ -141,13 +153,13 @@ def _parse_day(ctx: Context, text: str) -> datetime | None:
     return None
 
 
-def get_pool_member(ctx: Context, rotation_id: int, number: int) -> PoolMember:
+def get_pool_member(ctx: Context, rotation: Rotation, number: int) -> PoolMember:
     """Return the member with this participant number as a candidate for turns.
 
     Raises:
         CommandError: They cannot vote, or lack a stakeholder group in a group that has them.
     """
-    member = pools.find_pool_member(ctx.tx, rotations.get_by_id(ctx.tx, rotation_id), ctx.now, number)
+    member = pools.find_pool_member(ctx.tx, rotation, ctx.now, number)
     if member is None:
         raise CommandError(Text("Only voting members can take part in the rotation."))
     if member.lacks_stakeholder_group:
@@ -164,7 +176,7 @@ def get_member_available_for_turn(ctx: Context, turn: Turn, person: PersonRef) -
     membership = memberships.find_member(ctx.tx, person.membership_id) if person.membership_id is not None else None
     if membership is None:
         raise not_found_error(Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name))
-    member = get_pool_member(ctx, turn.rotation_id, membership.participant_number)
+    member = get_pool_member(ctx, turn.rotation, membership.participant_number)
     if turn.find_holder(member.participant_number):
         raise CommandError(Text("{name} is already assigned to this turn.", name=member.name))
     require_can_serve(ctx, turn, member)
@@ -173,7 +185,7 @@ def get_member_available_for_turn(ctx: Context, turn: Turn, person: PersonRef) -
 
 def list_members_available_for_turn(ctx: Context, turn: Turn) -> list[PoolMember]:
     """List the members whom `get_member_available_for_turn` accepts."""
-    pool = pools.get_pool_members(ctx.tx, rotations.get_by_id(ctx.tx, turn.rotation_id), ctx.now)
+    pool = pools.get_pool_members(ctx.tx, turn.rotation, ctx.now)
     return [
         member
         for member in pool.values()
@@ -185,10 +197,70 @@ def list_members_available_for_turn(ctx: Context, turn: Turn) -> list[PoolMember
 
 def is_callers_next_turn(ctx: Context, turn: Turn) -> bool:
     """Return whether this is the caller's running or next turn, which is the one to suggest for a swap."""
-    candidates = turns.list_ending_after(ctx.tx, ctx.group.id, ctx.now) if ctx.membership_or_none else ()
+    if ctx.membership_or_none is None:
+        return False
+    candidates = turns.list_ending_after(ctx.tx, ctx.group.id, ctx.now)
     own_ids = (
         candidate.id
         for candidate in candidates
         if candidate.is_unfinished and candidate.find_holder(ctx.membership.participant_number)
     )
-    return next(own_ids, 0) == turn.id
+    return next(own_ids, None) == turn.id
+
+
+def resolve_pool(ctx: Context, names: tuple[str, ...]) -> tuple[frozenset[int], frozenset[int]]:
+    """Resolve names to stakeholder group ids and participant numbers. At least one set is empty."""
+    if len(names) == 1 and normalize_name(names[0]) in _EVERYONE_KEYWORDS:
+        return frozenset(), frozenset()
+    stakeholders = set[int]()
+    participants = set[int]()
+    for name in (part for text in names for part in compile_localized_pattern(_MENTION_SEPARATOR).split(text)):
+        candidate = _resolve_name(ctx, name)
+        if isinstance(candidate, Member):
+            if not candidate.can_vote or candidate.role is Role.OBSERVER or not candidate.is_active:
+                raise invalid_argument_error(
+                    "pool",
+                    Text(
+                        "{name} cannot take part in the rotation, because they are not a voting member.",
+                        name=candidate.name,
+                    ),
+                )
+            participants.add(candidate.participant_number)
+        else:
+            stakeholders.add(candidate.id)
+    if stakeholders and participants:
+        raise invalid_argument_error("pool", Text("Enter either people or stakeholder groups, not both."))
+    return frozenset(stakeholders), frozenset(participants)
+
+
+def _resolve_name(ctx: Context, name: str) -> StakeholderGroup | Member:
+    """Resolve a name to a member or a stakeholder group.
+
+    Stakeholder groups also match on part of their name, so a member takes precedence over a partial match.
+    """
+    tx = ctx.tx
+    group = ctx.group
+    search_name = f"#{ctx.membership.participant_number}" if normalize_name(name) in SELF_KEYWORDS else name
+    is_stakeholder = any(
+        candidate.normalized_name == normalize_name(name)
+        for candidate in groups.list_open_stakeholder_groups(tx, group.id)
+    )
+    rows = (
+        ()
+        if is_stakeholder
+        else tx.list_matching_people(
+            group.id, search_name, ctx.request.platform_info.mentions.get(name), members_only=True
+        )
+    )
+    if len(rows) > 1:
+        raise invalid_argument_error("pool", format_ambiguous_name(ctx, name, rows))
+    membership_id = rows[0].membership_id if rows else None
+    if membership_id is not None and (member := memberships.find_member(tx, membership_id)):
+        return member
+    if rows or not groups.list_open_stakeholder_groups(tx, group.id):
+        raise invalid_argument_error("pool", Text("{name} is not a member of {group}.", name=name, group=group.name))
+    try:
+        stakeholder: StakeholderGroup = ctx.registry.entities["stakeholder"].get(ctx, name, is_key=False)
+    except CommandError as error:
+        raise invalid_argument_error("pool", error.text) from error
+    return stakeholder

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
-from bot.addresses import ChannelRef
 from bot.blocks import Block, Paragraph
-from bot.framework.calls import button_for, unparsed
+from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummarySection
@@ -32,13 +31,13 @@ from commands.rotation.rules.confirmation import (
     needs_cover,
 )
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
-from commands.rotation.summaries import find_next_facilitator_turn
+from commands.rotation.rules.roster import Roster, find_next_facilitator_turn, make_duty
 from storage.account import delivery_log, linking, notifications, reach
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.rotation import rotations, turns
-from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
+from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnStatus
 from storage.session import UnitOfWork
 
 HANDOVER_MESSAGE = "rotation handover"
@@ -86,14 +85,14 @@ def _find_inbox_item(ctx: Context, turn: Turn, member: MemberAccess) -> InboxIte
 
 
 def _is_backup_notified(ctx: Context, turn: Turn) -> bool:
-    if not turn.backup_number:
+    if turn.backup_number is None:
         return False
     person_ids = notifications.list_person_ids_for_participants(ctx.tx, turn.group_id, [turn.backup_number])
     states = reach.get_member_states(ctx.tx, turn.group_id, ctx.now, person_ids)
     return any(state.is_notified for state in states.values())
 
 
-def _find_holder_item(ctx: Context, turn: Turn, holder: TurnAssignee) -> InboxItem | None:
+def _find_holder_item(ctx: Context, turn: Turn, holder: TurnAssignment) -> InboxItem | None:
     if turn.state == TurnStatus.PLANNED or holder.state in (AssigneeStatus.AWAY, AssigneeStatus.STEPPING_DOWN):
         return None
     if turn.state == TurnStatus.RUNNING:
@@ -118,13 +117,13 @@ def _find_holder_item(ctx: Context, turn: Turn, holder: TurnAssignee) -> InboxIt
     reminder = replace(
         views.make_turn_reminder(turn), speed=Speed.DAILY if changed_at else Speed.DIGEST, needs_deadline_reminder=True
     )
-    is_soon = ctx.now >= get_working_day_before(turn.starts_at, 1, ctx.locale.timezone, turn.holiday)
+    is_soon = ctx.now >= get_working_day_before(turn.starts_at, 1, ctx.locale.timezone, turn.group.holiday)
     is_changed = changed_at is not None and ctx.now < changed_at + DAY
     return reminder if is_soon or is_changed or ctx.is_planning_notifications else None
 
 
 def _make_start_notice(ctx: Context, turn: Turn) -> InboxItem:
-    if turn.role != FACILITATOR_ROLE_NAME:
+    if turn.rotation.role != FACILITATOR_ROLE_NAME:
         return views.make_turn_started_notice(turn)
     group = people.get_group(ctx.tx, turn.group_id)
     nearby = turns.list_ending_after(ctx.tx, group.id, turn.starts_at - DAY)
@@ -136,7 +135,7 @@ def _make_start_notice(ctx: Context, turn: Turn) -> InboxItem:
     return views.make_handover_notice(
         turn,
         group.name,
-        [holder for holder in previous if not turn.find_holder(holder.participant)],
+        [holder for holder in previous if not turn.find_holder(holder.participant_number)],
         [item.text for item in items[:MAX_HANDOVER_ITEMS]],
         find_next_facilitator_turn(nearby),
     )
@@ -173,36 +172,34 @@ def list_role_sync_failure_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     for group in groups.list_joined_groups(ctx.tx, ctx.person_id):
         if not group.is_coordinator:
             continue
-        for failure in rotations.list_failed_role_syncs(ctx.tx, group.group_id):
+        for rotation in rotations.list_failed_role_syncs(ctx.tx, group.group_id):
+            role = rotation.platform_role
+            assert role is not None
             text = Text(
                 "Convenor cannot assign the {role} role. In the server settings, move Convenor’s own role"
                 " above it in the list of roles.",
-                role=failure.platform_role_name,
+                role=role.name,
             )
-            if scope := ctx.tx.capabilities.get(
-                ChannelRef.parse(failure.platform_role_address)
-            ).role_assignment_oauth_scope:
+            if scope := ctx.tx.capabilities.get(role.address).role_assignment_oauth_scope:
                 text = Text(
                     "Convenor cannot assign the {role} role. Grant Convenor these permissions: {permissions}.",
-                    role=failure.platform_role_name,
+                    role=role.name,
                     permissions=scope,
                 )
             else:
                 text = Text("{problem} Convenor also needs the Manage Roles permission.", problem=text)
             group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, group.group_id)
-            retry = button_for(
-                Text("Try again"), partial(SyncPlatformRole, rotation=unparsed(failure.rotation_key)), group.group_id
-            )
+            retry = button_for(Text("Try again"), partial(SyncPlatformRole, rotation=rotation), group.group_id)
             details = button_for(
                 Text("Details"),
-                partial(ShowRotation, rotation=unparsed(failure.rotation_key), section=RotationSection.ORDER),
+                partial(ShowRotation, rotation=rotation, section=RotationSection.ORDER),
                 group.group_id,
             )
             yield InboxItem(
                 with_group_name(group_name, text),
                 (retry,),
                 is_problem=True,
-                entity_key_override=f"badge {failure.rotation_key}",
+                entity_key_override=f"badge {rotation.key}",
                 web_link_target=details,
             )
 
@@ -215,9 +212,12 @@ def render_platform_role_update(context: MessageContext[UnitOfWork]) -> MessageC
     """
     tx = context.tx
     rotation = rotations.find_by_key(tx, context.subject)
-    if rotation is None or rotation.has_ended or rotation.platform_role_address != str(context.address):
+    if rotation is None or rotation.has_ended:
         return None
-    role_address = ChannelRef.parse(rotation.platform_role_address)
+    role = rotation.platform_role
+    if role is None or role.address != context.address:
+        return None
+
     running = (
         turn
         for turn in turns.list_in_state(tx, rotation.group_id, TurnStatus.RUNNING)
@@ -227,11 +227,11 @@ def render_platform_role_update(context: MessageContext[UnitOfWork]) -> MessageC
     accounts = (
         account
         for holder in holders
-        for account in linking.list_participant_accounts(tx, rotation.group_id, holder.participant)
+        for account in linking.list_participant_accounts(tx, rotation.group_id, holder.participant_number)
     )
-    role_accounts = tuple(account for account in accounts if account.platform == role_address.platform)
-    names = join_and(*(holder.name for holder in holders)) if holders else Text("No one")
-    text = Text("{role}: {names}", role=rotation.platform_role_name, names=names)
+    role_accounts = tuple(account for account in accounts if account.platform == context.address.platform)
+    names = join_and(*(holder.participant.name for holder in holders)) if holders else Text("No one")
+    text = Text("{role}: {names}", role=role.name, names=names)
     return MessageContent(
         (Paragraph(text),),
         people.get_group(tx, rotation.group_id).locale,
@@ -239,34 +239,40 @@ def render_platform_role_update(context: MessageContext[UnitOfWork]) -> MessageC
     )
 
 
-def notify_of_changed_turns(ctx: Context, before: Sequence[Turn], after: Sequence[Turn]) -> None:
+def notify_of_changed_turns(ctx: Context, group_id: int, before: Roster, after: Sequence[Turn]) -> None:
     """Compare a group's unfinished turns before and after a change, and tell those whom the differences concern.
 
     This only wakes their notification planners, which announce each inbox item once.
     """
-    old_turns = {turn.id: turn for turn in before}
+    old_duties = dict(before.duties_by_turn_id)
+    concerned: set[int] = set()
     for turn in after:
-        old = old_turns.pop(turn.id, None)
-        if turn == old and not needs_cover(turn, ctx.now):
+        duty = make_duty(turn)
+        old = old_duties.pop(turn.id, None)
+        if duty == old and not needs_cover(turn, ctx.now):
             continue
-        involved = _get_involved_numbers(turn) | _get_involved_numbers(old)
-        delivery_log.schedule_participant_notification_planning(ctx.tx, turn.group_id, involved, ctx.now)
+        concerned |= duty.involved_numbers
+        newly_serving = duty.serving_numbers
+        if old is not None:
+            concerned |= old.involved_numbers
+            newly_serving -= old.serving_numbers
         if needs_coordinator(turn, ctx.now):
-            delivery_log.schedule_coordinator_notification_planning(ctx.tx, turn.group_id, ctx.now)
-        if _get_serving_numbers(turn) - _get_serving_numbers(old):
+            delivery_log.schedule_coordinator_notification_planning(ctx.tx, group_id, ctx.now)
+        if newly_serving:
             _announce_handover(ctx, turn)
-    for old in old_turns.values():
-        if old.ends_at > ctx.now:
-            delivery_log.schedule_participant_notification_planning(
-                ctx.tx, old.group_id, _get_involved_numbers(old), ctx.now
-            )
+    for gone in old_duties.values():
+        if gone.ends_at > ctx.now:
+            concerned |= gone.involved_numbers
+    if concerned:
+        delivery_log.schedule_participant_notification_planning(ctx.tx, group_id, concerned, ctx.now)
 
 
 def make_cover_forecast(ctx: Context, turn: Turn) -> forecast.Forecast:
     """Work out when those who are now asked to cover a turn hear of it: its successor, backup or coordinators."""
+    numbers = []
     if not needs_cover(turn, ctx.now):
-        successors = turn.holders[-1:] if turn.former_holder and turn.state != TurnStatus.PLANNED else ()
-        numbers = [holder.participant for holder in successors]
+        if turn.former_holder and turn.state != TurnStatus.PLANNED:
+            numbers = turn.holder_numbers[-1:]
     elif turn.backup_number:
         numbers = [turn.backup_number]
     else:
@@ -277,26 +283,14 @@ def make_cover_forecast(ctx: Context, turn: Turn) -> forecast.Forecast:
     )
 
 
-def render_holder_warnings(ctx: Context, changed: Iterable[Turn]) -> tuple[Block, ...]:
-    """Name the holders of some turns who will not hear that they have gained or lost them."""
-    numbers = {holder.participant for turn in changed for holder in turn.holders}
+def render_holder_warnings(ctx: Context, numbers: Collection[int]) -> tuple[Block, ...]:
+    """Name those of the participants who will not hear that they have gained or lost a turn."""
     person_ids = notifications.list_person_ids_for_participants(ctx.tx, ctx.group.id, numbers)
     return forecast.render_warnings(ctx, person_ids, invitee_topic=InviteeTopic.TURN)
 
 
-def _get_serving_numbers(turn: Turn | None) -> set[int]:
-    return {holder.participant for holder in turn.holders} if turn and turn.state == TurnStatus.RUNNING else set()
-
-
-def _get_involved_numbers(turn: Turn | None) -> set[int]:
-    if turn is None:
-        return set()
-    holders = () if turn.state == TurnStatus.PLANNED else turn.holders
-    return {turn.backup_number, turn.swap_partner_number, *(holder.participant for holder in holders)} - {0}
-
-
 def _announce_handover(ctx: Context, turn: Turn) -> None:
-    if turn.role == FACILITATOR_ROLE_NAME and rotations.get_by_id(ctx.tx, turn.rotation_id).announces_handovers:
+    if turn.rotation.role == FACILITATOR_ROLE_NAME and turn.rotation.announces_handovers:
         for channel in groups.list_channel_addresses(ctx.tx, turn.group_id):
             outbox.enqueue_message(ctx.tx, HANDOVER_MESSAGE, turn.key, channel, ctx.now)
 
@@ -304,7 +298,7 @@ def _announce_handover(ctx: Context, turn: Turn) -> None:
 def render_handover_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the line that names a new facilitator, or return None if the turn is no longer held."""
     turn = turns.find_by_key(context.tx, context.subject)
-    if turn is None or not _get_serving_numbers(turn):
+    if turn is None or turn.state != TurnStatus.RUNNING or not turn.holders:
         return None
     locale = people.get_group(context.tx, turn.group_id).locale
     return MessageContent((Paragraph(views.format_handover(turn)),), locale, is_silent=True)

@@ -8,8 +8,6 @@ from bot.i18n import ShortDay, Text
 from commands.context import Context
 from commands.rotation import views
 from commands.rotation.rules.confirmation import find_turn_offer_kind
-from commands.rotation.rules.plan import is_in_pool
-from storage.rotation import rotations
 from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
@@ -32,12 +30,12 @@ def require_can_serve(ctx: Context, turn: Turn, member: PoolMember) -> None:
 
     A turn with a platform role must also stay in the pool, because only those who may assign the role can change that.
     """
-    rotation = rotations.get_by_id(ctx.tx, turn.rotation_id)
-    if rotation.platform_role_address and not is_in_pool(rotation, member):
+    platform_role = turn.rotation.platform_role
+    if platform_role and not member.is_in_pool:
         raise CommandError(
             Text(
                 "Only the rotation’s participants can receive {role}. {name} must be added to the rotation first.",
-                role=rotation.platform_role_name,
+                role=platform_role.name,
                 name=member.name,
             )
         )

@@ -8,7 +8,7 @@ from functools import partial
 
 from bot.blocks import Button
 from bot.errors import not_found_error
-from bot.framework.calls import button_for, unparsed
+from bot.framework.calls import button_for
 from bot.framework.feature import passes_guard
 from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Mutation, Query, list_after_cursor
@@ -16,12 +16,17 @@ from bot.i18n import Text
 from bot.models.schemas import PAGE_SIZE, CursorPage, Filters, PersonRef, make_series_details
 from commands.context import Context
 from commands.rotation import commands, lookup, permissions, schemas, views
-from commands.rotation.handlers.planning import load_rotation_state
-from commands.rotation.handlers.show import describe_schedule, explain_order, find_opt_out, get_override_reason
-from commands.rotation.rules.order import TurnSharingRule
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.rules.schedule import get_last_day
 from commands.rotation.schemas import TurnState
+from commands.rotation.selectors import (
+    describe_schedule,
+    explain_order,
+    find_opt_out,
+    get_override_reason,
+    load_rotation_state,
+)
+from storage.groups.tables import Participant
 from storage.members.references import get_stakeholder_group_refs
 from storage.rotation import rotations, turns
 from storage.rotation.rotations import Rotation
@@ -51,7 +56,7 @@ def get_rotation(ctx: Context, command: commands.ShowRotation) -> schemas.Rotati
     target = command.rotation
     assert target is not None
     if isinstance(target, Turn):
-        return _to_schema(ctx, rotations.get_by_id(ctx.tx, target.rotation_id), target)
+        return _to_schema(ctx, target.rotation, target)
     return _to_schema(ctx, target)
 
 
@@ -106,7 +111,7 @@ def _to_schema(ctx: Context, rotation: Rotation, selected: Turn | None = None) -
         recurrence_label=ctx.localize(describe_schedule(ctx, rotation)),
         order_explanation=[ctx.localize(sentence) for sentence in explain_order(ctx, state)],
         announces_handovers=rotation.announces_handovers,
-        sharing=TurnSharingRule(rotation.turn_sharing),
+        sharing=rotation.turn_sharing,
         turns=_convert_turns(ctx, [*started[-STARTED_TURNS_SHOWN:], *state.upcoming_turns[:UPCOMING_TURNS_SHOWN]]),
         selected_turn=_convert_turns(ctx, [selected], reason)[0] if selected else None,
         shares=[
@@ -120,15 +125,8 @@ def _to_schema(ctx: Context, rotation: Rotation, selected: Turn | None = None) -
 
 def _list_rotation_buttons(ctx: Context, rotation: Rotation) -> Iterator[Button]:
     group_id = rotation.group_id
-    key = rotation.key
-    if is_opted_out := find_opt_out(ctx, rotation):
-        yield button_for(
-            Text("Rejoin rotation"), partial(commands.OptOutOfRotation, rotation=unparsed(key), rejoin=True), group_id
-        )
-    elif is_opted_out is not None:
-        yield button_for(
-            Text("Opt out of rotation"), partial(commands.OptOutOfRotation, rotation=unparsed(key)), group_id
-        )
+    if (is_opted_out := find_opt_out(ctx, rotation)) is not None:
+        yield views.make_opt_out_button(rotation, rejoin=is_opted_out)
     if not rotation.has_ended:
         yield views.make_edit_button(rotation)
         pause = rotation.series.pause
@@ -139,7 +137,7 @@ def _list_rotation_buttons(ctx: Context, rotation: Rotation) -> Iterator[Button]
         else:
             yield button_for(Text("Pause rotation"), partial(commands.PauseRotation, rotation=rotation), group_id)
         yield views.make_skip_button(rotation)
-        yield views.make_end_button(group_id, key)
+        yield views.make_end_button(rotation)
 
 
 def _list_turn_buttons(ctx: Context, turn: Turn) -> Iterator[Button]:
@@ -158,26 +156,24 @@ def _get_state(turn: Turn) -> TurnState:
 def _convert_turns(ctx: Context, rows: Sequence[Turn], override_reason: str = "") -> list[schemas.Turn]:
     refs = get_stakeholder_group_refs(ctx) if rows else {}
 
-    def make_ref(number: int, name: str, stakeholder_id: int = 0) -> PersonRef:
+    def make_ref(participant: Participant, stakeholder_id: int | None = None) -> PersonRef:
         return PersonRef(
-            id=number,
-            name=ctx.localize_optional(name),
-            stakeholder_group=refs.get(stakeholder_id),
+            id=participant.number,
+            name=ctx.localize_optional(participant.name),
+            stakeholder_group=refs.get(stakeholder_id) if stakeholder_id else None,
         )
 
     return [
         schemas.Turn(
             id=turn.short_id,
-            role_label=ctx.localize(views.format_role_label(turn.role)),
-            is_facilitation=turn.role == FACILITATOR_ROLE_NAME,
+            role_label=ctx.localize(views.format_role_label(turn.rotation.role)),
+            is_facilitation=turn.rotation.role == FACILITATOR_ROLE_NAME,
             state=_get_state(turn),
             starts_at=turn.starts_at,
             ends_at=turn.ends_at,
             last_day=get_last_day(turn),
-            holders=[make_ref(holder.participant, holder.name, holder.stakeholder_id) for holder in turn.holders],
-            backup=make_ref(turn.backup_number, turn.backup_name)
-            if turn.backup_number and not ctx.sees_only_public_content
-            else None,
+            holders=[make_ref(holder.participant, holder.stakeholder_id) for holder in turn.holders],
+            backup=make_ref(turn.backup) if turn.backup and not ctx.sees_only_public_content else None,
             explanation=ctx.localize(views.explain_choice_of_holders(turn, override_reason)),
             actions=list_allowed_actions(ctx, _list_turn_buttons(ctx, turn)),
         )

@@ -16,7 +16,7 @@ from bot.models.schemas import (
     SinglePage,
     StakeholderGroupRef,
 )
-from commands.rotation.rules.order import TurnSharingRule
+from storage.rotation.rotations import TurnSharingRule
 
 
 class TurnState(StrEnum):

@@ -12,9 +12,10 @@ from bot.models.calendar_event import CalendarEvent
 from bot.models.members import GroupStatus
 from commands.rotation import views
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
+from commands.rotation.rules.roster import find_next_facilitator_turn
 from storage.members import memberships, people
 from storage.rotation import turns
-from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
+from storage.rotation.turns import AssigneeStatus, TurnStatus
 from storage.services import activity
 from storage.session import UnitOfWork
 
@@ -59,7 +60,9 @@ def list_next_facilitator(context: SummaryContext[UnitOfWork]) -> Iterable[Summa
 def list_overview_facts(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield the current and the next facilitator, and the reader's next turn in any rotation."""
     unfinished = sorted(turns.list_unfinished(context.tx, context.group.id), key=lambda turn: turn.starts_at)
-    running = [turn for turn in unfinished if turn.state == TurnStatus.RUNNING and turn.role == FACILITATOR_ROLE_NAME]
+    running = [
+        turn for turn in unfinished if turn.state == TurnStatus.RUNNING and turn.rotation.role == FACILITATOR_ROLE_NAME
+    ]
     if not running and (names := activity.list_facilitator_names(context.tx, context.group.id)):
         yield SummaryItem(context.now, Text("{names}", names=join_and(*names)), label=Text("Facilitator"))
     for turn in filter(None, (*running, find_next_facilitator_turn(unfinished))):
@@ -74,13 +77,6 @@ def list_overview_facts(context: SummaryContext[UnitOfWork]) -> Iterable[Summary
         yield SummaryItem(own_turn.starts_at, views.format_role_and_day(own_turn), label=Text("Your next turn"))
 
 
-def find_next_facilitator_turn(candidates: Iterable[Turn]) -> Turn | None:
-    """Return the first upcoming turn of a facilitator, or None if there is none or it is vacant."""
-    upcoming = (turn for turn in candidates if turn.is_upcoming and turn.role == FACILITATOR_ROLE_NAME)
-    turn = min(upcoming, key=lambda turn: turn.starts_at, default=None)
-    return turn if turn and turn.holders else None
-
-
 def list_turn_counts_by_stakeholder(
     context: SummaryContext[UnitOfWork],
 ) -> Iterable[CountsByStakeholderGroup]:
@@ -90,8 +86,8 @@ def list_turn_counts_by_stakeholder(
         for turn in turns.list_ending_after(context.tx, context.group.id, context.since)
         if turn.state in (TurnStatus.RUNNING, TurnStatus.ENDED) and context.since < turn.starts_at <= context.until
     ]
-    stakeholders = (holder.stakeholder for turn in begun for holder in turn.holders)
-    yield CountsByStakeholderGroup(Text("Rotation turns"), Counter(filter(None, stakeholders)))
+    stakeholders = (holder.stakeholder.name for turn in begun for holder in turn.holders if holder.stakeholder)
+    yield CountsByStakeholderGroup(Text("Rotation turns"), Counter(stakeholders))
 
 
 def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
@@ -112,5 +108,5 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
             updated_at=turn.changed_at,
             created_at=turn.ends_at,
             is_canceled=is_cancelled_by_closure or turn.state in (TurnStatus.CANCELLED, TurnStatus.SKIPPED),
-            attendee_names=tuple(holder.name for holder in turn.holders if holder.name),
+            attendee_names=tuple(holder.participant.name for holder in turn.holders),
         )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 from functools import partial, reduce
@@ -20,9 +20,11 @@ from bot.blocks import (
     Heading,
     ListItem,
     Paragraph,
+    Part,
     StatusLine,
-    render_button_row,
+    to_blocks,
 )
+from bot.dates.series import format_day
 from bot.framework.buttons import (
     make_command_menu,
     make_continue_button,
@@ -44,6 +46,7 @@ from bot.i18n import (
     verbatim_text,
 )
 from bot.models.delivery_log import Speed
+from bot.models.interactions import Reply
 from bot.models.invitations import InviteeTopic
 from bot.rendering.phrases import join_lines, split_lines, with_label
 from commands.general.account.commands import ShowHelp
@@ -61,6 +64,7 @@ from commands.rotation.commands import (
     SkipTurn,
     SwapTurn,
 )
+from commands.rotation.models import AcceptedSwap, SkippedPeriod
 from commands.rotation.rules.confirmation import (
     DAY,
     TurnOfferKind,
@@ -70,18 +74,16 @@ from commands.rotation.rules.confirmation import (
     list_unable_holders,
     needs_cover,
 )
-from commands.rotation.rules.order import TurnSharingRule
-from commands.rotation.rules.plan import RotationState, is_in_pool
+from commands.rotation.rules.plan import RotationState
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.rules.schedule import get_last_day
+from storage.groups.tables import Participant
 from storage.rotation.pools import PoolMember
-from storage.rotation.rotations import Rotation
-from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
+from storage.rotation.rotations import Rotation, TurnSharingRule
+from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnStatus
 
 MAX_TURNS_SHOWN: Final = 4
 """The number of turns that the overview of a rotation names."""
-TurnStartAndHolderNames = tuple[datetime, tuple[str, ...]]
-"""The start of a turn in a preview, and the names of its holders."""
 _MAX_AVAILABILITY_NOTES: Final = 5
 _OFFERED_TURNS_STAY = Text("Turns that have been offered or accepted keep their holders.")
 _NOBODY = Text("not yet assigned")
@@ -90,10 +92,10 @@ _NOBODY = Text("not yet assigned")
 # Phrases
 
 
-def _format_names(holders: Sequence[TurnAssignee]) -> LazyText:
+def _format_names(holders: Sequence[TurnAssignment]) -> LazyText:
     if not holders:
         return Text("no one")
-    return Text("{names}", names=join_and(*(holder.name or Text("someone") for holder in holders)))
+    return Text("{names}", names=join_and(*(holder.participant.name for holder in holders)))
 
 
 def _format_successors(rest: Sequence[Turn]) -> TextArg | None:
@@ -112,27 +114,27 @@ def format_role_label(role: str) -> LazyText:
 def format_own_turn(turn: Turn) -> LazyText:
     """Format the sentence that tells the viewer on which day their turn starts."""
     day = ShortDay(turn.starts_at)
-    if turn.role == FACILITATOR_ROLE_NAME:
+    if turn.rotation.role == FACILITATOR_ROLE_NAME:
         return Text("Your turn as facilitator starts on {day}.", day=day)
-    return Text("Your turn as {role} starts on {day}.", role=turn.role, day=day)
+    return Text("Your turn as {role} starts on {day}.", role=turn.rotation.role, day=day)
 
 
 def _format_request(turn: Turn) -> LazyText:
     """Format the question whether the viewer can take the turn, or the rest of a running one."""
     if turn.state == TurnStatus.RUNNING:
         day = ShortDay(get_last_day(turn))
-        if turn.role == FACILITATOR_ROLE_NAME:
+        if turn.rotation.role == FACILITATOR_ROLE_NAME:
             return Text("Can you serve as facilitator until {day}?", day=day)
-        return Text("Can you serve as {role} until {day}?", role=turn.role, day=day)
+        return Text("Can you serve as {role} until {day}?", role=turn.rotation.role, day=day)
     day = ShortDay(turn.starts_at)
-    if turn.role == FACILITATOR_ROLE_NAME:
+    if turn.rotation.role == FACILITATOR_ROLE_NAME:
         return Text("Can you serve as facilitator from {day}?", day=day)
-    return Text("Can you serve as {role} from {day}?", role=turn.role, day=day)
+    return Text("Can you serve as {role} from {day}?", role=turn.rotation.role, day=day)
 
 
 def format_role_and_day(turn: Turn) -> LazyText:
     """Format a turn's role with its first day, or with its last day once it has begun."""
-    role = format_role_label(turn.role)
+    role = format_role_label(turn.rotation.role)
     if turn.is_upcoming:
         return Text("{role} from {day}", role=role, day=ShortDay(turn.starts_at))
     return Text("{role} until {day}", role=role, day=ShortDay(get_last_day(turn)))
@@ -145,7 +147,7 @@ def format_holders_or_vacancy(turn: Turn) -> LazyText:
 
 def _format_turn(turn: Turn) -> LazyText:
     """Say who has a turn, and until or from when."""
-    role = Text("facilitator") if turn.role == FACILITATOR_ROLE_NAME else verbatim_text(turn.role)
+    role = Text("facilitator") if turn.rotation.role == FACILITATOR_ROLE_NAME else verbatim_text(turn.rotation.role)
     name = _format_names(turn.holders) if turn.holders else Text("No one")
     n = max(len(turn.holders), 1)
     if turn.state == TurnStatus.RUNNING:
@@ -167,8 +169,8 @@ def _format_turn(turn: Turn) -> LazyText:
 def format_holders_with_stakeholders(turn: Turn) -> LazyText:
     """Format a turn's holders with their stakeholder groups, or say that it has none."""
     names = [
-        Text("{value} ({label})", value=holder.name, label=StakeholderName(holder.stakeholder))
-        if holder.name and holder.stakeholder
+        Text("{value} ({label})", value=holder.participant.name, label=StakeholderName(holder.stakeholder.name))
+        if holder.stakeholder
         else _format_names((holder,))
         for holder in turn.holders
     ]
@@ -178,7 +180,7 @@ def format_holders_with_stakeholders(turn: Turn) -> LazyText:
 def format_pinned_card_line(turn: Turn) -> LazyText:
     """Format a running turn: "Facilitator: Ben (government), until Sun 13 Dec"."""
     holders = Text("{name}, until {day}", name=format_holders_with_stakeholders(turn), day=ShortDay(get_last_day(turn)))
-    return with_label(Text("{label}:", label=format_role_label(turn.role)), holders)
+    return with_label(Text("{label}:", label=format_role_label(turn.rotation.role)), holders)
 
 
 def format_next_facilitator(turn: Turn) -> LazyText:
@@ -189,7 +191,7 @@ def format_next_facilitator(turn: Turn) -> LazyText:
 def make_handover_notice(
     turn: Turn,
     group_name: str,
-    predecessors: Sequence[TurnAssignee],
+    predecessors: Sequence[TurnAssignment],
     pending: Sequence[LazyText],
     next_turn: Turn | None,
 ) -> InboxItem:
@@ -198,19 +200,20 @@ def make_handover_notice(
     lines = list(pending)
     if predecessors:
         lines.insert(0, Text("You take over from {name}.", name=_format_names(predecessors)))
-    successor = [format_next_facilitator(next_turn)] if next_turn else []
+    successor = format_next_facilitator(next_turn) if next_turn else None
     buttons = (button_for(Text("New poll"), OpenPoll, turn.group_id), make_swap_button(turn))
-    card: tuple[Block, ...] = (
+    card: list[Part] = [
         Heading(Text("You facilitate {group} until {day}", group=group_name, day=day)),
-        *map(Paragraph, lines),
+        lines,
         ButtonRow((replace(buttons[0], style=ButtonStyle.PRIMARY), buttons[1])),
-        *map(Footnote, successor),
-    )
+    ]
+    if successor is not None:
+        card.append(Footnote(successor))
     headline = Text("You are now the facilitator until {day}.", day=day)
-    text = join_lines(Text("{text}", text=Bold(headline)), *lines, *successor)
+    text = join_lines(Bold(headline), *lines, successor)
     return replace(
         _make_inbox_item(turn, text, *buttons),
-        card=card,
+        card=to_blocks(card),
         push_notification_text=headline,
         change_fingerprint=f"until {turn.ends_at:%Y-%m-%d}",
     )
@@ -234,7 +237,7 @@ def format_newcomer_wait(name: str, waits_until: datetime) -> Text:
     )
 
 
-def _format_inability(holder: TurnAssignee) -> LazyText:
+def _format_inability(holder: TurnAssignment) -> LazyText:
     """Format why a present or former holder needs cover."""
     name = _format_names([holder])
     match holder.state:
@@ -246,7 +249,7 @@ def _format_inability(holder: TurnAssignee) -> LazyText:
             return Text("{name} can no longer serve.", name=name)
 
 
-def _find_holder_to_cover(turn: Turn, now: datetime) -> TurnAssignee | None:
+def _find_holder_to_cover(turn: Turn, now: datetime) -> TurnAssignment | None:
     if not has_vacancy(turn):
         return next(iter(list_replaceable_holders(turn, now)), None)
     former = turn.former_holder
@@ -271,9 +274,9 @@ def format_turn_autocomplete_label(turn: Turn) -> LazyText:
 
 def format_calendar_title(turn: Turn) -> LazyText:
     """Format a turn's group, role and holders as the title of a calendar event."""
-    role = format_role_label(turn.role)
+    role = format_role_label(turn.rotation.role)
     names = _format_names(turn.holders)
-    return Text("{group}: {item}", group=turn.group_name, item=Text("{role}: {name}", role=role, name=names))
+    return Text("{group}: {item}", group=turn.group.name, item=Text("{role}: {name}", role=role, name=names))
 
 
 # Buttons
@@ -322,9 +325,18 @@ def list_own_turn_buttons(turn: Turn, number: int, now: datetime, decline_label:
     return [decline, make_swap_button(turn)]
 
 
-def make_end_button(group_id: int, key: str) -> Button:
-    """Build the button that ends the rotation with this key."""
-    return button_for(Text("End rotation"), partial(EndRotation, rotation=unparsed(key)), group_id)
+def make_end_button(rotation: Rotation) -> Button:
+    """Build the button that ends a rotation."""
+    return button_for(Text("End rotation"), partial(EndRotation, rotation=rotation), rotation.group_id)
+
+
+def make_opt_out_button(rotation: Rotation, *, rejoin: bool) -> Button:
+    """Build the button with which the viewer opts out of a rotation, or back in."""
+    if rejoin:
+        return button_for(
+            Text("Rejoin rotation"), partial(OptOutOfRotation, rotation=rotation, rejoin=True), rotation.group_id
+        )
+    return button_for(Text("Opt out of rotation"), partial(OptOutOfRotation, rotation=rotation), rotation.group_id)
 
 
 def make_create_button(group_id: int) -> Button:
@@ -387,7 +399,7 @@ def make_called_off_notice(turn: Turn) -> InboxItem:
     """Build the inbox item that tells the holders that a turn is skipped or cancelled."""
     text = Text(
         "{role} from {day}: this turn has been called off, so you are not needed.",
-        role=format_role_label(turn.role),
+        role=format_role_label(turn.rotation.role),
         day=ShortDay(turn.starts_at),
     )
     return _make_notice(turn, text, f"called off {turn.rescheduled_at}")
@@ -396,24 +408,26 @@ def make_called_off_notice(turn: Turn) -> InboxItem:
 def make_vacancy_notice(turn: Turn, now: datetime, *, is_backup_notified: bool) -> InboxItem:
     """Build the inbox item that asks a coordinator to choose a holder for a turn."""
     text = Text("No one is available to serve as facilitator from {day}.", day=ShortDay(turn.starts_at))
-    if turn.role != FACILITATOR_ROLE_NAME:
-        text = Text("No one is available to serve as {role} from {day}.", role=turn.role, day=ShortDay(turn.starts_at))
+    if turn.rotation.role != FACILITATOR_ROLE_NAME:
+        text = Text(
+            "No one is available to serve as {role} from {day}.", role=turn.rotation.role, day=ShortDay(turn.starts_at)
+        )
     if turn.state == TurnStatus.RUNNING:
         text = Text("No one is currently serving as facilitator.")
-        if turn.role != FACILITATOR_ROLE_NAME:
-            text = Text("No one is currently serving as {role}.", role=turn.role)
+        if turn.rotation.role != FACILITATOR_ROLE_NAME:
+            text = Text("No one is currently serving as {role}.", role=turn.rotation.role)
     if turn.holders:
         reason = _format_cover_reason(turn, now)
         text = Text("{turn} {reason} No one has taken over yet.", turn=_format_turn(turn), reason=reason)
-    if turn.backup_name:
+    if turn.backup:
         request = _format_cover_request(turn)
         if not is_backup_notified:
-            request = Text("The backup, {name}, cannot be reached.", name=turn.backup_name)
+            request = Text("The backup, {name}, cannot be reached.", name=turn.backup.name)
         text = Text("{reason} {request}", reason=text, request=request)
     title = Text("{turn}: this turn needs cover.", turn=format_role_and_day(turn))
     assign = button_for(Text("Assign turn"), partial(OverrideTurn, turn=turn), turn.group_id)
     return replace(
-        _make_inbox_item(turn, join_lines(Text("{text}", text=Bold(title)), text), assign),
+        _make_inbox_item(turn, join_lines(Bold(title), text), assign),
         public_line=title,
         speed=Speed.AT_ONCE,
         change_fingerprint=f"vacancy {_identify_cover_need(turn, now)} {bool(turn.backup_number)}",
@@ -423,10 +437,10 @@ def make_vacancy_notice(turn: Turn, now: datetime, *, is_backup_notified: bool) 
 def make_turn_started_notice(turn: Turn) -> InboxItem:
     """Build the inbox item that tells a holder that their turn has started."""
     day = ShortDay(get_last_day(turn))
-    if turn.role != FACILITATOR_ROLE_NAME:
+    if turn.rotation.role != FACILITATOR_ROLE_NAME:
         explain = _make_explain_button(turn.group_id, Text("Why was I chosen?"), turn.key)
         return _make_inbox_item(
-            turn, Text("You are now serving as {role} until {day}.", day=day, role=Bold(turn.role)), explain
+            turn, Text("You are now serving as {role} until {day}.", day=day, role=Bold(turn.rotation.role)), explain
         )
     headline = Bold(Text("You are now the facilitator until {day}.", day=day))
     new_poll = button_for(Text("New poll"), OpenPoll, turn.group_id)
@@ -443,8 +457,8 @@ def make_turn_reminder(turn: Turn) -> InboxItem:
     day = ShortDay(turn.starts_at)
     end = ShortDay(get_last_day(turn))
     text = Text("Your turn as facilitator runs from {day} to {until}.", day=day, until=end)
-    if turn.role != FACILITATOR_ROLE_NAME:
-        text = Text("Your turn as {role} runs from {day} to {until}.", day=day, until=end, role=turn.role)
+    if turn.rotation.role != FACILITATOR_ROLE_NAME:
+        text = Text("Your turn as {role} runs from {day} to {until}.", day=day, until=end, role=turn.rotation.role)
     return replace(
         _make_inbox_item(turn, Text("{text}", text=Bold(text)), make_swap_button(turn)), is_informational=True
     )
@@ -458,8 +472,8 @@ def make_holder_replaced_notice(turn: Turn) -> InboxItem:
 
 def make_swap_request_inbox_item(turn: Turn, other: Turn | None) -> InboxItem:
     """Build the inbox item that asks a member to take `turn`, in exchange for `other` if given."""
-    requester = turn.find_assignment(turn.swap_requester_number)
-    name = requester.name if requester else ""
+    assert turn.swap_requester is not None
+    name = turn.swap_requester.name
     headline = Bold(Text("{name} would like to swap turns with you.", name=name))
     handover = Bold(Text("{name} would like to hand their turn over to you.", name=name))
     text = Text("{reason} {request}", reason=handover, request=_format_request(turn))
@@ -484,12 +498,41 @@ def _format_exchange(turn: Turn, other: Turn, name: str) -> LazyText:
 # Confirmations
 
 
-def render_turn_confirmed(turn: Turn, now: datetime) -> tuple[Block, ...]:
+def render_turn_confirmed(turn: Turn, now: datetime, *, is_undo: bool) -> Reply:
     """Render the reply to a confirmation, promising a reminder if the turn is more than a day away."""
+    if turn.state == TurnStatus.RUNNING:
+        return _render_takeover(turn)
+    summary = format_own_turn(turn)
+    if is_undo:
+        return Reply.from_parts(summary, summary_line=summary)
     is_soon = turn.starts_at - now <= DAY
     text = Text("Thank you.") if is_soon else Text("Thank you. You will be reminded before your turn starts.")
-    swap = make_swap_button(turn)
-    return Paragraph(text), ButtonRow((swap, _make_explain_button(turn.group_id, Text("Why was I chosen?"), turn.key)))
+    explain = _make_explain_button(turn.group_id, Text("Why was I chosen?"), turn.key)
+    return Reply.from_parts(text, ButtonRow([make_swap_button(turn), explain]), summary_line=summary)
+
+
+def _render_takeover(turn: Turn) -> Reply:
+    notice = make_turn_started_notice(turn)
+    return Reply.from_parts(notice.text, ButtonRow(notice.buttons))
+
+
+def format_swap_requested(name: str, *, is_exchange: bool) -> Text:
+    """Say who has been asked to take the viewer's turn."""
+    if is_exchange:
+        return Text("{name} has been asked to swap. You keep your turn until they accept.", name=name)
+    return Text("{name} has been asked to take over. You keep your turn until they accept.", name=name)
+
+
+def render_swap_accepted(turn: Turn, swap: AcceptedSwap) -> Reply:
+    """Render the confirmation of a swap in which the viewer has taken `turn`."""
+    if turn.state == TurnStatus.RUNNING:
+        return _render_takeover(turn)
+    turns = format_own_turn(turn)
+    if swap.return_turn is not None:
+        turns = _format_exchange(turn, swap.return_turn, swap.requester.name)
+    return Reply.from_text(
+        Text("{confirmation} {turns}", confirmation=Bold(Text("Rotation turns swapped:")), turns=turns)
+    )
 
 
 def format_turn_takeover(turn: Turn, now: datetime, *, is_own: bool) -> LazyText:
@@ -502,71 +545,45 @@ def format_turn_takeover(turn: Turn, now: datetime, *, is_own: bool) -> LazyText
     """
     if needs_cover(turn, now) or not turn.holders:
         return _format_cover_request(turn)
-    name = turn.holders[-1].name
+    name = turn.holders[-1].participant.name
     if is_own:
         return Text("{name} will take over your turn.", name=name)
     return Text("{name} will take over the turn.", name=name)
 
 
 def _format_cover_request(turn: Turn) -> LazyText:
-    if turn.backup_name:
-        return Text("{name} has been asked to take over this turn.", name=turn.backup_name)
-    return _format_who_is_asked("")
+    if turn.backup:
+        return Text("{name} has been asked to take over this turn.", name=turn.backup.name)
+    return _format_who_is_asked(None)
 
 
-def _format_who_is_asked(name: str) -> LazyText:
-    return (
-        Text("{name} has been asked instead.", name=name)
-        if name
-        else Text("A coordinator has been asked to find a replacement.")
-    )
+def _format_who_is_asked(successor: Participant | None) -> LazyText:
+    if successor is None:
+        return Text("A coordinator has been asked to find a replacement.")
+    return Text("{name} has been asked instead.", name=successor.name)
 
 
-def render_takeover_confirmation(turn: Turn) -> tuple[Block, ...]:
-    """Render the reply to a member who has taken over a running turn."""
-    notice = make_turn_started_notice(turn)
-    return Paragraph(notice.text), ButtonRow(notice.buttons)
-
-
-def render_turn_declined(turn: Turn, reason: str) -> tuple[Block, ...]:
+def render_turn_declined(turn: Turn, reason: str) -> Reply:
     """Render the reply to a holder who has declined, saying who is asked next and offering Undo."""
-    name = "" if has_vacancy(turn) else turn.holders[-1].name
-    text = Text("Thank you for responding. {prompt}", prompt=_format_who_is_asked(name))
+    successor = None if has_vacancy(turn) else turn.holders[-1].participant
+    text = Text("Thank you for responding. {prompt}", prompt=_format_who_is_asked(successor))
     if turn.state == TurnStatus.RUNNING:
         text = Text("{request} You keep the role until someone accepts.", request=_format_cover_request(turn))
-    description = Text("{role} from {day}.", role=format_role_label(turn.role), day=ShortDay(turn.starts_at))
+    description = Text("{role} from {day}.", role=format_role_label(turn.rotation.role), day=ShortDay(turn.starts_at))
     undo = undo_buttons_for(partial(ConfirmTurn, turn=turn), turn.group_id)
-    return Paragraph(text), *render_undoable_change(Text("Rotation turn declined:"), description, reason, undo)
+    return Reply.from_parts(text, render_undoable_change(Text("Rotation turn declined:"), description, reason, undo))
 
 
 def format_swap_or_backup_declined(turn: Turn) -> LazyText:
     """Format the reply to a declined swap or backup request: who keeps the turn, or who is asked next."""
     if has_vacancy(turn) or list_unable_holders(turn):
-        return Text("Thank you for responding. {prompt}", prompt=_format_who_is_asked(turn.backup_name))
+        return Text("Thank you for responding. {prompt}", prompt=_format_who_is_asked(turn.backup))
     return Text("Thank you for responding. {name} will keep the turn.", name=_format_names(turn.holders))
-
-
-def format_swap_confirmation(turn: Turn, other: Turn | None, requester_name: str) -> LazyText:
-    """Format the confirmation of a swap in which the viewer has taken `turn` and given up `other`."""
-    turns = format_own_turn(turn) if other is None else _format_exchange(turn, other, requester_name)
-    return Text("{confirmation} {turns}", confirmation=Bold(Text("Rotation turns swapped:")), turns=turns)
 
 
 def format_override_confirmation(turn: Turn) -> LazyText:
     """Format the confirmation of an override, given the turn after it."""
     return Text("{confirmation} {turns}", confirmation=Bold(Text("Updated:")), turns=_format_turn(turn))
-
-
-def render_continuing_turn(turn: Turn, *, is_own: bool) -> tuple[Block, ...]:
-    """Render the note that opting out does not end a running turn, with the button that does."""
-    text = Text("The current turn continues. {turn}", turn=_format_turn(turn))
-    if is_own:
-        return Paragraph(text), ButtonRow(
-            (button_for(Text("Decline"), partial(DeclineTurn, turn=turn), turn.group_id),)
-        )
-    return Paragraph(text), ButtonRow(
-        (button_for(Text("Assign turn"), partial(OverrideTurn, turn=turn), turn.group_id),)
-    )
 
 
 def format_opt_out_status(name: str, *, is_returning: bool) -> LazyText:
@@ -578,47 +595,43 @@ def format_opt_out_status(name: str, *, is_returning: bool) -> LazyText:
     )
 
 
-def render_opt_out(rotation: Rotation, other: PoolMember | None, *, is_returning: bool) -> tuple[Block, ...]:
-    """Render the confirmation of an opt-out or a return, for the viewer or for the member `other`."""
-    text = Text("You have rejoined the rotation.") if is_returning else Text("You have opted out of the rotation.")
-    if other is not None:
-        return Paragraph(format_opt_out_status(other.name, is_returning=is_returning)), ButtonRow(
-            undo_buttons_for(
-                partial(
-                    OptOutOfRotation,
-                    rotation=rotation,
-                    rejoin=not is_returning,
-                    who=by_number(other.participant_number),
-                ),
-                rotation.group_id,
-            )
+def render_opt_out(
+    rotation: Rotation, other: PoolMember | None, continuing: Turn | None, *, is_returning: bool
+) -> Iterator[Part]:
+    """Render the confirmation of an opt-out or a return, for the viewer or for the member `other`.
+
+    An opt-out does not end a `continuing` turn, so the button that does is offered.
+    """
+    if other is None:
+        yield Text("You have rejoined the rotation.") if is_returning else Text("You have opted out of the rotation.")
+        undo = partial(OptOutOfRotation, rotation=rotation, rejoin=not is_returning)
+    else:
+        yield format_opt_out_status(other.name, is_returning=is_returning)
+        undo = partial(
+            OptOutOfRotation, rotation=rotation, rejoin=not is_returning, who=by_number(other.participant_number)
         )
-    return Paragraph(text), ButtonRow(
-        undo_buttons_for(
-            partial(OptOutOfRotation, rotation=rotation, rejoin=not is_returning),
-            rotation.group_id,
-        )
-    )
+    yield ButtonRow(undo_buttons_for(undo, rotation.group_id))
+    if continuing is None:
+        return
+    yield Text("The current turn continues. {turn}", turn=_format_turn(continuing))
+    if other is None:
+        yield ButtonRow([button_for(Text("Decline"), partial(DeclineTurn, turn=continuing), rotation.group_id)])
+    else:
+        yield ButtonRow([button_for(Text("Assign turn"), partial(OverrideTurn, turn=continuing), rotation.group_id)])
 
 
 # Rotations
 
 
-def render_preview(role: str, turns: Sequence[TurnStartAndHolderNames], draft: str) -> tuple[Block, ...]:
-    """Render the first turns of a rotation that is not saved yet, with buttons to start or change it."""
+def render_preview(role: str, planned: Sequence[tuple[datetime, Sequence[PoolMember]]], draft: str) -> Reply:
+    """Render the starts and holders of a rotation that is not saved yet, with buttons to start or change it."""
+    rows = [
+        (ShortDay(starts_at), join_and(*(holder.name for holder in holders)) if holders else _NOBODY)
+        for starts_at, holders in planned
+    ]
     start = make_continue_button(Text("Start rotation"), draft, style=ButtonStyle.PRIMARY)
-    return (
-        Heading(format_title(role)),
-        FieldList(
-            tuple(
-                (
-                    Text("{day}", day=ShortDay(starts_at)),
-                    Text("{names}", names=join_and(*names)) if names else _NOBODY,
-                )
-                for starts_at, names in turns
-            )
-        ),
-        ButtonRow((start, make_edit_draft_button(Text("Change"), draft))),
+    return Reply.from_parts(
+        Heading(format_title(role)), FieldList(rows), ButtonRow([start, make_edit_draft_button(Text("Change"), draft)])
     )
 
 
@@ -627,7 +640,7 @@ def format_title(role: str) -> LazyText:
     return Text("Facilitator rotation") if role == FACILITATOR_ROLE_NAME else format_role_label(role)
 
 
-def render_rotation_started(rotation: Rotation, turns: Sequence[Turn], *, has_stakeholders: bool) -> tuple[Block, ...]:
+def render_rotation_started(rotation: Rotation, turns: Sequence[Turn], *, has_stakeholders: bool) -> Reply:
     """Render the confirmation of a new rotation, naming its first holders.
 
     If nobody can serve yet and `has_stakeholders` is true, it explains that members must first choose a
@@ -636,19 +649,26 @@ def render_rotation_started(rotation: Rotation, turns: Sequence[Turn], *, has_st
     label = Bold(Text("Rotation started:"))
     (first, *rest) = turns
     text = Text("{started} {turn}", started=label, turn=_format_turn(first))
-    has_several_holders = len({holder.participant for turn in turns for holder in turn.holders}) > 1
+    has_several_holders = len({holder.participant_number for turn in turns for holder in turn.holders}) > 1
     if has_several_holders and (successors := _format_successors(rest)):
         text = Text("{text} Next: {next}.", text=text, next=successors)
     if not any(turn.holders for turn in turns):
         text = Text("{started} No one is available to take a turn yet.", started=label)
         if has_stakeholders:
             text = Text("{started} Members must first choose a stakeholder group.", started=text)
-    return Paragraph(text), ButtonRow(undo_buttons_for(partial(EndRotation, rotation=rotation), rotation.group_id))
+    list_item = ListItem(
+        rotation.short_id, verbatim_text(rotation.role), rotation.series.recurrence.describe(), rotation.created_at
+    )
+    return Reply.from_parts(
+        text,
+        ButtonRow(undo_buttons_for(partial(EndRotation, rotation=rotation), rotation.group_id)),
+        list_item=list_item,
+    )
 
 
 def render_rotation_edited(
     rotation: Rotation, schedule: LazyText, pool: Sequence[TextArg], turns: Sequence[Turn], undo: tuple[Button, ...]
-) -> tuple[Block, ...]:
+) -> Reply:
     """Render the confirmation of an edit, with the running and upcoming `turns`. An empty `pool` is not named."""
     lines = [schedule]
     if pool:
@@ -660,19 +680,38 @@ def render_rotation_edited(
         blocks.append(_render_turn_list(turns[:MAX_TURNS_SHOWN]))
     if any(turn.state != TurnStatus.PLANNED for turn in turns):
         blocks.append(Footnote(_OFFERED_TURNS_STAY, rotation.short_id))
-    return (*blocks, *render_button_row(undo))
+    return Reply.from_parts(blocks, ButtonRow(undo))
 
 
 def _render_turn_list(turns: Sequence[Turn]) -> FieldList:
-    return FieldList(
-        tuple((Text("{day}", day=ShortDay(turn.starts_at)), _format_holder_details(turn)) for turn in turns)
+    return FieldList((ShortDay(turn.starts_at), _format_holder_details(turn)) for turn in turns)
+
+
+def render_skipped(skipped: SkippedPeriod, timezone: str, reason: str, undo: tuple[Button, ...]) -> Reply:
+    """Render the confirmation of a skipped turn."""
+    text = Text(
+        "The turn from {day} to {until} will be skipped.",
+        day=ShortDay(skipped.period.starts_at),
+        until=ShortDay(skipped.period.get_last_day(timezone)),
+    )
+    if skipped.turn_count > 1:
+        text = Text("All turns that start on {day} will be skipped.", day=format_day(skipped.day))
+    return Reply(render_undoable_change(Text("Updated:"), text, reason, undo))
+
+
+def format_reminder_warning(rotation: Rotation) -> Text:
+    """Tell somebody who has reminders for a rotation's holders that it has ended."""
+    return Text(
+        "The rotation “{role}” has ended, so your reminders for it reach no one. Edit or cancel them.",
+        role=rotation.role,
     )
 
 
-def render_no_rotation(group_id: int, *, is_coordinator: bool) -> tuple[Block, ...]:
+def render_no_rotation(group_id: int, *, is_coordinator: bool) -> Reply:
     """Render the notice that the group has no rotation, with a set-up button for coordinators."""
-    notice = Paragraph(Text("This group has no rotation."))
-    return (notice, ButtonRow((make_create_button(group_id),))) if is_coordinator else (notice,)
+    return Reply.from_text(
+        Text("This group has no rotation."), make_create_button(group_id) if is_coordinator else None
+    )
 
 
 def render_rotation(
@@ -708,32 +747,25 @@ def render_rotation(
         if shows_cover:
             for holder in list_unable_holders(first):
                 text = Text("{reason} {request}", reason=text, request=_format_inability(holder))
-        if first.backup_name:
-            text = Text("{text} Backup: {backup}.", text=text, backup=first.backup_name)
+        if first.backup:
+            text = Text("{text} Backup: {backup}.", text=text, backup=first.backup.name)
         if successors := _format_successors(rest):
             text = Text("{text}\nNext: {next}.", text=text, next=successors)
     lines: list[LazyText] = [text]
     if any(earlier.ends_at < later.starts_at for earlier, later in pairwise(turns)):
         lines.append(schedule)
     buttons = [_make_explain_button(group_id, Text("Explain turn order"), key), *turn_buttons]
-    if is_opted_out:
-        buttons.append(
-            button_for(
-                Text("Rejoin rotation"), partial(OptOutOfRotation, rotation=unparsed(key), rejoin=True), group_id
-            )
-        )
-    elif is_opted_out is not None:
-        buttons.append(
-            button_for(Text("Opt out of rotation"), partial(OptOutOfRotation, rotation=unparsed(key)), group_id)
-        )
-    blocks: tuple[Block, ...] = Heading(format_title(rotation.role)), *map(Paragraph, lines), ButtonRow(tuple(buttons))
-    if not is_coordinator or rotation.has_ended:
-        return blocks
-    menu = [make_edit_button(rotation)]
-    if turns:
-        menu.append(button_for(Text("Assign turn"), partial(OverrideTurn, turn=turns[0]), turns[0].group_id))
-        menu.append(make_skip_button(rotation))
-    return *blocks, make_command_menu(Text("Manage this rotation"), (*menu, make_end_button(group_id, key)))
+    if is_opted_out is not None:
+        buttons.append(make_opt_out_button(rotation, rejoin=is_opted_out))
+    parts: list[Part] = [Heading(format_title(rotation.role)), lines, ButtonRow(buttons)]
+    if is_coordinator and not rotation.has_ended:
+        menu = [make_edit_button(rotation)]
+        if turns:
+            menu.append(button_for(Text("Assign turn"), partial(OverrideTurn, turn=turns[0]), group_id))
+            menu.append(make_skip_button(rotation))
+        menu.append(make_end_button(rotation))
+        parts.append(make_command_menu(Text("Manage this rotation"), menu))
+    return to_blocks(parts)
 
 
 def make_turn_list_item(turn: Turn) -> ListItem:
@@ -742,7 +774,7 @@ def make_turn_list_item(turn: Turn) -> ListItem:
     if turn.is_upcoming:
         day = Text("from {day}", day=ShortDay(turn.starts_at))
     text = Text("{name}, {day}", name=_format_holder_details(turn), day=day)
-    return ListItem(turn.short_id, format_title(turn.role), text, turn.starts_at)
+    return ListItem(turn.short_id, format_title(turn.rotation.role), text, turn.starts_at)
 
 
 def make_rotation_list_item(rotation: Rotation, schedule: LazyText) -> ListItem:
@@ -795,9 +827,9 @@ def list_availability_notes(state: RotationState, *, is_coordinator: bool) -> li
     notes: list[LazyText] = []
     for member in state.members_by_number.values():
         name = member.name
-        if member.lacks_stakeholder_group and not rotation.stakeholder_group_ids:
+        if member.lacks_stakeholder_group and not rotation.stakeholder_groups:
             notes.append(Text("{name} has no stakeholder group, and so gets no turns.", name=name))
-        elif not is_in_pool(rotation, member):
+        elif not member.is_in_pool:
             continue
         elif member.is_opted_out or not (member.is_reachable or is_coordinator):
             notes.append(format_opt_out_status(name, is_returning=False))
@@ -842,7 +874,8 @@ def render_order_explanation(
         blocks.append(_render_turn_list(upcoming))
     if own_turn is not None:
         blocks.append(ButtonRow((make_swap_button(own_turn),)))
-    return *blocks, Footnote(schedule, rotation.short_id)
+    blocks.append(Footnote(schedule, rotation.short_id))
+    return tuple(blocks)
 
 
 def _format_holder_details(turn: Turn) -> LazyText:
@@ -851,9 +884,13 @@ def _format_holder_details(turn: Turn) -> LazyText:
         return _NOBODY
     names = join_and(
         *(
-            Text("{name} ({stakeholder})", name=holder.name, stakeholder=StakeholderName(holder.stakeholder))
+            Text(
+                "{name} ({stakeholder})",
+                name=holder.participant.name,
+                stakeholder=StakeholderName(holder.stakeholder.name),
+            )
             if holder.stakeholder
-            else verbatim_text(holder.name)
+            else verbatim_text(holder.participant.name)
             for holder in turn.holders
         )
     )
@@ -869,7 +906,7 @@ def explain_choice_of_holders(turn: Turn, reason: str) -> LazyText:
         return Text("No one is assigned to this turn. Reason: {reason}", reason=reason) if reason else nobody
     former_holder = turn.former_holder
     names = _format_names(turn.holders)
-    former_name = former_holder.name if former_holder else ""
+    former_name = former_holder.participant.name if former_holder else ""
     match former_holder and former_holder.state:
         case AssigneeStatus.OVERRIDDEN:
             chosen = Text("A coordinator assigned this turn to {name}.", name=names)

@@ -9,7 +9,7 @@ from sqlmodel import Field, col, func, select
 from bot.i18n import Text
 from bot.models.members import NEW_MEMBER_PERIOD, Role
 from storage.account.notifications import IS_UNREACHABLE_CONDITION
-from storage.db.base import Model, personal_column
+from storage.db.base import Model, participant_key, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.groups.tables import (
@@ -28,17 +28,21 @@ class RotationOptOut(Model, table=True):
     """Whether a participant has opted out of a rotation. Anyone without a row takes part."""
 
     __tablename__ = "rotation_opt_out"
+    __table_args__ = (participant_key("participant_number"),)
 
     rotation_id: int = Field(foreign_key="rotation.id", primary_key=True)
-    participant: int = personal_column(Text("rotations you opted out of"), survives_erasure=True, primary_key=True)
+    group_id: int
+    participant_number: int = personal_column(
+        Text("rotations you opted out of"), survives_erasure=True, primary_key=True
+    )
     is_opted_out: bool
 
 
 class TurnHolder(NamedTuple):
-    """The holder of a turn, with the id of their stakeholder group (0 for none) and their region."""
+    """The holder of a turn, with their stakeholder group and their region."""
 
     participant_number: int
-    stakeholder_id: int
+    stakeholder_id: int | None
     region: str = ""
 
 
@@ -47,7 +51,7 @@ class PoolMember(NamedTuple):
 
     participant_number: int
     name: str
-    stakeholder_id: int
+    stakeholder_id: int | None
     region: str
     is_opted_out: bool = False
     is_reachable: bool = True
@@ -58,6 +62,13 @@ class PoolMember(NamedTuple):
     """For a newcomer, the time before which they cannot serve."""
     lacks_stakeholder_group: bool = False
     """Whether they must choose a stakeholder group before they get further turns."""
+    is_in_pool: bool = True
+    """False if the rotation is limited to other people or stakeholder groups."""
+
+    @property
+    def is_taking_part(self) -> bool:
+        """Whether they are in the rotation's pool and have not opted out."""
+        return self.is_in_pool and not self.is_opted_out
 
     @property
     def as_turn_holder(self) -> TurnHolder:
@@ -87,19 +98,20 @@ def get_pool_members(
         now: The current time. Absences that have ended by then are left out.
         only_number: A participant number. If it is given, nobody else is read.
     """
-    named = rotation.named_numbers
+    named = rotation.participant_numbers
+    stakeholder_ids = rotation.stakeholder_group_ids
     conditions = [col(Membership.group_id) == rotation.group_id]
     if only_number is not None:
         conditions.append(col(Membership.number) == only_number)
     # A preview has no id. As a plain None it would become IS NULL, which scans the table.
     has_opt_out = (col(RotationOptOut.rotation_id) == sa.literal(rotation.id, sa.Integer)) & (
-        col(RotationOptOut.participant) == Membership.number
+        col(RotationOptOut.participant_number) == Membership.number
     )
     query = (
         sa.select(
             col(Membership.number),
             col(Membership.name),
-            func.coalesce(col(Membership.stakeholder_id), 0),
+            col(Membership.stakeholder_id),
             col(Membership.region),
             func.coalesce(col(RotationOptOut.is_opted_out), sa.false()),
             sa.case((IS_UNREACHABLE_CONDITION, sa.false()), else_=sa.true()),  # Only CASE skips needless subqueries.
@@ -120,9 +132,11 @@ def get_pool_members(
     for *values, new_since, has_stakeholders in session.exec(query).all():
         member = PoolMember(*values)
         if named:
-            member = member._replace(stakeholder_id=0, region="")
-        elif has_stakeholders and not member.stakeholder_id:
-            member = member._replace(lacks_stakeholder_group=True)
+            member = member._replace(stakeholder_id=None, region="", is_in_pool=member.participant_number in named)
+        elif has_stakeholders and member.stakeholder_id is None:
+            member = member._replace(lacks_stakeholder_group=True, is_in_pool=False)
+        elif stakeholder_ids:
+            member = member._replace(is_in_pool=member.stakeholder_id in stakeholder_ids)
         # Newcomers wait, because a turn can come with the permissions of a facilitator.
         if new_since and member.participant_number not in named:
             member = member._replace(waits_until=new_since + NEW_MEMBER_PERIOD)
@@ -156,13 +170,14 @@ def was_removed_after(session: Session, group_id: int, number: int, after: datet
     return session.exec(query).first() is not None
 
 
-def set_opt_out(session: Session, rotation_id: int, participant: int, *, is_opted_out: bool) -> None:
+def set_opt_out(session: Session, rotation: Rotation, participant: int, *, is_opted_out: bool) -> None:
     """Opt a participant out of a rotation, or back in."""
     session.exec(
         upsert(session, RotationOptOut),
         params={
-            "rotation_id": rotation_id,
-            "participant": participant,
+            "rotation_id": rotation.id,
+            "group_id": rotation.group_id,
+            "participant_number": participant,
             "is_opted_out": is_opted_out,
         },
     )

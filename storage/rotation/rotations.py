@@ -1,25 +1,89 @@
 """Rotations: the role, the recurrence and the participants."""
 
-from collections.abc import Iterable
+from collections.abc import Collection
 from datetime import datetime
-from functools import lru_cache, partial
+from enum import StrEnum
+from functools import partial
 from typing import Final, NamedTuple
 
 import sqlalchemy as sa
-from sqlmodel import Field, col, select
+from sqlalchemy.orm import selectinload
+from sqlmodel import Field, Relationship, col, select
 
+from bot.addresses import ROLE_CHANNEL_PREFIX, ChannelRef
 from bot.dates.series import Series
-from storage.db.base import Model, RetainedText, datetime_column, series_column
+from bot.i18n import Text
+from storage.db.base import (
+    Model,
+    RetainedText,
+    address_column,
+    datetime_column,
+    enum_column,
+    get_relationship,
+    participant_key,
+    personal_column,
+    series_column,
+)
 from storage.db.session import AuditEvent, Session
 from storage.engine.outbox import JobType, OutboxEntry
 from storage.groups.dead_letters import IS_FAILED_CONDITION
-from storage.groups.tables import IS_COORDINATOR_CONDITION, Membership, select_rows_in_person_groups
+from storage.groups.tables import (
+    IS_COORDINATOR_CONDITION,
+    Membership,
+    Participant,
+    StakeholderGroup,
+    select_rows_in_person_groups,
+)
+from storage.members.memberships import list_participants
 
 _REPLANNING_AUDIT_PREFIXES: Final = ("member.", "sync.", "group.", "office.", "charter.")
 
 
+class TurnSharingRule(StrEnum):
+    """How turns are divided between stakeholder groups."""
+
+    EQUAL = "equal"
+    """Every stakeholder group has the same number of turns."""
+    BY_MEMBER_COUNT = "members"
+    """Turns are proportional to each stakeholder group's number of members in the rotation."""
+
+
+class PlatformRole(NamedTuple):
+    """A Discord role or a Slack user group. Its name is like "@facilitator"."""
+
+    address: ChannelRef
+    name: str
+
+    @property
+    def id(self) -> str:
+        """The id by which its platform knows it."""
+        return self.address.channel.removeprefix(ROLE_CHANNEL_PREFIX)
+
+
+class RotationParticipant(Model, table=True):
+    """The link between a rotation and a participant who was named for it."""
+
+    __tablename__ = "rotation_participant"
+    __table_args__ = (participant_key("participant_number"),)
+
+    rotation_id: int = Field(foreign_key="rotation.id", primary_key=True)
+    group_id: int
+    participant_number: int = personal_column(
+        Text("rotations you were named for"), survives_erasure=True, primary_key=True
+    )
+
+
+class RotationStakeholderGroup(Model, table=True):
+    """The link between a rotation and a stakeholder group that takes part in it."""
+
+    __tablename__ = "rotation_stakeholder"
+
+    rotation_id: int = Field(foreign_key="rotation.id", primary_key=True)
+    stakeholder_id: int = Field(foreign_key="stakeholder.id", primary_key=True)
+
+
 class Rotation(Model, table=True):
-    """A rotation of a role. Lists of numbers are stored as text: see `parse_numbers` and `format_numbers`."""
+    """A role, such as facilitator, that members hold in turn."""
 
     __tablename__ = "rotation"
     __table_args__ = (sa.UniqueConstraint("group_id", "number"),)
@@ -30,9 +94,7 @@ class Rotation(Model, table=True):
     number: int
     role: RetainedText
     series: Series = series_column()
-    stakeholder_group_ids: RetainedText
-    """The ids of the stakeholder groups that take part, or empty for all."""
-    turn_sharing: RetainedText
+    turn_sharing: TurnSharingRule = enum_column(TurnSharingRule)
     holders_per_turn: int
     tiebreak_seed: RetainedText
     """The seed that breaks ties in the order."""
@@ -40,11 +102,16 @@ class Rotation(Model, table=True):
     has_ended: bool = False
     announces_handovers: bool = True
     """Whether each new facilitator is named in the group's channels."""
-    platform_role_address: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """The address of a role or user group that moves with each turn. `platform_role_name` is like "@facilitator"."""
-    platform_role_name: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
-    participant_numbers: RetainedText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """The numbers of the participants, if they were named individually. Otherwise `stakeholder_group_ids` applies."""
+    platform_role_address: ChannelRef | None = address_column(ChannelRef, default=None)
+    platform_role_name: RetainedText | None = None
+
+    # At most one of these lists limits who takes part. If both are empty, every voting member does.
+    participants: list[Participant] = Relationship(
+        link_model=RotationParticipant, sa_relationship_kwargs={"order_by": "Participant.number"}
+    )
+    stakeholder_groups: list[StakeholderGroup] = Relationship(
+        link_model=RotationStakeholderGroup, sa_relationship_kwargs={"order_by": "StakeholderGroup.position"}
+    )
 
     @property
     def short_id(self) -> str:
@@ -52,29 +119,37 @@ class Rotation(Model, table=True):
         return f"R-{self.number}"
 
     @property
-    def named_numbers(self) -> tuple[int, ...]:
-        """The parsed `participant_numbers`."""
-        return parse_numbers(self.participant_numbers)
+    def participant_numbers(self) -> frozenset[int]:
+        """The numbers of the participants who were named for it."""
+        return frozenset(participant.number for participant in self.participants)
 
     @property
-    def pool_stakeholder_ids(self) -> tuple[int, ...]:
-        """The parsed `stakeholder_group_ids`."""
-        return parse_numbers(self.stakeholder_group_ids)
+    def stakeholder_group_ids(self) -> frozenset[int]:
+        """The ids of the stakeholder groups to which it is limited."""
+        return frozenset(stakeholder.id for stakeholder in self.stakeholder_groups)
+
+    @property
+    def platform_role(self) -> PlatformRole | None:
+        """The role or user group that moves with each turn."""
+        if self.platform_role_address is None or self.platform_role_name is None:
+            return None
+        return PlatformRole(self.platform_role_address, self.platform_role_name)
+
+    def set_platform_role(self, role: PlatformRole | None) -> None:
+        """Choose the role or user group that moves with each turn."""
+        self.platform_role_address = role.address if role else None
+        self.platform_role_name = role.name if role else None
+
+
+def set_pool(session: Session, rotation: Rotation, stakeholder_ids: Collection[int], numbers: Collection[int]) -> None:
+    """Limit a rotation to some stakeholder groups or to some participants. Without either, everybody takes part."""
+    stakeholders = [session.get_one(StakeholderGroup, stakeholder_id) for stakeholder_id in stakeholder_ids]
+    rotation.stakeholder_groups = sorted(stakeholders, key=lambda stakeholder: stakeholder.position)
+    rotation.participants = list_participants(session, rotation.group_id, numbers)
 
 
 REPLAN_JOB: Final = JobType[Rotation]("rotation replan", "rotation")
 """The job that brings a group's turns up to date. Its subject is the key of one of the rotations."""
-
-
-@lru_cache(maxsize=64)  # It is called for each of thousands of members.
-def parse_numbers(text: str) -> tuple[int, ...]:
-    """Parse a comma-separated list of numbers."""
-    return tuple(map(int, text.split(","))) if text else ()
-
-
-def format_numbers(values: Iterable[int]) -> str:
-    """Format numbers as a comma-separated list."""
-    return ",".join(map(str, values))
 
 
 def find_by_number(session: Session, group_id: int, number: int) -> Rotation | None:
@@ -98,6 +173,15 @@ _OF_GROUP = select(Rotation).where(Rotation.group_id == sa.bindparam("group_id")
 def list_rotations(session: Session, group_id: int) -> list[Rotation]:
     """List a group's rotations, oldest first."""
     return list(session.exec(_OF_GROUP, params={"group_id": group_id}))
+
+
+def list_with_pools(session: Session, group_id: int) -> list[Rotation]:
+    """List a group's rotations with their participants and stakeholder groups, oldest first."""
+    query = _OF_GROUP.options(
+        selectinload(get_relationship(Rotation.participants)),
+        selectinload(get_relationship(Rotation.stakeholder_groups)),
+    )
+    return list(session.exec(query, params={"group_id": group_id}))
 
 
 def list_active(session: Session, group_id: int) -> list[Rotation]:
@@ -152,14 +236,6 @@ def is_role_rotated(session: Session, platform_role_id: str) -> bool:
     return session.exec(query.limit(1)).first() is not None
 
 
-class FailedRoleSync(NamedTuple):
-    """A platform role that the bot was not allowed to assign."""
-
-    rotation_key: str
-    platform_role_address: str
-    platform_role_name: str
-
-
 _IS_REFUSED = (
     (col(OutboxEntry.address) == Rotation.platform_role_address) & IS_FAILED_CONDITION & ~col(Rotation.has_ended)
 )
@@ -169,12 +245,7 @@ FAILED_ROLE_SYNC_INBOX_QUERY = select_rows_in_person_groups(Rotation, IS_COORDIN
 """The inbox query for platform roles that could not be assigned, in the groups that the person coordinates."""
 
 
-def list_failed_role_syncs(session: Session, group_id: int) -> list[FailedRoleSync]:
-    """List the platform roles of a group's running rotations that could not be assigned."""
-    query = select(
-        Rotation.key,
-        Rotation.platform_role_address,
-        Rotation.platform_role_name,
-    ).join(OutboxEntry, _IS_REFUSED)
-    statement = query.where(Rotation.group_id == group_id).order_by(col(Rotation.id))
-    return [FailedRoleSync(*row) for row in session.exec(statement).all()]
+def list_failed_role_syncs(session: Session, group_id: int) -> list[Rotation]:
+    """List a group's running rotations whose platform roles could not be assigned."""
+    query = select(Rotation).join(OutboxEntry, _IS_REFUSED).where(Rotation.group_id == group_id)
+    return list(session.exec(query.order_by(col(Rotation.id))))

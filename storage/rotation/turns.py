@@ -6,22 +6,22 @@ A former holder keeps a row that says why they lost the turn. Only assignments t
 from collections.abc import Hashable
 from datetime import datetime
 from enum import StrEnum
-from typing import Any, Final
+from typing import Final
 
 import sqlalchemy as sa
 from sqlalchemy.orm import aliased
-from sqlmodel import Field, col, func
+from sqlmodel import Field, Relationship, col, select
+from sqlmodel.sql.expression import SelectOfScalar
 
-from bot.dates.series import DayRange
 from bot.i18n import Text
 from storage.db.base import (
     Model,
-    ReadModel,
     RetainedText,
     datetime_column,
     enum_column,
-    list_columns,
     make_in_condition,
+    participant_key,
+    participant_relationship,
     personal_column,
 )
 from storage.db.session import Session
@@ -29,12 +29,12 @@ from storage.groups.tables import (
     IS_COORDINATOR_CONDITION,
     Group,
     Membership,
+    Participant,
     StakeholderGroup,
     active_membership_condition,
     in_person_groups_condition,
     select_rows_in_person_groups,
 )
-from storage.members.memberships import make_participant_name_expression, select_latest_membership_id
 from storage.rotation.pools import TurnHolder
 from storage.rotation.rotations import Rotation
 
@@ -87,13 +87,49 @@ _HOLDING_STATUSES: Final = (
 )
 
 
-class TurnBase(Model):
-    """The columns of a turn.
+class TurnAssignment(Model, table=True):
+    """The assignment of a participant to a turn, past or present."""
 
-    `backup_number` is the participant number of the backup, or 0. While a swap is pending, its requester
-    has asked its partner to take the turn, in return for the turn `swap_turn_id` if there is one. Otherwise
-    both numbers are 0.
-    """
+    __tablename__ = "turn_assignment"
+    __table_args__ = (participant_key("participant_number"),)
+
+    id: int = Field(default=None, primary_key=True)
+    turn_id: int = Field(default=None, foreign_key="turn.id", index=True)
+    group_id: int
+    participant_number: int = personal_column(Text("turns"), survives_erasure=True)
+    stakeholder_id: int | None = Field(default=None, foreign_key="stakeholder.id")
+    """The stakeholder group for which the turn counts. It and the region are as they were at the time."""
+    region: str = personal_column()
+    state: AssigneeStatus = enum_column(AssigneeStatus)
+    changed_at: datetime = datetime_column()
+
+    participant: Participant = participant_relationship("TurnAssignment.participant_number")
+    stakeholder: StakeholderGroup | None = Relationship(sa_relationship_kwargs={"lazy": "joined"})
+
+    @property
+    def holds_turn(self) -> bool:
+        """Whether they hold the turn now."""
+        return self.state in _HOLDING_STATUSES
+
+    def set_state(self, state: AssigneeStatus, now: datetime) -> None:
+        """Change its status, and record when."""
+        self.state = state
+        self.changed_at = now
+
+
+class Turn(Model, table=True):
+    """One period of a rotation, with those who serve in it."""
+
+    __tablename__ = "turn"
+    __table_args__ = (
+        sa.UniqueConstraint("group_id", "number"),
+        participant_key("backup_number"),
+        participant_key("swap_requester_number"),
+        participant_key("swap_partner_number"),
+        sa.Index("ix_turn_rotation_start", "rotation_id", "starts_at"),
+        sa.Index("ix_turn_group_end", "group_id", "ends_at"),
+        sa.Index("ix_turn_group_state", "group_id", "state"),
+    )
 
     id: int = Field(default=None, primary_key=True)
     key: RetainedText = Field(unique=True)
@@ -103,71 +139,29 @@ class TurnBase(Model):
     starts_at: datetime = datetime_column()
     ends_at: datetime = datetime_column()
     state: TurnStatus = enum_column(TurnStatus, default=TurnStatus.PLANNED)
-    backup_number: int = personal_column(
-        Text("rotation turns for which you are the backup or have requested a swap"), survives_erasure=True, default=0
+    backup_number: int | None = personal_column(
+        Text("rotation turns for which you are the backup or have requested a swap"),
+        survives_erasure=True,
+        default=None,
     )
     calendar_sequence: int = 0
     changed_at: datetime = datetime_column()
     rescheduled_at: datetime | None = datetime_column(default=None, nullable=True)
     """When it was last moved, called off or restored, if its holders and backup have to hear of that."""
-    swap_requester_number: int = personal_column(survives_erasure=True, default=0)
-    swap_partner_number: int = personal_column(survives_erasure=True, default=0)
+
+    # While a swap is pending, its requester has asked its partner to take the turn, perhaps in return for another.
+    swap_requester_number: int | None = personal_column(survives_erasure=True, default=None)
+    swap_partner_number: int | None = personal_column(survives_erasure=True, default=None)
     swap_turn_id: int | None = Field(default=None, foreign_key="turn.id", index=True)
 
-
-class TurnRow(TurnBase, table=True):
-    """A turn of a rotation. Use `get_row_for_edit` to modify one."""
-
-    __tablename__ = "turn"
-    __table_args__ = (
-        sa.UniqueConstraint("group_id", "number"),
-        sa.Index("ix_turn_rotation_start", "rotation_id", "starts_at"),
-        sa.Index("ix_turn_group_end", "group_id", "ends_at"),
-        sa.Index("ix_turn_group_state", "group_id", "state"),
+    group: Group = Relationship(sa_relationship_kwargs={"lazy": "joined"})
+    rotation: Rotation = Relationship(sa_relationship_kwargs={"lazy": "joined"})
+    backup: Participant | None = participant_relationship("Turn.backup_number")
+    swap_requester: Participant | None = participant_relationship("Turn.swap_requester_number", lazy="select")
+    assignments: list[TurnAssignment] = Relationship(
+        cascade_delete=True, sa_relationship_kwargs={"lazy": "joined", "order_by": "TurnAssignment.id"}
     )
-
-
-class TurnAssignmentBase(Model):
-    """The columns of an assignment. `stakeholder_id` (0 for none) and `region` are as they were at the time."""
-
-    id: int = Field(default=None, primary_key=True)
-    turn_id: int = Field(foreign_key="turn.id", index=True)
-    participant: int = personal_column(Text("turns"), survives_erasure=True)
-    stakeholder_id: int
-    region: str = personal_column()
-    state: AssigneeStatus = enum_column(AssigneeStatus)
-    changed_at: datetime = datetime_column()
-
-
-class TurnAssignment(TurnAssignmentBase, table=True):
-    """The assignment of a participant to a turn, past or present."""
-
-    __tablename__ = "turn_assignment"
-
-
-class TurnAssignee(TurnAssignmentBase, ReadModel):
-    """An assignment with the participant's latest name, which is empty once erased."""
-
-    name: str
-    stakeholder: str
-
-    @property
-    def holds_turn(self) -> bool:
-        """Whether they hold the turn now."""
-        return self.state in _HOLDING_STATUSES
-
-
-class Turn(TurnBase, ReadModel):
-    """A turn with its rotation and group. `assignees` are its past and present holders, in order of assignment."""
-
-    role: str
-    rotation_key: str
-    holders_per_turn: int
-    group_name: str
-    timezone: str
-    holiday: DayRange | None
-    backup_name: str
-    assignees: list[TurnAssignee] = Field(default_factory=list)
+    """Its past and present holders, in order of assignment."""
 
     @property
     def short_id(self) -> str:
@@ -190,80 +184,64 @@ class Turn(TurnBase, ReadModel):
         return self.state in (TurnStatus.SKIPPED, TurnStatus.CANCELLED)
 
     @property
-    def holders(self) -> list[TurnAssignee]:
+    def holders(self) -> list[TurnAssignment]:
         """The present holders. A turn that is called off has none."""
-        return [assignee for assignee in self.assignees if assignee.holds_turn and not self.is_called_off]
+        return [assignee for assignee in self.assignments if assignee.holds_turn and not self.is_called_off]
 
     @property
-    def former_holder(self) -> TurnAssignee | None:
+    def holder_numbers(self) -> list[int]:
+        """The participant numbers of the present holders."""
+        return [holder.participant_number for holder in self.holders]
+
+    @property
+    def former_holder(self) -> TurnAssignment | None:
         """The holder who lost it most recently, or None."""
         former_holders = (
             assignee
-            for assignee in self.assignees
+            for assignee in reversed(self.assignments)
             if not assignee.holds_turn and assignee.state != AssigneeStatus.DECLINED_AS_BACKUP
         )
-        return max(former_holders, key=lambda assignee: (assignee.changed_at, assignee.id), default=None)
+        return max(former_holders, key=lambda assignee: assignee.changed_at, default=None)
 
-    def find_assignment(self, participant: int) -> TurnAssignee | None:
+    def find_assignment(self, participant: int) -> TurnAssignment | None:
         """Return a participant's latest assignment to this turn, or None."""
-        return next((assignee for assignee in reversed(self.assignees) if assignee.participant == participant), None)
+        return next(
+            (assignee for assignee in reversed(self.assignments) if assignee.participant_number == participant), None
+        )
 
-    def find_holder(self, participant: int) -> TurnAssignee | None:
+    def find_holder(self, participant: int) -> TurnAssignment | None:
         """Return a participant's assignment if they hold the turn now, or None."""
-        return next((holder for holder in self.holders if holder.participant == participant), None)
+        return next((holder for holder in self.holders if holder.participant_number == participant), None)
+
+    def mark_changed(self, now: datetime) -> None:
+        """Advance its revision, so that calendars update it."""
+        self.changed_at = now
+        self.calendar_sequence += 1
+
+    def add_assignment(self, member: TurnHolder, state: AssigneeStatus, now: datetime) -> None:
+        """Assign a member to it, or record that they are no longer its backup."""
+        self.assignments.append(
+            TurnAssignment(
+                group_id=self.group_id,
+                participant_number=member.participant_number,
+                stakeholder_id=member.stakeholder_id,
+                region=member.region,
+                state=state,
+                changed_at=now,
+            )
+        )
+        self.mark_changed(now)
 
 
-_TURNS = (
-    sa.select(
-        *list_columns(TurnRow),
-        col(Rotation.role),
-        col(Rotation.key).label("rotation_key"),
-        col(Rotation.holders_per_turn),
-        col(Group.name).label("group_name"),
-        col(Group.timezone),
-        col(Group.holiday),
-        make_participant_name_expression(col(TurnRow.group_id), col(TurnRow.backup_number)).label("backup_name"),
-    )
-    # The group id in both joins lets PostgreSQL use an index on each table, whether it is given a group or a rotation.
-    .join_from(
-        TurnRow, Rotation, (col(Rotation.id) == TurnRow.rotation_id) & (col(Rotation.group_id) == TurnRow.group_id)
-    )
-    .join(Group, col(Group.id) == Rotation.group_id)
-    .order_by(col(TurnRow.starts_at), col(TurnRow.id))
-)
-_TURN_FIELDS = tuple(_TURNS.selected_columns.keys())
-_ASSIGNEE_COLUMNS = {
-    **{column.name: column for column in list_columns(TurnAssignment)},
-    "name": func.coalesce(col(Membership.name), ""),
-    "stakeholder": func.coalesce(col(StakeholderGroup.name), ""),
-}
-_WITH_ASSIGNEES = (
-    _TURNS.add_columns(*_ASSIGNEE_COLUMNS.values())
-    .outerjoin(TurnAssignment, col(TurnAssignment.turn_id) == TurnRow.id)
-    .outerjoin(
-        Membership,
-        col(Membership.id) == select_latest_membership_id(col(TurnRow.group_id), col(TurnAssignment.participant)),
-    )
-    .outerjoin(StakeholderGroup, col(StakeholderGroup.id) == TurnAssignment.stakeholder_id)
-    .order_by(col(TurnAssignment.id))
-)
-"""A row for each assignment, and one for each turn that has none."""
+_TURNS = select(Turn).order_by(col(Turn.starts_at), col(Turn.id))
 
 
-def _list_turns(session: Session, query: sa.Select[*tuple[Any, ...]], **params: Hashable) -> list[Turn]:
-    """Run a query that is derived from `_WITH_ASSIGNEES`, and list its turns, earliest first."""
-    turns: dict[int, Turn] = {}
-    for row in session.read_all(query, **params):
-        turn = dict(zip(_TURN_FIELDS, row, strict=False))
-        assignee = dict(zip(_ASSIGNEE_COLUMNS, row[len(_TURN_FIELDS) :], strict=True))
-        if turn["id"] not in turns:
-            turns[turn["id"]] = Turn.model_validate(turn)
-        if assignee["id"] is not None:
-            turns[turn["id"]].assignees.append(TurnAssignee.model_validate(assignee))
-    return list(turns.values())
+def _list_turns(session: Session, query: SelectOfScalar[Turn], **params: Hashable) -> list[Turn]:
+    """Run a query for turns. Parts of a page that need the same ones share one statement."""
+    return list(session.read_once((query, *params.items()), lambda: session.exec(query, params=params).unique().all()))
 
 
-_OF_ROTATION = _WITH_ASSIGNEES.where(col(TurnRow.rotation_id) == sa.bindparam("rotation_id"))
+_OF_ROTATION = _TURNS.where(col(Turn.rotation_id) == sa.bindparam("rotation_id"))
 
 
 def list_for_rotation(session: Session, rotation_id: int) -> list[Turn]:
@@ -271,9 +249,7 @@ def list_for_rotation(session: Session, rotation_id: int) -> list[Turn]:
     return _list_turns(session, _OF_ROTATION, rotation_id=rotation_id)
 
 
-_ENDING_AFTER = _WITH_ASSIGNEES.where(
-    col(TurnRow.group_id) == sa.bindparam("group_id"), col(TurnRow.ends_at) > sa.bindparam("at")
-)
+_ENDING_AFTER = _TURNS.where(col(Turn.group_id) == sa.bindparam("group_id"), col(Turn.ends_at) > sa.bindparam("at"))
 
 
 def list_ending_after(session: Session, group_id: int, now: datetime) -> list[Turn]:
@@ -281,18 +257,16 @@ def list_ending_after(session: Session, group_id: int, now: datetime) -> list[Tu
     return _list_turns(session, _ENDING_AFTER, group_id=group_id, at=now)
 
 
-_IN_STATE = _WITH_ASSIGNEES.where(
-    col(TurnRow.group_id) == sa.bindparam("group_id"), col(TurnRow.state) == sa.bindparam("state")
-)
+_IN_STATE = _TURNS.where(col(Turn.group_id) == sa.bindparam("group_id"), col(Turn.state) == sa.bindparam("state"))
 
 
-def list_in_state(session: Session, group_id: int, state: str) -> list[Turn]:
+def list_in_state(session: Session, group_id: int, state: TurnStatus) -> list[Turn]:
     """List a group's turns that have this status."""
     return _list_turns(session, _IN_STATE, group_id=group_id, state=state)
 
 
-_IS_UNFINISHED = make_in_condition(col(TurnRow.state), (TurnStatus.PLANNED, TurnStatus.ASSIGNED, TurnStatus.RUNNING))
-_UNFINISHED = _WITH_ASSIGNEES.where(col(TurnRow.group_id) == sa.bindparam("group_id"), _IS_UNFINISHED)
+_IS_UNFINISHED = make_in_condition(col(Turn.state), (TurnStatus.PLANNED, TurnStatus.ASSIGNED, TurnStatus.RUNNING))
+_UNFINISHED = _TURNS.where(col(Turn.group_id) == sa.bindparam("group_id"), _IS_UNFINISHED)
 
 
 def list_unfinished(session: Session, group_id: int) -> list[Turn]:
@@ -301,17 +275,17 @@ def list_unfinished(session: Session, group_id: int) -> list[Turn]:
 
 
 _OWN_MEMBERSHIP = aliased(Membership)
-_ACTIVE_FOR_PERSON = _WITH_ASSIGNEES.where(
-    in_person_groups_condition(TurnRow, sa.bindparam("person_id")),
-    col(TurnRow.ends_at) > sa.bindparam("at"),
+_ACTIVE_FOR_PERSON = _TURNS.where(
+    in_person_groups_condition(Turn, sa.bindparam("person_id")),
+    col(Turn.ends_at) > sa.bindparam("at"),
     sa.exists().where(
-        col(_OWN_MEMBERSHIP.group_id) == TurnRow.group_id,
+        col(_OWN_MEMBERSHIP.group_id) == Turn.group_id,
         col(_OWN_MEMBERSHIP.person_id) == sa.bindparam("person_id"),
         active_membership_condition(_OWN_MEMBERSHIP),
     ),
-    make_in_condition(col(TurnRow.state), (TurnStatus.ASSIGNED, TurnStatus.RUNNING))
-    | (col(TurnRow.swap_partner_number) != 0)
-    | col(TurnRow.rescheduled_at).is_not(None),
+    make_in_condition(col(Turn.state), (TurnStatus.ASSIGNED, TurnStatus.RUNNING))
+    | col(Turn.swap_partner_number).is_not(None)
+    | col(Turn.rescheduled_at).is_not(None),
 )
 
 
@@ -320,14 +294,12 @@ def list_active_for_person(session: Session, person_id: int, now: datetime) -> l
     return _list_turns(session, _ACTIVE_FOR_PERSON, person_id=person_id, at=now)
 
 
-_BY_ID = _WITH_ASSIGNEES.where(col(TurnRow.id) == sa.bindparam("turn_id"))
-_BY_KEY = _WITH_ASSIGNEES.where(col(TurnRow.key) == sa.bindparam("key"))
+_BY_KEY = _TURNS.where(col(Turn.key) == sa.bindparam("key"))
 
 
 def get_by_id(session: Session, turn_id: int) -> Turn:
     """Return the turn with this id, which must exist."""
-    (turn,) = _list_turns(session, _BY_ID, turn_id=turn_id)
-    return turn
+    return session.get_one(Turn, turn_id)
 
 
 def find_by_key(session: Session, key: str) -> Turn | None:
@@ -337,20 +309,20 @@ def find_by_key(session: Session, key: str) -> Turn | None:
 
 def find_by_number(session: Session, group_id: int, number: int) -> Turn | None:
     """Return the group's turn with this number, or None."""
-    query = _WITH_ASSIGNEES.where(col(TurnRow.group_id) == group_id, col(TurnRow.number) == number)
+    query = _TURNS.where(col(Turn.group_id) == group_id, col(Turn.number) == number)
     return next(iter(_list_turns(session, query)), None)
 
 
 _HAS_ASSIGNMENT = sa.exists().where(
-    col(TurnAssignment.turn_id) == TurnRow.id, col(TurnAssignment.participant) == Membership.number
+    col(TurnAssignment.turn_id) == Turn.id, col(TurnAssignment.participant_number) == Membership.number
 )
 TURN_INBOX_QUERY = select_rows_in_person_groups(
-    TurnRow,
-    col(TurnRow.ends_at) > sa.bindparam("now"),
-    _IS_UNFINISHED | col(TurnRow.rescheduled_at).is_not(None),
+    Turn,
+    col(Turn.ends_at) > sa.bindparam("now"),
+    _IS_UNFINISHED | col(Turn.rescheduled_at).is_not(None),
     IS_COORDINATOR_CONDITION
-    | (col(TurnRow.backup_number) == Membership.number)
-    | (col(TurnRow.swap_partner_number) == Membership.number)
+    | (col(Turn.backup_number) == Membership.number)
+    | (col(Turn.swap_partner_number) == Membership.number)
     | _HAS_ASSIGNMENT,
 )
 """The inbox query for unfinished or called-off turns that involve the person, or a group that they coordinate."""
@@ -359,51 +331,26 @@ TURN_INBOX_QUERY = select_rows_in_person_groups(
 # Changes
 
 
-def get_row_for_edit(session: Session, turn_id: int, now: datetime) -> TurnRow:
-    """Return a turn's row, after advancing its calendar revision. A `Turn` that was read earlier stays as it was."""
-    row = session.get_one(TurnRow, turn_id)
-    row.changed_at = now
-    row.calendar_sequence += 1
-    return row
-
-
-def assign_turn(session: Session, turn: Turn, participant: TurnHolder, state: AssigneeStatus, since: datetime) -> None:
-    """Assign a participant to a turn, or record that they are no longer its backup."""
-    session.add(
-        TurnAssignment(
-            turn_id=turn.id,
-            participant=participant.participant_number,
-            stakeholder_id=participant.stakeholder_id,
-            region=participant.region,
-            state=state,
-            changed_at=since,
-        )
-    )
-    get_row_for_edit(session, turn.id, since)
-
-
-def set_assignment_status(session: Session, assignment_id: int, state: AssigneeStatus, since: datetime) -> None:
-    """Set the status of an assignment."""
-    row = session.get_one(TurnAssignment, assignment_id)
-    row.state = state
-    row.changed_at = since
-
-
-def release_assignee(session: Session, holder: TurnAssignee, state: AssigneeStatus, now: datetime) -> None:
+def release_assignee(
+    session: Session, turn: Turn, holder: TurnAssignment, state: AssigneeStatus, now: datetime
+) -> None:
     """Take a turn from its holder, and cancel the swap requests that involve it."""
-    set_assignment_status(session, holder.id, state, now)
-    cancel_swap_requests(session, holder.turn_id)
-    get_row_for_edit(session, holder.turn_id, now)
+    holder.set_state(state, now)
+    turn.mark_changed(now)
+    cancel_swap_requests(session, turn.id)
 
 
-def delete_assignments(session: Session, turn_id: int) -> None:
-    """Delete all assignments of a turn."""
-    session.exec(sa.delete(TurnAssignment).where(col(TurnAssignment.turn_id) == turn_id))
+def set_backup(session: Session, turn: Turn, number: int | None, now: datetime) -> None:
+    """Make a participant the backup of a turn, or nobody."""
+    if number != turn.backup_number:
+        turn.backup_number = number
+        turn.mark_changed(now)
+        session.expire(turn, ["backup"])  # A loaded relationship does not follow its column.
 
 
 def cancel_swap_requests(session: Session, turn_id: int) -> None:
     """Cancel the swap requests that offer this turn or ask for it in return."""
-    involved = (col(TurnRow.id) == turn_id) | (col(TurnRow.swap_turn_id) == turn_id)
+    involved = (col(Turn.id) == turn_id) | (col(Turn.swap_turn_id) == turn_id)
     session.exec(
-        sa.update(TurnRow).where(involved).values(swap_requester_number=0, swap_partner_number=0, swap_turn_id=None)
+        sa.update(Turn).where(involved).values(swap_requester_number=None, swap_partner_number=None, swap_turn_id=None)
     )

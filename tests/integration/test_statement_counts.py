@@ -29,6 +29,7 @@ from tests.support.snapshot import cached_setup
 
 POLL_PAGE = GROUP + "/{poll:P}"
 POLLS_PER_ROUND = 4
+ACTION_ITEMS_PER_ROUND = 4
 LIST_COMMANDS = (
     "/action list",
     "/agenda show M-1",
@@ -42,7 +43,7 @@ LIST_COMMANDS = (
     "/reminder list",
     "/report show",
 )
-LIST_PAGES = ("", "/actions", "/decisions", "/meetings", "/polls", "/reports")
+LIST_PAGES = ("", "/actions", "/decisions", "/meetings", "/polls", "/reminders", "/reports")
 
 
 async def play_round(world: World, number: int) -> None:
@@ -63,8 +64,16 @@ async def play_round(world: World, number: int) -> None:
         f'/meet "in {number + 20} days"',
         f'/remind "Read part {number}" "in 5 days"',
         f'/rotation create "scribe {number}" "every monday"',
+        f'/rotation create "host {number}" "every monday" pool:"@ana, @ben, @cleo" holders:2',
+        f'/rotation create "guide {number}" "every monday" pool:government',
+        f'/action add "Bind part {number}" who:nobody',
+        f'/action add "Post part {number}" who:"@ben, @cleo" due:"in 3 days"',
+        f'/action note A-{ACTION_ITEMS_PER_ROUND * (number - 1) + 1} "Half of it is printed."',
     ):
         await ana.send(line)
+    await ben.send(f'/action add "Check part {number}" who:"@ana, @dan"')
+    for audience in ("group", "@ben, @cleo, @dan", "government", f"scribe {number}"):
+        await ana.send(f'/remind "Bring part {number}" "in {10 - number} days" to:"{audience}"')
 
 
 @cached_setup

@@ -570,10 +570,10 @@ def format_newcomer_guide_hint(tx: UnitOfWork, group_id: int, newcomer: int) -> 
         None if nobody has the turn, apart from the newcomer and people who are away.
     """
     names = [
-        assignee.name
+        assignee.participant.name
         for turn in turns.list_in_state(tx, group_id, TurnStatus.RUNNING)
-        if _is_guide(turn.role)
+        if _is_guide(turn.rotation.role)
         for assignee in turn.holders
-        if assignee.participant != newcomer and assignee.state != AssigneeStatus.AWAY
+        if assignee.participant_number != newcomer and assignee.state != AssigneeStatus.AWAY
     ]
     return Text("As a newcomer, you can contact {names} with any questions.", names=join_and(*names)) if names else None

@@ -58,14 +58,14 @@ def suggest_meetings(ctx: Context, text: str, is_suitable: SuggestionFilter) -> 
 def find_facilitator_rotation_turn(tx: UnitOfWork, meeting: Meeting) -> Turn | None:
     """Return the assigned facilitator's turn in which the meeting starts, or None."""
     later = turns.list_ending_after(tx, meeting.group_id, meeting.starts_at)
-    current = (turn for turn in later if turn.starts_at <= meeting.starts_at and turn.role == "facilitator")
+    current = (turn for turn in later if turn.starts_at <= meeting.starts_at and turn.rotation.role == "facilitator")
     return next((turn for turn in current if turn.holders), None)
 
 
 def list_facilitator_names(tx: UnitOfWork, meeting: Meeting) -> list[str]:
     """List the names of those whose turn it is to facilitate the meeting."""
     turn = find_facilitator_rotation_turn(tx, meeting)
-    return [assignee.name for assignee in turn.holders] if turn else []
+    return [assignee.participant.name for assignee in turn.holders] if turn else []
 
 
 def list_confirmed_attendees(tx: UnitOfWork, poll: Poll, trusted: set[int]) -> set[int]:

@@ -1,1 +1,1 @@
-"""Command handlers for rotations, and the planning of turns that they share with jobs."""
+"""The handlers of the rotation commands."""

@@ -11,7 +11,7 @@ from bot.dates.series import DayRange
 from bot.dates.timezones import local_to_utc, to_local_date
 from bot.models.notifications import make_default_schedule
 from storage.rotation.pools import PoolMember
-from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
+from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnStatus
 
 CONFIRMATION_NOTICE_PERIOD: Final = timedelta(days=7)
 """How long before a turn its holders are asked to confirm."""
@@ -56,26 +56,28 @@ def is_away_for_turn(member: PoolMember, turn: Turn, now: datetime) -> bool:
     )
 
 
-def list_unable_holders(turn: Turn) -> list[TurnAssignee]:
+def list_unable_holders(turn: Turn) -> list[TurnAssignment]:
     """List the holders who are away, or have declined the rest of the turn."""
     return [holder for holder in turn.holders if holder.state in (AssigneeStatus.AWAY, AssigneeStatus.STEPPING_DOWN)]
 
 
-def list_replaceable_holders(turn: Turn, now: datetime) -> list[TurnAssignee]:
+def list_replaceable_holders(turn: Turn, now: datetime) -> list[TurnAssignment]:
     """List the holders whom the backup may replace: those who cannot serve, then those who have not answered."""
     silent = [
         holder
         for holder in turn.holders
         if turn.state == TurnStatus.ASSIGNED
         and holder.state == AssigneeStatus.AWAITING_CONFIRMATION
-        and now >= get_time_to_ask_backup(turn.starts_at, holder.changed_at, turn.timezone, turn.holiday)
+        and now >= get_time_to_ask_backup(turn.starts_at, holder.changed_at, turn.group.timezone, turn.group.holiday)
     ]
     return [*list_unable_holders(turn), *silent]
 
 
 def has_vacancy(turn: Turn) -> bool:
     """Return whether an offered or running turn has too few holders."""
-    return turn.state in (TurnStatus.ASSIGNED, TurnStatus.RUNNING) and len(turn.holders) < turn.holders_per_turn
+    return (
+        turn.state in (TurnStatus.ASSIGNED, TurnStatus.RUNNING) and len(turn.holders) < turn.rotation.holders_per_turn
+    )
 
 
 def needs_cover(turn: Turn, now: datetime) -> bool:
@@ -91,10 +93,10 @@ def find_time_to_tell_coordinators(turn: Turn, now: datetime) -> datetime | None
     """
     if not needs_cover(turn, now):
         return None
-    if not turn.holders or not turn.backup_number:
+    if not turn.holders or turn.backup_number is None:
         return now
     if turn.state != TurnStatus.RUNNING:
-        return get_working_day_before(turn.starts_at, 1, turn.timezone, turn.holiday)
+        return get_working_day_before(turn.starts_at, 1, turn.group.timezone, turn.group.holiday)
     return min((holder.changed_at + DAY for holder in list_replaceable_holders(turn, now)), default=None)
 
 

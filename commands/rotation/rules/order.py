@@ -15,32 +15,25 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from datetime import UTC, datetime
-from enum import StrEnum
 from hashlib import sha256
 from itertools import chain
 from typing import Any, NamedTuple, TypeVar
 
 from bot.frozen import frozen
 from storage.rotation.pools import PoolMember, TurnHolder
+from storage.rotation.rotations import TurnSharingRule
 
 CandidateT = TypeVar("CandidateT")
 TurnTakerT = TypeVar("TurnTakerT", bound=Hashable)
 TurnStartAndHolder = tuple[datetime, TurnHolder]
 """The start of a turn, and one of its holders."""
-AvailableNumbersByStakeholder = Mapping[int, frozenset[int]]
+StakeholderKey = int | None
+"""The id of a stakeholder group. Members without one are planned as a group of their own."""
+AvailableNumbersByStakeholder = Mapping[StakeholderKey, frozenset[int]]
 """The participants who can serve, by stakeholder group. Groups without any are left out."""
 LOOKAHEAD_TURNS = 5
 """The number of later turns in which a clash with another rotation is foreseen."""
 _NEVER = datetime.min.replace(tzinfo=UTC)
-
-
-class TurnSharingRule(StrEnum):
-    """How turns are divided between stakeholder groups."""
-
-    EQUAL = "equal"
-    """Every stakeholder group has the same number of turns."""
-    BY_MEMBER_COUNT = "members"
-    """Turns are proportional to each stakeholder group's number of members in the rotation."""
 
 
 @frozen(kw_only=True)
@@ -74,16 +67,16 @@ class FutureTurn:
     """Further participants with a duty in another rotation, who are the backup only as a last resort."""
     is_assigned: bool = False
     """Whether `holders` are kept, so that only vacancies are filled, first by the backup."""
-    backup_participant_number: int = 0
-    """The participant number of the current backup, or 0."""
+    backup_participant_number: int | None = None
+    """The participant number of the current backup."""
 
 
 class PlannedAssignment(NamedTuple):
     """The holders and the backup that the order gives a turn."""
 
     holders: tuple[TurnHolder, ...]
-    backup_participant_number: int
-    """A participant number, or 0 if nobody can be the backup."""
+    backup_participant_number: int | None
+    """None if nobody can be the backup."""
 
 
 def plan_turns(
@@ -128,8 +121,8 @@ def plan_turns(
 
 def choose_backup(
     members: Iterable[PoolMember], options: OrderOptions, past: Sequence[PastTurn], turn: FutureTurn
-) -> int:
-    """Choose the backup for the rest of a running turn, leaving its holders as they are. 0 means nobody."""
+) -> int | None:
+    """Choose the backup for the rest of a running turn, leaving its holders as they are."""
     context = _TurnContext(
         served=[(starts_at, holder) for starts_at, holders in past for holder in holders],
         reserved=[],
@@ -140,7 +133,7 @@ def choose_backup(
     return _Planner(members, options).choose_backup(turn, context, turn.holders)
 
 
-def _get_stakeholder_ids(holders: Iterable[TurnHolder]) -> frozenset[int]:
+def _get_stakeholder_ids(holders: Iterable[TurnHolder]) -> frozenset[StakeholderKey]:
     return frozenset(holder.stakeholder_id for holder in holders)
 
 
@@ -152,9 +145,9 @@ class _TurnContext:
     """The holders of all earlier turns."""
     reserved: list[tuple[int, TurnHolder]]
     """The holders of later turns that are already assigned, each with the number of seats until then."""
-    previous_groups: frozenset[int]
+    previous_groups: frozenset[StakeholderKey]
     """The stakeholder groups that hold the previous turn."""
-    next_groups: frozenset[int]
+    next_groups: frozenset[StakeholderKey]
     """The stakeholder groups that hold the next turn, if it is already assigned."""
     busy_later: list[frozenset[int]]
     """For each later turn, the participants who have another role then."""
@@ -173,7 +166,7 @@ class _Planner:
     def __init__(self, members: Iterable[PoolMember], options: OrderOptions) -> None:
         self._options = options
         self._sometimes_unavailable: list[PoolMember] = []
-        by_group = defaultdict[int, defaultdict[str, list[PoolMember]]](lambda: defaultdict(list))
+        by_group = defaultdict[StakeholderKey, defaultdict[str, list[PoolMember]]](lambda: defaultdict(list))
         for member in members:
             by_group[member.stakeholder_id][member.region].append(member)
             if member.absences or member.waits_until:
@@ -198,9 +191,9 @@ class _Planner:
             if next_holder is None:
                 break
             holders.append(next_holder)
-        return PlannedAssignment(tuple(holders), self.choose_backup(turn, context, holders) if holders else 0)
+        return PlannedAssignment(tuple(holders), self.choose_backup(turn, context, holders) if holders else None)
 
-    def choose_backup(self, turn: FutureTurn, context: _TurnContext, holders: Sequence[TurnHolder]) -> int:
+    def choose_backup(self, turn: FutureTurn, context: _TurnContext, holders: Sequence[TurnHolder]) -> int | None:
         """Choose a backup from a stakeholder group other than the holders', if possible.
 
         An assigned turn keeps its backup for as long as they can serve.
@@ -218,7 +211,7 @@ class _Planner:
             context,
             holders,
         )
-        return backup.participant_number if backup else 0
+        return backup.participant_number if backup else None
 
     def _find_available(self, turn: FutureTurn, chosen: Sequence[TurnHolder]) -> AvailableNumbersByStakeholder:
         """Return the members who can take the turn, apart from those already chosen."""
@@ -251,9 +244,9 @@ class _Planner:
         self,
         available: AvailableNumbersByStakeholder,
         context: _TurnContext,
-        chosen_groups: frozenset[int],
+        chosen_groups: frozenset[StakeholderKey],
         served: list[TurnStartAndHolder],
-    ) -> int:
+    ) -> StakeholderKey:
         pools = self._groups
         weights = {group: len(pool) for group, pool in pools.items()}
         load_by_key = compute_turn_loads(
@@ -266,9 +259,9 @@ class _Planner:
             chosen_groups | context.previous_groups | context.next_groups,
             chosen_groups | context.previous_groups,
             chosen_groups,
-            frozenset[int](),
+            frozenset[StakeholderKey](),
         )
-        candidates: Sequence[int] = next(
+        candidates: Sequence[StakeholderKey] = next(
             remaining
             for avoided in avoid_options
             if (remaining := [group for group in available if group not in avoided])
@@ -286,7 +279,7 @@ class _Planner:
         )
 
     def _choose_region(
-        self, group: int, available: frozenset[int], context: _TurnContext, served: list[TurnStartAndHolder]
+        self, group: StakeholderKey, available: frozenset[int], context: _TurnContext, served: list[TurnStartAndHolder]
     ) -> str:
         pools = self._regions[group]
         candidates: Sequence[str] = [region for region, pool in pools.items() if not available.isdisjoint(pool)]
@@ -308,7 +301,7 @@ class _Planner:
 
     def _choose_member(
         self,
-        group: int,
+        group: StakeholderKey,
         region: str,
         available: frozenset[int],
         context: _TurnContext,
@@ -343,7 +336,9 @@ def _exclude(available: AvailableNumbersByStakeholder, numbers: frozenset[int]) 
     return {group: remaining for group, members in available.items() if (remaining := members - numbers)}
 
 
-def _restrict(available: AvailableNumbersByStakeholder, number: int) -> AvailableNumbersByStakeholder:
+def _restrict(available: AvailableNumbersByStakeholder, number: int | None) -> AvailableNumbersByStakeholder:
+    if number is None:
+        return {}
     return {group: frozenset({number}) for group, members in available.items() if number in members}
 
 

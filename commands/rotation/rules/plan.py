@@ -16,14 +16,13 @@ from commands.rotation.rules.order import (
     OrderOptions,
     PastTurn,
     PlannedAssignment,
-    TurnSharingRule,
     choose_backup,
     plan_turns,
 )
 from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule
 from storage.rotation.pools import PoolMember, TurnHolder
 from storage.rotation.rotations import Rotation
-from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
+from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnStatus
 
 _FORECAST_TURNS: Final = 3 * (LOOKAHEAD_TURNS + 1)
 """How far parallel rotations are planned beyond their stored turns, so that storing another changes no earlier one."""
@@ -46,11 +45,7 @@ class RotationState:
     @property
     def reachable_pool_members(self) -> list[PoolMember]:
         """The members who take part in the rotation and can be reached."""
-        return [
-            member
-            for member in self.members_by_number.values()
-            if member.is_reachable and is_taking_part_in_rotation(self.rotation, member)
-        ]
+        return [member for member in self.members_by_number.values() if member.is_reachable and member.is_taking_part]
 
     @property
     def upcoming_turns(self) -> list[Turn]:
@@ -70,7 +65,7 @@ class RotationState:
     def order_options(self) -> OrderOptions:
         """The settings that determine the order."""
         return OrderOptions(
-            sharing_rule=TurnSharingRule(self.rotation.turn_sharing),
+            sharing_rule=self.rotation.turn_sharing,
             holders_per_turn=self.rotation.holders_per_turn,
             tiebreak_seed=self.rotation.tiebreak_seed,
         )
@@ -89,46 +84,32 @@ class RotationState:
             starts_at=max(turn.starts_at, now),
             holders=self._make_holders(turn.holders),
             excluded_participant_numbers=frozenset(
-                assignee.participant for assignee in turn.assignees if assignee.state in unwilling
+                assignee.participant_number for assignee in turn.assignments if assignee.state in unwilling
             ),
             busy_participant_numbers=frozenset(
-                assignee.participant for assignee in turn.assignees if assignee.state in replaced
+                assignee.participant_number for assignee in turn.assignments if assignee.state in replaced
             ),
             is_assigned=turn.state != TurnStatus.PLANNED,
             backup_participant_number=turn.backup_number,
         )
 
-    def _make_holders(self, assignees: Iterable[TurnAssignee]) -> tuple[TurnHolder, ...]:
+    def _make_holders(self, assignees: Iterable[TurnAssignment]) -> tuple[TurnHolder, ...]:
         """Convert assignments. One that was made without a stakeholder group counts for the member's present one."""
         return tuple(
-            self.members_by_number[assignee.participant].as_turn_holder
-            if not assignee.stakeholder_id and assignee.participant in self.members_by_number
-            else TurnHolder(assignee.participant, assignee.stakeholder_id, assignee.region)
+            self.members_by_number[assignee.participant_number].as_turn_holder
+            if assignee.stakeholder_id is None and assignee.participant_number in self.members_by_number
+            else TurnHolder(assignee.participant_number, assignee.stakeholder_id, assignee.region)
             for assignee in assignees
         )
 
 
-def list_serving_assignees(turn: Turn) -> list[TurnAssignee]:
+def list_serving_assignees(turn: Turn) -> list[TurnAssignment]:
     """List the holders of a turn that has begun, after anybody who gave it up in its second half."""
     midpoint = turn.starts_at + (turn.ends_at - turn.starts_at) / 2
     former = turn.former_holder
-    if former and former.changed_at > midpoint and not turn.find_holder(former.participant):
+    if former and former.changed_at > midpoint and not turn.find_holder(former.participant_number):
         return [former, *turn.holders]
     return turn.holders
-
-
-def is_in_pool(rotation: Rotation, member: PoolMember) -> bool:
-    """Return whether a member is among the rotation's named people or stakeholder groups."""
-    if rotation.participant_numbers:
-        return member.participant_number in rotation.named_numbers
-    if rotation.stakeholder_group_ids:
-        return member.stakeholder_id in rotation.pool_stakeholder_ids
-    return not member.lacks_stakeholder_group
-
-
-def is_taking_part_in_rotation(rotation: Rotation, member: PoolMember) -> bool:
-    """Return whether a member is in the rotation's pool and has not opted out."""
-    return is_in_pool(rotation, member) and not member.is_opted_out
 
 
 def plan_rotations(states: Sequence[RotationState], now: datetime) -> dict[str, tuple[PlannedAssignment, ...]]:
@@ -200,20 +181,22 @@ def _add_clashes(
     # An offer that nobody has accepted must not change a plan, because it is made merely as time passes.
     has_no_plan = turn.is_assigned or (not turn.holders and turn.starts_at <= now + CONFIRMATION_NOTICE_PERIOD)
     busy.update(
-        holder.participant
+        holder.participant_number
         for other in stored
         for holder in other.holders
         if holder.state == AssigneeStatus.CONFIRMED or (has_no_plan and other.state != TurnStatus.PLANNED)
     )
     avoided = {assignment.backup_participant_number for assignment in planned}
     avoided.update(other.backup_number for other in stored)
-    avoided.update(holder.participant for other in stored for holder in other.holders)
+    avoided.update(holder.participant_number for other in stored for holder in other.holders)
     return replace(
-        turn, busy_participant_numbers=turn.busy_participant_numbers | busy, avoided_backup_numbers=frozenset(avoided)
+        turn,
+        busy_participant_numbers=turn.busy_participant_numbers | busy,
+        avoided_backup_numbers=frozenset(filter(None, avoided)),
     )
 
 
-def choose_backup_for_running_turn(state: RotationState, turn: Turn, now: datetime) -> int:
-    """Return the backup for the rest of a running turn, who is the present one if they can serve. 0 means nobody."""
+def choose_backup_for_running_turn(state: RotationState, turn: Turn, now: datetime) -> int | None:
+    """Return the backup for the rest of a running turn, who is the present one if they can serve."""
     past = [served for served in state.served_turns if served.starts_at < turn.starts_at]
     return choose_backup(state.reachable_pool_members, state.order_options, past, state.make_future_turn(turn, now))

@@ -127,4 +127,4 @@ def match_turns_to_periods(turns: Sequence[Turn], periods: Sequence[TurnPeriod])
 
 def get_last_day(turn: Turn) -> datetime:
     """Return an instant on a turn's last day in any reader's calendar."""
-    return TurnPeriod(turn.starts_at, turn.ends_at).get_last_day(turn.timezone)
+    return TurnPeriod(turn.starts_at, turn.ends_at).get_last_day(turn.group.timezone)

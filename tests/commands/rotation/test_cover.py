@@ -120,7 +120,8 @@ async def test_next_backup_is_asked_for_cover_once(world: World) -> None:
     await holder.send("/rotation decline T-1")
     declined = await backup.send("/rotation decline T-1")
     turn = await world.read_db(lambda tx: turns.get_by_id(tx, 1))
-    successor = people[turn.backup_name]
+    assert turn.backup is not None
+    successor = people[turn.backup.name]
     assert count_dms(successor, "facilitator until Mon 14 Dec?", declined, await world.advance(days=1)) == 1
 
 
@@ -156,14 +157,15 @@ async def test_cover_replaces_only_the_first_absent_holder(world: World, away_co
     await actors[0].send(f"{CREATE_ROTATION_LINE} holders:2")
     await world.advance_to(FIRST_TURN_START + DAY)
     (turn,) = await world.read_db(lambda tx: turns.list_in_state(tx, 1, turns.TurnStatus.RUNNING))
+    assert turn.backup_number is not None
     backup = actors[turn.backup_number - 1]
     for holder in turn.holders[:away_count]:
-        await world.get_actor(holder.name).send("/away until:2026-12-20")
+        await world.get_actor(holder.participant.name).send("/away until:2026-12-20")
     if is_assigned:
         await actors[0].send(f"/rotation assign T-1 @{backup.name} reason:Away")
     else:
         await backup.send("/rotation accept T-1")
-    assert (await list_turn_holders(world))[0] == f"{turn.holders[1].name}+{backup.name}"
+    assert (await list_turn_holders(world))[0] == f"{turn.holders[1].participant.name}+{backup.name}"
 
 
 async def test_accepting_twice_is_logged_once(world: World) -> None:

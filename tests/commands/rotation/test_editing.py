@@ -133,4 +133,5 @@ async def test_rotation_that_starts_months_after_another_keeps_its_plan(world: W
     await people["zed"].send('/rotation create "scribe" "every tuesday" starts:2027-06-15')
     before = await world.read_db(lambda tx: turns.list_for_rotation(tx, 2))
     await world.advance(weeks=10)
-    assert await world.read_db(lambda tx: turns.list_for_rotation(tx, 2)) == before
+    after = await world.read_db(lambda tx: turns.list_for_rotation(tx, 2))
+    assert [(turn, turn.assignments) for turn in after] == [(turn, turn.assignments) for turn in before]

@@ -85,7 +85,9 @@ class History:
             return
         turn = self.random.choice(remaining[:4])
         other = self.random.choice(sorted(self.stakeholders))
-        name = self.random.choice([*(holder.name for holder in turn.holders), turn.backup_name or other])
+        name = self.random.choice(
+            [*(holder.participant.name for holder in turn.holders), turn.backup.name if turn.backup else other]
+        )
         match self.random.choice(("accept", "decline", "decline", "swap", "assign")):
             case "swap":
                 await self.send(name, f"/rotation swap {turn.short_id} @{other}")
@@ -147,7 +149,7 @@ class History:
         before = await self.list_turns()
         await self.world.advance(seconds=0)  # Edits of messages that the previous step has left in the outbox.
         await self.world.app.store.write(
-            lambda tx: outbox.schedule_job(tx, rotations.REPLAN_JOB.kind, before[0].rotation_key, self.world.now)
+            lambda tx: outbox.schedule_job(tx, rotations.REPLAN_JOB.kind, before[0].rotation.key, self.world.now)
         )
         assert not (await self.world.advance(seconds=0)).step.posts
         assert await self.list_turns() == before
@@ -156,7 +158,9 @@ class History:
         remaining = [turn for turn in await self.list_turns() if turn.rotation_id == 1 and turn.is_unfinished]
         assert all(earlier.ends_at <= later.starts_at for earlier, later in pairwise(remaining))
         for turn in filter(is_uncovered, remaining):
-            assert COVER_REQUEST.search(await read_inbox_text(self.world.get_actor(turn.backup_name or "zed")))
+            assert COVER_REQUEST.search(
+                await read_inbox_text(self.world.get_actor(turn.backup.name if turn.backup else "zed"))
+            )
 
     async def check_rounds(self) -> None:
         """Check that a stakeholder group is planned again only after all that could take that turn have served."""
@@ -165,7 +169,7 @@ class History:
         query = select(Membership.name, Absence.starts_at, Absence.ends_at).join(Absence)
         absences = await self.world.read_db(lambda tx: tx.exec(query.where(col(Membership.ended_at).is_(None))).all())
         remaining = [turn for turn in await self.list_turns() if turn.is_unfinished]
-        seats = [{holder.stakeholder for holder in turn.holders} for turn in remaining]
+        seats = [{holder.stakeholder.name for holder in turn.holders if holder.stakeholder} for turn in remaining]
         for index, turn in enumerate(remaining):
             if turn.state != TurnStatus.PLANNED:
                 continue
@@ -180,7 +184,7 @@ class History:
 
 
 def list_names(turn: Turn) -> list[str]:
-    return [holder.name for holder in turn.holders]
+    return [holder.participant.name for holder in turn.holders]
 
 
 def is_uncovered(turn: Turn) -> bool:

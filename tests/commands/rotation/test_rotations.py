@@ -232,7 +232,9 @@ async def test_turns_cannot_be_swapped_across_rotations(world: World) -> None:
         rotation = rotations.find_by_number(tx, 1, 2)
         assert rotation is not None
         assignments = (
-            (turn.short_id, holder.name) for turn in turns.list_for_rotation(tx, rotation.id) for holder in turn.holders
+            (turn.short_id, holder.participant.name)
+            for turn in turns.list_for_rotation(tx, rotation.id)
+            for holder in turn.holders
         )
         return next((turn, name) for turn, name in assignments if name != first.name)
 

@@ -6,7 +6,6 @@ from collections import Counter
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 from itertools import pairwise
-from typing import Any
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -16,17 +15,10 @@ from hypothesis import strategies as st
 from bot.dates.recurrence import parse_recurrence
 from bot.dates.series import DayRange, Series
 from commands.rotation.rules.confirmation import get_time_to_ask_backup
-from commands.rotation.rules.order import (
-    FutureTurn,
-    OrderOptions,
-    PastTurn,
-    PlannedAssignment,
-    TurnSharingRule,
-    plan_turns,
-)
-from commands.rotation.rules.schedule import TurnSchedule, get_last_day
+from commands.rotation.rules.order import FutureTurn, OrderOptions, PastTurn, PlannedAssignment, plan_turns
+from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule
 from storage.rotation.pools import PoolMember, TurnHolder
-from storage.rotation.turns import Turn
+from storage.rotation.rotations import TurnSharingRule
 
 DAY, WEEK = timedelta(days=1), timedelta(weeks=1)
 START = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
@@ -53,7 +45,7 @@ def simulate_turns(people: list[PoolMember], policy: OrderOptions, count: int) -
     return slots
 
 
-def count_by_stakeholder(slots: list[PastTurn]) -> Counter[int]:
+def count_by_stakeholder(slots: list[PastTurn]) -> Counter[int | None]:
     return Counter(holder.stakeholder_id for slot in slots for holder in slot.holders)
 
 
@@ -74,7 +66,7 @@ def test_shares_differ_by_at_most_one_turn_when_all_are_available(sizes: list[in
     people = make_pool(*sizes)
     slots = simulate_turns(people, OrderOptions(tiebreak_seed=seed), TURN_COUNT)
     assert len(slots) == TURN_COUNT
-    count: Counter[int] = Counter(dict.fromkeys(range(1, len(sizes) + 1), 0))
+    count: Counter[int | None] = Counter(dict.fromkeys(range(1, len(sizes) + 1), 0))
     for slot in slots:
         count[slot.holders[0].stakeholder_id] += 1
         assert max(count.values()) - min(count.values()) <= 1
@@ -261,7 +253,7 @@ def test_accepting_planned_turns_changes_no_holder(sizes: list[int], seed: str, 
 def test_absent_member_is_not_chosen() -> None:
     people = [make_member(1, 1)._replace(absences=((START, START + DAY),)), make_member(2, 1)]
     assert plan_turns(people, OrderOptions(tiebreak_seed="x"), [], [FutureTurn(starts_at=START)]) == (
-        PlannedAssignment((TurnHolder(2, 1),), 0),
+        PlannedAssignment((TurnHolder(2, 1),), None),
     )
 
 
@@ -345,8 +337,7 @@ def test_last_day_of_a_turn_is_the_day_before_the_next_starts(
 ) -> None:
     paris = ZoneInfo("Europe/Paris")
     begins, over = datetime(*starts, tzinfo=paris), datetime(*ends, tzinfo=paris)  # type: ignore[arg-type, misc]
-    days: dict[str, Any] = {"starts_at": begins, "ends_at": over, "timezone": "Europe/Paris"}
-    assert get_last_day(Turn.model_construct(**days)).astimezone(paris).date() == date(*last)
+    assert TurnPeriod(begins, over).get_last_day("Europe/Paris").astimezone(paris).date() == date(*last)
 
 
 @pytest.mark.parametrize(
@@ -419,6 +410,7 @@ def test_backup_comes_from_another_stakeholder_group_if_possible() -> None:
         [FutureTurn(starts_at=START + n * WEEK) for n in range(6)],
     ):
         groups = {1: 1, 2: 1, 3: 1, 4: 2}
+        assert assigned.backup_participant_number is not None
         assert groups[assigned.backup_participant_number] != assigned.holders[0].stakeholder_id
     (alone,) = plan_turns(make_pool(3), OrderOptions(), [], [FutureTurn(starts_at=START)])
     assert alone.backup_participant_number in {1, 2, 3} - {alone.holders[0].participant_number}

@@ -15,7 +15,7 @@ from storage.audit import AuditEntry
 from storage.db.base import UtcDateTime, get_table
 from storage.db.registry import metadata
 from storage.engine.outbox import JobEntry, OutboxEntry
-from storage.rotation.turns import TurnAssignment, TurnRow
+from storage.rotation.turns import Turn, TurnAssignment
 
 PrimaryKeys = dict[sa.Table, set[tuple[Any, ...]]]
 """The primary keys of rows, by table."""
@@ -44,7 +44,7 @@ def copy_into_past_weeks(path: Path, before: PrimaryKeys, after: PrimaryKeys, we
             for row in database.execute(f'SELECT * FROM "{table.name}"').fetchall():
                 if tuple(row[column.name] for column in table.primary_key) not in keys:
                     continue
-                if table is get_table(TurnAssignment) and (row["turn_id"],) not in added[get_table(TurnRow)]:
+                if table is get_table(TurnAssignment) and (row["turn_id"],) not in added[get_table(Turn)]:
                     continue  # Otherwise one turn would have hundreds of holders.
                 changed = _list_changing_columns(table, row, added)
                 columns = [

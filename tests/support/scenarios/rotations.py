@@ -29,7 +29,10 @@ async def list_turn_holders(world: World, number: int = 1) -> list[str]:
     def query(tx: UnitOfWork) -> list[str]:
         rotation = rotations.find_by_number(tx, 1, number)
         assert rotation is not None
-        return ["+".join(holder.name for holder in turn.holders) for turn in turns.list_for_rotation(tx, rotation.id)]
+        return [
+            "+".join(holder.participant.name for holder in turn.holders)
+            for turn in turns.list_for_rotation(tx, rotation.id)
+        ]
 
     return await world.read_db(query)
 

@@ -47,7 +47,7 @@ def compile_minutes(registry: Registry[UnitOfWork], tx: UnitOfWork, meeting: Mee
     }
     turn = find_facilitator_rotation_turn(tx, meeting)
     turn_holders = turn.holders if turn else ()
-    chairs = acting_chairs or {assignee.participant for assignee in turn_holders}
+    chairs = acting_chairs or {assignee.participant_number for assignee in turn_holders}
     is_chaired = any(
         entry.kind in (MeetingAudit.AGENDA_ITEM_STARTED, MeetingAudit.ADJOURNED) and entry.actor_number
         for entry in meeting_entries

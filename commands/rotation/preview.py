@@ -11,11 +11,11 @@ from bot.dates.timezones import to_local_date
 from bot.i18n import Plural, Text, join_and
 from bot.models.form_previews import FormPreview, NoticeKind, PlannedNotice, PlannedTurn, format_notice_time
 from commands.context import Context
-from commands.rotation.handlers.planning import load_rotation_state
 from commands.rotation.rules.confirmation import CONFIRMATION_NOTICE_PERIOD
-from commands.rotation.rules.plan import is_taking_part_in_rotation, plan_rotations
+from commands.rotation.rules.plan import plan_rotations
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.rules.schedule import TurnPeriod
+from commands.rotation.selectors import load_rotation_state
 from storage.groups import groups
 from storage.members.references import get_stakeholder_group_refs
 from storage.rotation import pools, rotations
@@ -49,13 +49,16 @@ def make_rotation_preview(ctx: Context, rotation: Rotation, immediate: TurnPerio
     warning = Plural(
         "{n} person cannot be reached. They will get turns once emails reach them.",
         "{n} people cannot be reached. They will get turns once emails reach them.",
-        n=sum(not member.is_reachable and is_taking_part_in_rotation(rotation, member) for member in members),
+        n=sum(not member.is_reachable and member.is_taking_part for member in members),
     )
     return FormPreview(
         turns=tuple(
             PlannedTurn(
                 to_local_date(starts_at, ctx.group.timezone),
-                tuple((holder.name, refs.get(holder.stakeholder_id)) for holder in holders),
+                tuple(
+                    (holder.name, refs.get(holder.stakeholder_id) if holder.stakeholder_id else None)
+                    for holder in holders
+                ),
             )
             for starts_at, holders in planned
         ),

@@ -17,8 +17,6 @@ from bot.models.audit_chain import AuditValue, format_timestamp
 from bot.models.members import GroupProfile, GroupStatus, Role
 from commands.context import Context
 from commands.offices import offices
-from commands.rotation.handlers import platform_role
-from commands.rotation.handlers.dates import update_turn_dates
 from commands.rotation.notifications import notify_of_changed_turns
 from commands.rotation.rules.confirmation import (
     CONFIRMATION_NOTICE_PERIOD,
@@ -30,8 +28,10 @@ from commands.rotation.rules.confirmation import (
 from commands.rotation.rules.order import PlannedAssignment
 from commands.rotation.rules.plan import RotationState, choose_backup_for_running_turn, plan_rotations
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
-from commands.rotation.rules.schedule import TurnSchedule
-from commands.rotation.summaries import find_next_facilitator_turn
+from commands.rotation.rules.roster import Roster, make_roster
+from commands.rotation.selectors import load_rotation_state
+from commands.rotation.services import platform_role
+from commands.rotation.services.dates import update_turn_dates
 from storage import audit
 from storage.audit_kinds import TurnAudit
 from storage.digests import pinned_card
@@ -39,86 +39,83 @@ from storage.members import memberships, people
 from storage.rotation import pools, rotations, turns
 from storage.rotation.pools import PoolMember, TurnHolder
 from storage.rotation.rotations import Rotation
-from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
-from storage.session import UnitOfWork
-
-
-def load_rotation_state(tx: UnitOfWork, group: GroupProfile, rotation: Rotation, now: datetime) -> RotationState:
-    """Load a rotation's turns and members. The rotation need not be stored yet."""
-    return RotationState(
-        rotation,
-        TurnSchedule(rotation.series, group.timezone, group.holiday),
-        pools.get_pool_members(tx, rotation, now),
-        turns.list_for_rotation(tx, rotation.id),
-    )
+from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnStatus
 
 
 @contextmanager
 def replanning(ctx: Context) -> Iterator[None]:
     """Replan the context's group after the changes in a block, and tell everybody whose duties differ then."""
-    before = turns.list_unfinished(ctx.tx, ctx.group.id)
+    before = make_roster(turns.list_unfinished(ctx.tx, ctx.group.id))
     yield
     replan_turns(ctx, ctx.group.id, before)
 
 
-def replan_turns(ctx: Context, group_id: int, before: Sequence[Turn]) -> None:
+def replan_turns(ctx: Context, group_id: int, before: Roster) -> None:
     """Bring all of a group's turns up to date, and schedule the next run. Repeating it changes nothing.
 
     Args:
         ctx: The context of the command or job, which holds the group's lock.
         group_id: The group.
-        before: Its unfinished turns before the command or job changed anything.
+        before: Who had which duty before the command or job changed anything.
     """
-    tx = ctx.tx
-    group = people.get_group(tx, group_id)
-    states = []
-    for rotation in rotations.list_rotations(tx, group_id):
-        if rotation.has_ended and all(turn.rotation_id != rotation.id for turn in before):
-            continue
-        state = load_rotation_state(tx, group, rotation, ctx.now)
-        update_turn_dates(ctx, state, is_stopped=rotation.has_ended or group.status is GroupStatus.CLOSED)
-        state = _reload_turns(ctx, state)
-        states.append(_reload_turns(ctx, state) if _update_holder_statuses(ctx, state) else state)
+    group = people.get_group(ctx.tx, group_id)
+    states = [
+        _update_dates(ctx, group, rotation)
+        for rotation in rotations.list_with_pools(ctx.tx, group_id)
+        if not rotation.has_ended or rotation.id in before.rotation_ids
+    ]
+    _update_holders(ctx, states)
+    _publish_changes(ctx, group, before)
+    for state in states:
+        _schedule_next_run(ctx, state)
+
+
+def _update_dates(ctx: Context, group: GroupProfile, rotation: Rotation) -> RotationState:
+    """Finish, move and add a rotation's turns, and return its state with them."""
+    state = load_rotation_state(ctx.tx, group, rotation, ctx.now)
+    update_turn_dates(ctx, state, is_stopped=rotation.has_ended or group.status is GroupStatus.CLOSED)
+    return replace(state, turns=turns.list_for_rotation(ctx.tx, rotation.id))
+
+
+def _update_holders(ctx: Context, states: Sequence[RotationState]) -> None:
+    """Release the holders who cannot serve, fill the upcoming turns, and find backups for the running ones."""
+    for state in states:
+        _update_holder_statuses(ctx, state)
+    had_vacancy = any(has_vacancy(turn) for state in states for turn in state.upcoming_turns)
     _apply_plans(ctx, states)
-    if any(has_vacancy(turn) for state in states for turn in state.upcoming_turns):
-        # Whoever has filled an offered turn now counts for the planned turns before it.
-        states = [_reload_turns(ctx, state) for state in states]
+    if had_vacancy:  # Whoever has filled an offered turn now counts for the planned turns before it.
         _apply_plans(ctx, states)
     for state in states:
         for turn in state.turns:
             if turn.state == TurnStatus.RUNNING:
-                _set_backup(ctx, turn, choose_backup_for_running_turn(state, turn, ctx.now))
-    after = turns.list_unfinished(tx, group_id)
-    if _get_running_roles(before) != _get_running_roles(after):
-        _update_temporary_facilitator_roles(ctx, group_id)
-        pinned_card.refresh_pinned_card(tx, group_id)
-    elif _list_next_facilitator_numbers(before) != _list_next_facilitator_numbers(after):
-        pinned_card.refresh_pinned_card(tx, group_id)
+                turns.set_backup(ctx.tx, turn, choose_backup_for_running_turn(state, turn, ctx.now), ctx.now)
+
+
+def _publish_changes(ctx: Context, group: GroupProfile, before: Roster) -> None:
+    """Pass on the roles, refresh the pinned card and notify members, as far as the roster has changed."""
+    unfinished = turns.list_unfinished(ctx.tx, group.id)
+    after = make_roster(unfinished)
+    have_roles_changed = after.running_roles != before.running_roles
+    if have_roles_changed:
+        _update_temporary_facilitator_roles(ctx, group.id)
+    if have_roles_changed or after.next_facilitator_numbers != before.next_facilitator_numbers:
+        pinned_card.refresh_pinned_card(ctx.tx, group.id)
     if group.status is not GroupStatus.CLOSED:
-        notify_of_changed_turns(ctx, before, after)
-    for state in states:
-        _schedule_next_run(ctx, state, [turn for turn in after if turn.rotation_id == state.rotation.id])
-
-
-def _list_next_facilitator_numbers(unfinished: Sequence[Turn]) -> list[int]:
-    turn = find_next_facilitator_turn(unfinished)
-    return [holder.participant for holder in turn.holders] if turn else []
+        notify_of_changed_turns(ctx, group.id, before, unfinished)
 
 
 def mark_planned_turn_as_assigned(ctx: Context, turn: Turn) -> None:
     """Mark a planned turn as offered, so that replanning keeps its holders. Their time to answer begins now."""
     if turn.state == TurnStatus.PLANNED:
-        turns.get_row_for_edit(ctx.tx, turn.id, ctx.now).state = TurnStatus.ASSIGNED
+        turn.state = TurnStatus.ASSIGNED
+        turn.mark_changed(ctx.now)
         for holder in turn.holders:
-            turns.set_assignment_status(ctx.tx, holder.id, holder.state, ctx.now)
+            holder.changed_at = ctx.now
 
 
-def _reload_turns(ctx: Context, state: RotationState) -> RotationState:
-    return replace(state, turns=turns.list_for_rotation(ctx.tx, state.rotation.id))
-
-
-def _schedule_next_run(ctx: Context, state: RotationState, unfinished: Sequence[Turn]) -> None:
+def _schedule_next_run(ctx: Context, state: RotationState) -> None:
     rotations.REPLAN_JOB.cancel(ctx.tx, state.rotation)
+    unfinished = [turn for turn in state.turns if turn.is_unfinished]
     times = (instant for turn in unfinished for instant in _list_change_times(state, turn, ctx.now))
     if due_at := min((instant for instant in times if instant and instant > ctx.now), default=None):
         rotations.REPLAN_JOB.schedule(ctx.tx, state.rotation, due_at)
@@ -130,11 +127,11 @@ def _list_change_times(state: RotationState, turn: Turn, now: datetime) -> Itera
     yield find_time_to_tell_coordinators(turn, now)
     for holder in turn.holders:
         if turn.state == TurnStatus.ASSIGNED and holder.state == AssigneeStatus.AWAITING_CONFIRMATION:
-            yield get_time_to_ask_backup(turn.starts_at, holder.changed_at, turn.timezone, turn.holiday)
+            yield get_time_to_ask_backup(turn.starts_at, holder.changed_at, turn.group.timezone, turn.group.holiday)
     if turn.state == TurnStatus.RUNNING:
-        involved = {turn.backup_number, *(holder.participant for holder in turn.holders)}
+        involved = {turn.backup_number, *turn.holder_numbers}
         for member in state.members_by_number.values():
-            if member.participant_number in involved or not turn.backup_number:
+            if member.participant_number in involved or turn.backup_number is None:
                 yield member.waits_until
                 yield from chain.from_iterable(member.absences)
 
@@ -142,31 +139,31 @@ def _list_change_times(state: RotationState, turn: Turn, now: datetime) -> Itera
 # Holders and backups
 
 
-def _update_holder_statuses(ctx: Context, state: RotationState) -> bool:
-    """Record which holders of offered and running turns cannot serve, and return whether anything has changed."""
-    changes = [
-        (holder, status)
-        for turn in state.turns
-        if turn.state in (TurnStatus.ASSIGNED, TurnStatus.RUNNING)
-        for holder in turn.holders
-        if (status := _get_status(ctx, turn, holder, state.members_by_number.get(holder.participant))) != holder.state
-    ]
-    for holder, status in changes:
-        if status in (AssigneeStatus.UNAVAILABLE, AssigneeStatus.WITHDRAWN):
-            turns.release_assignee(ctx.tx, holder, status, ctx.now)
-        else:
-            turns.set_assignment_status(ctx.tx, holder.id, status, ctx.now)
-    return bool(changes)
+def _update_holder_statuses(ctx: Context, state: RotationState) -> None:
+    """Record which holders of offered and running turns cannot serve."""
+    for turn in state.turns:
+        if turn.state not in (TurnStatus.ASSIGNED, TurnStatus.RUNNING):
+            continue
+        for holder in turn.holders:
+            status = _get_status(ctx, turn, holder, state.members_by_number.get(holder.participant_number))
+            if status in (AssigneeStatus.UNAVAILABLE, AssigneeStatus.WITHDRAWN):
+                turns.release_assignee(ctx.tx, turn, holder, status, ctx.now)
+            elif status != holder.state:
+                holder.set_state(status, ctx.now)
 
 
-def _get_status(ctx: Context, turn: Turn, holder: TurnAssignee, member: PoolMember | None) -> AssigneeStatus:
+def _get_status(ctx: Context, turn: Turn, holder: TurnAssignment, member: PoolMember | None) -> AssigneeStatus:
     """Return the status that a holder should have. `member` is None if they are no longer eligible."""
     if member is None:
-        may_be_restored = pools.was_removed_after(ctx.tx, turn.group_id, holder.participant, ctx.now - UNDO_PERIOD)
+        may_be_restored = pools.was_removed_after(
+            ctx.tx, turn.group_id, holder.participant_number, ctx.now - UNDO_PERIOD
+        )
         return holder.state if may_be_restored else AssigneeStatus.UNAVAILABLE
     is_only_asked = turn.is_upcoming and holder.state == AssigneeStatus.AWAITING_CONFIRMATION
     if is_only_asked and (member.find_absence_end(max(turn.starts_at, ctx.now)) or not member.is_reachable):
-        is_caller = ctx.membership_or_none is not None and ctx.membership.participant_number == holder.participant
+        is_caller = (
+            ctx.membership_or_none is not None and ctx.membership.participant_number == holder.participant_number
+        )
         return AssigneeStatus.WITHDRAWN if is_caller else AssigneeStatus.UNAVAILABLE
     if holder.state != AssigneeStatus.STEPPING_DOWN and is_away_for_turn(member, turn, ctx.now):
         return AssigneeStatus.AWAY
@@ -186,50 +183,37 @@ def _apply_assignment(ctx: Context, turn: Turn, assignment: PlannedAssignment) -
     now = ctx.now
     is_planned = turn.state == TurnStatus.PLANNED
     is_offered = not is_planned or turn.starts_at - CONFIRMATION_NOTICE_PERIOD <= now
-    stored = tuple(TurnHolder(holder.participant, holder.stakeholder_id, holder.region) for holder in turn.holders)
+    stored = tuple(
+        TurnHolder(holder.participant_number, holder.stakeholder_id, holder.region) for holder in turn.holders
+    )
     numbers = [holder.participant_number for holder in assignment.holders]
     added = [holder for holder in assignment.holders if not turn.find_holder(holder.participant_number)]
     if is_planned and stored != assignment.holders:
         turns.cancel_swap_requests(tx, turn.id)
-        turns.get_row_for_edit(tx, turn.id, now)
+        turn.mark_changed(now)
     if is_planned and (is_offered or stored != assignment.holders):
-        turns.delete_assignments(tx, turn.id)
+        turn.assignments.clear()
         added = list(assignment.holders)
     for holder in added:
-        turns.assign_turn(tx, turn, holder, AssigneeStatus.AWAITING_CONFIRMATION, now)
+        turn.add_assignment(holder, AssigneeStatus.AWAITING_CONFIRMATION, now)
     if not is_offered:
         return
-    backup_number = assignment.backup_participant_number
-    _set_backup(ctx, turn, backup_number)
+    turns.set_backup(tx, turn, assignment.backup_participant_number, now)
     if is_planned or added:
-        turns.get_row_for_edit(tx, turn.id, now).state = TurnStatus.ASSIGNED
-        facts: dict[str, AuditValue] = {
-            "starts": format_timestamp(turn.starts_at),
-            "holders": [*numbers],
-            "backup": backup_number,
-        }
+        turn.state = TurnStatus.ASSIGNED
+        turn.mark_changed(now)
+        facts: dict[str, AuditValue] = {"starts": format_timestamp(turn.starts_at), "holders": [*numbers]}
+        if turn.backup_number is not None:
+            facts["backup"] = turn.backup_number
         audit.log_event(ctx, TurnAudit.ASSIGNED, turn, facts, actor=None)
     if turn.starts_at <= now:
         turns.cancel_swap_requests(tx, turn.id)
-        turns.get_row_for_edit(tx, turn.id, now).state = TurnStatus.RUNNING
+        turn.state = TurnStatus.RUNNING
+        turn.mark_changed(now)
         audit.log_event(ctx, TurnAudit.STARTED, turn, {"holders": [*numbers]}, actor=None)
 
 
-def _set_backup(ctx: Context, turn: Turn, number: int) -> None:
-    if number != turn.backup_number:
-        turns.get_row_for_edit(ctx.tx, turn.id, ctx.now).backup_number = number
-
-
 # Roles
-
-
-def _get_running_roles(unfinished: Sequence[Turn]) -> set[tuple[int, str, int, datetime]]:
-    return {
-        (turn.id, turn.role, holder.participant, turn.ends_at)
-        for turn in unfinished
-        if turn.state == TurnStatus.RUNNING
-        for holder in turn.holders
-    }
 
 
 def _update_temporary_facilitator_roles(ctx: Context, group_id: int) -> None:
@@ -241,8 +225,8 @@ def _update_temporary_facilitator_roles(ctx: Context, group_id: int) -> None:
         CommandError: The caller would take it from somebody who may have to rule on their dispute.
     """
     running = turns.list_in_state(ctx.tx, group_id, TurnStatus.RUNNING)
-    running = [turn for turn in running if turn.ends_at > ctx.now and turn.role == FACILITATOR_ROLE_NAME]
-    holder_numbers = {holder.participant for turn in running for holder in turn.holders}
+    running = [turn for turn in running if turn.ends_at > ctx.now and turn.rotation.role == FACILITATOR_ROLE_NAME]
+    holder_numbers = {holder.participant_number for turn in running for holder in turn.holders}
     if ctx.membership_or_none:
         for member in memberships.list_facilitators(ctx.tx, group_id):
             is_on_turn = member.temporary_role_until is not None and ctx.now < member.temporary_role_until
@@ -253,5 +237,5 @@ def _update_temporary_facilitator_roles(ctx: Context, group_id: int) -> None:
     # If a member has two turns, the later end applies.
     for turn in sorted(running, key=lambda turn: turn.ends_at):
         for holder in turn.holders:
-            pools.set_turn_role(ctx.tx, group_id, holder.participant, turn.ends_at)
+            pools.set_turn_role(ctx.tx, group_id, holder.participant_number, turn.ends_at)
     platform_role.sync_platform_roles(ctx, group_id)

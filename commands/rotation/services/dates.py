@@ -14,7 +14,7 @@ from storage.audit_kinds import TurnAudit
 from storage.db import short_ids
 from storage.rotation import turns
 from storage.rotation.rotations import Rotation
-from storage.rotation.turns import Turn, TurnRow, TurnStatus
+from storage.rotation.turns import Turn, TurnStatus
 
 MIN_UPCOMING_TURNS = 6
 """The number of upcoming turns that are always stored. More are added to cover the notice period."""
@@ -39,8 +39,8 @@ def update_turn_dates(ctx: Context, state: RotationState, *, is_stopped: bool) -
         if turn.id in matches:
             reschedule_turn(ctx, turn, matches[turn.id])
         elif is_stopped and turn.is_upcoming:
-            # The end of the rotation or group has its own notice.
-            call_off_turn(ctx, turn, TurnStatus.CANCELLED).rescheduled_at = None
+            call_off_turn(ctx, turn, TurnStatus.CANCELLED)
+            turn.rescheduled_at = None  # The end of the rotation or group has its own notice.
         elif not is_stopped and turn.state != TurnStatus.CANCELLED:
             status = TurnStatus.SKIPPED if state.schedule.is_omitted(turn.starts_at) else TurnStatus.CANCELLED
             if status != turn.state:
@@ -53,14 +53,14 @@ def update_turn_dates(ctx: Context, state: RotationState, *, is_stopped: bool) -
 def _update_due_turn(ctx: Context, state: RotationState, turn: Turn) -> datetime:
     """Finish a turn whose start has passed, or fit its end to the schedule. Return when it ends."""
     if state.rotation.has_ended or turn.ends_at <= ctx.now:
-        row = turns.get_row_for_edit(ctx.tx, turn.id, ctx.now)
-        row.ends_at = min(turn.ends_at, ctx.now)
+        turn.mark_changed(ctx.now)
         # A turn that is still planned was missed entirely during downtime.
         was_served = turn.state != TurnStatus.PLANNED and bool(list_serving_assignees(turn))
-        row.state = TurnStatus.ENDED if was_served else TurnStatus.SKIPPED
+        turn.ends_at = min(turn.ends_at, ctx.now)
+        turn.state = TurnStatus.ENDED if was_served else TurnStatus.SKIPPED
         turns.cancel_swap_requests(ctx.tx, turn.id)
         audit.log_event(ctx, TurnAudit.ENDED if was_served else TurnAudit.SKIPPED, turn, actor=None)
-        return row.ends_at
+        return turn.ends_at
     if state.schedule.get_day(turn.starts_at) in state.rotation.series.skipped_days:
         call_off_turn(ctx, turn, TurnStatus.SKIPPED)
         return ctx.now
@@ -101,7 +101,7 @@ def _list_periods(
 def add_turn(ctx: Context, rotation: Rotation, period: TurnPeriod) -> None:
     """Store a new turn without holders."""
     ctx.tx.add(
-        TurnRow(
+        Turn(
             key=ctx.generate_key(),
             group_id=rotation.group_id,
             rotation_id=rotation.id,
@@ -117,22 +117,21 @@ def reschedule_turn(ctx: Context, turn: Turn, period: TurnPeriod) -> None:
     """Give a turn a period, and restore it with its holders if it was called off."""
     if (turn.starts_at, turn.ends_at) == period and not turn.is_called_off:
         return
-    row = turns.get_row_for_edit(ctx.tx, turn.id, ctx.now)
-    row.starts_at = period.starts_at
-    row.ends_at = period.ends_at
+    turn.mark_changed(ctx.now)
+    turn.starts_at = period.starts_at
+    turn.ends_at = period.ends_at
     if turn.is_called_off:
-        row.state = TurnStatus.ASSIGNED if turn.assignees else TurnStatus.PLANNED
-    if row.state != TurnStatus.PLANNED:
-        row.rescheduled_at = ctx.now
+        turn.state = TurnStatus.ASSIGNED if turn.assignments else TurnStatus.PLANNED
+    if turn.state != TurnStatus.PLANNED:
+        turn.rescheduled_at = ctx.now
 
 
-def call_off_turn(ctx: Context, turn: Turn, status: TurnStatus) -> TurnRow:
-    """Skip or cancel a turn, and return its row."""
+def call_off_turn(ctx: Context, turn: Turn, status: TurnStatus) -> None:
+    """Skip or cancel a turn."""
     turns.cancel_swap_requests(ctx.tx, turn.id)
-    row = turns.get_row_for_edit(ctx.tx, turn.id, ctx.now)
-    row.state = status
+    turn.mark_changed(ctx.now)
     if turn.state == TurnStatus.PLANNED:
-        turns.delete_assignments(ctx.tx, turn.id)
+        turn.assignments.clear()
     elif turn.is_unfinished:
-        row.rescheduled_at = ctx.now
-    return row
+        turn.rescheduled_at = ctx.now
+    turn.state = status

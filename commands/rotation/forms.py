@@ -1,0 +1,158 @@
+"""Adjustments to the generated forms of the rotation commands."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, Final
+
+from bot.dates.series_phrase import parse_series_phrase
+from bot.errors import CommandError
+from bot.framework.series import add_series_subtitle
+from bot.i18n import Plural, ShortDay, StakeholderName, Text
+from bot.models.arguments import join_list
+from bot.models.form_previews import FormPreview
+from bot.models.interactions import FieldType, Form, FormField, Suggestion
+from bot.rendering.phrases import join_with_overflow_count
+from commands.context import Context
+from commands.rotation.commands import PLATFORM_ROLE_FIELD_LABEL, CreateRotation
+from commands.rotation.lookup import list_members_available_for_turn
+from commands.rotation.preview import make_rotation_preview
+from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
+from commands.rotation.selectors import list_pool_names, list_swappable_turns
+from commands.rotation.services.lifecycle import make_rotation
+from storage.groups import groups
+from storage.members.references import get_stakeholder_group_refs
+from storage.polls import voter_rolls
+from storage.rotation.turns import TurnStatus
+
+EVERYONE_CHOICE = "everyone"
+
+
+_USUAL_RULE = "every week"
+MAX_NAMES_IN_HINT: Final = 10
+
+
+def customize_rotation_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Adapt the form for a new rotation to the group and the platform.
+
+    The sharing rule is left out if there are no stakeholder groups. On platforms with a role picker, a
+    field for the platform role takes its place.
+    """
+    stakeholders = groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)
+    if form.is_full:
+        return _add_preview(ctx, arguments, offer_participants(ctx, arguments.get("pool", ()), form))
+    omitted = set() if stakeholders else {"share"}
+    role_fields: tuple[FormField, ...] = ()
+    if ctx.request.platform_info.has_role_picker:  # A modal has room for only five fields.
+        omitted.add("share")
+        role_fields = (FormField("platform_role roles", PLATFORM_ROLE_FIELD_LABEL, FieldType.ROLES),)
+    fields = tuple(field for field in form.fields if field.name not in omitted)
+    return replace(form, fields=(*fields, *role_fields))
+
+
+def offer_participants(ctx: Context, pool: tuple[str, ...], form: Form) -> Form:
+    """Offer the stakeholder groups that have voters as checkboxes, and a picker for people instead of them."""
+    counts = voter_rolls.count_eligible_voters(ctx.tx, ctx.group.id)
+    refs = get_stakeholder_group_refs(ctx)
+    choices = tuple(
+        Suggestion(
+            row.name,
+            Text("{name}", name=StakeholderName(row.name)),
+            Plural("{n} member", "{n} members", n=counts[row.name]),
+            stakeholder_group=refs[row.id],
+        )
+        for row in groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)
+        if counts[row.name]
+    )
+    hint = Text("Leave blank to include everyone.")
+    names = join_list(name for name in pool if name not in counts and name != EVERYONE_CHOICE)
+    if not choices:
+        return form.remove_fields("share").update_field("pool", field_type=FieldType.PEOPLE, hint=hint, value=names)
+    form = form.update_field("pool", field_type=FieldType.CHECKBOXES, choices=choices, hint=hint, value=join_list(pool))
+    people = FormField("pool people", Text("Only these people"), FieldType.PEOPLE, value=names, is_advanced=True)
+    return replace(form, fields=(*form.fields, people))
+
+
+def _add_preview(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Show the first turns beside a full form. Its seed stays the same until the rotation starts with it."""
+    defaults = {"role": FACILITATOR_ROLE_NAME, "every": parse_series_phrase(_USUAL_RULE), "seed": ctx.generate_key()}
+    values: dict[str, Any] = {**defaults, **arguments}
+    command = CreateRotation(**values)
+    try:
+        preview = make_rotation_preview(ctx, *make_rotation(ctx, command))
+    except CommandError as error:
+        preview = FormPreview(problem=error.text, turns=())
+    form = form.with_initial_values({"role": ctx.localize(Text("facilitator")), "every": _USUAL_RULE})
+    return replace(
+        form.update_field("every", start_field="starts").update_field("role", hint=None),
+        submit_label=Text("Start rotation"),
+        hidden_values=(("seed", command.seed),),
+        preview=preview,
+    )
+
+
+def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Show a rotation's schedule above the form, and its other settings in a full form."""
+    rotation = arguments.get("rotation")
+    if rotation is None:
+        return form
+    form = add_series_subtitle(form, rotation.series, rotation.series.get_day(ctx.now, ctx.group.timezone))
+    if not form.is_full:
+        return form
+    with_choices = offer_participants(ctx, arguments.get("pool", ()), form)
+    pool_field = next(field for field in with_choices.fields if field.name == "pool")
+    if pool_field.field_type is FieldType.CHECKBOXES:  # A picker of people alone could not say "everyone".
+        pool = list_pool_names(ctx, rotation)
+        current = join_with_overflow_count(pool, MAX_NAMES_IN_HINT) if pool else Text("everyone")
+        form = with_choices.update_field(
+            "pool",
+            choices=(Suggestion(EVERYONE_CHOICE, Text("Everyone")), *pool_field.choices),
+            hint=Text("At present: {names}. Your selection replaces them.", names=current),
+        )
+    return form.with_initial_values(
+        {
+            "role": rotation.role,
+            "share": rotation.turn_sharing,
+            "holders": str(rotation.holders_per_turn),
+            "announce": "yes" if rotation.announces_handovers else "no",
+        }
+    )
+
+
+def customize_swap_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Offer only the members who can take the turn, with their own next turn if it is a swap."""
+    turn = arguments.get("turn")
+    if turn is None:
+        return form
+    available = list_members_available_for_turn(ctx, turn)
+    names = {member.name for member in available if member.is_taking_part}
+    form = form.limit_people("who", names)
+    if turn.state == TurnStatus.RUNNING:
+        form = form.update_field("who", label=Text("Who?"))
+        return replace(form.remove_fields("for"), title=Text("Hand over turn"), submit_label=Text("Send request"))
+    if "who" in arguments:
+        return form
+    choices: dict[str, Suggestion] = {}
+    for other in list_swappable_turns(ctx, turn):
+        for holder in other.holders:
+            if holder.participant.name in names:
+                label = Text("{name}, from {day}", name=holder.participant.name, day=ShortDay(other.starts_at))
+                choices.setdefault(holder.participant.name, Suggestion(holder.participant.name, label))
+
+    def customize_field(field: FormField) -> FormField:
+        if field.name != "who" or not choices:
+            return field
+        return FormField("who", field.label, FieldType.SELECT, required=True, choices=tuple(choices.values()))
+
+    return form.map_fields(customize_field)
+
+
+def customize_override_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Offer only the members who can take the turn, and only its holders to be replaced."""
+    turn = arguments.get("turn")
+    if turn is None:
+        return form
+    names = {member.name for member in list_members_available_for_turn(ctx, turn)}
+    form = form.limit_people("who", {*names, "nobody"})
+    return form.limit_people("replaces", {holder.participant.name for holder in turn.holders})

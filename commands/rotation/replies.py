@@ -1,0 +1,38 @@
+"""The confirmations of an edit, which several commands share. They read what their views need, and offer Undo."""
+
+from __future__ import annotations
+
+from bot.blocks import Button
+from bot.framework.undo import make_undo_buttons
+from bot.models.interactions import Reply
+from commands.context import Context
+from commands.rotation import views
+from commands.rotation.commands import EditRotation
+from commands.rotation.models import RotationEdit, SkippedPeriod
+from commands.rotation.notifications import render_holder_warnings
+from commands.rotation.selectors import describe_schedule, list_pool_names, list_remaining_turns
+from storage.rotation.rotations import Rotation
+
+
+def confirm_edit(ctx: Context, rotation: Rotation, edit: RotationEdit | None = None) -> Reply:
+    """Show a rotation's settings and next turns. With an `edit`, offer to undo it."""
+    return views.render_rotation_edited(
+        rotation,
+        describe_schedule(ctx, rotation),
+        list_pool_names(ctx, rotation),
+        list_remaining_turns(ctx.tx, rotation),
+        _offer_undo(ctx, edit),
+    )
+
+
+def confirm_skip(ctx: Context, skipped: SkippedPeriod, reason: str) -> Reply:
+    """Confirm that a turn is skipped, and name the holders who will not hear of it."""
+    reply = views.render_skipped(skipped, ctx.group.timezone, reason, _offer_undo(ctx, skipped.edit))
+    return reply.followed_by(render_holder_warnings(ctx, skipped.holder_numbers))
+
+
+def _offer_undo(ctx: Context, edit: RotationEdit | None) -> tuple[Button, ...]:
+    # A click names no platform role, so it cannot prove that the caller may assign one.
+    if edit is None or (edit.changes_role_holders and edit.before.platform_role is not None):
+        return ()
+    return make_undo_buttons(ctx, EditRotation, edit)

@@ -1,0 +1,96 @@
+"""Accepting and declining a turn, as its holder or its backup."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from bot.errors import CommandError
+from bot.i18n import Code, Text
+from bot.models.delivery_log import Speed
+from commands.context import Context
+from commands.rotation.lookup import get_pool_member
+from commands.rotation.permissions import require_can_serve, require_not_assigned
+from commands.rotation.rules.confirmation import TurnOfferKind, has_vacancy, list_replaceable_holders, needs_cover
+from commands.rotation.services.planning import mark_planned_turn_as_assigned, replanning
+from storage import audit
+from storage.account import change_notices, notifications
+from storage.audit_kinds import TurnAudit
+from storage.rotation import turns
+from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnStatus
+
+_STATUS_AFTER_COVER: Final = {
+    AssigneeStatus.AWAITING_CONFIRMATION: AssigneeStatus.TAKEN_OVER,
+    AssigneeStatus.AWAY: AssigneeStatus.UNAVAILABLE,
+    AssigneeStatus.STEPPING_DOWN: AssigneeStatus.HANDED_OVER,
+}
+
+
+def confirm_own_turn(ctx: Context, turn: Turn, holder: TurnAssignment) -> None:
+    """Record that a holder will serve, unless that is known.
+
+    Raises:
+        CommandError: They are away during the turn.
+    """
+    if holder.state == AssigneeStatus.CONFIRMED:
+        return
+    if holder.state == AssigneeStatus.AWAY:
+        raise CommandError(
+            Text(
+                "You are away during this turn. To keep it, first end your absence with {command}.",
+                command=Code("/member back"),
+            )
+        )
+    audit.log_event(ctx, TurnAudit.ACCEPTED, turn)
+    with replanning(ctx):
+        mark_planned_turn_as_assigned(ctx, turn)
+        holder.set_state(AssigneeStatus.CONFIRMED, ctx.now)
+
+
+def take_over_turn(ctx: Context, turn: Turn, kind: TurnOfferKind) -> None:
+    """Give the turn to the caller, as its backup or after declining it, in a vacancy or in place of a holder."""
+    number = ctx.membership.participant_number
+    member = get_pool_member(ctx, turn.rotation, number)
+    require_can_serve(ctx, turn, member)
+    replaced = list_replaceable_holders(turn, ctx.now)[:1] if kind is TurnOfferKind.BACKUP else turn.holders[-1:]
+    if has_vacancy(turn):
+        replaced = []
+    require_not_assigned(turn, member)
+    audit.log_event(
+        ctx, TurnAudit.TAKEN_OVER, turn, {"previous": [holder.participant_number for holder in replaced], "new": number}
+    )
+    with replanning(ctx):
+        for former in replaced:
+            status = _STATUS_AFTER_COVER[former.state] if kind is TurnOfferKind.BACKUP else AssigneeStatus.UNAVAILABLE
+            turns.release_assignee(ctx.tx, turn, former, status, ctx.now)
+        turn.add_assignment(member.as_turn_holder, AssigneeStatus.CONFIRMED, ctx.now)
+
+
+def decline_turn(ctx: Context, turn: Turn, kind: TurnOfferKind, reason: str) -> None:
+    """Record that the caller declines what they were offered, and ask whoever is next.
+
+    Raises:
+        CommandError: They have declined already.
+    """
+    tx = ctx.tx
+    number = ctx.membership.participant_number
+    holder = turn.find_holder(number)
+    if kind is TurnOfferKind.RECLAIM or (holder and holder.state == AssigneeStatus.STEPPING_DOWN):
+        raise CommandError(Text("You have already declined this turn."))
+    audit_kind = TurnAudit.SWAP_DECLINED if kind is TurnOfferKind.SWAP else TurnAudit.DECLINED
+    audit_seq = audit.log_event(ctx, audit_kind, turn, reason=reason)
+    is_asked_as_backup = turn.backup_number == number and needs_cover(turn, ctx.now)
+    with replanning(ctx):
+        if kind is TurnOfferKind.SWAP:
+            assert turn.swap_requester_number is not None
+            requester = notifications.list_person_ids_for_participants(tx, turn.group_id, [turn.swap_requester_number])
+            change_notices.add_change_notice(ctx, audit_seq, turn.rotation.role, requester, speed=Speed.AT_ONCE)
+            turns.cancel_swap_requests(tx, turn.id)
+        elif holder and turn.state == TurnStatus.RUNNING:
+            holder.set_state(AssigneeStatus.STEPPING_DOWN, ctx.now)
+        elif holder:
+            mark_planned_turn_as_assigned(ctx, turn)
+            turns.release_assignee(tx, turn, holder, AssigneeStatus.DECLINED, ctx.now)
+        if is_asked_as_backup:
+            member = get_pool_member(ctx, turn.rotation, number)
+            turn.add_assignment(member.as_turn_holder, AssigneeStatus.DECLINED_AS_BACKUP, ctx.now)
+            turns.set_backup(tx, turn, None, ctx.now)

@@ -1,0 +1,226 @@
+"""Changing the settings of a rotation while it runs."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+from datetime import date, datetime, time
+from itertools import chain
+from typing import Final
+
+from bot.dates.series import format_day
+from bot.dates.timezones import local_to_utc, to_local_date
+from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
+from bot.framework.undo import undo_conflict_error
+from bot.i18n import Text
+from bot.i18n.input_words import make_keyword_set
+from bot.models.audit_chain import AuditValue
+from bot.parse.series import MAX_SKIPPED_DAYS, edit_series
+from commands.context import Context
+from commands.rotation import views
+from commands.rotation.commands import EditRotation
+from commands.rotation.lookup import resolve_pool
+from commands.rotation.models import RotationEdit, RotationSettings, SkippedPeriod, read_settings
+from commands.rotation.permissions import require_active_rotation
+from commands.rotation.rules.confirmation import DAY
+from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule
+from commands.rotation.selectors import describe_schedule, list_remaining_turns
+from commands.rotation.services import platform_role
+from commands.rotation.services.dates import add_turn, call_off_turn, reschedule_turn
+from commands.rotation.services.lifecycle import find_immediate_period
+from commands.rotation.services.planning import replanning
+from storage import audit
+from storage.audit_kinds import RotationAudit, TurnAudit
+from storage.rotation import pools, rotations, turns
+from storage.rotation.pools import PoolMember
+from storage.rotation.rotations import Rotation
+from storage.rotation.turns import TurnStatus
+
+_NO_ROLE_KEYWORDS: Final = make_keyword_set("none off")
+
+
+def edit_rotation(ctx: Context, command: EditRotation) -> RotationEdit:
+    """Change the given settings of a rotation. Past turns still count, and offered ones keep their holders.
+
+    Raises:
+        CommandError: The schedule, pool or platform role is invalid, or nothing would change.
+    """
+    rotation = command.rotation
+    settings = _parse_settings(ctx, command)
+    has_new_start = settings.series.first_day != rotation.series.first_day
+    with replanning(ctx):
+        edit = _save_settings(ctx, rotation, settings)
+        if has_new_start and all(turn.is_upcoming for turn in list_remaining_turns(ctx.tx, rotation)):
+            schedule = TurnSchedule(rotation.series, ctx.group.timezone, ctx.group.holiday)
+            if period := find_immediate_period(ctx, schedule):
+                add_turn(ctx, rotation, period)
+    return edit
+
+
+def _parse_settings(ctx: Context, command: EditRotation) -> RotationSettings:
+    """Return the settings that the command asks for. Those that it does not name stay."""
+    rotation = command.rotation
+    settings = replace(
+        read_settings(rotation),
+        role=command.role or rotation.role,
+        turn_sharing=command.share or rotation.turn_sharing,
+        holders_per_turn=command.holders or rotation.holders_per_turn,
+    )
+    if command.edited_series_fields:
+        settings = replace(settings, series=edit_series(ctx, rotation.series, command, ctx.group.timezone))
+    if command.announce is not None:
+        settings = replace(settings, announces_handovers=command.announce)
+    if command.pool:
+        stakeholder_ids, numbers = resolve_pool(ctx, command.pool)
+        settings = replace(settings, stakeholder_group_ids=stakeholder_ids, participant_numbers=numbers)
+    if command.platform_role:
+        is_removed = command.platform_role[0].casefold() in _NO_ROLE_KEYWORDS
+        role = None if is_removed else platform_role.resolve_platform_role(ctx, command.platform_role)
+        settings = replace(settings, platform_role=role)
+    return settings
+
+
+def undo_edit(ctx: Context, saved: RotationEdit) -> Rotation:
+    """Restore the settings that an edit has replaced. Later changes of other settings stay.
+
+    Raises:
+        CommandError: The rotation has ended, or one of those settings has been edited again.
+    """
+    rotation = rotations.get_by_id(ctx.tx, saved.rotation_id)
+    require_active_rotation(ctx, rotation)
+    current = read_settings(rotation)
+    replaced = saved.before.get_differences(saved.after)
+    if replaced.keys() & current.get_differences(saved.after):
+        raise undo_conflict_error()
+    with replanning(ctx):
+        _save_settings(ctx, rotation, replace(current, **replaced))
+        for turn in list_remaining_turns(ctx.tx, rotation):
+            day = rotation.series.get_day(turn.starts_at, ctx.group.timezone)
+            if turn.starts_at == saved.edited_at and day < rotation.series.first_day:
+                call_off_turn(ctx, turn, TurnStatus.CANCELLED)  # `starts:today` has added it.
+    return rotation
+
+
+def add_to_pool(ctx: Context, rotation: Rotation, members: Sequence[PoolMember]) -> RotationEdit:
+    """Add members to a rotation among named people.
+
+    Raises:
+        CommandError: The caller is not a coordinator, or the rotation is limited to other stakeholder groups.
+    """
+    if not ctx.is_coordinator:
+        raise permission_denied_error(Text("Only a coordinator can add participants to this rotation."))
+    if not rotation.participants:
+        text = Text(
+            "{name} belongs to none of this rotation’s stakeholder groups. Edit the rotation to change its"
+            " participants.",
+            name=members[0].name,
+        )
+        raise CommandError(text, buttons=(views.make_edit_button(rotation),))
+    numbers = rotation.participant_numbers | {member.participant_number for member in members}
+    with replanning(ctx):
+        edit = _save_settings(ctx, rotation, replace(read_settings(rotation), participant_numbers=numbers))
+        for member in members:
+            pools.set_opt_out(ctx.tx, rotation, member.participant_number, is_opted_out=False)
+    return edit
+
+
+def _save_settings(ctx: Context, rotation: Rotation, settings: RotationSettings, reason: str = "") -> RotationEdit:
+    """Store a rotation's settings, and log those that differ. Call it within `replanning`."""
+    before = read_settings(rotation)
+    require_change(before, settings, describe_schedule(ctx, rotation))
+    edit = RotationEdit(rotation.id, before, settings, ctx.now)
+    if edit.changes_role_holders and settings.platform_role is not None:
+        platform_role.require_can_choose_holders(ctx, settings.platform_role)
+    audit.log_event(ctx, RotationAudit.EDITED, rotation, _make_audit_facts(edit), reason=reason)
+
+    rotation.series = settings.series
+    rotation.role = settings.role
+    rotation.turn_sharing = settings.turn_sharing
+    rotation.holders_per_turn = settings.holders_per_turn
+    rotation.announces_handovers = settings.announces_handovers
+    rotation.set_platform_role(settings.platform_role)
+    rotations.set_pool(ctx.tx, rotation, settings.stakeholder_group_ids, settings.participant_numbers)
+
+    if settings.series.skipped_days < before.series.skipped_days:
+        _resume_skipped_turn(ctx, rotation, before.series.skipped_days - settings.series.skipped_days)
+    if settings.platform_role != before.platform_role:
+        platform_role.reserve_platform_role(ctx, rotation)
+        platform_role.sync_platform_roles(ctx, rotation.group_id)
+    return edit
+
+
+def _make_audit_facts(edit: RotationEdit) -> dict[str, AuditValue]:
+    facts = edit.after.get_differences(edit.before)
+    facts.pop("platform_role", None)  # The entry is public, and a role's address names the workspace.
+    if "series" in facts:
+        facts["series"] = edit.after.series.serialize()
+    return {name: sorted(value) if isinstance(value, frozenset) else value for name, value in facts.items()}
+
+
+# Skipping
+
+
+def get_period_to_skip(ctx: Context, rotation: Rotation, instant: datetime) -> TurnPeriod:
+    """Return the period that starts on an instant's day in the caller's calendar, or else includes that day.
+
+    Raises:
+        CommandError: The rotation has no running or future turn on that day.
+    """
+    day = to_local_date(instant, ctx.locale.timezone)
+    day_end = local_to_utc(datetime.combine(day, time.max), ctx.locale.timezone)
+    schedule = TurnSchedule(rotation.series, ctx.group.timezone, ctx.group.holiday)
+    stored = [TurnPeriod(turn.starts_at, turn.ends_at) for turn in list_remaining_turns(ctx.tx, rotation)]
+    # Starting near the day keeps a distant date from costing thousands of occurrences.
+    lead_time = (2 * schedule.estimate_turn_days() + 7) * DAY
+    later = schedule.iterate_periods(max(ctx.now, day_end - lead_time, *(period.ends_at for period in stored)))
+    period = next((period for period in chain(stored, later) if period.ends_at > day_end), None)
+    if period is None or period.starts_at > day_end:
+        text = Text(
+            "There is no turn to skip on {day}. {schedule}",
+            day=format_day(day),
+            schedule=describe_schedule(ctx, rotation),
+        )
+        raise invalid_argument_error("date", text, offers_edit=True)
+    return period
+
+
+def skip_period(ctx: Context, rotation: Rotation, period: TurnPeriod, reason: str) -> SkippedPeriod:
+    """Add the first day of a turn to its rotation's skipped days.
+
+    Raises:
+        CommandError: The rotation has too many skipped days.
+    """
+    series = rotation.series
+    timezone = ctx.group.timezone
+    day = series.get_day(period.starts_at, timezone)
+    kept = {skipped for skipped in series.skipped_days if skipped >= series.get_day(ctx.now, timezone)}
+    if len(kept) >= MAX_SKIPPED_DAYS:
+        raise CommandError(
+            Text("A series can skip at most {maximum} dates. Use a pause instead.", maximum=MAX_SKIPPED_DAYS)
+        )
+    skipped_turns = [
+        turn for turn in list_remaining_turns(ctx.tx, rotation) if series.get_day(turn.starts_at, timezone) == day
+    ]
+    holder_numbers = {number for turn in skipped_turns for number in turn.holder_numbers}
+    with replanning(ctx):
+        series = replace(series, skipped_days=frozenset({*kept, day}))
+        edit = _save_settings(ctx, rotation, replace(read_settings(rotation), series=series), reason)
+        for turn in skipped_turns:
+            audit.log_event(ctx, TurnAudit.SKIPPED, turn, reason=reason)
+    return SkippedPeriod(edit, period, day, len(skipped_turns), holder_numbers)
+
+
+def _resume_skipped_turn(ctx: Context, rotation: Rotation, restored_days: Collection[date]) -> None:
+    """Restore the turn that would be running if its day had not been skipped. Replanning restores later ones."""
+    current = [
+        turn for turn in turns.list_for_rotation(ctx.tx, rotation.id) if turn.starts_at <= ctx.now < turn.ends_at
+    ]
+    if any(turn.is_unfinished for turn in current):
+        return
+    for turn in current:
+        if (
+            turn.state == TurnStatus.SKIPPED
+            and rotation.series.get_day(turn.starts_at, turn.group.timezone) in restored_days
+        ):
+            reschedule_turn(ctx, turn, TurnPeriod(turn.starts_at, turn.ends_at))
+            return

@@ -1,0 +1,218 @@
+"""Creating, ending and resuming a rotation."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+from datetime import datetime
+from hashlib import sha256
+
+from bot.dates.timezones import to_local_date
+from bot.errors import CommandError, FieldError
+from bot.framework.buttons import undo_expired_error
+from bot.framework.undo import UNDO_PERIOD, undo_conflict_error
+from bot.frozen import frozen
+from bot.i18n import Text
+from bot.models.audit_chain import AuditValue
+from bot.parse.series import get_next_occurrence, make_series
+from bot.rendering.reply_json import serialize_text
+from commands.context import Context
+from commands.rotation import views
+from commands.rotation.commands import CreateRotation
+from commands.rotation.lookup import resolve_pool
+from commands.rotation.rules.role_input import apply_start_hour
+from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule
+from commands.rotation.services import platform_role
+from commands.rotation.services.dates import add_turn
+from commands.rotation.services.planning import replanning
+from storage import audit, reminders
+from storage.account import change_notices, notifications
+from storage.audit_kinds import RotationAudit
+from storage.db import short_ids
+from storage.db.normalize import normalize_name
+from storage.rotation import rotations, turns
+from storage.rotation.rotations import Rotation
+from storage.rotation.turns import AssigneeStatus, TurnStatus
+
+MAX_ACTIVE_ROTATIONS = 20
+"""The maximum number of active rotations in one group."""
+
+
+def make_rotation(ctx: Context, command: CreateRotation) -> tuple[Rotation, TurnPeriod | None]:
+    """Build an unsaved rotation, and its first turn if that starts now. Invalid arguments raise `CommandError`."""
+    timezone = ctx.group.timezone
+    phrase = command.every
+    first_day = None
+    if command.starts:
+        recurrence = apply_start_hour(phrase.recurrence, command.starts, ctx.now, ctx.locale.timezone, timezone)
+        # A start with a time is an instant, which may be on another day for the group.
+        first_day = to_local_date(command.starts, ctx.locale.timezone if recurrence == phrase.recurrence else timezone)
+        phrase = replace(phrase, recurrence=recurrence)
+    series = make_series(ctx, phrase, timezone, field="every", first_day=first_day)
+    if not (command.starts or phrase.starts) and (first := series.find_first(timezone)):
+        # A rotation whose first day is today starts at once, which nobody has asked for.
+        series = replace(series, first_day=series.get_day(first, timezone))
+    get_next_occurrence(series, ctx.now, timezone, ctx.group.holiday, field="every")
+    preview_key = command.seed or ctx.request.draft_key
+    role = platform_role.resolve_platform_role(ctx, command.platform_role)
+    stakeholder_ids, participants = resolve_pool(ctx, command.pool)
+    rotation = Rotation(
+        key=ctx.generate_key(),
+        group_id=ctx.group.id,
+        number=short_ids.get_next_number(ctx.tx, ctx.group.id, "rotation"),
+        role=command.role,
+        series=series,
+        announces_handovers=command.announce,
+        turn_sharing=command.share,
+        holders_per_turn=command.holders,
+        created_at=ctx.now,
+        tiebreak_seed=derive_seed(preview_key) if preview_key else ctx.generate_key(),
+    )
+    rotation.set_platform_role(role)
+    rotations.set_pool(ctx.tx, rotation, stakeholder_ids, participants)
+    schedule = TurnSchedule(series, timezone, ctx.group.holiday)
+    return rotation, find_immediate_period(ctx, schedule) if command.starts or phrase.starts else None
+
+
+def find_immediate_period(ctx: Context, schedule: TurnSchedule) -> TurnPeriod | None:
+    """Return a first turn that starts now, if the first day is the caller's today and no turn is still due on it."""
+    today = to_local_date(ctx.now, ctx.locale.timezone)
+    if schedule.series.first_day != today or schedule.is_omitted(ctx.now):
+        return None
+    due_at = schedule.make_period(ctx.now - datetime.resolution).ends_at
+    return schedule.make_period(ctx.now) if to_local_date(due_at, ctx.locale.timezone) > today else None
+
+
+def derive_seed(preview_key: str) -> str:
+    """Derive the seed from a preview's key, so that the rotation starts in the order that was previewed."""
+    return sha256(preview_key.encode()).hexdigest()[:32]
+
+
+def require_can_add(ctx: Context, rotation: Rotation, *, allows_duplicate: bool) -> None:
+    """Check that the group has room for another rotation, and that its role does not rotate already."""
+    active = rotations.list_active(ctx.tx, ctx.group.id)
+    if len(active) >= MAX_ACTIVE_ROTATIONS:
+        raise CommandError(
+            Text(
+                "This group has reached the limit of {maximum} rotations. End one before setting up another.",
+                maximum=MAX_ACTIVE_ROTATIONS,
+            )
+        )
+    duplicate = next((other for other in active if normalize_name(other.role) == normalize_name(rotation.role)), None)
+    if duplicate is not None and not allows_duplicate:
+        text = Text(
+            "A rotation for this role already exists. A new turn starts {recurrence}.",
+            recurrence=duplicate.series.recurrence.describe(),
+        )
+        anyway = Text("Start another rotation"), "yes"
+        raise CommandError(
+            text,
+            field_errors=(FieldError("confirmed", text, (anyway,)),),
+            buttons=(views.make_edit_button(duplicate), views.make_end_button(duplicate)),
+        )
+
+
+def start_rotation(ctx: Context, rotation: Rotation, immediate: TurnPeriod | None, pool_names: Sequence[str]) -> None:
+    """Store what `make_rotation` has built, and plan its first turns. `pool_names` are logged as they were typed."""
+    rotation.number = short_ids.allocate_number(ctx.tx, ctx.group.id, "rotation")
+    ctx.tx.save(rotation)
+    platform_role.reserve_platform_role(ctx, rotation)
+    facts: dict[str, AuditValue] = {
+        "role": rotation.role,
+        "series": rotation.series.serialize(),
+        "zone": ctx.group.timezone,
+        "share": rotation.turn_sharing,
+        "pool": [*pool_names],
+        "holders": rotation.holders_per_turn,
+        "seed": rotation.tiebreak_seed,
+    }
+    if rotation.participants:  # Names in the facts could not be erased.
+        facts["pool"] = []
+        facts["people"] = [participant.number for participant in rotation.participants]
+    audit.log_event(ctx, RotationAudit.CREATED, rotation, facts)
+    with replanning(ctx):
+        if immediate:
+            add_turn(ctx, rotation, immediate)
+
+
+@frozen
+class EndedRotation:
+    """What Undo needs to resume a rotation."""
+
+    rotation_id: int
+    seq: int
+    turns: list[tuple[int, TurnStatus, datetime]]
+    """The id, status and end of each turn that was stopped."""
+
+
+@frozen
+class RotationEnding:
+    """The result of ending a rotation."""
+
+    saved: EndedRotation
+    relieved_person_ids: Collection[int]
+    """The holders and backups who had been asked to serve."""
+    reminder_author_ids: Collection[int]
+    """The people whose reminders for its holders now reach nobody."""
+
+
+def end_rotation(ctx: Context, rotation: Rotation, reason: str) -> RotationEnding:
+    """Cancel a rotation's upcoming turns, finish the current one, and notify their holders.
+
+    The authors of reminders for its holders are told too. Their reminders are kept, so that they can readdress them.
+
+    Raises:
+        CommandError: This is an Undo of its creation, and somebody has answered.
+    """
+    tx = ctx.tx
+    all_turns = turns.list_for_rotation(tx, rotation.id)
+    answered = {AssigneeStatus.CONFIRMED, AssigneeStatus.DECLINED}.intersection(
+        assignee.state for turn in all_turns for assignee in turn.assignments
+    )
+    if ctx.is_undo and answered:
+        raise undo_expired_error(
+            Text("This cannot be undone, because a member has already accepted or declined a turn in the rotation."),
+            views.make_end_button(rotation),
+        )
+
+    seq = audit.log_event(ctx, RotationAudit.ENDED, rotation, reason=reason)
+    stopped = [turn for turn in all_turns if turn.is_unfinished]
+    saved = EndedRotation(rotation.id, seq, [(turn.id, turn.state, turn.ends_at) for turn in stopped])
+    asked = {number for turn in stopped if turn.state != TurnStatus.PLANNED for number in turn.holder_numbers}
+    asked |= {turn.backup_number for turn in stopped if turn.backup_number is not None}
+    with replanning(ctx):
+        rotation.has_ended = True
+    platform_role.sync_platform_roles(ctx, rotation.group_id)
+
+    authors = reminders.list_authors_for_rotation(tx, rotation.group_id, rotation.id)
+    author_ids = notifications.list_person_ids_for_participants(tx, rotation.group_id, authors)
+    headline = serialize_text(views.format_reminder_warning(rotation))
+    change_notices.add_change_notice(ctx, seq, rotation.role, author_ids, headline=headline)
+    relieved_ids = notifications.list_person_ids_for_participants(tx, rotation.group_id, asked)
+    if not ctx.is_undo:
+        change_notices.add_change_notice(ctx, seq, rotation.role, relieved_ids)
+    return RotationEnding(saved, relieved_ids, author_ids)
+
+
+def resume_rotation(ctx: Context, saved: EndedRotation) -> None:
+    """Undo the end of a rotation, restoring its turns with their holders and confirmations.
+
+    Raises:
+        CommandError: A new rotation has been created for the same role in the meantime.
+    """
+    tx = ctx.tx
+    rotation = rotations.get_by_id(tx, saved.rotation_id)
+    if any(
+        other.created_at > ctx.now - UNDO_PERIOD and other.role == rotation.role
+        for other in rotations.list_active(tx, rotation.group_id)
+    ):
+        raise undo_conflict_error()
+    audit.log_event(ctx, RotationAudit.RESUMED, rotation)
+    with replanning(ctx):
+        rotation.has_ended = False
+        for turn_id, state, ends_at in saved.turns:
+            turn = turns.get_by_id(tx, turn_id)
+            turn.mark_changed(ctx.now)
+            turn.state = state
+            turn.ends_at = ends_at
+    change_notices.retract_change_notice(tx, rotation.group_id, saved.seq, ctx.now)
