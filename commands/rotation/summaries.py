@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 from datetime import datetime
+from typing import Final
 
-from bot.framework.summaries import CountsByStakeholderGroup, SummaryContext, SummaryItem
+from bot.framework import hooks
+from bot.framework.summaries import CountsByStakeholderGroup, SummaryContext, SummaryItem, SummarySection
 from bot.i18n import Plural, Text, join_and
 from bot.models.calendar_event import CalendarEvent
 from bot.models.members import GroupStatus
@@ -110,3 +112,18 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
             is_canceled=is_cancelled_by_closure or turn.state in (TurnStatus.CANCELLED, TurnStatus.SKIPPED),
             attendee_names=tuple(holder.participant.name for holder in turn.holders),
         )
+
+
+SUMMARY_HOOKS: Final = (
+    hooks.summary_items_hook(
+        {
+            SummarySection.UNCONFIRMED_TURNS: list_unconfirmed_turns,
+            SummarySection.KEY_DATES: list_current_and_next_turns,
+            SummarySection.CURRENT_TURNS: list_pinned_card_items,
+            SummarySection.NEXT_TURNS: list_next_facilitator,
+            SummarySection.OVERVIEW_FACTS: list_overview_facts,
+        }
+    ),
+    hooks.calendar_events_hook(list_calendar_events),
+    hooks.stakeholder_shares_hook(list_turn_counts_by_stakeholder),
+)

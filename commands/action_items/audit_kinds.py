@@ -1,0 +1,65 @@
+"""The kinds of audit entry that action items write, with their labels and who can read them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAct
+from bot.i18n import Plural, Text
+from bot.models.audit_chain import AuditKind
+from storage.audit_kinds import ActionItemAudit
+
+AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
+    ActionItemAudit.ADDED: OrdinaryAct(Text("Action item added"), visibility=AuditVisibility.PUBLIC),
+    ActionItemAudit.EDITED: PrivilegedAct(
+        Text("Action item edited"),
+        lambda n: Plural("{n} action item edited", "{n} action items edited", n=n),
+        only_on_others=True,
+        visibility=AuditVisibility.PUBLIC,
+    ),
+    ActionItemAudit.ASSIGNED: PrivilegedAct(
+        Text("Action item reassigned"),
+        lambda n: Plural("{n} action item reassigned", "{n} action items reassigned", n=n),
+        only_on_others=True,
+        visibility=AuditVisibility.PUBLIC,
+    ),
+    ActionItemAudit.TAKEN: OrdinaryAct(Text("Action item taken"), visibility=AuditVisibility.PUBLIC),
+    ActionItemAudit.NOTE_ADDED: OrdinaryAct(Text("Progress note added")),
+    ActionItemAudit.NOTE_EDITED: OrdinaryAct(Text("Progress note edited")),
+    ActionItemAudit.NOTE_DELETED: OrdinaryAct(Text("Progress note deleted")),
+    ActionItemAudit.NOTE_HIDDEN: PrivilegedAct(
+        Text("Progress note hidden"),
+        lambda n: Plural("{n} progress note hidden", "{n} progress notes hidden", n=n),
+    ),
+    ActionItemAudit.NOTE_RESTORED: PrivilegedAct(
+        Text("Progress note restored"),
+        lambda n: Plural("{n} progress note restored", "{n} progress notes restored", n=n),
+        only_on_others=True,
+    ),
+    ActionItemAudit.DECLINED: OrdinaryAct(Text("Action item declined"), visibility=AuditVisibility.PUBLIC),
+    ActionItemAudit.RESCHEDULED: PrivilegedAct(
+        Text("Action item due date changed"),
+        lambda n: Plural("{n} action item rescheduled", "{n} action items rescheduled", n=n),
+        only_on_others=True,
+        visibility=AuditVisibility.PUBLIC,
+    ),
+    ActionItemAudit.COMPLETED: PrivilegedAct(
+        Text("Action item completed"),
+        lambda n: Plural("{n} action item closed as done", "{n} action items closed as done", n=n),
+        only_on_others=True,
+        visibility=AuditVisibility.PUBLIC,
+    ),
+    ActionItemAudit.CANCELLED: PrivilegedAct(
+        Text("Action item cancelled"),
+        lambda n: Plural("{n} action item cancelled", "{n} action items cancelled", n=n),
+        only_on_others=True,
+        visibility=AuditVisibility.PUBLIC,
+    ),
+    ActionItemAudit.REOPENED: PrivilegedAct(
+        Text("Action item reopened"),
+        lambda n: Plural("{n} action item reopened", "{n} action items reopened", n=n),
+        only_on_others=True,
+        visibility=AuditVisibility.PUBLIC,
+    ),
+}

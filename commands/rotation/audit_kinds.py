@@ -1,0 +1,64 @@
+"""The kinds of audit entry that rotations write, with their labels and who can read them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAct
+from bot.i18n import Plural, Text
+from bot.models.audit_chain import AuditKind
+from storage.audit_kinds import RotationAudit, TurnAudit
+
+AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
+    RotationAudit.CREATED: PrivilegedAct(
+        Text("Rotation started"),
+        lambda n: Plural("{n} rotation started", "{n} rotations started", n=n),
+        visibility=AuditVisibility.PUBLIC,
+    ),
+    RotationAudit.EDITED: PrivilegedAct(
+        Text("Rotation edited"),
+        lambda n: Plural("{n} rotation edited", "{n} rotations edited", n=n),
+        visibility=AuditVisibility.PUBLIC,
+    ),
+    RotationAudit.OPTED_OUT: PrivilegedAct(
+        Text("Member opted out of a rotation"),
+        lambda n: Plural("{n} member taken out of a rotation", "{n} members taken out of a rotation", n=n),
+        only_on_others=True,
+        visibility=AuditVisibility.PUBLIC,
+    ),
+    RotationAudit.OPTED_IN: PrivilegedAct(
+        Text("Member rejoined a rotation"),
+        lambda n: Plural("{n} member put back in a rotation", "{n} members put back in a rotation", n=n),
+        only_on_others=True,
+        visibility=AuditVisibility.PUBLIC,
+    ),
+    RotationAudit.ENDED: PrivilegedAct(
+        Text("Rotation ended"),
+        lambda n: Plural("{n} rotation ended", "{n} rotations ended", n=n),
+        visibility=AuditVisibility.PUBLIC,
+    ),
+    RotationAudit.RESUMED: PrivilegedAct(
+        Text("Rotation resumed"),
+        lambda n: Plural("{n} rotation resumed", "{n} rotations resumed", n=n),
+        visibility=AuditVisibility.PUBLIC,
+    ),
+    TurnAudit.ASSIGNED: OrdinaryAct(Text("Rotation turn assigned"), visibility=AuditVisibility.PUBLIC),
+    TurnAudit.ACCEPTED: OrdinaryAct(Text("Rotation turn accepted"), visibility=AuditVisibility.PUBLIC),
+    TurnAudit.DECLINED: OrdinaryAct(Text("Rotation turn declined"), visibility=AuditVisibility.PUBLIC),
+    TurnAudit.SWAP_DECLINED: OrdinaryAct(
+        Text("Request to take over a turn declined"), visibility=AuditVisibility.PUBLIC
+    ),
+    TurnAudit.SWAPPED: OrdinaryAct(Text("Rotation turns swapped"), visibility=AuditVisibility.PUBLIC),
+    TurnAudit.TAKEN_OVER: OrdinaryAct(
+        Text("Rotation turn taken over by the backup"), visibility=AuditVisibility.PUBLIC
+    ),
+    TurnAudit.OVERRIDDEN: PrivilegedAct(
+        Text("Rotation turn reassigned"),
+        lambda n: Plural("{n} rotation turn reassigned", "{n} rotation turns reassigned", n=n),
+        visibility=AuditVisibility.PUBLIC,
+    ),
+    TurnAudit.STARTED: OrdinaryAct(Text("Rotation turn started"), visibility=AuditVisibility.PUBLIC),
+    TurnAudit.ENDED: OrdinaryAct(Text("Rotation turn ended"), visibility=AuditVisibility.PUBLIC),
+    TurnAudit.SKIPPED: OrdinaryAct(Text("Rotation turn skipped"), visibility=AuditVisibility.PUBLIC),
+}
