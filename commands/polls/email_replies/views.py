@@ -12,7 +12,7 @@ from bot.blocks import Block, ButtonRow, Footnote, Heading, Paragraph, Part, Quo
 from bot.errors import ErrorCode
 from bot.framework.calls import button_for
 from bot.framework.email_updates import link_title_to_entity_page
-from bot.i18n import Bold, LazyText, ShortDateTime, Text, verbatim_text
+from bot.i18n import Bold, LazyText, ShortDateTime, Text
 from bot.models.interactions import Reply
 from bot.rendering.phrases import join_lines, prevent_url_autolinking
 from bot.rendering.truncation import truncate_text
@@ -79,7 +79,7 @@ def render_poll_text(poll: Poll, items: Sequence[Poll], max_words: int, *, allow
     blocks += [voting.format_choice_limit(poll), voting.format_non_binding_notice(poll)]
     if not is_complete:
         link = link_title_to_entity_page(Text("Read more"), poll.group_id, poll.short_id)
-        blocks.append(Paragraph(Text("{link}", link=link)))
+        blocks.append(Paragraph(link))
     elif choices := voting.list_email_vote_choices(poll):
         blocks.append(Footnote(_format_voting_hint(poll, choices)))
     answers = voting.make_answer_buttons(poll)
@@ -169,7 +169,7 @@ def render_mailing_list_vote_prompt(poll: Poll, choice: str) -> Reply:
     """Render the request to vote on the page, for a member in whose name a vote was posted on a list."""
     vote = voting.format_email_choice(poll, choice)
     message = join_lines(
-        verbatim_text(poll.question),
+        poll.question,
         Text(
             "A mailing list post in your name says “{vote}”. Votes sent to the list are not counted.",
             vote=vote,

@@ -8,7 +8,7 @@ from typing import Any
 
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.framework.series import add_series_subtitle
-from bot.i18n import Text, join_and
+from bot.i18n import Text, join_and, to_text
 from bot.models.interactions import FieldType, Form, FormField, Suggestion
 from bot.models.members import Role
 from bot.models.polls.choices import format_option_key
@@ -111,5 +111,5 @@ def customize_draw_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
         return form
     if not tie.draw_sources:
         return replace(form, submit_label=Text("Announce draw"))
-    hint = Text("{sources}", sources=join_and(*tie.draw_sources))
+    hint = to_text(join_and(*tie.draw_sources))
     return form.map_fields(lambda field: replace(field, label=Text("Published numbers"), hint=hint))

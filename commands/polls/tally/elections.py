@@ -8,7 +8,7 @@ from fractions import Fraction
 
 from bot.errors import CommandError, ErrorCode
 from bot.frozen import frozen
-from bot.i18n import Code, LazyText, Text, join_and, verbatim_text
+from bot.i18n import Code, LazyText, Text, join_and, to_text, verbatim_text
 
 
 class OptionIndex(int):
@@ -105,10 +105,7 @@ class BallotSet:
 
     def format_options(self, *options: int) -> LazyText:
         """Format the names of the given options as a list for use in a sentence."""
-        return Text(
-            "{options}",
-            options=join_and(*(_format_option_name(self.option_names[option]) for option in options)),
-        )
+        return to_text(join_and(*(_format_option_name(self.option_names[option]) for option in options)))
 
     @property
     def active_option_indexes(self) -> tuple[int, ...]:

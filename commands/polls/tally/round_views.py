@@ -8,7 +8,7 @@ from itertools import combinations
 from typing import assert_never
 
 from bot.blocks import Block, FieldList, Heading, Paragraph, Table
-from bot.i18n import Code, LazyText, Text, TextArg
+from bot.i18n import Code, LazyText, Text, TextArg, to_text
 from commands.polls.tally.elections import BallotSet
 from commands.polls.tally.json_output import serialize_vote_count
 from commands.polls.tally.outcomes import (
@@ -109,7 +109,7 @@ def render_pairwise_results(election: BallotSet, pairs: Iterable[PairwiseResult]
 
 
 def _make_table(header: tuple[LazyText, ...], rows: Iterable[tuple[TextArg, ...]]) -> Table:
-    return Table(header, tuple(tuple(Text("{cell}", cell=cell) for cell in row) for row in rows))
+    return Table(header, (tuple(to_text(cell) for cell in row) for row in rows))
 
 
 def _render_transfer_round(election: BallotSet, round_: TransferRound, elected: set[int]) -> Iterator[Block]:
@@ -129,16 +129,16 @@ def _render_transfer_round(election: BallotSet, round_: TransferRound, elected: 
     yield _make_table((Text("Option"), Text("Votes"), Text("Status")), rows)
     facts: list[tuple[LazyText, LazyText]] = []
     if round_.quota is not None:
-        facts.append((Text("Votes needed to be elected"), Text("{votes}", votes=format_vote_count(round_.quota))))
+        facts.append((Text("Votes needed to be elected"), to_text(format_vote_count(round_.quota))))
     if round_.exhausted_votes:
         facts.append(
             (
                 Text("Ballots with no ranked options remaining"),
-                Text("{votes}", votes=format_vote_count(round_.exhausted_votes)),
+                to_text(format_vote_count(round_.exhausted_votes)),
             )
         )
     if facts:
-        yield FieldList(tuple(facts))
+        yield FieldList(facts)
 
 
 def _format_action(election: BallotSet, round_: TransferRound) -> LazyText:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from bot.blocks import Block, FieldList, Heading, Paragraph, Table
-from bot.i18n import Code, LazyText, Plural, Text
+from bot.i18n import Code, LazyText, Plural, Text, to_text
 from commands.polls.tally import round_views
 from commands.polls.tally.elections import BallotSet
 from commands.polls.tally.methods import get_counting_rule
@@ -15,7 +15,7 @@ from commands.polls.tally.outcomes import PairwiseMatrix, Tally, Tie, TieBreakMe
 def render_tally(election: BallotSet, rule: str, tally: Tally) -> tuple[Block, ...]:
     """Render a full report of a count, ending with the result."""
     return (
-        FieldList(tuple(_iter_summary_fields(election, rule))),
+        FieldList(_iter_summary_fields(election, rule)),
         Paragraph(get_counting_rule(rule).description),
         *round_views.render_rounds(election, tally.rounds),
         *map(Paragraph, tally.notes),
@@ -28,11 +28,11 @@ def render_tally(election: BallotSet, rule: str, tally: Tally) -> tuple[Block, .
 
 def _iter_summary_fields(election: BallotSet, rule: str) -> Iterator[tuple[LazyText, LazyText]]:
     if election.title:
-        yield Text("Title"), Text("{title}", title=election.title)
-    yield Text("Counting method"), Text("{rule}", rule=Code(rule))
-    yield Text("Ballots"), Text("{number}", number=sum(election.ballot_counts.values()))
-    yield Text("Options"), Text("{number}", number=len(election.option_names))
-    yield Text("Seats"), Text("{number}", number=election.seat_count)
+        yield Text("Title"), to_text(election.title)
+    yield Text("Counting method"), to_text(Code(rule))
+    yield Text("Ballots"), to_text(sum(election.ballot_counts.values()))
+    yield Text("Options"), to_text(len(election.option_names))
+    yield Text("Seats"), to_text(election.seat_count)
     if election.withdrawn_indexes:
         yield Text("Withdrawn"), election.format_options(*sorted(election.withdrawn_indexes))
 
@@ -44,9 +44,9 @@ def _render_ranking(election: BallotSet, tally: Tally) -> Iterator[Block]:
     yield Heading(Text("Full ranking"))
     rows: list[tuple[LazyText, ...]] = []
     for tier in tally.ranking:
-        rank = Text("{number}", number=len(rows) + 1)
+        rank = to_text(len(rows) + 1)
         rows += [(rank, election.format_options(option)) for option in tier]
-    yield Table((Text("Rank"), Text("Option")), tuple(rows))
+    yield Table((Text("Rank"), Text("Option")), rows)
 
 
 def _format_tie(election: BallotSet, tie: Tie) -> LazyText:

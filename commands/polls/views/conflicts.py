@@ -85,9 +85,7 @@ def render_recusals(recusal_list: Sequence[Recusal]) -> Iterable[Block]:
     """Render the name and reason of each member who has recused themselves."""
     if recusal_list:
         yield Paragraph(Text("Recusals and reasons:"))
-        yield FieldList(
-            tuple((verbatim_text(recusal.name), verbatim_text(recusal.reason or "–")) for recusal in recusal_list)
-        )
+        yield FieldList((recusal.name, recusal.reason or "–") for recusal in recusal_list)
 
 
 # Replies

@@ -7,7 +7,7 @@ from functools import partial
 from bot.blocks import Block, FieldList, Paragraph, StatusLine
 from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, Code, LazyText, Text, join_and, verbatim_text
+from bot.i18n import Bold, Code, LazyText, Text, join_and, to_text
 from bot.rendering import phrases
 from commands.polls.commands import BreakTie
 from commands.polls.models import PollDetails
@@ -52,7 +52,7 @@ def render_draw_announcement(details: PollDetails) -> tuple[Block, ...]:
     """Render the announcement of a coming draw, for the channel and for the person who announced it."""
     tie = details.tie
     assert tie is not None, "the poll has a tie"
-    status_line = StatusLine(Text("A random draw will break the tie:"), verbatim_text(details.poll.question))
+    status_line = StatusLine(Text("A random draw will break the tie:"), details.poll.question)
     return status_line, FieldList(_list_announcement_fields(details, tie)), Paragraph(_NEXT_STEP_NOTICE)
 
 
@@ -76,14 +76,14 @@ def _list_announcement_fields(details: PollDetails, tie: PollTie) -> tuple[tuple
         for number, choice in enumerate(tie.tied_options, 1)
     )
     rows: list[tuple[LazyText, LazyText]] = [
-        (Text("Options"), Text("{pool}", pool=join_and(*numbered))),
-        (Text("Sources of random numbers"), Text("{sources}", sources=join_and(*tie.draw_sources))),
+        (Text("Options"), to_text(join_and(*numbered))),
+        (Text("Sources of random numbers"), to_text(join_and(*tie.draw_sources))),
     ]
     if tie.previous_draw_sources:
         rows.append(
             (
                 Text("Previous sources of random numbers"),
-                Text("{sources}", sources=join_and(*tie.previous_draw_sources)),
+                to_text(join_and(*tie.previous_draw_sources)),
             )
         )
     return tuple(rows)
@@ -92,9 +92,9 @@ def _list_announcement_fields(details: PollDetails, tie: PollTie) -> tuple[tuple
 def _list_draw_fields(details: PollDetails, tie: PollTie) -> tuple[tuple[LazyText, LazyText], ...]:
     drawn = join_and(*(labels.format_choice(details.poll.options, choice) for choice in tie.drawn_order))
     return (
-        (Text("Order of the draw"), Text("{order}", order=drawn)),
+        (Text("Order of the draw"), to_text(drawn)),
         *_list_announcement_fields(details, tie),
-        (Text("Published numbers"), Text("{values}", values=join_and(*tie.draw_values))),
+        (Text("Published numbers"), to_text(join_and(*tie.draw_values))),
     )
 
 

@@ -18,8 +18,9 @@ from bot.rendering.phrases import join_sentences, mark_essential
 from commands.polls.changes import AffectedVoters, OptionHidden, OptionsAdded, OptionsRemoved, PollEdited
 from commands.polls.commands import EditPoll, ExtendPoll
 from commands.polls.rules.quorum import count_quorum
-from commands.polls.views import card, edits, labels
+from commands.polls.views import edits, labels
 from commands.polls.views.decision_rule import describe_quorum
+from commands.polls.views.vote_controls import render_vote_controls
 from storage.polls.polls import Poll
 
 
@@ -47,7 +48,7 @@ def render_option_change(change: OptionsAdded | OptionsRemoved) -> Reply:
             reply = Reply.from_parts(
                 StatusLine(Text("Option added:"), options),
                 Text("Existing votes were not affected."),
-                card.render_vote_controls(change.poll) if change.can_caller_vote else None,
+                render_vote_controls(change.poll) if change.can_caller_vote else None,
             )
         case OptionsRemoved():
             reply = Reply.from_parts(

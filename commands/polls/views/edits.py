@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
 from bot.blocks import Block, Paragraph, StatusLine
-from bot.i18n import LazyText, RelativeTime, ShortDay, Text, join_and
+from bot.i18n import LazyText, RelativeTime, ShortDay, Text, join_and, to_text
 from bot.models.polls.edits import PollEdit
 from bot.rendering.phrases import format_hiding_notice, format_name_or_placeholder, join_lines, join_sentences
 from commands.polls.views.labels import format_option
@@ -105,7 +105,7 @@ def render_edit_notices(changes: Sequence[PollChange]) -> Iterator[Block]:
 
 def format_quoted_options(options: Sequence[str]) -> LazyText:
     """Format a list of options, each in quotation marks."""
-    return Text("{options}", options=join_and(*(Text("“{option}”", option=format_option(label)) for label in options)))
+    return to_text(join_and(*(Text("“{option}”", option=format_option(label)) for label in options)))
 
 
 def render_added_option_notice(changes: Sequence[PollChange], options: Sequence[str]) -> Iterator[Block]:

@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from bot.blocks import Quote, Tone
-from bot.i18n import LazyText, ShortDateTime, ShortDay, Text, join_and, verbatim_text
+from bot.i18n import LazyText, ShortDateTime, ShortDay, Text, join_and
 from bot.rendering import phrases
 from bot.rendering.phrases import (
     format_name_or_placeholder,
@@ -40,11 +40,7 @@ def make_canceled_outcome(changes: Sequence[PollChange]) -> PollOutcome:
         if change.kind in _CANCELLATION_REASONS:
             return PollOutcome(Text("Cancelled"), _CANCELLATION_REASONS[change.kind])
         if change.kind == PollChangeKind.CANCELLED:
-            rationale = (
-                Quote(verbatim_text(change.reason), format_name_or_placeholder(change.actor_name))
-                if change.reason
-                else None
-            )
+            rationale = Quote(change.reason, format_name_or_placeholder(change.actor_name)) if change.reason else None
             return PollOutcome(
                 Text("Cancelled"),
                 Text("{name} cancelled this poll.", name=format_name_or_placeholder(change.actor_name)),

@@ -1,0 +1,99 @@
+"""The buttons and menus with which people vote, on a card, in an inbox or in a reply."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+
+from bot.blocks import (
+    Button,
+    ButtonRow,
+    Select,
+)
+from bot.framework.calls import SELECTED, button_for, select_for, unparsed
+from bot.i18n import LazyText, Text
+from bot.i18n.input_words import matches_any_translation
+from bot.models.polls.choices import list_option_keys
+from bot.models.polls.methods import OBJECT, VotingMethod
+from commands.governance.objections.commands import RaiseObjection
+from commands.polls.commands import AddPollOption, CastVote
+from commands.polls.rules.ballots import list_choices
+from commands.polls.views import items, labels
+from storage.polls.polls import Poll
+
+MAX_OPTION_BUTTONS = 4
+"""The most options that get a button each. More are shown in a select menu."""
+MAX_BUTTON_LABEL_LENGTH = 20
+"""The longest option, in characters, that is shown on a button."""
+BALLOT_FORM_PROMPTS = {
+    VotingMethod.APPROVAL: (Text("You can choose more than one option."), Text("Choose options")),
+    VotingMethod.RANKED: (Text("Rank the options in order of preference."), Text("Rank options")),
+    VotingMethod.SCORE: (Text("Score each option from 0 to 5."), Text("Enter scores")),
+    VotingMethod.AVAILABILITY: (Text("Choose all the times when you are available."), Text("Choose times")),
+    VotingMethod.HUM: (
+        Text("Rate (“hum” for) each option to show how strongly you support it. Hums are anonymous."),
+        Text("Hum"),
+    ),
+}
+"""For each method that needs a ballot form, the instruction and the label of the button that opens it."""
+_DETAILS_LABEL = Text("Details")
+_ADD_OPTION_LABEL = Text("Add option")
+
+
+def render_vote_controls(poll: Poll) -> ButtonRow | Select:
+    """Render a button for each choice, a select menu, or the buttons that open a ballot form."""
+    if poll.item_count:
+        return ButtonRow(items.make_item_vote_buttons(poll))
+    if poll.method in BALLOT_FORM_PROMPTS:
+        return ButtonRow([labels.make_vote_button(poll, get_ballot_form_title(poll))])
+    if poll.method.has_custom_options:
+        choices = list_option_keys(poll.options)
+        if not can_use_buttons(poll):
+            return _make_choice_select(poll, Text("Choose one option"), choices)
+    else:
+        choices = list_choices(poll.rules)
+        if len(choices) > MAX_OPTION_BUTTONS:
+            return _make_choice_select(poll, Text("Choose your position"), choices)
+    return ButtonRow(_make_choice_button(poll, choice) for choice in choices)
+
+
+def _make_choice_button(poll: Poll, choice: str) -> Button:
+    label = labels.format_button_label(poll.options, choice)
+    if choice == OBJECT:
+        return button_for(label, partial(RaiseObjection, poll=unparsed(poll.key)), poll.group_id)
+    return labels.make_vote_button(poll, label, choice=choice)
+
+
+def _make_choice_select(poll: Poll, label: LazyText, choices: Sequence[str]) -> Select:
+    options = ((labels.format_button_label(poll.options, choice), choice) for choice in choices)
+    return select_for(
+        label,
+        partial(CastVote, poll=unparsed(poll.key), hash=poll.current_text_digest, choice=SELECTED),
+        poll.group_id,
+        options,
+    )
+
+
+def can_use_buttons(poll: Poll) -> bool:
+    """Return whether the options are few and short, and none is labelled like another button of the card."""
+    limit = MAX_OPTION_BUTTONS - poll.rules.voters_add_options
+    return len(poll.options) <= limit and not any(
+        len(label) > MAX_BUTTON_LABEL_LENGTH
+        or matches_any_translation(label, _DETAILS_LABEL.source)
+        or matches_any_translation(label, _ADD_OPTION_LABEL.source)
+        for label in poll.options
+    )
+
+
+def get_ballot_form_title(poll: Poll) -> LazyText:
+    """Return the title of a poll's ballot form, which also labels the button that opens it."""
+    if poll.rules.budget:
+        return Text("Place dots")
+    return BALLOT_FORM_PROMPTS[poll.method][1] if poll.method in BALLOT_FORM_PROMPTS else Text("Vote")
+
+
+def make_add_option_button(poll: Poll) -> Button | None:
+    """Build the button with which voters add an option, if the proposer allows it."""
+    if not poll.rules.voters_add_options:
+        return None
+    return button_for(_ADD_OPTION_LABEL, partial(AddPollOption, poll=poll), poll.group_id)
