@@ -362,6 +362,12 @@ def format_month_day(day: date, language: str) -> str:
 
 def _format_date(day: date, skeleton: str, language: str, *, expand_names: bool = False) -> str:
     """Format a date by a Unicode CLDR skeleton, or in the "full" or "long" style."""
+    # Equal datetimes can fall on different days, so only the day may be a key of the cache.
+    return _format_day(date(day.year, day.month, day.day), skeleton, language, expand_names=expand_names)
+
+
+@lru_cache(maxsize=1024)  # Every voter is told the same deadline.
+def _format_day(day: date, skeleton: str, language: str, *, expand_names: bool) -> str:
     from babel.dates import format_date
 
     locale = _get_locale(language)

@@ -17,7 +17,7 @@ from storage.groups.tables import Membership
 from storage.members import memberships, people
 from storage.members.memberships import Member
 from storage.objections.objections import Objection, ObjectionKind, ObjectionStatus
-from storage.polls.pending_outcomes import PendingOutcomeRow
+from storage.polls.pending_outcomes import PendingOutcome
 from storage.polls.polls import HAS_RECORD_DATE_CONDITION, Poll
 from storage.polls.states import PollStatus
 from storage.polls.voter_rolls import RollEntry
@@ -89,7 +89,7 @@ def can_contest(session: Session, member: Member, decision: Decision | None = No
 def _is_party(session: Session, member: Member) -> bool:
     """Return whether somebody has a ballot with a record date, an objection, an appeal or a mediation to finish."""
     is_open = col(Poll.state) == PollStatus.OPEN
-    is_undecided = is_open | sa.exists().where(col(PendingOutcomeRow.poll_id) == Poll.id)
+    is_undecided = is_open | sa.exists().where(col(PendingOutcome.poll_id) == Poll.id)
     in_poll = select(Poll.id).where(
         Poll.group_id == member.group_id,
         (is_open & HAS_RECORD_DATE_CONDITION & _is_on_roll_condition(member))

@@ -3,17 +3,15 @@
 import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
-from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.disclosures import DisclosureQuestion
 from bot.models.members import Role
-from storage.db.base import Model, make_short_id_expression, participant_key, participant_relationship, personal_column
+from storage.db.base import Model, participant_key, participant_relationship, personal_column
 from storage.db.session import Session
 from storage.disclosures import IS_GENERAL_CONDITION, Disclosure
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
     MEMBERSHIP_NOT_ENDED_CONDITION,
-    Group,
     Membership,
     Participant,
     select_rows_in_person_groups,
@@ -36,17 +34,6 @@ class PollReassignment(Model, table=True):
 
     from_participant: Participant = participant_relationship("PollReassignment.from_number")
     to_participant: Participant = participant_relationship("PollReassignment.to_number")
-
-
-@frozen
-class ConflictedPoll:
-    """A poll in which somebody who could determine its outcome has declared an interest."""
-
-    group_id: int
-    group_name: str
-    key: str
-    short_id: str
-    question: str
 
 
 # Statements
@@ -110,15 +97,8 @@ _HAS_REASSIGNED = sa.exists().where(
     col(PollReassignment.from_number) == Membership.number,
 )
 _TO_REASSIGN = (
-    sa.select(
-        col(Poll.group_id),
-        col(Group.name),
-        col(Poll.key),
-        make_short_id_expression(Poll, "P"),
-        col(Poll.question),
-    )
+    select(Poll)
     .join_from(Membership, Poll, col(Poll.group_id) == Membership.group_id)
-    .join(Group, col(Group.id) == Poll.group_id)
     .where(
         col(Membership.person_id) == sa.bindparam("person_id"),
         ACTIVE_MEMBERSHIP_CONDITION,
@@ -130,9 +110,9 @@ _TO_REASSIGN = (
 )
 
 
-def list_polls_to_reassign(session: Session, person_id: int) -> list[ConflictedPoll]:
+def list_polls_to_reassign(session: Session, person_id: int) -> list[Poll]:
     """List the open polls that a person should reassign, because they have declared an interest in them."""
-    return [ConflictedPoll(*row) for row in session.exec(_TO_REASSIGN, params={"person_id": person_id}).all()]
+    return list(session.exec(_TO_REASSIGN, params={"person_id": person_id}))
 
 
 def list_reassignments(session: Session, poll_id: int) -> list[PollReassignment]:

@@ -189,7 +189,10 @@ def get_by_poll_id(session: Session, polls: Iterable[Poll], person_id: int | Non
 
 def find_for_person(session: Session, poll: Poll, person_id: int | None) -> Voter | None:
     """Return a person's part in a poll, or None if they cannot vote in it."""
-    return get_by_poll_id(session, [poll], person_id)[poll.id]
+    try:
+        return _get_remembered(session, person_id)[poll.id]
+    except KeyError:
+        return get_by_poll_id(session, [poll], person_id)[poll.id]
 
 
 # The poll that a command names. The caller's part comes with it, so that a vote reads both in one statement.

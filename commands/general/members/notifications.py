@@ -348,7 +348,6 @@ def list_lapsed_arrangement_items(ctx: Context) -> Iterable[InboxItem]:
 
 def list_conflict_of_interest_items(ctx: Context) -> Iterable[InboxItem]:
     """Yield an inbox item for each poll that the caller should reassign because they declared an interest."""
-    current_group_id = ctx.group_or_none.id if ctx.group_or_none else None
     for poll in interests.list_polls_to_reassign(ctx.tx, ctx.person_id):
         text = Text(
             "{problem} Please reassign this poll: {question}",
@@ -356,7 +355,7 @@ def list_conflict_of_interest_items(ctx: Context) -> Iterable[InboxItem]:
             question=poll.question,
         )
         reassign = button_for(Text("Reassign poll"), partial(ReassignPoll, poll=unparsed(poll.key)), poll.group_id)
-        other_group_name = poll.group_name if poll.group_id != current_group_id else ""
+        other_group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, poll.group_id)
         yield InboxItem(
             with_group_name(other_group_name, text),
             (replace(reassign, style=ButtonStyle.PRIMARY),),

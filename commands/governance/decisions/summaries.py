@@ -42,11 +42,11 @@ def list_deadline_digest_lines(context: SummaryContext[UnitOfWork]) -> Iterable[
     """
     for pending in pending_outcomes.list_for_group(context.tx, context.group.id):
         due_at = pending.due_at
-        card = ("poll card", pending.poll_key)
+        card = ("poll card", pending.poll.key)
         if due_at < context.until:
             text = Text("The outcome of this poll is due to be determined {due}.", due=RelativeTime(due_at))
             urgent = due_at <= context.now
-            yield SummaryItem(due_at, text, is_urgent=urgent, title=pending.question, card_kind_and_key=card)
+            yield SummaryItem(due_at, text, is_urgent=urgent, title=pending.poll.question, card_kind_and_key=card)
     for decision in decisions.list_with_upcoming_challenge_or_review(context.tx, context.group.id, context.now):
         review_at = decision.review_at
         if review_at is not None and context.now < review_at < context.until and decision.is_in_force:
@@ -61,7 +61,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
     for pending in pending_outcomes.list_for_group(context.tx, context.group.id):
         text = Text("The outcome of this poll is due to be determined {due}.", due=RelativeTime(pending.due_at))
         yield SummaryItem(
-            pending.pending_since, text, title=pending.question, agenda_short_ids=(pending.poll_short_id,)
+            pending.pending_since, text, title=pending.poll.question, agenda_short_ids=(pending.poll.short_id,)
         )
     for decision in decisions.list_with_upcoming_challenge_or_review(context.tx, context.group.id, context.since):
         review_at = decision.review_at
@@ -85,13 +85,13 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
     for pending in pending_outcomes.list_for_group(tx, group_id):
         if pending.due_at > since:
             yield CalendarEvent(
-                uid=f"{pending.poll_key}-outcome",
-                short_id=pending.poll_short_id,
+                uid=f"{pending.poll.key}-outcome",
+                short_id=pending.poll.short_id,
                 sequence=0,
-                title=Text("Outcome due: {question}", question=pending.question),
+                title=Text("Outcome due: {question}", question=pending.poll.question),
                 starts_at=pending.due_at,
                 updated_at=pending.pending_since,
-                created_at=pending.poll_opened_at,
+                created_at=pending.poll.opens_at,
             )
     for decision in decisions.list_with_upcoming_challenge_or_review(tx, group_id, since):
         if decision.review_at is not None and decision.review_at > since:

@@ -5,29 +5,29 @@ from __future__ import annotations
 from functools import partial
 
 from bot.blocks import Block, FieldList, Paragraph, StatusLine
-from bot.framework.calls import button_for, unparsed
+from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Text, join_and, to_text
 from bot.rendering import phrases
 from commands.polls.commands import BreakTie
 from commands.polls.models import PollDetails
 from commands.polls.views import labels
-from storage.polls.ties import OpenTie, PollTie
+from storage.polls.ties import PollTie
 
 
-def make_tie_inbox_item(tie: OpenTie, other_group: str) -> InboxItem:
+def make_tie_inbox_item(tie: PollTie, other_group: str) -> InboxItem:
     """Build the inbox item that asks for a draw's sources of randomness, or for their values."""
     if tie.draw_sources:
         text = Text(
             "Enter the published random numbers for the tie-breaking draw: {question}",
-            question=Bold(tie.question),
+            question=Bold(tie.poll.question),
         )
         label = Text("Enter numbers")
     else:
-        text = Text("This poll ended in a tie: {question}", question=Bold(tie.question))
+        text = Text("This poll ended in a tie: {question}", question=Bold(tie.poll.question))
         label = Text("Break tie")
-    draw = button_for(label, partial(BreakTie, poll=unparsed(tie.poll_key)), tie.group_id)
-    return InboxItem(phrases.with_group_name(other_group, text), (draw,), web_link_target=tie.poll_short_id)
+    draw = button_for(label, partial(BreakTie, poll=tie.poll), tie.group_id)
+    return InboxItem(phrases.with_group_name(other_group, text), (draw,), web_link_target=tie.poll.short_id)
 
 
 def render_tie_details(details: PollDetails) -> tuple[Block, ...]:

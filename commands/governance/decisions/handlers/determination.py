@@ -369,9 +369,7 @@ def show_outcome_overview(ctx: Context) -> Reply | None:
 
 def _render_pending_outcomes(ctx: Context) -> Iterator[InboxItem]:
     """Yield a request for each outcome that the caller may determine. For any other, say who will."""
-    keys = [pending.poll_key for pending in pending_outcomes.list_for_group(ctx.tx, ctx.group.id)]
-    polls_by_key = polls.get_by_keys(ctx.tx, keys)
-    pending_polls = [polls_by_key[key] for key in keys]
+    pending_polls = [pending.poll for pending in pending_outcomes.list_for_group(ctx.tx, ctx.group.id)]
     neutrality = determination.Neutrality(ctx.tx, pending_polls)
     can_determine = can_use_command(ctx, get_signature(DetermineOutcome))
     requested = [

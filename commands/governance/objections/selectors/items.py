@@ -26,7 +26,7 @@ _MAX_QUOTE_LENGTH = 300
 
 
 def get_poll_item_by_number_or_title(ctx: Context, parent: Poll, raw: str) -> Poll:
-    """Return the item with the given number or title, as the caller sees it.
+    """Return the item with the given number or title.
 
     Raises:
         CommandError: No item matches. The error asks for the item.
