@@ -60,16 +60,7 @@ def suggest_polls(ctx: Context, raw: str, is_suitable: SuggestionFilter) -> Sequ
     query = normalize_name(raw)
     match = re.fullmatch(_SHORT_ID_PATTERN, query.rstrip("."))
     if match and "." in query:  # A dot after a short id asks for the items of that poll.
-        parent = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]))
-        items = polls.list_poll_items(ctx.tx, parent.id) if parent else ()
-        own = get_own_voters(ctx, items)
-        matching_items = (
-            item for item in items if f"{item.item_number}.".startswith(f"{match[2]}."[1:]) and is_suitable(item)
-        )
-        return [
-            Suggestion(item.short_id, lists.format_poll_suggestion(item, own[item.id]))
-            for item in islice(matching_items, MAX_MENU_OPTIONS)
-        ]
+        return _suggest_items(ctx, int(match[1]), match[2], is_suitable)
     # Open polls are listed separately, because they may be older than the newest polls.
     by_id = {
         poll.id: poll
@@ -92,6 +83,20 @@ def suggest_polls(ctx: Context, raw: str, is_suitable: SuggestionFilter) -> Sequ
     return [
         Suggestion(poll.short_id, lists.format_poll_suggestion(poll, own[poll.id]))
         for poll in matches[:MAX_MENU_OPTIONS]
+    ]
+
+
+def _suggest_items(ctx: Context, number: int, suffix: str, is_suitable: SuggestionFilter) -> list[Suggestion]:
+    """Suggest the items of a poll whose short ids continue with `suffix`, such as ".2"."""
+    parent = polls.find_by_number(ctx.tx, ctx.group.id, number)
+    items = polls.list_poll_items(ctx.tx, parent.id) if parent else ()
+    own = get_own_voters(ctx, items)
+    matching_items = (
+        item for item in items if f"{item.item_number}.".startswith(f"{suffix}."[1:]) and is_suitable(item)
+    )
+    return [
+        Suggestion(item.short_id, lists.format_poll_suggestion(item, own[item.id]))
+        for item in islice(matching_items, MAX_MENU_OPTIONS)
     ]
 
 

@@ -66,15 +66,15 @@ def render_poll_reopened(poll: Poll) -> Reply:
 
 def render_cancellation(cancellation: Cancellation, reason: str) -> Reply:
     """Confirm a cancellation, and warn if the proposer will not hear of it."""
+    warnings = cancellation.forecast.render_warnings()
     match cancellation:
         case PollCanceled():
-            reply = _render_poll_canceled(cancellation, reason)
+            return _render_poll_canceled(cancellation, reason).followed_by(warnings)
         case ItemCanceled():
-            reply = _render_item_canceled(cancellation, reason)
+            return _render_item_canceled(cancellation, reason).followed_by(warnings)
         case PostingUndone(poll=poll):
             status = StatusLine(Text("Undone:"), poll.question)
-            reply = Reply.from_parts(status, undo_button=labels.make_repeat_poll_button(poll))
-    return reply.followed_by(cancellation.forecast.render_warnings())
+            return Reply.from_parts(status, warnings, undo_button=labels.make_repeat_poll_button(poll))
 
 
 def _render_poll_canceled(canceled: PollCanceled, reason: str) -> Reply:

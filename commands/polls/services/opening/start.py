@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from bot.addresses import ChannelRef
 from bot.frozen import frozen
-from bot.models.charters import PollPolicy
 from bot.models.members import GroupProfile
 from bot.models.polls.poll_rules import PollRules, RollSize, sum_roll_sizes
 from commands.context import Context
@@ -42,8 +41,6 @@ class OpeningPlan:
     group: GroupProfile
     channel_addresses: list[ChannelRef]
     charter: PollCharter
-    policy: PollPolicy
-    """What the charter says about polls of this kind."""
     rules: PollRules
     """The poll's rules, with the quorum of the group as it is now."""
     roll_sizes: tuple[RollSize, ...]
@@ -143,13 +140,13 @@ def plan_opening(
 ) -> OpeningPlan:
     """Read what `start_voting` needs to open a poll now. The poll need not be stored yet."""
     tx = ctx.tx
-    policy = charter.policy
     return OpeningPlan(
         group=group,
         channel_addresses=groups.list_channel_addresses(tx, group.id),
         charter=charter,
-        policy=policy,
-        rules=compute_rules_with_quorum(tx, group, poll, policy, ctx.now, poll.closes_at, office_roll=office_roll),
+        rules=compute_rules_with_quorum(
+            tx, group, poll, charter.policy, ctx.now, poll.closes_at, office_roll=office_roll
+        ),
         roll_sizes=() if poll.is_open_call else roll_sizes,
         office_roll=office_roll,
     )
