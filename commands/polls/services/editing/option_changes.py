@@ -146,9 +146,10 @@ def change_options(
     is_appended = _is_appended(poll, options)
     before = copy_row(poll)
     poll.options = options
-    poll.text_versions = compute_text_versions(tx, poll, keeps_votes=is_appended)[poll.id]
+    versions = compute_text_versions(tx, poll, keeps_votes=is_appended)[poll.id]
     if not is_appended:
-        _renumber_ballots(tx, before, poll)
+        _renumber_ballots(tx, poll, before.options, versions.ballot_digest)
+    poll.text_versions = versions
 
     edit = PollEdit(
         added_options=tuple(option for option in options if option not in before.options),
@@ -163,14 +164,15 @@ def change_options(
     return OptionsRemoved(poll, edit.removed_options, voters, next_round)
 
 
-def _renumber_ballots(tx: UnitOfWork, poll: Poll, edited: Poll) -> None:
+def _renumber_ballots(tx: UnitOfWork, poll: Poll, old_options: tuple[str, ...], new_digest: str) -> None:
+    """Move ballots to the poll's new options. It must still have its old text versions, under which they count."""
     choices = {
         count.choice: renumbered
         for count in ballots.count_votes(tx, poll.id)
-        if (renumbered := renumber_choice(count.choice, poll.options, edited.options))
+        if (renumbered := renumber_choice(count.choice, old_options, poll.options))
     }
     counted_digests = poll.text_versions.ballot_digests
-    ballots.renumber_ballots(tx, poll.id, choices, counted_digests, edited.text_versions.ballot_digest)
+    ballots.renumber_ballots(tx, poll.id, choices, counted_digests, new_digest)
 
 
 def _log_change(ctx: Context, edited: Poll, edit: PollEdit, reason: str) -> int:
