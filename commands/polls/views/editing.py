@@ -45,17 +45,18 @@ def render_option_change(change: OptionsAdded | OptionsRemoved) -> Reply:
     options = edits.format_quoted_options(change.options)
     match change:
         case OptionsAdded():
-            reply = Reply.from_parts(
+            return Reply.from_parts(
                 StatusLine(Text("Option added:"), options),
                 Text("Existing votes were not affected."),
                 render_vote_controls(change.poll) if change.can_caller_vote else None,
+                _render_next_round(change.next_round),
             )
         case OptionsRemoved():
-            reply = Reply.from_parts(
+            return Reply.from_parts(
                 StatusLine(Text("Option removed:"), options),
                 _render_affected_voters(change.poll, change.voters, were_kept=False),
+                _render_next_round(change.next_round),
             )
-    return reply.followed_by(_render_next_round(change.next_round))
 
 
 def render_option_hidden(hidden: OptionHidden, reason: str, undo: Sequence[Button]) -> Reply:
