@@ -8,7 +8,7 @@ from bot.addresses import AccountRef
 from bot.framework.events import Event
 from bot.frozen import frozen
 from bot.models.interactions import PlatformUserGroup
-from bot.models.members import Role
+from bot.models.members import MembershipId, Role
 
 
 @frozen
@@ -75,7 +75,7 @@ class RoleHoldersDismissed(Event):
     """The event that a batch of members loses what a platform role gave them, ahead of `RoleMappingRemoved`."""
 
     platform_role_id: str
-    membership_ids: tuple[int, ...]
+    membership_ids: tuple[MembershipId, ...]
 
 
 @frozen

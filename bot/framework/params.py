@@ -12,6 +12,7 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.catalog import fold_case_and_accents
 from bot.i18n.input_words import fold_and_expand_contractions, get_folded_translations, to_english_keywords
+from bot.models.members import MembershipId
 
 
 class ValueSyntax(Enum):
@@ -263,7 +264,7 @@ class PersonRef:
     name: str
     account: AccountRef | None = None
     person_id: int | None = None
-    membership_id: int | None = None
+    membership_id: MembershipId | None = None
 
 
 HideReasonParam = Annotated[

@@ -23,6 +23,7 @@ from bot.models.members import (
     TERM_RENEWAL_PERIOD,
     GroupProfile,
     GroupStatus,
+    MembershipId,
     Role,
     get_effective_role,
 )
@@ -634,7 +635,7 @@ def _disqualify_resigned(ctx: Context, member: Member) -> None:
         disqualifications.add_disqualification(ctx.tx, member.id, member.role, member.term_ends_at)
 
 
-def appoint_founder(tx: UnitOfWork, membership_id: int) -> None:
+def appoint_founder(tx: UnitOfWork, membership_id: MembershipId) -> None:
     """Make the first member of a new group its coordinator."""
     memberships.get_membership_row(tx, membership_id).role = Role.COORDINATOR
 

@@ -11,6 +11,7 @@ from sqlalchemy.orm import aliased
 from sqlmodel import Field, Relationship, col, select
 
 from bot.i18n import Text
+from bot.models.members import MembershipId
 from storage.db.base import Model, datetime_column, personal_column
 from storage.db.session import Session
 from storage.groups.tables import Membership
@@ -34,8 +35,12 @@ class Alternate(Model, table=True):
     )
 
     id: int = Field(default=None, primary_key=True)
-    membership_id: int = personal_column(Text("alternates"), survives_erasure=True, foreign_key="membership.id")
-    alternate_membership_id: int = personal_column(survives_erasure=True, foreign_key="membership.id", index=True)
+    membership_id: MembershipId = personal_column(
+        Text("alternates"), survives_erasure=True, foreign_key="membership.id", sa_type=sa.Integer
+    )
+    alternate_membership_id: MembershipId = personal_column(
+        survives_erasure=True, foreign_key="membership.id", index=True, sa_type=sa.Integer
+    )
     requested_at: datetime = datetime_column()
     accepted_at: datetime | None = datetime_column(default=None, nullable=True)
     ended_at: datetime | None = datetime_column(default=None, nullable=True)
@@ -69,12 +74,12 @@ _ALTERNATES = (
 )
 
 
-def find_for_member(session: Session, membership_id: int) -> Alternate | None:
+def find_for_member(session: Session, membership_id: MembershipId) -> Alternate | None:
     """Return a member's requested or accepted alternate or proxy, even if it has lapsed."""
     return session.exec(_ALTERNATES.where(col(Alternate.membership_id) == membership_id)).first()
 
 
-def find_accepted_by_alternate(session: Session, membership_id: int) -> Alternate | None:
+def find_accepted_by_alternate(session: Session, membership_id: MembershipId) -> Alternate | None:
     """Return the accepted request that makes this member somebody's alternate."""
     query = _ALTERNATES.where(col(Alternate.alternate_membership_id) == membership_id, _BOTH_CURRENT)
     return session.exec(
@@ -82,13 +87,13 @@ def find_accepted_by_alternate(session: Session, membership_id: int) -> Alternat
     ).first()
 
 
-def find_accepted_for_member(session: Session, membership_id: int, now: datetime) -> Alternate | None:
+def find_accepted_for_member(session: Session, membership_id: MembershipId, now: datetime) -> Alternate | None:
     """Return the alternate or proxy who has agreed to vote for a member, unless the arrangement has lapsed."""
     found = find_for_member(session, membership_id)
     return found if found and found.accepted_at and not found.has_lapsed(now) else None
 
 
-def list_held_proxies(session: Session, membership_id: int, now: datetime) -> list[Alternate]:
+def list_held_proxies(session: Session, membership_id: MembershipId, now: datetime) -> list[Alternate]:
     """List the proxies that a member has accepted and that have not lapsed."""
     query = _ALTERNATES.where(
         col(Alternate.alternate_membership_id) == membership_id,
@@ -122,7 +127,11 @@ ALTERNATE_REQUEST_INBOX_QUERY = (
 
 
 def add_request(
-    session: Session, membership_id: int, alternate_id: int, now: datetime, proxy_until: datetime | None
+    session: Session,
+    membership_id: MembershipId,
+    alternate_id: MembershipId,
+    now: datetime,
+    proxy_until: datetime | None,
 ) -> None:
     """Add a member's request for an alternate or, with `proxy_until`, a proxy."""
     session.add(

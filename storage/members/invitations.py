@@ -9,7 +9,7 @@ from sqlalchemy.orm import aliased
 from sqlmodel import Field, col, delete, func, select
 
 from bot.models.invitations import MAX_EMAILS, MAX_EMAILS_WITHOUT_NEW_POLL, EmailAllowance
-from bot.models.members import InvitationStatus, JoinMethod
+from bot.models.members import InvitationStatus, JoinMethod, MembershipId
 from storage.db.base import Model, RetainedText, datetime_column
 from storage.db.session import Session
 from storage.groups.tables import (
@@ -49,7 +49,7 @@ def count_invitations(session: Session, group_id: int, recent_since: datetime) -
 class PendingInvitation(NamedTuple):
     """An invitation that is not sent yet, with the person who asked for it."""
 
-    membership_id: int
+    membership_id: MembershipId
     inviter_person_id: int | None
 
 

@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from sqlmodel import Field, col
 
 from bot.i18n import Text
-from bot.models.members import OFFICE_VOTE_ELIGIBILITY_LEAD_TIME, Role
+from bot.models.members import OFFICE_VOTE_ELIGIBILITY_LEAD_TIME, MembershipId, Role
 from storage.db.base import Model, UtcDateTime, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.groups.tables import Membership
@@ -18,8 +18,8 @@ class VoterHistory(Model, table=True):
     __tablename__ = "voter_history"
 
     id: int = Field(default=None, primary_key=True)
-    membership_id: int = personal_column(
-        Text("recent changes to your membership"), foreign_key="membership.id", index=True
+    membership_id: MembershipId = personal_column(
+        Text("recent changes to your membership"), foreign_key="membership.id", index=True, sa_type=sa.Integer
     )
     changed_at: datetime = datetime_column()
     had_vote: bool
@@ -32,7 +32,7 @@ def has_vote_condition(membership: type[Membership]) -> sa.ColumnElement[bool]:
     return col(membership.can_vote) & ~col(membership.is_pending_approval) & (col(membership.role) != Role.OBSERVER)
 
 
-def save_voter_history_entry(session: Session, membership_id: int, now: datetime) -> None:
+def save_voter_history_entry(session: Session, membership_id: MembershipId, now: datetime) -> None:
     """Save the voting state of a membership that is about to change, and delete its expired history."""
     is_expired = col(VoterHistory.changed_at) < now - OFFICE_VOTE_ELIGIBILITY_LEAD_TIME
     session.exec(sa.delete(VoterHistory).where(col(VoterHistory.membership_id) == membership_id, is_expired))

@@ -8,6 +8,7 @@ from typing import NamedTuple
 import sqlalchemy as sa
 from sqlmodel import Field, col, func, select
 
+from bot.models.members import MembershipId
 from storage.db.base import Model, RetainedText, enum_column
 from storage.db.session import Session
 from storage.groups.tables import (
@@ -116,7 +117,7 @@ def replace_seat_limits(session: Session, group_id: int, limits: Iterable[SeatLi
         )
 
 
-def get_seat_holders(session: Session, group_id: int, now: datetime) -> dict[int, SeatHolder]:
+def get_seat_holders(session: Session, group_id: int, now: datetime) -> dict[MembershipId, SeatHolder]:
     """Return the voting members whose term has not ended at `now`, by membership id."""
     query = (
         select(Membership.id, Membership.stakeholder_id, Membership.region, Membership.affiliation)

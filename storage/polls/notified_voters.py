@@ -7,6 +7,7 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.models.delivery_log import NotificationKind
+from bot.models.members import MembershipId
 from storage.account.delivery_log import Notification
 from storage.db.base import get_table
 from storage.db.session import Session
@@ -34,7 +35,7 @@ def record_bounced(session: Session, entries: Iterable[Notification]) -> None:
     _update_entries(session, _UNMARK, entries)
 
 
-def reset_for_membership(session: Session, group_id: int, membership_id: int) -> None:
+def reset_for_membership(session: Session, group_id: int, membership_id: MembershipId) -> None:
     """Mark a voter as not notified of any unfinished poll, because the notices went to somebody else."""
     unfinished = select(Poll.id).where(Poll.group_id == group_id, col(Poll.ended_at).is_(None))
     is_unfinished = col(RollEntry.poll_id).in_(unfinished)
@@ -42,7 +43,9 @@ def reset_for_membership(session: Session, group_id: int, membership_id: int) ->
     session.send(entries.values(notified_at=None))
 
 
-def list_times_in_open_secret_polls(session: Session, group_id: int, membership_id: int) -> list[datetime | None]:
+def list_times_in_open_secret_polls(
+    session: Session, group_id: int, membership_id: MembershipId
+) -> list[datetime | None]:
     """List when a voter was notified, or None if they were not, for each of their unfinished secret polls."""
     query = (
         select(RollEntry.notified_at)

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 import sqlalchemy as sa
 from sqlmodel import col, select
 
+from bot.models.members import MembershipId
 from storage.members import memberships, role_mappings, sync_state
 from storage.members.role_mappings import RoleMapping
 from storage.polls.ballots import Ballot, SecretVoter
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
     from storage.db.session import Session
 
 
-def list_selectable_role_mappings(session: Session, group_id: int, membership_id: int) -> list[RoleMapping]:
+def list_selectable_role_mappings(session: Session, group_id: int, membership_id: MembershipId) -> list[RoleMapping]:
     """List the mappings of a member's other platform roles whose stakeholder group they could represent.
 
     The list is empty unless their membership depends on a platform role, and once they have a vote in a

@@ -14,6 +14,7 @@ from sqlmodel import col, func, select
 from sqlmodel.sql.expression import Select
 
 from bot.frozen import frozen
+from bot.models.members import MembershipId
 from storage.db.session import Session
 from storage.groups.tables import Membership, in_person_groups_condition
 from storage.polls.ballots import (
@@ -39,7 +40,7 @@ from storage.polls.voter_rolls import (
 class Voter:
     """Somebody who can vote in a poll, with the values that their `Ballot` had when it was read."""
 
-    membership_id: int
+    membership_id: MembershipId
     participant_number: int
     represented_participant_number: int | None
     """The participant whose alternate they are."""

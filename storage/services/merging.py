@@ -14,7 +14,7 @@ from sqlmodel import col, select
 from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.models.delivery_log import DeliveryState
-from bot.models.members import GroupStatus
+from bot.models.members import GroupStatus, MembershipId
 from storage.account import linking
 from storage.account.change_notices import ChangeNotice
 from storage.account.delivery_log import DeliveryLogEntry
@@ -50,7 +50,7 @@ class DuplicateMembership:
 
     group_name: str
     group_status: GroupStatus
-    membership_id: int
+    membership_id: MembershipId
 
 
 def lock_people(session: Session, first_id: int, second_id: int | None = None) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sqlalchemy as sa
 from sqlmodel import col
 
-from bot.models.members import Role
+from bot.models.members import MembershipId, Role
 from storage.db.base import get_table
 from storage.groups.tables import Membership, Person
 from storage.integrations import recipients
@@ -19,7 +19,7 @@ from storage.session import UnitOfWork
 from tests.support.harness import START, World
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 
-BEN = 2
+BEN = MembershipId(2)
 """The id of the second person and of their membership, and their participant number."""
 
 

@@ -12,7 +12,7 @@ from bot.framework.undo import UNDO_PERIOD, UNDO_PERIOD_PASSED
 from bot.i18n import Code, StakeholderName, Text, join_and, verbatim_text
 from bot.i18n.input_words import extend_input_languages, get_folded_translations, to_english_keywords
 from bot.models.interactions import Suggestion, SystemActor
-from bot.models.members import SELECTABLE_STAKEHOLDER_NAMES, GroupProfile
+from bot.models.members import SELECTABLE_STAKEHOLDER_NAMES, GroupProfile, MembershipId
 from bot.ports import WebServices
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
 from commands.context import Context
@@ -187,7 +187,9 @@ def get_removed_member(ctx: Context, text: str, *, is_key: bool) -> Member:
     Raises:
         CommandError: There is no such member, or the time to undo the removal has passed.
     """
-    if ctx.request.actor is SystemActor.SCHEDULER and (member := memberships.find_member(ctx.tx, int(text))):
+    if ctx.request.actor is SystemActor.SCHEDULER and (
+        member := memberships.find_member(ctx.tx, MembershipId(int(text)))
+    ):
         return member
     recently_removed = memberships.list_removed_since(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD)
     account = ctx.request.platform_info.mentions.get(text)

@@ -38,8 +38,8 @@ def get_poll_by_any_id(ctx: Context, raw: str, *, is_key: bool) -> Poll:
     return poll
 
 
-def get_interest_statement_author(ctx: Context, raw: str, *, is_key: bool) -> tuple[int, Member]:
-    """Return the group id and the membership for a job subject of the form "group id/participant".
+def get_interest_statement_author(ctx: Context, raw: str, *, is_key: bool) -> Member:
+    """Return the member for a job subject of the form "group id/participant".
 
     Raises:
         CommandError: The member has left, or the group is closed.
@@ -48,7 +48,7 @@ def get_interest_statement_author(ctx: Context, raw: str, *, is_key: bool) -> tu
     membership = memberships.find_by_number(ctx.tx, group_id, number)
     if membership is None or people.get_group(ctx.tx, group_id).status is GroupStatus.CLOSED:
         raise not_found_error(Text("That person was not found."))
-    return group_id, membership
+    return membership
 
 
 def list_own_proposals(ctx: Context, question: DisclosureQuestion) -> list[Poll]:

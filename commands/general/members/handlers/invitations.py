@@ -23,7 +23,7 @@ from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Form, Reply
 from bot.models.invitations import MIN_ACCEPTANCES_FOR_TRUST
-from bot.models.members import GroupProfile, GroupStatus, InvitationStatus
+from bot.models.members import GroupProfile, GroupStatus, InvitationStatus, MembershipId
 from bot.models.notifications import DAY, NotificationFrequency
 from bot.ports import EmailQuota
 from commands.context import Context
@@ -277,7 +277,7 @@ def send_invitation_batch(ctx: Context, group: GroupProfile) -> tuple[int, bool]
     return len(unsent[allowance:]), allowance < wanted
 
 
-def enqueue_invitation(tx: UnitOfWork, membership_id: int, now: datetime) -> None:
+def enqueue_invitation(tx: UnitOfWork, membership_id: MembershipId, now: datetime) -> None:
     """Have the planner send an invitation: at once, unless the address has already had an email today."""
     row = memberships.get_membership_row(tx, membership_id)
     row.invitation_status = InvitationStatus.QUEUED

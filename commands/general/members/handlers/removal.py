@@ -21,7 +21,7 @@ from bot.framework.undo import UNDO_PERIOD, make_undo_buttons
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.interactions import Form, FormField, PlatformUserGroup, Reply, Suggestion
-from bot.models.members import JoinMethod, Role
+from bot.models.members import JoinMethod, MembershipId, Role
 from bot.ports import Draft
 from commands.context import Context
 from commands.delivery import forecast
@@ -134,7 +134,7 @@ def _reload_members(ctx: Context, members: Sequence[Member]) -> list[Member]:
     return _find_members(ctx, [member.id for member in members])
 
 
-def _find_members(ctx: Context, membership_ids: Sequence[int]) -> list[Member]:
+def _find_members(ctx: Context, membership_ids: Sequence[MembershipId]) -> list[Member]:
     found = (memberships.find_member(ctx.tx, membership_id) for membership_id in membership_ids)
     return [member for member in found if member is not None]
 
@@ -172,7 +172,7 @@ def _end_memberships(ctx: Context, command: RemoveMembers, members: Sequence[Mem
 class Removal:
     """The memberships that one command ended, which Undo restores."""
 
-    membership_ids: list[int]
+    membership_ids: list[MembershipId]
 
 
 def _finish_removal(
@@ -215,7 +215,7 @@ async def _remove_role_mapping(
 ) -> batches.LastStep:
     """Remove a role mapping. If many members depend on it, they are removed in batches first."""
 
-    def list_affected_ids(ctx: Context) -> list[int]:
+    def list_affected_ids(ctx: Context) -> list[MembershipId]:
         dependents = memberships.list_dependent_on_platform_role(ctx.tx, ctx.group.id, role.platform_role_id)
         holders = memberships.list_with_platform_role(ctx.tx, ctx.group.id, role.platform_role_id)
         officers = [member for member in holders if member.mapped_role is mapped_role]
@@ -264,13 +264,15 @@ def reinstate_members(ctx: Context, command: ReinstateMembers) -> Reply:
     return _reinstate(ctx, [member.id for member in command.who])
 
 
-def _reinstate(ctx: Context, membership_ids: Sequence[int]) -> Reply:
+def _reinstate(ctx: Context, membership_ids: Sequence[MembershipId]) -> Reply:
     if len(membership_ids) > BATCH_SIZE:
         raise StepsRequired(partial(_reinstate_in_batches, membership_ids))
     return views.render_reinstated(_restore_memberships(ctx, membership_ids))
 
 
-async def _reinstate_in_batches(membership_ids: Sequence[int], steps: StepRunner[UnitOfWork]) -> batches.LastStep:
+async def _reinstate_in_batches(
+    membership_ids: Sequence[MembershipId], steps: StepRunner[UnitOfWork]
+) -> batches.LastStep:
     await steps.read(lambda ctx: _require_can_return(ctx, _find_members(ctx, membership_ids)))
     return await batches.save_in_batches(
         steps,
@@ -287,7 +289,7 @@ def _require_can_return(ctx: Context, members: Sequence[Member]) -> None:
     changes.require_seats_to_return_to(ctx, members)
 
 
-def _restore_memberships(ctx: Context, membership_ids: Sequence[int]) -> list[str]:
+def _restore_memberships(ctx: Context, membership_ids: Sequence[MembershipId]) -> list[str]:
     """Restore ended memberships, and return the members' names."""
     members = _find_members(ctx, membership_ids)
     _require_can_return(ctx, members)

@@ -19,7 +19,7 @@ from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import StakeholderName, Text
 from bot.models.interactions import Form, PlatformUserGroup, Reply
-from bot.models.members import JoinMethod, Role
+from bot.models.members import JoinMethod, MembershipId, Role
 from bot.rendering.role_labels import format_role
 from commands.context import Context
 from commands.delivery import forecast
@@ -197,7 +197,7 @@ def _appoint_as_administrator(ctx: Context, member: Member, office: Office) -> R
 class Departure:
     """The membership that the caller left, which Undo restores."""
 
-    membership_id: int
+    membership_id: MembershipId
 
 
 def undo_leaving(ctx: Context, saved: Departure) -> Reply:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bot.errors import not_found_error
 from bot.i18n import Text
+from bot.models.members import MembershipId
 from commands.context import Context
 from storage.members import memberships, role_mappings
 from storage.members.memberships import Member
@@ -16,7 +17,7 @@ def get_deactivated_member(ctx: Context, text: str, *, is_key: bool) -> Member:
     Raises:
         CommandError: The member is active again, or the membership has ended.
     """
-    member = memberships.find_member(ctx.tx, int(text)) if text.isdecimal() else None
+    member = memberships.find_member(ctx.tx, MembershipId(int(text))) if text.isdecimal() else None
     if member is None or member.deactivated_at is None or member.ended_at is not None:
         raise not_found_error(Text("This member is not marked as inactive."))
     return member

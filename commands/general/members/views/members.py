@@ -37,7 +37,7 @@ from bot.i18n import (
 )
 from bot.models.disclosures import DisclosureQuestion
 from bot.models.interactions import Reply
-from bot.models.members import GroupProfile, Role
+from bot.models.members import GroupProfile, MembershipId, Role
 from bot.rendering.disclosure_labels import QUESTION_LABELS, format_answer, render_contacts
 from bot.rendering.phrases import join_lines, join_with_overflow_count, with_group_name
 from bot.rendering.role_labels import (
@@ -440,7 +440,7 @@ def format_names(names: Sequence[TextArg]) -> LazyText:
 def render_member_list(
     group: GroupProfile,
     members: Sequence[Member],
-    absences: Mapping[int, datetime],
+    absences: Mapping[MembershipId, datetime],
     member_count: int,
     page_buttons: Sequence[Button],
     *,

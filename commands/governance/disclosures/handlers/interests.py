@@ -27,6 +27,8 @@ from storage import audit, disclosures
 from storage.account import delivery_log
 from storage.audit_kinds import PolicyAudit
 from storage.charters import policies
+from storage.members import memberships
+from storage.members.memberships import Member
 from storage.polls import alternates
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
@@ -89,7 +91,7 @@ def _save_statement(ctx: Context, text: str, poll: Poll | None) -> Reply:
     save_answer(ctx, _INTEREST, poll, Answer(text=text), previous)
     saved = Paragraph(Text("{saved} “{text}”", saved=Bold(Text("Saved:")), text=text))
     if poll is None:
-        schedule_yearly_request(ctx, ctx.group.id, membership.participant_number)
+        schedule_yearly_request(ctx, _get_caller(ctx))
         return Reply((saved, Paragraph(Text("Members can read your statement on your profile."))))
     if not membership.can_facilitate and poll.proposer_number != membership.participant_number:
         return Reply((saved, Paragraph(Text("Members can read your statement in {poll}.", poll=Code(poll.short_id)))))
@@ -121,7 +123,7 @@ def _confirm_statement(ctx: Context) -> Reply:
         row.requested_at = None
         subject = audit.AuditSubject(group_id, f"#{number}")
         audit.log_event(ctx, PolicyAudit.STATEMENT_CONFIRMED, subject, {"participant": number})
-        schedule_yearly_request(ctx, group_id, number)
+        schedule_yearly_request(ctx, _get_caller(ctx))
     return Reply.from_text(Text("You have confirmed your statement of interest: “{statement}”", statement=row.text))
 
 
@@ -135,3 +137,9 @@ def request_newcomer_statements(ctx: Context, event: MembersChanged) -> None:
     newcomers = sorted({*event.participant_numbers} - {row.author_number for row in rows if row.is_answered})
     disclosures.request_statements(tx, group.id, newcomers, ctx.now)
     delivery_log.schedule_participant_notification_planning(tx, group.id, newcomers, ctx.now)
+
+
+def _get_caller(ctx: Context) -> Member:
+    member = memberships.find_member(ctx.tx, ctx.membership.id)
+    assert member is not None, "a membership is never deleted"
+    return member

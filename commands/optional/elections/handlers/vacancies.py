@@ -27,7 +27,6 @@ from commands.polls.api import opening
 from storage import audit
 from storage.account import delivery_log
 from storage.audit_kinds import ElectionAudit
-from storage.engine import outbox
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.offices import elections
@@ -100,12 +99,7 @@ def update_seat_offers(ctx: Context, election: Election) -> None:
             audit.log_event(
                 ctx, ElectionAudit.VACANCY_OFFERED, poll, {"participant": candidate.participant_number}, actor=None
             )
-            outbox.schedule_job(
-                tx,
-                EXPIRE_SEAT_OFFERS_JOB.kind,
-                str(election.group_id),
-                ctx.now + SEAT_OFFER_ACCEPTANCE_PERIOD,
-            )
+            EXPIRE_SEAT_OFFERS_JOB.schedule(tx, tx.get_group(election.group_id), ctx.now + SEAT_OFFER_ACCEPTANCE_PERIOD)
             delivery_log.schedule_participant_notification_planning(
                 tx, election.group_id, [candidate.participant_number], ctx.now
             )
