@@ -1,18 +1,21 @@
-"""Vote latency during an attack by one stranger or member: `python -m benchmarks.abuse [ATTACK…]`.
+"""Vote latency during an attack by one stranger or member: `python -m benchmarks.abuse [--direct] [ATTACK…]`.
 
-Convenor runs in a subprocess, configured as if behind a proxy. Members vote in Slack, twenty times a
-second, while another process sends an attack from benchmarks/attacks.py. Everything uses loopback and
-stops by itself.
+Convenor runs in a subprocess, behind Caddy with deploy/Caddyfile unless `--direct` is given. Members vote in Slack,
+twenty times a second, while another process sends an attack from benchmarks/attacks.py. Everything uses loopback
+and stops by itself.
 """
 
 from __future__ import annotations
 
 import asyncio
 import json
+import os
+import re
 import sys
 import time
 from collections.abc import AsyncIterator, Mapping
-from contextlib import asynccontextmanager, suppress
+from contextlib import asynccontextmanager, nullcontext, suppress
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from itertools import count
 from pathlib import Path
@@ -21,7 +24,8 @@ from urllib.parse import urlencode
 
 from aiohttp import ClientError, ClientSession, web
 
-from adapters.common.links.signing import LinkClaims, LinkSigner, TokenPurpose
+from adapters.common.links.claims import SessionClaims
+from adapters.common.links.signing import LinkSigner
 from adapters.console.gateway import RecordingGateway
 from adapters.console.simulation import advance_clock
 from adapters.email.inbound.imap import open_mailbox
@@ -39,7 +43,7 @@ from storage.polls import polls
 from storage.services.database_vault import DatabaseVault
 from storage.session import UnitOfWork
 from tests.adapters.slack.users import make_signature_headers
-from tests.support.processes.program import get_free_port, make_environment, start_program
+from tests.support.processes.program import ROOT, get_free_port, make_environment, start_program
 
 MEMBERS, POLLS, ACTIONS, MAILS = 300, 60, 100, 300
 VOTES_PER_SECOND, SECONDS = 20, 6.0
@@ -65,16 +69,17 @@ class VoteTiming:
 
 @frozen
 class AttackResult:
-    """The vote timings during an attack, and the number of responses to the attacker by status."""
+    """The vote timings during an attack, the attacker's responses by status, and the server's peak memory so far."""
 
     votes: list[VoteTiming]
     status_counts: Mapping[str, int]
+    peak_megabytes: int
 
     def __str__(self) -> str:
         wall, cpu = [vote.wall_seconds for vote in self.votes], [vote.cpu_seconds for vote in self.votes]
         numbers = median(wall), max(wall), median(cpu), max(cpu)
         times = " ".join(f"{value * 1000:8.0f}" for value in numbers)
-        return f"{times}  {json.dumps(self.status_counts)}"
+        return f"{times} {self.peak_megabytes:8}  {json.dumps(self.status_counts)}"
 
 
 # Test data
@@ -149,6 +154,11 @@ class ServerProcess:
         """The CPU time that the process has used in all threads."""
         return get_cpu_seconds(self.pid)
 
+    @property
+    def peak_megabytes(self) -> int:
+        """The most memory that the process has had resident."""
+        return int(re.findall(r"VmHWM:\s*(\d+)", Path(f"/proc/{self.pid}/status").read_text("ascii"))[0]) // 1024
+
 
 @asynccontextmanager
 async def run_server(directory: Path) -> AsyncIterator[ServerProcess]:
@@ -190,6 +200,29 @@ async def run_server(directory: Path) -> AsyncIterator[ServerProcess]:
                 child.terminate()
                 await child.wait()
             await runner.cleanup()
+
+
+@asynccontextmanager
+async def run_caddy(directory: Path, server: ServerProcess) -> AsyncIterator[ServerProcess]:
+    """Run Caddy with the shipped configuration, without TLS, and yield the server with Caddy's port."""
+    port = get_free_port()
+    shipped = (ROOT / "deploy" / "Caddyfile").read_text("utf-8")
+    (directory / "Caddyfile").write_text(shipped.replace("\n{\n", "\n{\nadmin off\ndefault_bind 127.0.0.1\n"))
+    env = {
+        "PATH": os.environ["PATH"],
+        "HOME": str(directory),
+        "CONVENOR_WEB_URL": f"http://127.0.0.1:{port}",
+        "UPSTREAMS": f"127.0.0.1:{server.port}",
+    }
+    await _wait_for_port(server.port)
+    caddy = await asyncio.create_subprocess_exec(
+        "caddy", "run", cwd=directory, env=env, stderr=asyncio.subprocess.DEVNULL
+    )
+    try:
+        yield replace(server, port=port)
+    finally:
+        caddy.kill()
+        await caddy.wait()
 
 
 async def _wait_for_port(port: int) -> None:
@@ -281,14 +314,20 @@ class Voters:
         return await asyncio.gather(*votes)
 
 
-async def measure_attacks(directory: Path, names: list[str]) -> AsyncIterator[tuple[str, AttackResult]]:
+async def measure_attacks(
+    directory: Path, names: list[str], *, is_direct: bool
+) -> AsyncIterator[tuple[str, AttackResult]]:
     """Yield the vote timings without an attack, then during each named attack."""
-    session = LinkSigner(_KEY, "", SystemClock()).sign(TokenPurpose.SESSION, LinkClaims(_MEMBER.user))
-    async with run_server(directory) as program, ClientSession() as http:
+    session = LinkSigner(_KEY, "", SystemClock()).sign(SessionClaims(_MEMBER.user))
+    async with (
+        run_server(directory) as server,
+        nullcontext(server) if is_direct else run_caddy(directory, server) as program,
+        ClientSession() as http,
+    ):
         voters = Voters(program, http)
         await voters.wait_until_ready()
         await voters.vote_for(MEMBERS / VOTES_PER_SECOND)  # Warm-up: every member votes once.
-        yield "nobody", AttackResult(await voters.vote_for(SECONDS), {})
+        yield "nobody", AttackResult(await voters.vote_for(SECONDS), {}, program.peak_megabytes)
         for name in names:
             args = (
                 str(SECONDS + 1),
@@ -311,7 +350,7 @@ async def measure_attacks(directory: Path, names: list[str]) -> AsyncIterator[tu
             assert await attacker.stdout.readline() == b"ready\n"
             await asyncio.sleep(0.5)
             votes = await voters.vote_for(SECONDS)
-            yield name, AttackResult(votes, json.loads(await attacker.stdout.readline()))
+            yield name, AttackResult(votes, json.loads(await attacker.stdout.readline()), program.peak_megabytes)
             await attacker.wait()
             await voters.wait_until_idle()
             await asyncio.to_thread(_empty_mailbox, program.imap_port)
@@ -323,16 +362,17 @@ def _empty_mailbox(port: int) -> None:
         mailbox.delete(mailbox.uids())
 
 
-async def _measure_attacks(names: list[str]) -> None:
+async def _measure_attacks(names: list[str], *, is_direct: bool) -> None:
     with temporary_folder() as directory:
         await prepare_database(directory)
-        print("ms for a vote:     median  slowest  ...and of the processor", flush=True)
-        async for name, votes in measure_attacks(directory, names):
+        print("ms for a vote:     median  slowest  CPU med  CPU max  peak MB", flush=True)
+        async for name, votes in measure_attacks(directory, names, is_direct=is_direct):
             print(f"{name:16} {votes}", flush=True)
 
 
-def main(names: list[str]) -> None:
-    asyncio.run(_measure_attacks(names or list(ATTACKS)))
+def main(arguments: list[str]) -> None:
+    names = [name for name in arguments if name != "--direct"]
+    asyncio.run(_measure_attacks(names or list(ATTACKS), is_direct="--direct" in arguments))
 
 
 if __name__ == "__main__":

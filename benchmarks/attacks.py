@@ -20,8 +20,6 @@ from urllib.parse import urlencode
 
 from bot.frozen import frozen
 
-ATTACKER_IP = "203.0.113.7"
-"""The client address that the proxy reports for every attack."""
 LIST_ADDRESS, POST_ID = "dnswg@example.org", "a-post-in-the-archive"
 """The group's mailing list, and the message id of a poll posted there."""
 EMAILS_PER_SECOND = 20
@@ -63,8 +61,8 @@ class Attack:
 
 
 def make_request(method: str, path: str, body: bytes = b"", headers: Mapping[str, str | bytes] | None = None) -> bytes:
-    """Build a raw HTTP request as the proxy would forward it."""
-    default_headers = {"Host": "127.0.0.1", "X-Forwarded-For": ATTACKER_IP}
+    """Build a raw HTTP request."""
+    default_headers = {"Host": "127.0.0.1"}
     if body:
         default_headers |= {"Content-Type": _FORM, "Content-Length": str(len(body))}
     parts = [f"{method} {path} HTTP/1.1".encode()]
@@ -326,13 +324,15 @@ async def _read_response(reader: asyncio.StreamReader) -> bytes:
 
 async def _run_attack(attack: Attack, requests: Iterator[bytes], port: int, seconds: float) -> Mapping[str, int]:
     """Run an HTTP attack, and return the number of responses by status."""
+    # Each attack has its own loopback address, so that it starts with an unused allowance.
+    attack_ip = f"127.1.{[*ATTACKS.values()].index(attack)}.1"
     deadline, statuses = time.monotonic() + seconds, dict[str, int]()
 
     async def run_connection() -> None:
         while time.monotonic() < deadline:
             with suppress(OSError, EOFError, asyncio.LimitOverrunError, TimeoutError):
                 async with asyncio.timeout(max(deadline - time.monotonic(), 0.01)):
-                    reader, writer = await asyncio.open_connection("127.0.0.1", port)
+                    reader, writer = await asyncio.open_connection("127.0.0.1", port, local_addr=(attack_ip, 0))
                     try:
                         while not reader.at_eof():
                             await _send_slowly(writer, next(requests), attack.pause_seconds)

@@ -10,12 +10,11 @@ from tempfile import TemporaryDirectory
 
 from aiohttp import ClientSession, web
 
-from adapters.web.http.server import HttpServer
-from adapters.web.routes.public import PublicPages
+from adapters.web.services.pages import PublicPages
 from benchmarks.measure import ROUNDS, Measurement, compare_rates
-from bot.app.http import create_http_app
 from tests.support.harness import World
 from tests.support.scenarios.public_group import populate_public_group
+from tests.support.web.site import make_page_server
 
 PAGE = "/harmattan/D-1"
 READS, READERS = 200, 32
@@ -39,8 +38,8 @@ async def _measure_pages() -> Rates:
             PublicPages(world.app.engine, ""),
             PublicPages(world.app.engine, "", cache_seconds=0),
         )
-        server = HttpServer(create_http_app([cached.router]))
-        uncached_server = HttpServer(create_http_app([uncached.router]))
+        server = make_page_server(cached)
+        uncached_server = make_page_server(uncached)
         server.start()
         uncached_server.start()
         baseline, port = await _start_baseline_server(await _fetch_pages(server.port, [PAGE, "/harmattan/P-2"]))

@@ -16,7 +16,7 @@ from difflib import get_close_matches
 from email.headerregistry import Address
 from email.utils import unquote
 from functools import partial
-from ipaddress import ip_address, ip_network
+from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
 from pathlib import Path
 from typing import Annotated, Any
 from urllib.parse import urlsplit
@@ -240,9 +240,9 @@ def _parse_sender(value: object) -> str:
     return str(Address(unquote(name.strip()), user, domain))
 
 
-def _parse_proxy(value: object) -> str:
+def _parse_proxy(value: object) -> IPv4Network | IPv6Network:
     try:
-        return str(ip_network(_parse_line(value), strict=False)).removesuffix("/32").removesuffix("/128")
+        return ip_network(_parse_line(value), strict=False)
     except ValueError:
         raise ValueError("must be one IP address, such as 10.0.0.5, or one network, such as 172.16.0.0/12") from None
 
@@ -351,7 +351,7 @@ class Settings(BaseSettings):
     """
     alert_url: SecretStr | None = Field(None, validation_alias="CONVENOR_ALERT_URL")
     secret_key: SecretStr | None = Field(None, validation_alias="CONVENOR_SECRET_KEY")
-    trusted_proxy: str | None = Field(None, validation_alias="CONVENOR_TRUSTED_PROXY")
+    trusted_proxy: IPv4Network | IPv6Network | None = Field(None, validation_alias="CONVENOR_TRUSTED_PROXY")
     """The proxy whose `X-Forwarded-For` is trusted. It may be a network, because containers change address."""
     metrics_token: SecretStr | None = Field(None, validation_alias="CONVENOR_METRICS_TOKEN")
     log_level: str | None = Field(None, validation_alias="CONVENOR_LOG_LEVEL")

@@ -27,7 +27,7 @@ from adapters.console.gateway import RecordedMessage as ChannelPost
 from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
 from adapters.email.gateway import OutgoingEmail, render_email
-from adapters.web.routes.public import PublicPages
+from adapters.web.services.pages import PublicPages
 from bot.i18n import Text, catalog
 from bot.models.interactions import Form, MessageContent, Response, UserLocale
 from bot.rendering.formatter import PlainMarkup, extract_placeholders

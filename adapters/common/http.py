@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
+from ipaddress import IPv6Address, ip_address, ip_network
+
 from starlette.requests import Request
 
 
-async def read_body(request: Request) -> None:
-    """Read the request's body for `get_body`. Use this as a dependency."""
-    request.state.body = await request.body()
-
-
 def get_body(request: Request) -> bytes:
-    """Return the body that `read_body` has read."""
+    """Return the body that `RequestLimitMiddleware` has read."""
     body: bytes = request.state.body
     return body
 
@@ -28,13 +25,23 @@ def get_query(request: Request) -> dict[str, str]:
 
 def get_client_ip(request: Request) -> str:
     """Return the client's IP address, also behind the trusted proxy, or "" if it is unknown."""
-    return request.client.host if request.client else ""
+    try:
+        address = ip_address(request.client.host.partition("%")[0] if request.client else "")
+    except ValueError:  # Some proxies send "unknown".
+        return ""
+    mapped = address.ipv4_mapped if isinstance(address, IPv6Address) else None
+    return str(mapped or address)
 
 
-def release_queue_slot(request: Request) -> None:
-    """Let the next request from the same client start before this one is answered.
+def get_client_network(address: str) -> str:
+    """Return the address's /24 (IPv4) or /48 (IPv6) network, or "" if the address is unknown."""
+    if not address:
+        return ""
+    prefix_length = 24 if ip_address(address).version == 4 else 48
+    return str(ip_network(f"{address}/{prefix_length}", strict=False))
 
-    A client's requests are otherwise handled one at a time. Call this only once the sender is authenticated,
-    because the request no longer counts towards the client's share of the time.
-    """
-    request.state.queue_slot.release()
+
+def get_address_key(request: Request) -> str:
+    """Return the key under which anonymous requests share a limit: the IPv4 address, or the IPv6 network."""
+    address = get_client_ip(request)
+    return get_client_network(address) if ":" in address else address

@@ -57,7 +57,7 @@ class JoinRequestTracker:
 
     def record_request(self, account: str, network: str) -> None:
         """Record that an account asked to join from a network, unless the network is unknown."""
-        if network:  # Clients behind an unconfigured proxy cannot be told apart.
+        if network:
             self._requests[account] = network, self._clock.now()
             _evict_oldest(self._requests)
 
@@ -96,7 +96,7 @@ class EmailThrottle:
         An unknown (empty) network is never delayed.
         """
         now = self._clock.now()
-        if not network:  # Clients behind an unconfigured proxy cannot be told apart.
+        if not network:
             return timedelta(0)
         times = self._send_times.pop(network, deque(maxlen=_THROTTLE_STEPS[0][0]))
         self._send_times[network] = times

@@ -14,7 +14,6 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 from fastapi import APIRouter, Request, Response
 from fastapi.responses import JSONResponse
 
-from adapters.common.http import release_queue_slot
 from adapters.discord import internals
 from bot.ports import CheckResult, Clock
 
@@ -55,7 +54,6 @@ class InteractionsEndpoint:
         if problem := self._check_signature(request, body):
             log.warning(problem, extra={"action": "bad_signature"})
             return Response(status_code=401)
-        release_queue_slot(request)
         try:
             payload = json.loads(body)
             interaction_type = int(payload["type"])

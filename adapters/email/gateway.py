@@ -20,10 +20,11 @@ import css_inline
 
 from adapters.common.command_paths import CHOICE_PARAM
 from adapters.common.html.markup import EmailSubjectMarkup
+from adapters.common.links.claims import LinkClaims
 from adapters.common.links.public_url import is_loopback_url
 from adapters.common.links.scope import make_link_scope_hashes
 from adapters.common.links.short import DECLINE_INVITATION_SUFFIX, add_short_link
-from adapters.common.links.signing import TOKEN_LIFETIMES, LinkClaims, LinkSigner, TokenPurpose
+from adapters.common.links.signing import LinkSigner
 from adapters.common.templating import create_environment, use_locale
 from adapters.email.items import EmailItem, EmailItemBuilder, find_show_button
 from adapters.email.mailing_lists import MailingListPostBuilder
@@ -337,7 +338,7 @@ class EmailGateway(Generic[T]):
         return email, await self._record_sent_email(services, account, content, polls, unsubscribe)
 
     async def _make_short_url(self, services: PlatformServices[T], *link_claims: LinkClaims) -> str:
-        tokens = (self._links.sign(TokenPurpose.LINK, claims) for claims in link_claims)
+        tokens = (self._links.sign(claims) for claims in link_claims)
         return f"{self._links.url}/in/{await add_short_link(services.vault, link_claims[0].account, *tokens)}"
 
     async def _record_sent_email(
@@ -373,7 +374,7 @@ class EmailGateway(Generic[T]):
 
     def _get_reply_deadline(self, content: MessageContent) -> datetime:
         now = self._clock.now()
-        return now + TOKEN_LIFETIMES[TokenPurpose.LINK] + timedelta(days=_count_extra_days(content, now))
+        return now + LinkClaims.lifetime + timedelta(days=_count_extra_days(content, now))
 
     async def _find_reply_to(self, services: PlatformServices[T], group_ids: Sequence[int]) -> tuple[str, str] | None:
         """Return the name and address of the first group's facilitator or coordinator, if one is known."""
@@ -608,7 +609,7 @@ def render_email(email: OutgoingEmail, title: str, sender_name: str = "Convenor"
 def _count_extra_days(content: MessageContent, now: datetime) -> int:
     """Count the days by which a link must be extended to outlast the message's latest date."""
     latest = max(_iter_dates(content.notification_text), default=now) if content.notification_text else now
-    return max((latest + LINK_VALIDITY_AFTER_DEADLINE - now - TOKEN_LIFETIMES[TokenPurpose.LINK]).days + 1, 0)
+    return max((latest + LINK_VALIDITY_AFTER_DEADLINE - now - LinkClaims.lifetime).days + 1, 0)
 
 
 def _iter_dates(text: LazyText) -> Iterator[datetime]:

@@ -9,7 +9,8 @@ from html import unescape
 from typing import Final, NamedTuple
 
 from adapters.common.html.markup import EmailMarkup, render_inline
-from adapters.common.links.signing import LinkClaims, LinkSigner
+from adapters.common.links.claims import LinkClaims
+from adapters.common.links.signing import LinkSigner
 from adapters.email.items import EmailItem
 from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, ListItem, Paragraph

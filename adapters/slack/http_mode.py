@@ -17,7 +17,6 @@ from slack_bolt.adapter.fastapi.async_handler import AsyncSlackRequestHandler
 from slack_bolt.async_app import AsyncApp
 from slack_sdk import signature
 
-from adapters.common.http import release_queue_slot
 from bot.ports import Clock
 
 log = logging.getLogger(__name__)
@@ -66,7 +65,6 @@ class HttpModeHandler:
             return Response(status_code=405)
         if not self._has_valid_signature(body, request.headers):
             return _reject(401, "not signed")
-        release_queue_slot(request)
         if not _is_slack_payload(body, request.headers.get("content-type", "")):
             return _reject(400, "malformed")
         try:

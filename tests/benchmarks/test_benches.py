@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import shutil
 from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
@@ -11,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from benchmarks import __main__ as bench
-from benchmarks import abuse, faults, vote
+from benchmarks import abuse, faults, venue, vote
 from benchmarks.measure import Measurement
 from tests.support.processes.program import ROOT
 from tests.support.table_cases import mark_cases
@@ -40,6 +41,7 @@ SMALL_SIZES: dict[str, dict[str, object]] = {
     "benchmarks.scaling": {"GROUPS": 2, "ROUNDS": 1, "SECONDS": 0.1, "WARM_SECONDS": 0.1},
     "benchmarks.web": {"ROUNDS": 1, "READS": 2, "READERS": 2},
     "benchmarks.abuse": {"MEMBERS": 3, "POLLS": 2, "ACTIONS": 2, "MAILS": 2, "SECONDS": 0.1},
+    "benchmarks.venue": {"MEMBERS": 2, "CARD_INTERVAL_SECONDS": 0.1},
     "benchmarks.faults": {"LEAPS": 2},
 }
 linux_only = pytest.mark.skipif(
@@ -99,9 +101,16 @@ def test_vote_bench_prints_a_row_per_step(capsys: pytest.CaptureFixture[str]) ->
 
 @pytest.mark.fuzz
 @linux_only
+@pytest.mark.skipif(shutil.which("caddy") is None, reason="there is no caddy (run .ci/install)")
 def test_abuse_bench_reports_votes_during_an_attack(capsys: pytest.CaptureFixture[str]) -> None:
     abuse.main(["silent"])
     assert re.search(r"^silent +\d+", capsys.readouterr().out, re.MULTILINE)
+
+
+@pytest.mark.fuzz
+def test_venue_bench_lets_every_member_vote(capsys: pytest.CaptureFixture[str]) -> None:
+    venue.main([])
+    assert capsys.readouterr().out.count("'voted': 2") == 2
 
 
 @pytest.mark.logs_errors("clock_jumped")

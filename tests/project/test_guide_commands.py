@@ -20,7 +20,7 @@ from pathlib import Path
 
 import pytest
 
-from adapters.web.routes.public import PublicPages
+from adapters.web.services.pages import PublicPages
 from bot.app.arguments import SUBCOMMAND_HELP
 from bot.app.bootstrap import App, build_app, make_web_and_email_platforms
 from bot.errors import ErrorCode

@@ -10,10 +10,11 @@ import shutil
 import ssl
 import sys
 from collections.abc import AsyncIterator
-from contextlib import AsyncExitStack, asynccontextmanager, suppress
+from contextlib import AsyncExitStack, asynccontextmanager, closing, suppress
 from dataclasses import dataclass
 from io import BytesIO
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import pytest
 from aiohttp import ClientError, ClientSession, TCPConnector
@@ -43,6 +44,7 @@ def configure_caddy(folder: Path, port: int, upstream: str) -> tuple[list[str], 
     """
     options = "admin off\nskip_install_trust\nauto_https disable_redirects\ndefault_bind 127.0.0.1\n"
     text = (DEPLOY / "Caddyfile").read_text("utf-8").replace("\n{\n", "\n{\n" + options)
+    text = text.replace("read_header 10s", "read_header 2s")
     (folder / "Caddyfile").write_text(text.replace("lb_try_duration 10s", "lb_try_duration 1s"))
     (folder / "env").write_text(f"CONVENOR_WEB_URL=https://localhost:{port}\nUPSTREAMS={upstream}\n")
     return ["run", "--envfile", "env"], folder / ".local/share/caddy/pki/authorities/local/root.crt"
@@ -56,6 +58,7 @@ def configure_nginx(folder: Path, port: int, upstream: str) -> tuple[list[str], 
         "listen 80": f"listen 127.0.0.1:{get_free_port()}",
         "listen 443": f"listen 127.0.0.1:{port}",
         "127.0.0.1:8321": upstream,
+        "client_header_timeout 10s": "client_header_timeout 2s",
         r"\S+/fullchain.pem": str(certificate),
         r"\S+/privkey.pem": str(key),
     }.items():
@@ -147,7 +150,7 @@ async def deployment(request: pytest.FixtureRequest, tmp_path: Path) -> AsyncIte
 async def test_server_works_behind_the_proxy(deployment: Deployment) -> None:
     """The checks share one test, because starting the servers takes most of its time."""
     await assert_visitors_are_not_taken_for_the_operator(deployment)
-    await assert_member_votes_with_secure_cookies(deployment)
+    await asyncio.gather(assert_member_votes_with_secure_cookies(deployment), assert_slow_headers_time_out(deployment))
     await assert_rate_limit_follows_the_client(deployment)
     await assert_signatures_are_verified(deployment)
     await assert_bodies_are_limited(deployment)
@@ -172,6 +175,14 @@ async def assert_member_votes_with_secure_cookies(deployment: Deployment) -> Non
         await ana.post("/language", {"language": "fr"})
         cookies = [*ana.http.cookie_jar, *kaja.http.cookie_jar]
         assert {(cookie["secure"], cookie["httponly"]) for cookie in cookies} == {(True, True)}
+
+
+async def assert_slow_headers_time_out(deployment: Deployment) -> None:
+    context = ssl.create_default_context(cafile=deployment.certificate)
+    reader, writer = await asyncio.open_connection("localhost", urlsplit(deployment.site.url).port, ssl=context)
+    writer.write(b"GET /healthz HTTP/1.1\r\nX-Slow: ")
+    with closing(writer), suppress(ConnectionError):
+        await asyncio.wait_for(reader.read(), 15)  # Any other timeout of the proxies is longer.
 
 
 async def assert_rate_limit_follows_the_client(deployment: Deployment) -> None:

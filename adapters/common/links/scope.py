@@ -13,7 +13,7 @@ from datetime import datetime, timedelta
 from hashlib import sha256
 from typing import Generic
 
-from adapters.common.links.signing import TOKEN_LIFETIMES, LinkClaims, TokenPurpose
+from adapters.common.links.claims import LinkClaims, OpenedLink, PageClaims, SessionClaims
 from bot.blocks import Block, Button, ListItem
 from bot.engine.dispatcher import DRAFT_BUTTON_PATHS
 from bot.engine.platform import PlatformServices
@@ -29,12 +29,12 @@ from bot.parse.parser import convert_menu_choice_to_click
 from bot.ports import EXPIRING_NAMESPACE_PREFIX, T
 
 
-def make_link_scope_hashes(buttons: Iterable[Button], signatures: Mapping[str, CommandSignature]) -> str:
+def make_link_scope_hashes(buttons: Iterable[Button], signatures: Mapping[str, CommandSignature]) -> tuple[str, ...]:
     """Return the `LinkClaims.scope_hashes` for the link in an email with these buttons."""
     hashes = (
         _hash_entities(signatures[button.path], dict(button.values)) for button in buttons if button.path in signatures
     )
-    return " ".join(sorted(set[str]().union(*hashes)))
+    return tuple(sorted(set[str]().union(*hashes)))
 
 
 def _hash_entities(signature: CommandSignature, arguments: Mapping[str, str]) -> set[str]:
@@ -67,31 +67,31 @@ class LinkScopeGuard(Generic[T]):
         self._vault = services.vault
         self._clock = services.clock
 
-    def make_page_claims(self, link: LinkClaims, link_id: str, issued_at: datetime) -> LinkClaims:
+    def make_page_claims(self, link: LinkClaims, token_hash: str, issued_at: datetime) -> PageClaims:
         """Return the claims of the page that a link opens.
 
         A link that confirms an email address has served its purpose after one use, so its scope includes
         only entities and never the command itself.
         """
         signature = self._engine.signatures.get(link.command_path)
-        scope = set(link.scope_hashes.split())
+        scope = set(link.scope_hashes)
         if signature is not None:
             scope |= (_hash_entities if link.unconfirmed_email else _hash_targets)(signature, link.command_arguments)
-        expires_at = (
-            issued_at
-            + TOKEN_LIFETIMES[TokenPurpose.LINK]
-            + timedelta(days=link.extra_lifetime_days)
-            + TOKEN_LIFETIMES[TokenPurpose.PAGE]
+        expires_at = issued_at + link.lifetime + timedelta(days=link.extra_lifetime_days) + PageClaims.lifetime
+        opened = OpenedLink(
+            token_hash, expires_at.date(), tuple(sorted(scope)), link.is_restricted_to_scope, link.is_verified_sign_in
         )
-        return replace(
-            link,
-            is_page_opened_by_link=True,
-            opened_link_hashes=link_id,
-            scope_hashes=" ".join(sorted(scope)),
-            expires_on=f"{expires_at:%Y%m%d}",
+        return PageClaims(
+            link.user_key,
+            link.group_slug,
+            link.token_id,
+            opened,
+            link.unconfirmed_email,
+            link.visitor_name,
+            link.group_creation,
         )
 
-    async def is_page_restricted_to_scope(self, page: LinkClaims, session: LinkClaims | None) -> bool:
+    async def is_page_restricted_to_scope(self, page: PageClaims, session: SessionClaims | None) -> bool:
         """Return whether a page is restricted to its link's scope.
 
         The page that first used the link is not restricted, so its form can be submitted twice. Nor is a
@@ -100,25 +100,25 @@ class LinkScopeGuard(Generic[T]):
         A page that no link opened is never restricted. A link that was issued as restricted is so even on
         first use.
         """
-        if not page.is_page_opened_by_link or (session is not None and session.user_key == page.user_key):
+        if page.link is None or (session is not None and session.user_key == page.user_key):
             return False
-        return page.is_restricted_to_scope or any(
-            key != page.token_id for key in (await self._vault.get_all(_make_namespace(page))).values()
+        return page.link.is_restricted_to_scope or any(
+            key != page.token_id for key in (await self._vault.get_all(_make_namespace(page.link))).values()
         )
 
-    async def is_link_used(self, page: LinkClaims) -> bool:
+    async def is_link_used(self, page: PageClaims) -> bool:
         """Return whether a form has been submitted through the page's link."""
-        return bool(await self._vault.get_all(_make_namespace(page)))
+        return page.link is not None and bool(await self._vault.get_all(_make_namespace(page.link)))
 
-    async def record_link_use(self, page: LinkClaims) -> None:
+    async def record_link_use(self, page: PageClaims) -> None:
         """Record the first form submission through the page's link. Do nothing if no link opened the page.
 
         The record is kept until the link expires or the account is erased.
         """
-        if page.is_page_opened_by_link and not await self.is_link_used(page):
-            await self._vault.put(_make_namespace(page), str(page.account), page.token_id)
+        if page.link and not await self.is_link_used(page):
+            await self._vault.put(_make_namespace(page.link), str(page.account), page.token_id)
 
-    async def is_request_in_scope(self, page: LinkClaims, request: Request) -> bool:
+    async def is_request_in_scope(self, page: PageClaims, request: Request) -> bool:
         """Return whether a request stays within the scope of the page's link.
 
         Cancelling always does. Unknown commands, and those for facilitators or coordinators, never do.
@@ -154,7 +154,7 @@ class LinkScopeGuard(Generic[T]):
             else drafts.merge_draft_into_request(request, draft)
         )
 
-    def filter_inbox_to_scope(self, page: LinkClaims, blocks: Iterable[Block]) -> tuple[Block, ...]:
+    def filter_inbox_to_scope(self, page: PageClaims, blocks: Iterable[Block]) -> tuple[Block, ...]:
         """Return the inbox items that have buttons within the page's scope, with only those buttons."""
 
         def restrict(item: ListItem) -> ListItem:
@@ -166,7 +166,7 @@ class LinkScopeGuard(Generic[T]):
         items = (restrict(block) for block in blocks if isinstance(block, ListItem))
         return tuple(item for item in items if item.buttons)
 
-    def is_command_in_scope(self, page: LinkClaims, path: str, arguments: Mapping[str, str]) -> bool:
+    def is_command_in_scope(self, page: PageClaims, path: str, arguments: Mapping[str, str]) -> bool:
         """Return whether the page's link can still run a command after its first use."""
         signature = self._engine.signatures.get(path)
         if signature is None or signature.command.permission in (
@@ -174,8 +174,8 @@ class LinkScopeGuard(Generic[T]):
             Permission.COORDINATOR,
         ):
             return False  # Privileged commands affect other people, so a personal link cannot run them.
-        return _hash_targets(signature, arguments) <= set(page.scope_hashes.split())
+        return page.link is not None and _hash_targets(signature, arguments) <= set(page.link.scope_hashes)
 
 
-def _make_namespace(page: LinkClaims) -> str:
-    return f"{EXPIRING_NAMESPACE_PREFIX}{page.expires_on} used link {page.opened_link_hashes}"
+def _make_namespace(link: OpenedLink) -> str:
+    return f"{EXPIRING_NAMESPACE_PREFIX}{link.expires_on:%Y%m%d} used link {link.token_hash}"

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from binascii import a2b_qp
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import replace
 from datetime import UTC, datetime
 from hashlib import sha256
@@ -12,17 +13,20 @@ from hmac import compare_digest
 from typing import Final
 
 from fastapi import Request
+from starlette.requests import cookie_parser
 
 from adapters.common.http import get_body, get_path
-from adapters.common.links.short import expand_short_link
-from adapters.common.links.signing import (
-    TOKEN_LIFETIMES,
-    BadSignatureError,
+from adapters.common.links.claims import (
+    CalendarClaims,
     LinkClaims,
-    LinkExpiredError,
-    LinkSigner,
-    TokenPurpose,
+    OidcClaims,
+    OpenedLink,
+    PageClaims,
+    SessionClaims,
+    UserClaims,
 )
+from adapters.common.links.short import expand_short_link
+from adapters.common.links.signing import BadSignatureError, LinkExpiredError, LinkSigner
 from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, AccessOperations, Clock, Store, Vault
@@ -33,6 +37,8 @@ _REVOKED_NAMESPACE: Final = "plain.web ended"
 _REVOKED_KEY_PREFIX: Final = "single"
 """Prefix of the per-user entry that lists individually revoked session keys and link ids."""
 _MAX_REVOKED: Final = 200
+_MAX_SESSION_LINKS: Final = 100
+"""The number of opened links that fit in a session cookie."""
 _AUTHOR_COOKIE_SUFFIX = "-wrote"
 _OIDC_COOKIE_SUFFIX = "-oidc"
 _AUTHOR_COOKIE_SECONDS = 3600
@@ -47,12 +53,12 @@ _INVALID_ENCODING: Final = re.compile(rb"%(?![0-9A-Fa-f]{2})|[\x00- ]")
 class FormSubmission:
     """An authenticated form submission from one of this site's pages."""
 
-    page_claims: LinkClaims
+    page_claims: PageClaims
     """The claims in the page's form token."""
-    session_claims: LinkClaims | None
+    session_claims: SessionClaims | None
     """The browser's session, or None if it is not signed in."""
     fields: tuple[tuple[str, str], ...]
-    received_timestamp: int = 0
+    received_timestamp: int | None = None
     """The Unix time just before the credentials were checked."""
 
     def get_field_value(self, name: str) -> str:
@@ -90,8 +96,7 @@ def _unquote(escaped: bytes) -> str:
 
 
 def _get_cookie(headers: Mapping[str, str], name: str) -> str:
-    cookies = (part.strip().partition("=") for part in headers.get("cookie", "").split(";"))
-    return next((value for cookie_name, _, value in cookies if cookie_name == name), "")
+    return cookie_parser(headers.get("cookie", "")).get(name, "")
 
 
 def parse_form_fields(http_request: Request) -> tuple[tuple[str, str], ...]:
@@ -121,6 +126,13 @@ def hash_link_token(token: str) -> str:
     return sha256(token.encode()).hexdigest()[:16]
 
 
+def add_opened_link(session: SessionClaims, link: OpenedLink | None) -> SessionClaims:
+    """Return the session with a further link that signing out revokes. The oldest ones are forgotten."""
+    if link is None or link.token_hash in session.opened_link_hashes:
+        return session
+    return replace(session, opened_link_hashes=(*session.opened_link_hashes, link.token_hash)[-_MAX_SESSION_LINKS:])
+
+
 class SessionCookies:
     """A manager of session cookies, which also verifies signed tokens against revocations."""
 
@@ -132,58 +144,60 @@ class SessionCookies:
         self._is_https = links.url.startswith("https://")
         self._cookie_name = "__Host-convenor" if self._is_https else "convenor"
 
-    async def verify_token(self, purpose: TokenPurpose, token: str) -> tuple[LinkClaims, datetime]:
-        """Verify a token, and return its claims and the time at which it was signed.
+    async def verify_link(self, token: str) -> tuple[LinkClaims, datetime]:
+        """Verify a personal link's token or short code, and return its claims and the time at which it was signed.
 
         Raises:
-            BadSignatureError: The token is not valid for this purpose.
-            LinkExpiredError: The token has expired or has been revoked.
+            BadSignatureError: It is not a personal link.
+            LinkExpiredError: It has expired or has been revoked.
         """
-        signed = await expand_short_link(self._vault, token) if purpose is TokenPurpose.LINK else token
-        claims, signed_at = self._links.verify(purpose, signed)
-        # A page that a link opened is revoked together with that link.
-        by_link = purpose is TokenPurpose.LINK or (purpose is TokenPurpose.PAGE and claims.is_page_opened_by_link)
-        if purpose is TokenPurpose.LINK:
-            ids = {hash_link_token(token)}
-        elif by_link:
-            ids = set(claims.opened_link_hashes.split())
-        else:
-            ids = {claims.token_id}
-        issued_at = (
-            datetime.fromtimestamp(claims.session_start_timestamp, UTC)
-            if purpose is TokenPurpose.SESSION
-            else signed_at
-        )
-        # An unknown visitor's link signs in to any account that already has its address.
-        known_accounts = (
-            await self._vault.list_keys_by_email(EMAIL_ADDRESS_NAMESPACE, claims.unconfirmed_email)
-            if claims.visitor_name and claims.unconfirmed_email
-            else ()
-        )
-        accounts = (claims.account, *map(AccountRef.parse, known_accounts))
+        link, signed_at = self._links.verify(LinkClaims, await expand_short_link(self._vault, token))
+        await self._require_not_revoked(link, hash_link_token(token), signed_at)
+        return link, signed_at
 
-        def is_revoked(tx: AccessOperations) -> bool:
-            if purpose is TokenPurpose.PAGE and not by_link:  # The page's session is verified separately.
-                return False
-            revoked_ids = (
-                self._vault.get_in_transaction(tx, _REVOKED_NAMESPACE, f"{_REVOKED_KEY_PREFIX} {account.user}") or ""
-                for account in accounts
-            )
-            revoked_times = (tx.find_access_revoked_at(account, is_link=by_link) for account in accounts)
-            return bool(ids & set(" ".join(revoked_ids).split())) or any(
-                issued_at <= revoked_at for revoked_at in revoked_times if revoked_at
-            )
-
-        if await self._store.read(is_revoked):
-            raise LinkExpiredError(claims)
-        return claims, signed_at
-
-    async def find_session(self, headers: Mapping[str, str]) -> LinkClaims | None:
-        """Return the claims of the request's session cookie, or None if it is missing or invalid."""
+    async def verify_form_token(self, http_request: Request) -> PageClaims:
+        """Verify a form's origin and token, but not its session. It raises the errors of `verify_submission`."""
         try:
-            return (await self.verify_token(TokenPurpose.SESSION, _get_cookie(headers, self._cookie_name)))[0]
-        except (BadSignatureError, LinkExpiredError):
-            return None
+            token = next((_unquote(value) for name, value in _split_fields(http_request) if name == b"once"), "")
+        except ValueError as error:
+            raise BadSignatureError from error
+        page, signed_at = self._links.verify(PageClaims, token)
+        if page.link:  # The page is revoked together with its link.
+            await self._require_not_revoked(page, page.link.token_hash, signed_at)
+        return page
+
+    async def find_session(self, headers: Mapping[str, str]) -> SessionClaims | None:
+        """Return the claims of the request's session cookie, or None if it is missing or invalid."""
+        with suppress(BadSignatureError, LinkExpiredError):
+            session, signed_at = self._links.verify(SessionClaims, _get_cookie(headers, self._cookie_name))
+            started_at = datetime.fromtimestamp(session.start_timestamp, UTC) if session.start_timestamp else signed_at
+            await self._require_not_revoked(session, session.token_id, started_at)
+            return session
+        return None
+
+    async def find_subscription(self, token: str) -> CalendarClaims | None:
+        """Return the claims of a calendar's or feed's token, or None if it is invalid."""
+        with suppress(BadSignatureError, LinkExpiredError):
+            subscription, signed_at = self._links.verify(CalendarClaims, token)
+            await self._require_not_revoked(subscription, None, signed_at)
+            return subscription
+        return None
+
+    async def _require_not_revoked(self, claims: UserClaims, token_id: str | None, issued_at: datetime) -> None:
+        accounts = [claims.account]
+        link = claims if isinstance(claims, LinkClaims | PageClaims) else None
+        # An unknown visitor's link signs in to any account that already has its address.
+        if link and link.visitor_name and link.unconfirmed_email:
+            keys = await self._vault.list_keys_by_email(EMAIL_ADDRESS_NAMESPACE, link.unconfirmed_email)
+            accounts += map(AccountRef.parse, keys)
+
+        def is_revoked(tx: AccessOperations, account: AccountRef) -> bool:
+            ids = self._vault.get_in_transaction(tx, _REVOKED_NAMESPACE, f"{_REVOKED_KEY_PREFIX} {account.user}") or ""
+            revoked_at = tx.find_access_revoked_at(account, is_link=link is not None)
+            return token_id in ids.split() or (revoked_at is not None and issued_at <= revoked_at)
+
+        if await self._store.read(lambda tx: any(is_revoked(tx, account) for account in accounts)):
+            raise LinkExpiredError(claims)
 
     def make_contributor_cookie_headers(self, claims: LinkClaims) -> dict[str, str]:
         """Return headers that mark the browser in which an unknown visitor wrote a contribution.
@@ -210,14 +224,14 @@ class SessionCookies:
 
     def make_oidc_cookie_headers(self, key: str, return_path: str = "") -> dict[str, str]:
         """Return headers that store the key of an OpenID Connect sign-in, or delete it if it is empty."""
-        token = key and self._links.sign(TokenPurpose.OIDC, LinkClaims("", token_id=key, return_path=return_path))
+        token = key and self._links.sign(OidcClaims(key, return_path))
         return self._make_cookie_headers(token, None if key else 0, _OIDC_COOKIE_SUFFIX)
 
-    def find_oidc_claims(self, headers: Mapping[str, str]) -> LinkClaims | None:
+    def find_oidc_claims(self, headers: Mapping[str, str]) -> OidcClaims | None:
         """Return the claims of the sign-in that this browser started, or None if there is none or it has expired."""
         token = _get_cookie(headers, self._cookie_name + _OIDC_COOKIE_SUFFIX)
         try:
-            return self._links.verify(TokenPurpose.OIDC, token)[0]
+            return self._links.verify(OidcClaims, token)[0]
         except (BadSignatureError, LinkExpiredError):
             return None
 
@@ -227,7 +241,7 @@ class SessionCookies:
             f"form {sha256(get_path(http_request).encode() + get_body(http_request)).hexdigest()}"
         )
 
-    def make_sign_in_headers(self, claims: LinkClaims) -> dict[str, str]:
+    def make_sign_in_headers(self, claims: SessionClaims) -> dict[str, str]:
         """Return headers that set the session cookie.
 
         The cookie lasts until the browser closes, or for the session's full lifetime if it is persistent.
@@ -235,10 +249,10 @@ class SessionCookies:
         session = replace(
             claims,
             token_id=claims.token_id or generate_key(),
-            session_start_timestamp=claims.session_start_timestamp or self._get_timestamp(),
+            start_timestamp=claims.start_timestamp or self._get_timestamp(),
         )
-        max_age = int(TOKEN_LIFETIMES[TokenPurpose.SESSION].total_seconds()) if claims.is_persistent_session else None
-        return self._make_cookie_headers(self._links.sign(TokenPurpose.SESSION, session), max_age)
+        max_age = int(claims.lifetime.total_seconds()) if claims.is_persistent else None
+        return self._make_cookie_headers(self._links.sign(session), max_age)
 
     def _get_timestamp(self) -> int:
         return int(self._clock.now().timestamp())
@@ -253,17 +267,17 @@ class SessionCookies:
         parts += [] if max_age is None else [f"Max-Age={max_age}"]
         return {"Set-Cookie": "; ".join(parts), "Cache-Control": "no-store"}
 
-    async def revoke_session(self, session: LinkClaims) -> None:
+    async def revoke_session(self, session: SessionClaims) -> None:
         """Revoke one session, and the links that were opened in it.
 
         Those links remain in the browser's history, where its next user could find them.
         """
         key = f"{_REVOKED_KEY_PREFIX} {session.user_key}"
         revoked = (await self._vault.get(_REVOKED_NAMESPACE, key) or "").split()
-        revoked += [session.token_id, *session.opened_link_hashes.split()]
+        revoked += [session.token_id, *session.opened_link_hashes]
         await self._vault.put(_REVOKED_NAMESPACE, key, " ".join(revoked[-_MAX_REVOKED:]))
 
-    async def verify_submission(self, http_request: Request) -> FormSubmission:
+    async def verify_submission(self, http_request: Request, session: SessionClaims | None) -> FormSubmission:
         """Authenticate a form submission by its form token and session.
 
         Raises:
@@ -271,14 +285,9 @@ class SessionCookies:
             FieldTooLongError: A field exceeds the size limit.
             LinkExpiredError: The page has expired, or its link has been revoked.
         """
-        try:
-            token = next((_unquote(value) for name, value in _split_fields(http_request) if name == b"once"), "")
-        except ValueError as error:
-            raise BadSignatureError from error
         received_at = self._get_timestamp()
-        page, _ = await self.verify_token(TokenPurpose.PAGE, token)
+        page = await self.verify_form_token(http_request)
         fields = parse_form_fields(http_request)
-        session = await self.find_session(http_request.headers)
-        if page.user_key and not page.is_page_opened_by_link and (session is None or session.user_key != page.user_key):
+        if page.user_key and page.link is None and (session is None or session.user_key != page.user_key):
             raise BadSignatureError
         return FormSubmission(page, session, fields, received_at)

@@ -29,7 +29,7 @@ from adapters.web.http.problems import (
     convert_error,
     make_not_found_error,
 )
-from adapters.web.routes.base import GROUP_PATTERN
+from adapters.web.routing import GROUP_PATTERN
 from bot.framework.registry import Registry
 from bot.framework.resources import Mutation, Query, WebhookEventType
 from bot.framework.signature import get_signature

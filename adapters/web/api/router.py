@@ -8,7 +8,7 @@ from functools import cached_property
 from importlib.resources import files
 from typing import Final, Generic
 
-from fastapi import APIRouter, FastAPI, Request, Response
+from fastapi import FastAPI, Request, Response
 from fastapi.responses import FileResponse
 from starlette.routing import Route
 from starlette.types import Receive, Scope, Send
@@ -16,6 +16,7 @@ from starlette.types import Receive, Scope, Send
 from adapters.common.http import get_path
 from adapters.web.api.application import describe_api, get_api_app
 from adapters.web.api.service import ApiService
+from adapters.web.routing import create_page_router
 from adapters.web.views.guides import DOCS_DIR
 from adapters.web.views.layout import STATIC_DIR
 from bot.framework.registry import Registry
@@ -54,7 +55,7 @@ class Api(Generic[T]):
         self._has_plugins = has_plugins
         self._app: FastAPI | None = None
         self._lock = asyncio.Lock()
-        self.router = APIRouter(include_in_schema=False)
+        self.router = create_page_router()
         self.router.get("/openapi.json")(self._show_description)
         for path in _REFERENCE_FILES:
             self.router.get(path)(_serve_reference_file)

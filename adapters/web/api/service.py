@@ -13,12 +13,11 @@ from weakref import WeakValueDictionary
 
 import fastapi
 
-from adapters.common.http import get_client_ip, get_path
+from adapters.common.http import get_client_ip, get_client_network, get_path
 from adapters.common.rate_limits import SlidingWindowRateLimiter
 from adapters.web.api.operations import ACCOUNT_PREFIX, Operation, make_url_path
-from adapters.web.http.client_address import get_client_network
 from adapters.web.http.problems import ApiError, FieldProblem, ProblemCode, make_not_found_error
-from adapters.web.routes.base import parse_accept_language
+from adapters.web.routing import parse_accept_language
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import ButtonRow, Select
 from bot.engine.dispatcher import Engine

@@ -20,16 +20,17 @@ from fastapi.responses import HTMLResponse
 
 from adapters.common.html.renderer import Html, HtmlRenderer, render_hidden_inputs
 from adapters.common.http import get_body, get_path, get_query
+from adapters.common.links.claims import SessionClaims
 from adapters.common.links.sessions import SessionCookies, is_same_origin
-from adapters.common.links.signing import LinkClaims, LinkSigner
+from adapters.common.links.signing import LinkSigner
 from adapters.console.simulation import advance_clock
 from adapters.console.users import MAIN_CHANNEL, ConsoleUsers, make_console_account, make_console_channel
 from adapters.web.demo.history import COORDINATOR, FULL_NAMES, GROUP_ADDRESS, make_web_account
 from adapters.web.demo.messages import DemoChat, DemoMailbox, StoredEmail
 from adapters.web.demo.tour import GROUP_PATH, TOUR_POLL, TOUR_POLL_PATH, TOUR_STEPS, TourStep
 from adapters.web.http.server import SECURITY_HEADERS
-from adapters.web.routes.base import LOCAL_PATH, create_page_router, make_redirect
 from adapters.web.routes.guides import API_GUIDE_URL_PATH, SERVER_SETUP_GUIDE_URL_PATH
+from adapters.web.routing import LOCAL_PATH, create_page_router, make_redirect
 from adapters.web.views.forms import add_form_errors, parse_submission, render_html_form
 from adapters.web.views.layout import PageLayout
 from adapters.web.views.link_buttons import ButtonUrlResolver
@@ -156,7 +157,7 @@ class DemoPages:
             await reset()
             return make_redirect("/")
 
-        controls = create_page_router(self.layout)
+        controls = create_page_router()
         controls.get("/")(self._start_visit)
         controls.get("/demo/emails/{key}")(self._show_email)
         for path, handler in (
@@ -349,7 +350,7 @@ class DemoPages:
         """Sign in as a member, or sign out for any other name, and redirect."""
         if name not in FULL_NAMES:
             return make_redirect(path, headers={"Set-Cookie": self._sessions.make_sign_out_headers()["Set-Cookie"]})
-        claims = LinkClaims(make_web_account(name).user, is_verified_sign_in=True)
+        claims = SessionClaims(make_web_account(name).user, is_verified_sign_in=True)
         return make_redirect(path, headers=self._sessions.make_sign_in_headers(claims))
 
 

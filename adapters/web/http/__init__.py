@@ -1,1 +1,1 @@
-"""Hypercorn's configuration, the ASGI middleware and the health checks."""
+"""The server's configuration, the ASGI middleware, the request limits and the health checks."""

@@ -10,7 +10,6 @@ from typing import Final
 from fastapi import APIRouter, Request, Response
 from fastapi.responses import JSONResponse, PlainTextResponse
 
-from adapters.web.http.client_address import UNTRUSTED_PROXY_JSON_KEY, ClientAddressResolver
 from bot.ports import UnavailableError
 
 _READINESS_TIMEOUT_SECONDS: Final = 5.0
@@ -20,33 +19,28 @@ ReadinessCheck = Callable[[], Awaitable[str]]
 """A function that returns a description of the current problem, or "" if there is none."""
 
 
-def create_health_router(checks: Mapping[str, ReadinessCheck], resolver: ClientAddressResolver) -> APIRouter:
+def create_health_router(checks: Mapping[str, ReadinessCheck]) -> APIRouter:
     """Create the routes `/healthz` and `/readyz`. Checks that are added to `checks` later also count."""
     router = APIRouter(include_in_schema=False)
 
-    def make_report(request: Request, problems: Mapping[str, str]) -> Response:
-        report: dict[str, object] = {"ok": not problems, **({"wrong": problems} if problems else {})}
-        if request.state.client_address.is_direct_private and resolver.untrusted_proxy_ip:
-            report[UNTRUSTED_PROXY_JSON_KEY] = resolver.untrusted_proxy_ip  # For `convenor check`.
-        return JSONResponse(report, 503 if problems else 200)
-
     @router.get("/healthz")
-    async def check_liveness(request: Request) -> Response:
-        return make_report(request, {})
+    async def check_liveness() -> Response:
+        return JSONResponse({"ok": True})
 
     @router.get("/readyz")
-    async def check_readiness(request: Request) -> Response:
+    async def check_readiness() -> Response:
         current = dict(checks)
         results = await asyncio.gather(*map(_run_readiness_check, current.values()))
-        return make_report(request, {name: text for name, text in zip(current, results, strict=True) if text})
+        problems = {name: text for name, text in zip(current, results, strict=True) if text}
+        return JSONResponse({"ok": False, "wrong": problems}, 503) if problems else JSONResponse({"ok": True})
 
     return router
 
 
 def create_metrics_router(render_metrics: Callable[[], Awaitable[bytes]], token: str) -> APIRouter:
-    """Create the route `/metrics`, for clients that have the bearer token or are known to be local.
+    """Create the route `/metrics`, for clients that have the bearer token.
 
-    Others get 403. The status is 503 if `render_metrics` raises `UnavailableError`.
+    Without a token, everybody gets 403. The status is 503 if `render_metrics` raises `UnavailableError`.
     """
     router = APIRouter(include_in_schema=False)
 
@@ -56,7 +50,7 @@ def create_metrics_router(render_metrics: Callable[[], Awaitable[bytes]], token:
 
         authorization = request.headers.get("authorization", "")
         has_token = bool(token) and compare_digest(authorization.encode(), f"Bearer {token}".encode())
-        if not has_token and not request.state.client_address.is_local:
+        if not has_token:
             return PlainTextResponse("Send the value of CONVENOR_METRICS_TOKEN as a bearer token.", 403)
         try:
             return Response(await render_metrics(), media_type=CONTENT_TYPE_LATEST)

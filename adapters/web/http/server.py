@@ -1,4 +1,4 @@
-"""Running an ASGI application on Hypercorn, inside the application's event loop."""
+"""Running an ASGI application on uvicorn, inside the application's event loop."""
 
 from __future__ import annotations
 
@@ -7,15 +7,17 @@ import errno
 import logging
 import resource
 import socket
-import traceback
-from collections.abc import Iterable
-from contextlib import ExitStack, suppress
-from typing import TYPE_CHECKING, Final, Self, cast
+from collections.abc import Generator
+from contextlib import ExitStack, contextmanager, suppress
+from ipaddress import IPv4Network, IPv6Network
+from typing import TYPE_CHECKING, Final, Self
+
+from uvicorn.config import Config
+from uvicorn.server import Server
 
 from bot.engine.platform import PlatformSettingsError
 
 if TYPE_CHECKING:
-    from hypercorn.typing import Framework
     from starlette.types import ASGIApp
 
 log = logging.getLogger(__name__)
@@ -29,31 +31,35 @@ SECURITY_HEADERS: Final = {
     "Permissions-Policy": "interest-cohort=()",
 }
 """The default headers of every response, which a route can override."""
-HEADER_TIMEOUT_SECONDS: Final = 10.0
-"""The time in which a new or idle connection must deliver the headers of its next request."""
-READ_TIMEOUT_SECONDS: Final = 60
-"""How long a client may be silent in any state. It also ends event streams and requests that are still queued."""
+KEEP_ALIVE_SECONDS: Final = 10
+"""How long a connection may be idle after a response. Only the reverse proxy limits the time for headers."""
 WRITE_TIMEOUT_SECONDS: Final = 60.0
 """The time in which a client must accept more of a response. Only Linux enforces it."""
-SHUTDOWN_TIMEOUT_SECONDS: Final = 5.0
+SHUTDOWN_TIMEOUT_SECONDS: Final = 5
 """How long requests in progress may take to finish when the server stops."""
 MAX_HEADER_BYTES: Final = 64 * 1024
 """The limit for incomplete headers. Proxies allow half as much."""
 RECEIVE_BUFFER_BYTES: Final = 16 * 1024
-"""The socket's receive buffer. It limits how much Hypercorn reads before a request can be rejected."""
+"""The socket's receive buffer. It limits how much of one connection is parsed before the others get their turn."""
 OPEN_FILE_LIMIT: Final = 16 * 1024
-"""Hypercorn does not limit connections, and each takes a file. Many systems allow only 1,024 by default."""
+"""Uvicorn does not limit connections, and each takes a file. Many systems allow only 1,024 by default."""
+
+
+class _EmbeddedServer(Server):
+    @contextmanager
+    def capture_signals(self) -> Generator[None, None, None]:
+        """Leave signals to the application, which has more to stop than this server."""
+        yield
 
 
 class HttpServer:
-    """Hypercorn, serving an application in the running event loop. It is also an async context manager.
+    """Uvicorn, serving an application in the running event loop. It is also an async context manager.
 
     Args:
         app: The ASGI application.
         host: The name or address to listen on.
         port: The port to listen on. With 0 the system chooses one, and `start` stores it in `port`.
-        header_timeout_seconds: See `HEADER_TIMEOUT_SECONDS`.
-        read_timeout_seconds: See `READ_TIMEOUT_SECONDS`. None disables it.
+        trusted_proxy: The network whose `X-Forwarded-For` header is believed.
         write_timeout_seconds: See `WRITE_TIMEOUT_SECONDS`.
         shutdown_timeout_seconds: See `SHUTDOWN_TIMEOUT_SECONDS`.
     """
@@ -64,21 +70,31 @@ class HttpServer:
         host: str = "127.0.0.1",
         port: int = 0,
         *,
-        header_timeout_seconds: float = HEADER_TIMEOUT_SECONDS,
-        read_timeout_seconds: int | None = READ_TIMEOUT_SECONDS,
+        trusted_proxy: IPv4Network | IPv6Network | None = None,
         write_timeout_seconds: float = WRITE_TIMEOUT_SECONDS,
-        shutdown_timeout_seconds: float = SHUTDOWN_TIMEOUT_SECONDS,
+        shutdown_timeout_seconds: int = SHUTDOWN_TIMEOUT_SECONDS,
     ) -> None:
         self.host = host
         self.port = port
-        self._app = app
-        self._header_timeout_seconds = header_timeout_seconds
-        self._read_timeout_seconds = read_timeout_seconds
         self._write_timeout_seconds = write_timeout_seconds
-        self._shutdown_timeout_seconds = shutdown_timeout_seconds
-        self._shutdown = asyncio.Event()
         self._task: asyncio.Task[None] | None = None
-        self._connections: Iterable[asyncio.Task[None]] = ()
+        config = Config(
+            app,
+            interface="asgi3",
+            http="h11",
+            ws="none",
+            lifespan="off",
+            log_config=None,
+            log_level="error",  # Any client could flood the log with warnings about malformed requests.
+            access_log=False,  # The path of a personal link is a secret.
+            server_header=False,
+            proxy_headers=trusted_proxy is not None,
+            forwarded_allow_ips=_list_notations(trusted_proxy) if trusted_proxy else [],
+            timeout_keep_alive=KEEP_ALIVE_SECONDS,
+            timeout_graceful_shutdown=shutdown_timeout_seconds,
+            h11_max_incomplete_event_size=MAX_HEADER_BYTES,
+        )
+        self._server = _EmbeddedServer(config)
 
     async def __aenter__(self) -> Self:
         self.start()
@@ -98,11 +114,6 @@ class HttpServer:
         Raises:
             PlatformSettingsError: The port cannot be bound.
         """
-        from hypercorn.asyncio import serve
-
-        from adapters.web.http.internals import ServerConfig, disable_protocol_upgrades
-
-        disable_protocol_upgrades()
         _raise_open_file_limit()
         try:
             listeners = self._listen()
@@ -117,38 +128,24 @@ class HttpServer:
                 f"Port {self.port} of {self.host} cannot be used, perhaps because another program is using it."
                 " Set CONVENOR_WEB_PORT to another one."
             ) from error
-        config = ServerConfig()
-        self._connections = config.connections
-        config.bind = [f"fd://{listener.detach()}" for listener in listeners]
-        config.accesslog = None  # The path of a personal link is a secret.
-        config.errorlog = logging.getLogger("hypercorn.error")
-        config.errorlog.setLevel(logging.WARNING)
-        logging.getLogger("asyncio").addFilter(_should_log)
-        config.include_server_header = False
-        config.read_timeout = self._read_timeout_seconds
-        config.keep_alive_timeout = self._header_timeout_seconds
-        config.graceful_timeout = self._shutdown_timeout_seconds
-        config.h11_max_incomplete_size = MAX_HEADER_BYTES
-        self._task = asyncio.create_task(
-            serve(cast("Framework", self._app), config, shutdown_trigger=self._shutdown.wait, mode="asgi"),
-            name="http",
-        )
+        self._task = asyncio.create_task(self._server.serve(listeners), name="http")
 
     async def stop(self) -> None:
         """Stop listening, let requests in progress finish, and close all connections."""
-        self._shutdown.set()
-        if self._task is not None:
-            # From Python 3.12 on, Hypercorn waits for open connections before it applies its own timeout.
-            await asyncio.wait([self._task], timeout=self._shutdown_timeout_seconds)
-            for connection in list(self._connections):
-                connection.cancel()
-            await asyncio.wait([self._task], timeout=1)
+        self._server.should_exit = True
+        if self._task is None:
+            return
+        await asyncio.sleep(0)
+        state = self._server.server_state
+        if self._server.started and not (state.connections or state.tasks):
+            # A graceful shutdown takes up to 0.2 seconds, even with nothing to wait for.
+            for listener in self._server.servers:
+                listener.close()
             self._task.cancel()
-            # It also raises the error of any connection that breaks meanwhile.
-            await asyncio.gather(self._task, return_exceptions=True)
+        await asyncio.wait([self._task])
 
     def _listen(self) -> list[socket.socket]:
-        """Open a socket for each address of the host. Hypercorn reports neither a failure nor a chosen port."""
+        """Open a socket for each address of the host. Uvicorn would end the process if that failed."""
         addresses = socket.getaddrinfo(self.host or None, self.port, type=socket.SOCK_STREAM, flags=socket.AI_PASSIVE)
         listeners = []
         with ExitStack() as stack:
@@ -171,13 +168,11 @@ class HttpServer:
         return listeners
 
 
-def _should_log(record: logging.LogRecord) -> bool:
-    """Filter out asyncio's reports of broken connections, with which a client could flood the log.
-
-    Errors of the application do not pass here. Hypercorn logs them to "hypercorn.error".
-    """
-    frames = traceback.walk_tb(record.exc_info[2] if record.exc_info else None)
-    return not any(frame.f_globals.get("__name__") == "hypercorn.asyncio.tcp_server" for frame, _ in frames)
+def _list_notations(network: IPv4Network | IPv6Network) -> list[str]:
+    """List the ways to write a network. A dual-stack socket reports IPv4 peers as mapped IPv6 addresses."""
+    if network.version == 6:
+        return [str(network)]
+    return [str(network), f"::ffff:{network.network_address}/{96 + network.prefixlen}"]
 
 
 def _raise_open_file_limit() -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from dataclasses import field
+from dataclasses import field, replace
 from functools import cache
 from importlib import import_module
 from importlib.metadata import entry_points
@@ -16,6 +16,14 @@ from bot.frozen import frozen
 PAGE_ENTRY_POINT_GROUP: Final = "convenor.pages"
 GROUP: Final = "/{group:group}"
 """The start of the path of a group's page."""
+
+
+@frozen
+class LiveCard:
+    """A part of a page that can be fetched alone: a template without the layout, and only the queries that it needs."""
+
+    template: str
+    queries: Mapping[str, str]
 
 
 @frozen
@@ -43,6 +51,13 @@ class Page:
     """The query for one such row, if it has no page of its own. A sheet shows its text."""
     form_source: str = ""
     """The variable whose `form` is an `Action` or None. Its generated form becomes the variable `embedded_form`."""
+    live_cards: Mapping[str, LiveCard] = field(default_factory=dict)
+    """The parts that app.js keeps up to date, by the id of their element."""
+
+    def select_card(self, card_id: str) -> Page:
+        """Return a page that consists of one live card, or the whole page if it has no such card."""
+        card = self.live_cards.get(card_id)
+        return replace(self, template=card.template, queries=card.queries, optional_queries={}) if card else self
 
     @property
     def entity_param(self) -> tuple[str, str] | None:

@@ -1,6 +1,6 @@
 """The pages of polls and objections. A decision's page is that of its poll, under another id."""
 
-from adapters.web.pages import GROUP, Page
+from adapters.web.pages import GROUP, LiveCard, Page
 
 _POLL = {"poll": "polls/{poll}"}
 _DISCUSSION = {**_POLL, "discussion": "polls/{poll}/objections"}
@@ -29,6 +29,8 @@ PAGES = (
         csv_source="availability",
         row_prefix="O",
         form_source="discussion",
+        former_path=GROUP + "/{poll:P}/turnout",
+        live_cards={"totals": LiveCard("polls/totals.html", _POLL), "turnout": LiveCard("polls/turnout.html", _POLL)},
     ),
     Page(
         GROUP + "/{decision:D}",
@@ -36,7 +38,6 @@ PAGES = (
         {"decision": "decisions/{decision}", **_DISCUSSION},
         _SECTIONS,
     ),
-    Page(GROUP + "/{poll:P}/turnout", "polls/turnout.html", {"poll": "polls/{poll}/summary"}),
     Page(GROUP + "/{poll:P}/votes", "polls/votes.html", {**_POLL, "votes": "polls/{poll}/votes"}),
     Page(
         GROUP + "/{poll:P}/comments",

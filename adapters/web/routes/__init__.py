@@ -1,1 +1,1 @@
-"""Request handlers: public and private pages, sign-in, group creation, the API and the guides."""
+"""The routes of the pages. Their dependencies are in `adapters.web.dependencies`."""

@@ -8,19 +8,30 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Final, Generic
+from typing import Annotated, Final
 
 import fastapi
+from fastapi import Depends
 
 from adapters.common.command_paths import CREATE_GROUP_PATH
 from adapters.common.html.renderer import Html, HtmlRenderer, render_hidden_inputs
 from adapters.common.http import get_query
+from adapters.common.links.claims import GroupCreationGrant, LinkClaims, PageClaims, SessionClaims
 from adapters.common.links.group_creation import GroupCreationPolicy
-from adapters.common.links.sessions import FieldTooLongError, SessionCookies, parse_form_fields
-from adapters.common.links.signing import BadSignatureError, LinkClaims, LinkExpiredError, LinkSigner
-from adapters.web.routes.base import make_redirect, negotiate_locale, parse_accept_language, parse_timezone_cookie
+from adapters.common.links.sessions import FieldTooLongError, FormSubmission, parse_form_fields
+from adapters.common.links.signing import BadSignatureError, LinkExpiredError
+from adapters.web.dependencies import QUEUE_VISITORS, SessionDep, SiteDep, make_csrf_check
 from adapters.web.routes.guides import SERVER_SETUP_GUIDE_URL_PATH
-from adapters.web.routes.sign_in import LinkEmailTexts, SignInPages
+from adapters.web.routing import (
+    create_page_router,
+    make_redirect,
+    negotiate_locale,
+    parse_accept_language,
+    parse_timezone_cookie,
+)
+from adapters.web.services.requests import make_page_claims, make_request
+from adapters.web.services.sign_in import LinkEmailTexts
+from adapters.web.services.site import WebSite
 from adapters.web.views.forms import (
     add_form_errors,
     parse_submission,
@@ -28,15 +39,13 @@ from adapters.web.views.forms import (
     render_html_form,
     render_submitted_text_for_copying,
 )
-from adapters.web.views.layout import PageContext, PageLayout
+from adapters.web.views.layout import PageContext
 from bot.addresses import WEB_PLATFORM, ChannelRef, MessageRef, parse_email_address
 from bot.blocks import Block, ButtonRow, Heading, Paragraph, Table
 from bot.engine.dry_run import handle_dry_run
-from bot.engine.platform import PlatformServices
 from bot.errors import FieldError
 from bot.i18n import LazyText, Link, Plural, Text
-from bot.models.interactions import Form, FormField, PlatformInfo, Reply, Request, RequestSource, UserLocale
-from bot.ports import T
+from bot.models.interactions import Form, FormField, PlatformInfo, Reply, Request, RequestSource, Response, UserLocale
 from bot.system import generate_key
 
 CREATOR_NAME_FIELD = "own_name"
@@ -54,284 +63,257 @@ _IDENTITY_FIELDS: Final = (
 _TITLE: Final = Text("Create a group")
 
 
-class GroupCreationPages(Generic[T]):
-    """The handlers for `/start`."""
+router = create_page_router()
 
-    def __init__(
-        self,
-        services: PlatformServices[T],
-        links: LinkSigner,
-        sessions: SessionCookies,
-        sign_in: SignInPages[T],
-        layout: PageLayout,
-        policy: GroupCreationPolicy,
-    ) -> None:
-        self._engine = services.engine
-        self._links = links
-        self._sessions = sessions
-        self._sign_in = sign_in
-        self._layout = layout
-        self._policy = policy
 
-    async def show_form(self, http_request: fastapi.Request) -> fastapi.Response:
-        """Show the form, prefilled from the query string, if the visitor may create a group.
+@router.get("/start", dependencies=[QUEUE_VISITORS])
+async def show_form(site: SiteDep, http_request: fastapi.Request, session: SessionDep) -> fastapi.Response:
+    """Show the form, prefilled from the query string, or a 403 page that says why the visitor may not use it."""
+    if not await site.can_create_group(session.account if session else None):
+        return await _render_forbidden(site, http_request)
+    claims = replace(make_page_claims(session), group_creation=GroupCreationGrant.ANY)
+    return await _render_form(site, claims, http_request, get_query(http_request))
 
-        Anyone else gets a 403 page that gives the reason.
-        """
-        claims = await self._sessions.find_session(http_request.headers) or LinkClaims("")
-        if not await self.can_create_group(claims, is_local=http_request.state.client_address.is_local):
-            return self._render_forbidden(http_request)
-        return await self._render_form(replace(claims, can_create_group=True), http_request, get_query(http_request))
 
-    async def show_first_group_form(self, http_request: fastapi.Request) -> fastapi.Response:
-        """Show the form for the operator's link, or redirect to `/start` once a group exists.
+async def render_first_group_form(site: WebSite, http_request: fastapi.Request, page: PageClaims) -> fastapi.Response:
+    """Show the form for the operator's link, or redirect to `/start` once a group exists.
 
-        It responds with 403 while the public URL is not known to work.
-        """
-        if await self._engine.store.read(lambda tx: tx.has_groups()):
+    It responds with 403 while the public URL is not known to work.
+    """
+    if page.group_creation is None:
+        return make_redirect("/start")
+    if site.links.unreachable_reason is not None:
+        return await _render_forbidden(site, http_request)
+    return await _render_form(
+        site, PageClaims(group_creation=page.group_creation), http_request, get_query(http_request)
+    )
+
+
+async def _render_refusal(
+    site: WebSite, http_request: fastapi.Request, session: SessionClaims | None, error: Exception
+) -> fastapi.Response:
+    match error:
+        case LinkExpiredError(claims=PageClaims() as page):
+            return await _render_expired_form(site, page, http_request, session)
+        case FieldTooLongError():
+            title = Text("Your list of people to invite is too long. Please paste it in smaller batches.")
+            return site.sign_in.render_page(http_request, title, status=413)
+        case _:
             return make_redirect("/start")
-        if self._links.unreachable_reason is not None:
-            return self._render_forbidden(http_request)
-        return await self._render_form(LinkClaims("", can_create_group=True), http_request, get_query(http_request))
 
-    async def handle_submission(self, http_request: fastapi.Request) -> fastapi.Response:
-        """Validate the form with a dry run, and show the next page.
 
-        That is the preview, the form again (to edit it or correct errors), or a notice that a confirmation
-        link was emailed to an unknown visitor.
+SubmissionDep = Annotated[FormSubmission, Depends(make_csrf_check(_render_refusal))]
 
-        An expired form is shown again with its values. A forged one redirects to `/start`, and an oversized
-        or unauthorised one gets an error page.
-        """
-        try:
-            submission = await self._sessions.verify_submission(http_request)
-            values = dict(
-                parse_submission(
-                    submission.fields,
-                    Request("", submission.page_claims.account, _NO_CHANNEL, RequestSource.FORM),
-                ).arguments
+
+@router.post("/start", dependencies=[QUEUE_VISITORS])
+async def submit_form(site: SiteDep, http_request: fastapi.Request, submission: SubmissionDep) -> fastapi.Response:
+    """Validate the form with a dry run, and show the next page.
+
+    That is the preview, the form again (to edit it or correct errors), or a notice that a confirmation
+    link was emailed to an unknown visitor.
+    """
+    claims = submission.page_claims
+    try:
+        values = dict(parse_submission(submission.fields, make_request(claims, http_request)).arguments)
+    except (BadSignatureError, ValueError):
+        return make_redirect("/start")
+    if claims.group_creation is None:
+        return await _render_forbidden(site, http_request)
+    if submission.get_field_value("do") == "change":
+        return await _render_form(site, claims, http_request, values)
+    identity = {name: values.pop(name, "").strip() for name in (CREATOR_NAME_FIELD, CREATOR_EMAIL_FIELD)}
+    if not claims.user_key:
+        claims = replace(
+            claims,
+            user_key=generate_key(),
+            visitor_name=identity[CREATOR_NAME_FIELD][:80],
+            unconfirmed_email=identity[CREATOR_EMAIL_FIELD],
+        )
+    errors = () if submission.page_claims.user_key else _validate_identity(identity)
+    response = await handle_dry_run(site.engine, _make_request(claims, http_request, values))
+    if errors or not isinstance(response, Reply) or not response.is_successful:
+        errors += _list_errors(response)
+        if not errors and isinstance(response, Reply):
+            return _make_response(
+                site, HtmlRenderer(locale=response.locale).render_page(response.blocks), response.locale, 409
             )
-        except FieldTooLongError:
-            return self._sign_in.render_page(
+        return await _render_form(site, submission.page_claims, http_request, values | identity, errors)
+    if submission.get_field_value("do") == "mail" and not submission.page_claims.user_key:
+        link_claims = LinkClaims(
+            claims.user_key,
+            CREATE_GROUP_PATH,
+            {**values, "send": "yes"},
+            visitor_name=claims.visitor_name,
+            group_creation=claims.group_creation,
+        )
+
+        async def show_error(message: LazyText) -> fastapi.Response:
+            return await _render_form(
+                site,
+                submission.page_claims,
                 http_request,
-                Text("Your list of people to invite is too long. Please paste it in smaller batches."),
-                status=413,
-            )
-        except LinkExpiredError as error:
-            return await self._handle_expired_form(error.claims, http_request)
-        except (BadSignatureError, ValueError):
-            return make_redirect("/start")
-        claims = submission.page_claims
-        if not claims.can_create_group:
-            return self._render_forbidden(http_request)
-        if submission.get_field_value("do") == "change":
-            return await self._render_form(claims, http_request, values)
-        identity = {name: values.pop(name, "").strip() for name in (CREATOR_NAME_FIELD, CREATOR_EMAIL_FIELD)}
-        if not claims.user_key:
-            claims = replace(
-                claims,
-                user_key=generate_key(),
-                visitor_name=identity[CREATOR_NAME_FIELD][:80],
-                unconfirmed_email=identity[CREATOR_EMAIL_FIELD],
-            )
-        errors = () if submission.page_claims.user_key else _validate_identity(identity)
-        response = await handle_dry_run(self._engine, self._make_request(claims, http_request, values))
-        if errors or not isinstance(response, Reply) or not response.is_successful:
-            errors += response.field_errors
-            if isinstance(response, Form):
-                empty = (field.name for field in response.fields if field.required and not field.value)
-                errors += tuple(FieldError(name, Text("Please complete this field.")) for name in empty)
-            if not errors and isinstance(response, Reply):
-                return self._make_response(
-                    HtmlRenderer(locale=response.locale).render_page(response.blocks), response.locale, 409
-                )
-            return await self._render_form(submission.page_claims, http_request, values | identity, errors)
-        if submission.get_field_value("do") == "mail" and not submission.page_claims.user_key:
-            link_claims = replace(
-                claims,
-                command_path=CREATE_GROUP_PATH,
-                command_arguments={**values, "send": "yes"},
-                token_id="",
+                values | identity,
+                (FieldError(CREATOR_EMAIL_FIELD, message),),
             )
 
-            async def show_error(message: LazyText) -> fastapi.Response:
-                return await self._render_form(
-                    submission.page_claims,
-                    http_request,
-                    values | identity,
-                    (FieldError(CREATOR_EMAIL_FIELD, message),),
-                )
-
-            return await self._sign_in.send_link_email(
-                claims.unconfirmed_email,
-                link_claims,
-                http_request,
-                _make_link_texts(values, response),
-                show_error,
-            )
-        final_form = await self._engine.open_form(
-            self._make_request(claims, http_request, {**values, "send": "yes"}), save_draft=False
+        return await site.sign_in.send_link_email(
+            claims.unconfirmed_email,
+            link_claims,
+            http_request,
+            _make_link_texts(values, response),
+            show_error,
         )
-        return self._render_preview(
-            submission.page_claims,
-            values | identity,
-            response,
-            final_form.fields if isinstance(final_form, Form) else (),
+    final_form = await site.engine.open_form(
+        _make_request(claims, http_request, {**values, "send": "yes"}), save_draft=False
+    )
+    return _render_preview(
+        site,
+        submission.page_claims,
+        values | identity,
+        response,
+        final_form.fields if isinstance(final_form, Form) else (),
+    )
+
+
+def _list_errors(response: Response) -> tuple[FieldError, ...]:
+    """List the errors of a dry run, including the required fields that were left empty."""
+    fields = response.fields if isinstance(response, Form) else ()
+    empty = (field.name for field in fields if field.required and not field.value)
+    return response.field_errors + tuple(FieldError(name, Text("Please complete this field.")) for name in empty)
+
+
+async def _render_expired_form(
+    site: WebSite, page: PageClaims, http_request: fastapi.Request, session: SessionClaims | None
+) -> fastapi.Response:
+    """Show an expired form again with its values.
+
+    A visitor who may no longer create a group is shown their text to copy instead.
+    """
+    try:
+        fields = parse_form_fields(http_request)
+        values = parse_submission(fields, make_request(page, http_request)).arguments
+    except (BadSignatureError, ValueError):
+        return make_redirect("/start")
+    can_create = await site.can_create_group(session.account if session else None)
+    if can_create or (page.group_creation and not await site.has_groups()):
+        grant = GroupCreationGrant.ANY if can_create else GroupCreationGrant.FIRST
+        expiry_error = FieldError("", Text("This page expired while it was open. Please submit the form again."))
+        return await _render_form(
+            site, replace(make_page_claims(session), group_creation=grant), http_request, values, (expiry_error,)
         )
-
-    async def _handle_expired_form(self, page: LinkClaims, http_request: fastapi.Request) -> fastapi.Response:
-        """Show an expired form again with its values.
-
-        A visitor who may no longer create a group is shown their text to copy instead.
-        """
-        try:
-            fields = parse_form_fields(http_request)
-            values = parse_submission(fields, Request("", page.account, _NO_CHANNEL, RequestSource.FORM)).arguments
-        except (BadSignatureError, ValueError):
-            return make_redirect("/start")
-        claims = await self._sessions.find_session(http_request.headers) or LinkClaims("")
-        is_first = page.can_create_group and not await self._engine.store.read(lambda tx: tx.has_groups())
-        if is_first or await self.can_create_group(claims, is_local=http_request.state.client_address.is_local):
-            expiry_error = FieldError("", Text("This page expired while it was open. Please submit the form again."))
-            return await self._render_form(
-                replace(claims, can_create_group=True), http_request, values, (expiry_error,)
-            )
-        entered_text = render_submitted_text_for_copying(
-            fields, HtmlRenderer(locale=negotiate_locale(http_request.headers))
-        )
-        return self._sign_in.render_page(http_request, Text("This page has expired"), status=403, footer=entered_text)
-
-    async def can_create_group(self, claims: LinkClaims, *, is_local: bool) -> bool:
-        """Return whether a visitor may create a group.
-
-        This requires email, a verified public URL and a policy that allows it. Under the members policy,
-        the visitor must belong to a group, or be known to be on this machine while there is no group yet.
-        """
-        if (
-            not self._sign_in.can_email_sign_in_links
-            or self._policy is GroupCreationPolicy.NOBODY
-            or self._links.unreachable_reason is not None
-        ):
-            return False
-        if self._policy is GroupCreationPolicy.EVERYBODY:
-            return True
-
-        def is_eligible(tx: T) -> bool:
-            return bool(claims.user_key and tx.list_group_names_of_account(claims.account)) or (
-                is_local and not tx.has_groups()
-            )
-
-        return await self._engine.store.read(is_eligible)
-
-    def _render_forbidden(self, http_request: fastapi.Request) -> fastapi.Response:
-        problem = self._links.unreachable_reason
-        if not self._sign_in.can_email_sign_in_links:
-            problem = Text("This server has not been set up to send email yet.")
-        if problem is not None and self._policy is not GroupCreationPolicy.NOBODY:
-            return self._render_not_ready(problem, http_request)
-        reason = Text("Only members of an existing group can create a group on this server.")
-        if self._policy is GroupCreationPolicy.NOBODY:
-            reason = Text("On this server, groups can only be created from Slack or Discord.")
-        if self._layout.operator_name:
-            reason = Text("{reason} For help, contact {operator}.", reason=reason, operator=self._layout.operator_name)
-        return self._sign_in.render_page(http_request, _TITLE, reason, status=403)
-
-    def _render_not_ready(self, problem: LazyText, http_request: fastapi.Request) -> fastapi.Response:
-        """Explain that the server is not set up yet, before the visitor has entered anything."""
-        locale = negotiate_locale(http_request.headers)
-        guide_link = Link(
-            Text("Set up a server"),
-            MessageRef(ChannelRef(WEB_PLATFORM, "", ""), SERVER_SETUP_GUIDE_URL_PATH[1:]),
-        )
-        operator = self._layout.operator_name or Text("the server administrator")
-        remedy = Text(
-            "Please share this page with {name}. The setup steps are in this guide: {guide}",
-            name=operator,
-            guide=guide_link,
-        )
-        blocks = Heading(Text("This server is not ready yet")), Paragraph(problem), Paragraph(remedy)
-        return self._make_response(HtmlRenderer(locale=locale).render_page(blocks), locale, 403)
-
-    def _make_request(self, claims: LinkClaims, http_request: fastapi.Request, values: Mapping[str, str]) -> Request:
-        info = PlatformInfo(
-            timezone=parse_timezone_cookie(http_request.headers),
-            name=claims.visitor_name,
-            email=claims.unconfirmed_email,
-            locale=parse_accept_language(http_request.headers),
-            can_create_group=True,
-        )
-        channel = ChannelRef.for_private_conversation(claims.account)
-        return Request(
-            generate_key(),
-            claims.account,
-            channel,
-            RequestSource.FORM,
-            path=CREATE_GROUP_PATH,
-            arguments=values,
-            platform_info=info,
-        )
-
-    # Pages
-
-    async def _render_form(
-        self,
-        claims: LinkClaims,
-        http_request: fastapi.Request,
-        values: Mapping[str, str],
-        errors: tuple[FieldError, ...] = (),
-    ) -> fastapi.Response:
-        arguments = {
-            name: value
-            for name, value in values.items()
-            if name in self._engine.signatures[CREATE_GROUP_PATH].params_by_name
-        }
-        form = await self._engine.open_form(self._make_request(claims, http_request, arguments), save_draft=False)
-        if not isinstance(form, Form):
-            return self._make_response(HtmlRenderer(locale=form.locale).render_page(form.blocks), form.locale, 403)
-        if not claims.user_key:
-            identity_fields = (replace(field, value=values.get(field.name, "")) for field in _IDENTITY_FIELDS)
-            form = replace(form, fields=(*form.fields, *identity_fields))
-        form = add_form_errors(form, errors)
-        field_names = {field.name for field in form.fields}
-        hidden_values = {f"f-{name}": value for name, value in arguments.items() if name not in field_names}
-        hidden = Html(
-            render_hidden_inputs(once=self._links.make_form_token(claims)) + render_hidden_inputs(**hidden_values)
-        )
-        renderer = HtmlRenderer(locale=form.locale, hidden_inputs=hidden)
-        return self._make_response(
-            render_html_form(form, renderer, action="/start"), form.locale, 409 if errors else 200
-        )
-
-    def _render_preview(
-        self, claims: LinkClaims, values: Mapping[str, str], reply: Reply, fields: Sequence[FormField]
-    ) -> fastapi.Response:
-        """Render the preview page, including the `fields` that are asked for only at confirmation."""
-        renderer = HtmlRenderer(locale=reply.locale)
-        invitee_count = _count_invitees(reply)
-        blocks: tuple[Block, ...] = (Heading(Text("Create {group}?", group=values.get("name", ""))),)
-        if invitee_count:
-            blocks = tuple(block for block in reply.blocks if not isinstance(block, ButtonRow))
-        asked = {field.name for field in fields}
-        hidden_values = {f"f-{name}": value for name, value in values.items() if value and name not in asked}
-        context = {
-            "preview": renderer.render_page(blocks),
-            "hidden_values": {
-                "once": self._links.make_form_token(claims),
-                "path": CREATE_GROUP_PATH,
-                **hidden_values,
-            },
-            "fields": [render_html_field(field, renderer) for field in fields],
-            "is_signed_in": bool(claims.user_key),
-            "has_invitees": bool(invitee_count),
-            "email_address": values.get(CREATOR_EMAIL_FIELD, ""),
-        }
-        return self._layout.render("site/create_group_preview.html", PageContext(reply.locale), context)
-
-    def _make_response(self, body: Html, locale: UserLocale, status: int = 200) -> fastapi.Response:
-        return self._layout.render("reply.html", PageContext(locale), {"title": _TITLE, "body": body}, status=status)
+    entered_text = render_submitted_text_for_copying(
+        fields, HtmlRenderer(locale=negotiate_locale(http_request.headers))
+    )
+    return site.sign_in.render_page(http_request, Text("This page has expired"), status=403, footer=entered_text)
 
 
-_NO_CHANNEL: Final = ChannelRef("", "", "")
+async def _render_forbidden(site: WebSite, http_request: fastapi.Request) -> fastapi.Response:
+    problem = site.links.unreachable_reason
+    if not site.sign_in.can_email_sign_in_links:
+        problem = Text("This server has not been set up to send email yet.")
+    if problem is not None and site.creation_policy is not GroupCreationPolicy.NOBODY:
+        return _render_not_ready(site, problem, http_request)
+    reason = Text("Only members of an existing group can create a group on this server.")
+    if site.creation_policy is GroupCreationPolicy.NOBODY:
+        reason = Text("On this server, groups can only be created from Slack or Discord.")
+    elif not await site.has_groups():
+        reason = Text("To create the first group, open the link that Convenor prints when it starts.")
+    if site.layout.operator_name:
+        reason = Text("{reason} For help, contact {operator}.", reason=reason, operator=site.layout.operator_name)
+    return site.sign_in.render_page(http_request, _TITLE, reason, status=403)
+
+
+def _render_not_ready(site: WebSite, problem: LazyText, http_request: fastapi.Request) -> fastapi.Response:
+    """Explain that the server is not set up yet, before the visitor has entered anything."""
+    locale = negotiate_locale(http_request.headers)
+    guide_link = Link(
+        Text("Set up a server"),
+        MessageRef(ChannelRef(WEB_PLATFORM, "", ""), SERVER_SETUP_GUIDE_URL_PATH[1:]),
+    )
+    operator = site.layout.operator_name or Text("the server administrator")
+    remedy = Text(
+        "Please share this page with {name}. The setup steps are in this guide: {guide}",
+        name=operator,
+        guide=guide_link,
+    )
+    blocks = Heading(Text("This server is not ready yet")), Paragraph(problem), Paragraph(remedy)
+    return _make_response(site, HtmlRenderer(locale=locale).render_page(blocks), locale, 403)
+
+
+def _make_request(claims: PageClaims, http_request: fastapi.Request, values: Mapping[str, str]) -> Request:
+    info = PlatformInfo(
+        timezone=parse_timezone_cookie(http_request.headers),
+        name=claims.visitor_name,
+        email=claims.unconfirmed_email,
+        locale=parse_accept_language(http_request.headers),
+        can_create_group=True,
+    )
+    channel = ChannelRef.for_private_conversation(claims.account)
+    return Request(
+        generate_key(),
+        claims.account,
+        channel,
+        RequestSource.FORM,
+        path=CREATE_GROUP_PATH,
+        arguments=values,
+        platform_info=info,
+    )
+
+
+async def _render_form(
+    site: WebSite,
+    claims: PageClaims,
+    http_request: fastapi.Request,
+    values: Mapping[str, str],
+    errors: tuple[FieldError, ...] = (),
+) -> fastapi.Response:
+    arguments = {
+        name: value
+        for name, value in values.items()
+        if name in site.engine.signatures[CREATE_GROUP_PATH].params_by_name
+    }
+    form = await site.engine.open_form(_make_request(claims, http_request, arguments), save_draft=False)
+    if not isinstance(form, Form):
+        return _make_response(site, HtmlRenderer(locale=form.locale).render_page(form.blocks), form.locale, 403)
+    if not claims.user_key:
+        identity_fields = (replace(field, value=values.get(field.name, "")) for field in _IDENTITY_FIELDS)
+        form = replace(form, fields=(*form.fields, *identity_fields))
+    form = add_form_errors(form, errors)
+    field_names = {field.name for field in form.fields}
+    hidden_values = {f"f-{name}": value for name, value in arguments.items() if name not in field_names}
+    hidden = Html(render_hidden_inputs(once=site.links.make_form_token(claims)) + render_hidden_inputs(**hidden_values))
+    renderer = HtmlRenderer(locale=form.locale, hidden_inputs=hidden)
+    return _make_response(site, render_html_form(form, renderer, action="/start"), form.locale, 409 if errors else 200)
+
+
+def _render_preview(
+    site: WebSite, claims: PageClaims, values: Mapping[str, str], reply: Reply, fields: Sequence[FormField]
+) -> fastapi.Response:
+    """Render the preview page, including the `fields` that are asked for only at confirmation."""
+    renderer = HtmlRenderer(locale=reply.locale)
+    invitee_count = _count_invitees(reply)
+    blocks: tuple[Block, ...] = (Heading(Text("Create {group}?", group=values.get("name", ""))),)
+    if invitee_count:
+        blocks = tuple(block for block in reply.blocks if not isinstance(block, ButtonRow))
+    asked = {field.name for field in fields}
+    hidden_values = {f"f-{name}": value for name, value in values.items() if value and name not in asked}
+    context = {
+        "preview": renderer.render_page(blocks),
+        "hidden_values": {
+            "once": site.links.make_form_token(claims),
+            "path": CREATE_GROUP_PATH,
+            **hidden_values,
+        },
+        "fields": [render_html_field(field, renderer) for field in fields],
+        "is_signed_in": bool(claims.user_key),
+        "has_invitees": bool(invitee_count),
+        "email_address": values.get(CREATOR_EMAIL_FIELD, ""),
+    }
+    return site.layout.render("site/create_group_preview.html", PageContext(reply.locale), context)
+
+
+def _make_response(site: WebSite, body: Html, locale: UserLocale, status: int = 200) -> fastapi.Response:
+    return site.layout.render("reply.html", PageContext(locale), {"title": _TITLE, "body": body}, status=status)
 
 
 def _validate_identity(identity: Mapping[str, str]) -> tuple[FieldError, ...]:

@@ -12,27 +12,26 @@ import logging
 from collections.abc import Collection, Mapping
 from functools import partial
 from hmac import compare_digest
-from typing import Final, Generic
+from typing import Any, Final
 
 from authlib.common.errors import AuthlibBaseError
 from authlib.integrations.starlette_client import OAuth
-from fastapi import Request, Response
+from fastapi import APIRouter, Request, Response
 from httpx2 import AsyncClient, HTTPError
 from joserfc.errors import JoseError
 from pydantic import BaseModel, HttpUrl, ValidationError
 
 from adapters.common.http import get_query
-from adapters.common.links.sessions import SessionCookies
-from adapters.common.links.signing import LinkClaims, LinkSigner
-from adapters.web.routes.base import create_page_router, get_return_path, make_redirect
-from adapters.web.routes.sign_in import OIDC_PATH, SignInPages
-from adapters.web.views.layout import PageLayout
+from adapters.common.links.claims import OidcClaims, SessionClaims
+from adapters.web.dependencies import SessionDep, SiteDep
+from adapters.web.routing import create_page_router, get_return_path, make_redirect
+from adapters.web.services.sign_in import OIDC_PATH
+from adapters.web.services.site import WebSite
 from bot.addresses import AccountRef, normalize_email
-from bot.engine.platform import PlatformServices
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
-from bot.ports import CheckResult, T
+from bot.ports import CheckResult
 from bot.settings import OidcProvider
 from bot.system import generate_key
 
@@ -115,77 +114,56 @@ async def check_provider(provider: OidcProvider) -> CheckResult:
     return CheckResult(_CHECK_SUBJECT, f"the discovery document of {provider.host} is valid")
 
 
-class OidcSignIn(Generic[T]):
-    """The handlers that send a visitor to the provider, and receive them back.
+def create_router(provider: OidcProvider) -> APIRouter:
+    """Create the routes that send a visitor to the provider, and receive them back.
 
     The state, the nonce and the PKCE verifier derive from a key in a short-lived cookie, so they are not stored.
     """
+    router = create_page_router()
+    client = OAuth().register(
+        "oidc",
+        client_id=provider.client_id,
+        client_secret=provider.client_secret,
+        server_metadata_url=provider.discovery_url,
+        client_kwargs={
+            "scope": "openid email",
+            "code_challenge_method": "S256",
+            "timeout": _TIMEOUT_SECONDS,
+        },
+    )
 
-    def __init__(
-        self,
-        provider: OidcProvider,
-        services: PlatformServices[T],
-        links: LinkSigner,
-        sessions: SessionCookies,
-        pages: SignInPages[T],
-        layout: PageLayout,
-    ) -> None:
-        self._provider = provider
-        self._links = links
-        self._sessions = sessions
-        self._pages = pages
-        self._store = services.engine.store
-        self._vault = services.vault
-        self._redirect_uri = links.url + OIDC_CALLBACK_PATH
-        self._client = OAuth().register(
-            "oidc",
-            client_id=provider.client_id,
-            client_secret=provider.client_secret,
-            server_metadata_url=provider.discovery_url,
-            client_kwargs={
-                "scope": "openid email",
-                "code_challenge_method": "S256",
-                "timeout": _TIMEOUT_SECONDS,
-            },
-        )
-        self.router = create_page_router(layout)
-        self.router.get(OIDC_PATH)(self.redirect_to_provider)
-        self.router.get(OIDC_CALLBACK_PATH)(self.handle_callback)
-
-    def _derive(self, purpose: str, key: str) -> str:
-        """Derive 64 unguessable characters. A PKCE verifier needs at least 43 (RFC 7636)."""
-        return "".join(self._links.make_keyed_digest(f"oidc {purpose} {half} {key}") for half in (1, 2))
-
-    async def redirect_to_provider(self, request: Request) -> Response:
+    @router.get(OIDC_PATH)
+    async def redirect_to_provider(site: SiteDep, request: Request) -> Response:
         """Start a sign-in."""
         key = generate_key()
         try:
-            authorization = await self._client.create_authorization_url(
-                self._redirect_uri,
-                **{name: self._derive(name, key) for name in ("state", "nonce", "code_verifier")},
+            authorization = await client.create_authorization_url(
+                site.links.url + OIDC_CALLBACK_PATH,
+                **{name: _derive(site, name, key) for name in ("state", "nonce", "code_verifier")},
             )
         except _PROVIDER_ERRORS as error:
-            return self._pages.render_page(request, _FAILED_TITLE, self._report_failure(error), status=502)
+            return site.sign_in.render_page(request, _FAILED_TITLE, _report_failure(provider, error), status=502)
         headers = {
             "Location": authorization["url"],
-            **self._sessions.make_oidc_cookie_headers(key, get_return_path(request)),
+            **site.sessions.make_oidc_cookie_headers(key, get_return_path(request)),
         }
         return Response(status_code=303, headers=headers)
 
-    async def handle_callback(self, request: Request) -> Response:
+    @router.get(OIDC_CALLBACK_PATH)
+    async def handle_callback(site: SiteDep, request: Request, session: SessionDep) -> Response:
         """Verify the provider's response, and sign in the account that has the verified address."""
-        attempt = self._sessions.find_oidc_claims(request.headers) or LinkClaims("")
-        key = attempt.token_id
-        refuse = partial(self._pages.render_page, request, _FAILED_TITLE, status=403, return_path=attempt.return_path)
+        attempt = site.sessions.find_oidc_claims(request.headers) or OidcClaims("")
+        key = attempt.key
+        refuse = partial(site.sign_in.render_page, request, _FAILED_TITLE, status=403, return_path=attempt.return_path)
         query = get_query(request)
         state = query.get("state", "").encode(errors="replace")
-        if not (key and query.get("code") and compare_digest(state, self._derive("state", key).encode())):
+        if not (key and query.get("code") and compare_digest(state, _derive(site, "state", key).encode())):
             advice = Text("The sign-in was cancelled, has expired or was started in another browser. Please try again.")
             return refuse(advice)
         try:
-            user = await self._fetch_user(query["code"], key)
+            user = await _fetch_user(site, client, provider, query["code"], key)
         except _PROVIDER_ERRORS as error:
-            return refuse(self._report_failure(error))
+            return refuse(_report_failure(provider, error))
         address = user.verified_address
         if address is None:
             log.warning(
@@ -196,10 +174,10 @@ class OidcSignIn(Generic[T]):
             advice = Text(
                 "{host} has not verified your email address. Use another way to sign in,"
                 " or ask the operator of this server for help.",
-                host=self._provider.host,
+                host=provider.host,
             )
             return refuse(advice)
-        accounts = await self._pages.list_accounts_by_email(address)
+        accounts = await site.sign_in.list_accounts_by_email(address)
         if len(accounts) != 1:
             advice = (
                 Text("Several accounts use {address}. Please request a sign-in link instead.", address=address)
@@ -210,62 +188,71 @@ class OidcSignIn(Generic[T]):
                 )
             )
             return refuse(advice)
-        if not await self._bind_identity(request, accounts[0], user.identity):
+        if not await _bind_identity(site, session, accounts[0], user.identity):
             advice = Text(
                 "{address} was first used with another account at {host}. If the Convenor account is yours,"
                 " open a sign-in link from your email and select Account. Then open {url} in the same browser.",
                 address=address,
-                host=self._provider.host,
-                url=self._links.url + OIDC_PATH,
+                host=provider.host,
+                url=site.links.url + OIDC_PATH,
             )
             return refuse(advice)
         response = make_redirect(
-            attempt.return_path or "/inbox", headers=self._sessions.make_sign_in_headers(LinkClaims(accounts[0].user))
+            attempt.return_path or "/inbox", headers=site.sessions.make_sign_in_headers(SessionClaims(accounts[0].user))
         )
-        response.headers.append("Set-Cookie", self._sessions.make_oidc_cookie_headers("")["Set-Cookie"])
+        response.headers.append("Set-Cookie", site.sessions.make_oidc_cookie_headers("")["Set-Cookie"])
         return response
 
-    async def _bind_identity(self, request: Request, account: AccountRef, identity: str) -> bool:
-        """Store an account's identity at its first use, and return whether the account has this identity.
+    return router
 
-        A browser that has used the account's own sign-in link replaces the stored identity. This lets members follow
-        a change of provider.
-        """
-        session = await self._sessions.find_session(request.headers)
-        can_replace = session is not None and session.account == account and session.auth_level is AuthLevel.VERIFIED
 
-        def bind(tx: T) -> bool:
-            stored = self._vault.get_in_transaction(tx, _IDENTITY_NAMESPACE, str(account))
-            if stored is not None and not can_replace:
-                return stored == identity
-            self._vault.put_in_transaction(tx, _IDENTITY_NAMESPACE, str(account), identity)
-            return True
+def _derive(site: WebSite, purpose: str, key: str) -> str:
+    """Derive 64 unguessable characters. A PKCE verifier needs at least 43 (RFC 7636)."""
+    return "".join(site.links.make_keyed_digest(f"oidc {purpose} {half} {key}") for half in (1, 2))
 
-        return await self._store.write(bind)
 
-    async def _fetch_user(self, code: str, key: str) -> _ProviderUser:
-        """Redeem a code, and return the user whom it was issued for."""
-        token = await self._client.fetch_access_token(
-            self._redirect_uri, code=code, code_verifier=self._derive("code_verifier", key)
-        )
-        # Authlib checks the signature, the issuer, the audience, the expiry and the nonce.
-        claims = await self._client.parse_id_token(token, self._derive("nonce", key))
-        if claims is None:
-            raise ValueError("no ID token")
-        identity = json.dumps([claims["iss"], claims["sub"]])
-        metadata = await self._client.load_server_metadata()
-        userinfo: Mapping[str, object] = {}
-        # The ID token need not repeat these claims (OpenID Connect Core §5.4).
-        if not {"email", "email_verified"} <= claims.keys() and "userinfo_endpoint" in metadata:
-            userinfo = await self._client.userinfo(token={**token, "userinfo": claims})
-        return _ProviderUser(identity, find_verified_address(claims, userinfo, self._provider.trusted_domains))
+async def _bind_identity(site: WebSite, session: SessionClaims | None, account: AccountRef, identity: str) -> bool:
+    """Store an account's identity at its first use, and return whether the account has this identity.
 
-    def _report_failure(self, error: Exception) -> Text:
-        """Log an error for the operator, and return advice for the visitor."""
-        # Other messages may contain a code or an address.
-        reason = error.error if isinstance(error, AuthlibBaseError) else type(error).__name__
-        log.warning("OpenID Connect sign-in failed: %s", reason, extra={"action": "oidc_failed"})
-        return Text(
-            "{host} did not confirm your identity. Try again, or use another way to sign in.",
-            host=self._provider.host,
-        )
+    A browser that has used the account's own sign-in link replaces the stored identity. This lets members follow
+    a change of provider.
+    """
+    can_replace = session is not None and session.account == account and session.auth_level is AuthLevel.VERIFIED
+
+    def bind(tx: Any) -> bool:
+        stored = site.vault.get_in_transaction(tx, _IDENTITY_NAMESPACE, str(account))
+        if stored is not None and not can_replace:
+            return stored == identity
+        site.vault.put_in_transaction(tx, _IDENTITY_NAMESPACE, str(account), identity)
+        return True
+
+    return await site.engine.store.write(bind)
+
+
+async def _fetch_user(site: WebSite, client: Any, provider: OidcProvider, code: str, key: str) -> _ProviderUser:
+    """Redeem a code, and return the user whom it was issued for."""
+    token = await client.fetch_access_token(
+        site.links.url + OIDC_CALLBACK_PATH, code=code, code_verifier=_derive(site, "code_verifier", key)
+    )
+    # Authlib checks the signature, the issuer, the audience, the expiry and the nonce.
+    claims = await client.parse_id_token(token, _derive(site, "nonce", key))
+    if claims is None:
+        raise ValueError("no ID token")
+    identity = json.dumps([claims["iss"], claims["sub"]])
+    metadata = await client.load_server_metadata()
+    userinfo: Mapping[str, object] = {}
+    # The ID token need not repeat these claims (OpenID Connect Core §5.4).
+    if not {"email", "email_verified"} <= claims.keys() and "userinfo_endpoint" in metadata:
+        userinfo = await client.userinfo(token={**token, "userinfo": claims})
+    return _ProviderUser(identity, find_verified_address(claims, userinfo, provider.trusted_domains))
+
+
+def _report_failure(provider: OidcProvider, error: Exception) -> Text:
+    """Log an error for the operator, and return advice for the visitor."""
+    # Other messages may contain a code or an address.
+    reason = error.error if isinstance(error, AuthlibBaseError) else type(error).__name__
+    log.warning("OpenID Connect sign-in failed: %s", reason, extra={"action": "oidc_failed"})
+    return Text(
+        "{host} did not confirm your identity. Try again, or use another way to sign in.",
+        host=provider.host,
+    )

@@ -1,5 +1,5 @@
 // Progressive enhancement: every page also works without this script.
-// The server always sends whole pages. See docs/development/web-pages.md for the attributes that are used here.
+// Except for live cards, the server sends whole pages. See docs/development/web-pages.md for the attributes that are used here.
 
 const COMMAND_URL = "/do";
 const FIELDS = "input:not([type=hidden], [type=submit]), select, textarea";
@@ -86,15 +86,15 @@ function patch(old, fresh, options = {}) {
   }
 }
 
-/** Load a page in the background, or return null after a failure. The result of a POST cannot be loaded again. */
-async function loadUpdate(url) {
-  if (!url && location.pathname === COMMAND_URL) return null;
-  const loaded = await fetchPage(url || location.href, { signal: updates.signal }).catch(() => null);
-  return loaded?.response.ok ? loaded.page : null;
+/** Load HTML in the background, or return null if it failed or is unchanged. A POST's result cannot be loaded again. */
+async function loadUpdate(url, headers) {
+  if (url.pathname === COMMAND_URL) return null;
+  const loaded = await fetchPage(url, { headers, signal: updates.signal }).catch(() => null);
+  return loaded?.response.ok ? loaded : null;
 }
 
 async function updateMain() {
-  const fresh = (await loadUpdate())?.getElementById("main");
+  const fresh = (await loadUpdate(new URL(location.href)))?.page.getElementById("main");
   if (fresh) patch(document.getElementById("main"), fresh);
 }
 
@@ -314,11 +314,15 @@ listen("paste", (event) => {
 // Live cards
 
 async function updateCard(card) {
-  const page = await loadUpdate(card.dataset.live);
-  if (!page) return;
-  const fresh = page.querySelector(`#${card.id}[data-live]`);
+  const url = new URL(card.dataset.live, location.href);
+  url.searchParams.set("card", card.id);
+  const loaded = await loadUpdate(url, card.dataset.etag && { "If-None-Match": card.dataset.etag });
+  if (!loaded) return;
+  const fresh = loaded.page.querySelector(`#${card.id}[data-live]`);
   if (fresh) {
     patch(card, fresh, { keepsTokens: true });
+    // Any other update of the page removes this attribute, together with the version that it names.
+    card.dataset.etag = loaded.response.headers.get("ETag");
   } else if (![...card.querySelectorAll("textarea")].some((field) => field.value)) {
     // The poll or meeting has ended. The page waits for a note that is still being written.
     updateMain();

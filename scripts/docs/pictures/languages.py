@@ -16,7 +16,7 @@ from tempfile import TemporaryDirectory
 from playwright.async_api import async_playwright
 
 from adapters.console.users import MAIN_CHANNEL
-from adapters.web.routes.public import PublicPages
+from adapters.web.services.pages import PublicPages
 from bot.app.bootstrap import App
 from scripts.docs.pictures.terminal import open_simulation
 from scripts.docs.pictures.web import take_screenshots

@@ -16,7 +16,7 @@ from tempfile import TemporaryDirectory
 from playwright.async_api import Page, async_playwright
 
 from adapters.console.users import MAIN_CHANNEL
-from adapters.web.routes.public import PublicPages
+from adapters.web.services.pages import PublicPages
 from bot.app.bootstrap import App
 from bot.app.demo import DemoSite, seed_demo
 from scripts.docs.pictures.terminal import PICTURES_DIR, open_simulation

@@ -10,7 +10,7 @@ from datetime import datetime, timedelta
 
 import discord
 
-from adapters.common.links.signing import TokenPurpose
+from adapters.common.links.claims import PageClaims
 from bot.addresses import AccountRef, ChannelRef
 from bot.app.bootstrap import App
 from bot.models.interactions import PlatformInfo, Request, RequestSource
@@ -188,7 +188,7 @@ class EmailPlatform(Platform):
             client = self._site.make_client()
             page = await client.get(re.findall(r"http\S+/in/\S+", invitation.text)[0])
             _, fields = page.get_submission("Accept invitation")
-            claims, _ = self._site.platform.links.verify(TokenPurpose.PAGE, fields["once"])
+            claims, _ = self._site.platform.links.verify(PageClaims, fields["once"])
             self._accounts[name] = claims.account
             await client.click("Accept invitation", page)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from adapters.common.links.group_creation import make_create_first_group_url
 from tests.support.scenarios.email_group import GROUP_PATH, PEOPLE, PURPOSE, EmailGroup, submit_web_form
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.page_crawl import sign_in_as
@@ -22,7 +23,7 @@ async def email_group(site: Site) -> EmailGroup:
     preview = await submit_web_form(
         hana,
         "Continue",
-        await hana.get("/start"),
+        await hana.get(make_create_first_group_url(site.platform.links)),
         name="Coastal Data WG",
         about=PURPOSE,
         rules="consent",

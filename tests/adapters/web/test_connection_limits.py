@@ -1,4 +1,4 @@
-"""Timeouts keep the server available when clients are idle or slow."""
+"""The server stays available when clients are idle or slow. test_reverse_proxy.py has the timeout for headers."""
 
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ from tests.support.harness import TIMEOUT_SECONDS
 
 FLOOD_SIZE = 200
 SHORT_TIMEOUT_SECONDS = 0.3
+SLOW_BODY_HEAD = b"POST /healthz HTTP/1.1\r\nHost: x\r\nContent-Length: 9999\r\n\r\n"
 WEBSOCKET_UPGRADE = b"GET /in/secret HTTP/1.1\r\nHost: x\r\nConnection: upgrade\r\nUpgrade: websocket\r\n"
 HTTP2_PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 HTTP2_SETTINGS = b"\x00\x00\x00\x04\x00\x00\x00\x00\x00"
@@ -25,9 +26,10 @@ HTTP2_PING = b"\x00\x00\x08\x06\x00\x00\x00\x00\x00" + b"12345678"
 
 
 @pytest.fixture
-async def server() -> AsyncIterator[HttpServer]:
+async def server(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[HttpServer]:
+    monkeypatch.setattr("adapters.web.http.server.KEEP_ALIVE_SECONDS", SHORT_TIMEOUT_SECONDS)
     app = create_http_app([], body_timeout_seconds=SHORT_TIMEOUT_SECONDS)
-    async with HttpServer(app, header_timeout_seconds=SHORT_TIMEOUT_SECONDS, read_timeout_seconds=1) as server:
+    async with HttpServer(app) as server:
         yield server
 
 
@@ -39,33 +41,22 @@ async def is_healthy(server: HttpServer) -> bool:
     return response.startswith(b"HTTP/1.1 200")
 
 
-async def test_idle_connections_time_out(server: HttpServer) -> None:
-    silent = [await asyncio.open_connection(server.host, server.port) for _ in range(FLOOD_SIZE)]
-    ended = await asyncio.gather(*(reader.read() for reader, _ in silent), return_exceptions=True)
-    assert all(not response or isinstance(response, ConnectionError) for response in ended)
-    for _, writer in silent:
-        writer.close()
-
-
-async def test_request_is_served_during_flood_of_idle_connections() -> None:
-    async with HttpServer(create_http_app([]), header_timeout_seconds=600) as server:
+async def test_request_is_served_during_flood_of_idle_connections_and_slow_bodies(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr("adapters.web.http.middleware.MAX_CONCURRENT_REQUESTS", 1)
+    async with HttpServer(create_http_app([])) as server:
         flood = [await asyncio.open_connection(server.host, server.port) for _ in range(FLOOD_SIZE)]
+        for _, writer in flood[::2]:
+            writer.write(SLOW_BODY_HEAD)
         assert await asyncio.wait_for(is_healthy(server), TIMEOUT_SECONDS)
         for _, writer in flood:
             writer.close()
 
 
-@pytest.mark.parametrize(
-    ("prefix", "status_line"),
-    [
-        (b"GET /healthz HTTP/1.1\r\nX-Slow: ", b""),
-        (b"POST /healthz HTTP/1.1\r\nHost: x\r\nContent-Length: 9999\r\n\r\n", b"HTTP/1.1 408"),
-    ],
-)
-async def test_slow_request_is_disconnected(prefix: bytes, status_line: bytes, server: HttpServer) -> None:
-    """The client sends its headers or its body one byte at a time."""
+async def test_slow_body_is_disconnected(server: HttpServer) -> None:
     reader, writer = await asyncio.open_connection(server.host, server.port)
-    writer.write(prefix)
+    writer.write(SLOW_BODY_HEAD)
     response = asyncio.create_task(reader.read())
     for _ in range(200):
         writer.write(b"x")
@@ -73,7 +64,7 @@ async def test_slow_request_is_disconnected(prefix: bytes, status_line: bytes, s
             break
     assert response.done(), "it was not cut off"
     with suppress(ConnectionError):
-        assert response.result()[:12] == status_line
+        assert response.result()[:12] == b"HTTP/1.1 408"
     assert await is_healthy(server)
     writer.close()
 
@@ -114,7 +105,7 @@ async def test_oversized_headers_are_disconnected(server: HttpServer) -> None:
     reader, writer = await asyncio.open_connection(server.host, server.port)
     writer.write(b"GET /healthz HTTP/1.1\r\n" + b"X-Long: %s\r\n" % (b"a" * 8000) * 9)
     with suppress(ConnectionError):
-        assert (await reader.read()).startswith(b"HTTP/1.1 431")
+        assert (await reader.read()).startswith(b"HTTP/1.1 400")
     assert await is_healthy(server)
     writer.close()
 

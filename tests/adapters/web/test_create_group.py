@@ -13,6 +13,7 @@ from aiohttp import ClientSession, CookieJar
 from playwright.async_api import expect
 
 from adapters.common.command_paths import CREATE_GROUP_PATH
+from adapters.common.links.group_creation import make_create_first_group_url
 from bot.addresses import AccountRef, ChannelRef
 from bot.models.interactions import Form, PlatformInfo, Request, RequestSource
 from tests.support.chat.expected_views import assert_matches_view
@@ -128,9 +129,30 @@ async def test_new_installation_reaches_first_vote_without_commands(
             assert 'id="toast"' not in (await ana.get(withdrawn.url)).text, "only the session that sent it"
 
 
+async def test_first_group_needs_the_operators_link_which_works_once(site: Site) -> None:
+    client = site.make_client(cookies=False)
+    local = await client.get("/start")
+    assert local.status == 403
+    assert "open the link that Convenor prints" in local.visible_text
+    link = make_create_first_group_url(site.platform.links)
+    form = await client.get(link)
+    confirmations = []
+    for name in ("Tea", "Coffee"):
+        await client.click("Send me the link", await client.click("Continue", form, **FORM | {"f-name": name}))
+        (email,) = site.mail_server.take_emails()
+        confirmations.append(await client.get(get_email_link(email)))
+    for _double_click in range(2):
+        assert "Tea has been created" in (await client.click("Create and invite", confirmations[0])).visible_text
+
+    assert (await client.get(link)).status == 403
+    assert (await client.click("Continue", form, expect="refusal", **FORM)).status == 403
+    assert (await client.click("Create and invite", confirmations[1], expect="refusal")).status == 403
+
+
 async def test_only_existing_members_can_create_groups(site: Site) -> None:
-    filled = await site.make_client().get("/start?rules=consent&stakeholders=youth | media")
-    assert 'value="youth | media"' in filled.text, "there is no group yet, and the operator sits at this machine"
+    link = make_create_first_group_url(site.platform.links)
+    filled = await site.make_client().get(f"{link}?rules=consent&stakeholders=youth | media")
+    assert 'value="youth | media"' in filled.text
     ana = site.world.get_actor("ana")
     await ana.send('/group create "Harmattan"')
     stranger = await site.make_client().get("/start")

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from adapters.common.links.signing import LinkClaims
+from adapters.common.links.claims import PageClaims
 from bot.framework.buttons import CONTINUE_DRAFT_PATH
 from bot.framework.payloads import decode_payload
 from bot.i18n import Text
@@ -85,7 +85,7 @@ async def test_every_writing_command_ends_with_a_toast_or_in_a_sheet(site: Site)
             remaining.pop(path, None)
             expected = "sheet" if path in NOT_APPLICABLE else OTHER_ENDINGS.get(path, "toast")
             for name in names.split():
-                token = site.platform.links.make_form_token(LinkClaims(name, group_slug="~1"))
+                token = site.platform.links.make_form_token(PageClaims(name, group_slug="~1"))
                 page = await submit_line(clients[name], token, line)
                 ending = classify_ending(page)
                 page_path = urlsplit(page.url).path

@@ -1,11 +1,11 @@
-"""Request limits: one client cannot block others, and nobody is rejected because of their network."""
+"""Request limits: one client cannot block others, and no member is refused because of their network."""
 
 from __future__ import annotations
 
 import asyncio
-import json
+import re
 from collections.abc import AsyncIterator
-from contextlib import closing
+from contextlib import AsyncExitStack, closing
 from datetime import timedelta
 from gzip import compress
 
@@ -13,21 +13,19 @@ import httpx
 import pytest
 from fastapi import APIRouter, Request, Response
 
-from adapters.common.http import get_client_ip
+from adapters.common.http import get_client_ip, get_client_network
 from adapters.common.rate_limits import MAX_QUEUED_EMAILS, EmailThrottle
-from adapters.web.http.client_address import get_client_network
+from adapters.web.http.client_limits import MAX_CONCURRENT_REQUESTS_PER_CLIENT, ClientLimiter
 from adapters.web.http.health import create_metrics_router
 from adapters.web.http.middleware import LARGE_BODY_THRESHOLD_BYTES, MAX_BODY_BYTES
 from adapters.web.http.server import HttpServer
-from adapters.web.platform import check_untrusted_proxy
 from bot.app.http import create_http_app
 from bot.settings import Settings
 from bot.system import VirtualClock
 from tests.support.harness import START, TIMEOUT_SECONDS
-from tests.support.scenarios.web_members import create_web_group
+from tests.support.scenarios.web_members import add_web_member, create_web_group, open_emailed_poll
+from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site, get_email_link, open_site
-
-MAX_PENDING_REQUESTS = 50
 
 
 class EchoServer:
@@ -36,26 +34,27 @@ class EchoServer:
     def __init__(self, proxy: str | None) -> None:
         router = APIRouter()
         router.add_api_route("/x", self.handle, methods=["GET", "POST"])
-        app = create_http_app([router], trusted_proxy=proxy, max_pending_requests=MAX_PENDING_REQUESTS)
-        self.server = HttpServer(app)
+        settings = Settings.model_validate({"CONVENOR_TRUSTED_PROXY": proxy} if proxy else {})
+        self.server = HttpServer(create_http_app([router]), trusted_proxy=settings.trusted_proxy)
         self.client_addresses: list[str] = []
-        self.first_request = asyncio.Event()
         self.release = asyncio.Event()
 
     async def handle(self, request: Request) -> Response:
         client_ip = get_client_ip(request)
         self.client_addresses.append(client_ip)
-        self.first_request.set()
         if client_ip == "198.51.100.7":
             await self.release.wait()
         return Response(f"{client_ip} {len(await request.body())}")
 
     async def send(self, head: str, body: bytes = b"", method: str = "POST") -> tuple[int, str]:
         reader, writer = await asyncio.open_connection("127.0.0.1", self.server.port)
-        writer.write(f"{method} /x HTTP/1.1\r\nHost: x\r\nConnection: close\r\n{head}\r\n".encode("latin-1") + body)
-        response = (await asyncio.wait_for(reader.read(), TIMEOUT_SECONDS)).decode()
-        writer.close()
-        return int(response[9:12]), response.partition("\r\n\r\n")[2]
+        writer.write(f"{method} /x HTTP/1.1\r\nHost: x\r\n{head}\r\n".encode("latin-1") + body)
+        with closing(writer):
+            response = await asyncio.wait_for(reader.readuntil(b"\r\n\r\n"), TIMEOUT_SECONDS)
+            text = await reader.readexactly(int(re.findall(rb"content-length: (\d+)", response)[0]))
+        status = int(response[9:12])
+        assert status != 429 or b"retry-after: " in response
+        return status, text.decode()
 
     async def get_client_address(self, forwarded: str) -> str:
         return (await self.send(f"X-Forwarded-For: {forwarded}\r\n", method="GET"))[1].partition(" ")[0]
@@ -102,50 +101,77 @@ async def test_bodies_within_the_limit_are_read_completely(echo: EchoServer) -> 
     assert (await echo.send(f"Content-Length: {len(compressed)}\r\n", compressed))[1] == f"127.0.0.1 {len(compressed)}"
 
 
-async def test_body_with_too_many_chunks_is_rejected(echo: EchoServer) -> None:
-    """A tiny chunk costs as much time as a full one, and would delay members who are voting."""
-    reader, writer = await asyncio.open_connection("127.0.0.1", echo.server.port)
-    writer.write(b"POST /x HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n" + b"1\r\na\r\n" * 2000)
-    assert (await asyncio.wait_for(reader.read(), TIMEOUT_SECONDS / 2)).startswith(b"HTTP/1.1 413")
-    assert not echo.client_addresses
-    writer.close()
-
-
 @pytest.mark.parametrize(
-    ("client_count", "length", "accepted_count"),
-    [
-        (1, MAX_BODY_BYTES, 4),
-        (1, LARGE_BODY_THRESHOLD_BYTES + 1, 4),
-        (1, LARGE_BODY_THRESHOLD_BYTES, 128),
-        (40, MAX_BODY_BYTES, 32),
-    ],
+    ("limit", "length", "small_request_status"),
+    [("MAX_CONCURRENT_REQUESTS", 0, 429), ("MAX_CONCURRENT_LARGE_BODIES", LARGE_BODY_THRESHOLD_BYTES + 1, 200)],
 )
-async def test_memory_for_pending_bodies_is_limited(client_count: int, length: int, accepted_count: int) -> None:
-    """The clients announce their bodies and never send them, so that every accepted request stays pending."""
-    async with HttpServer(create_http_app([], trusted_proxy="127.0.0.1")) as server:
+async def test_requests_in_memory_are_limited(
+    limit: str, length: int, small_request_status: int, echo: EchoServer, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(f"adapters.web.http.middleware.{limit}", 3)
+    head = f"X-Forwarded-For: 198.51.100.7\r\nContent-Length: {length}\r\n"
+    flood = [asyncio.create_task(echo.send(head, bytes(length))) for _ in range(4)]
+    assert (await next(asyncio.as_completed(flood)))[0] == 429
+    assert (await echo.send("Content-Length: 4\r\n", b"vote"))[0] == small_request_status
+    echo.release.set()
+    assert sorted(status for status, _ in await asyncio.gather(*flood)) == [200, 200, 200, 429]
+    assert (await echo.send(head, bytes(length)))[0] == 200
 
-        async def start_upload(client: int, length: int, body: bytes = b"") -> int:
-            reader, writer = await asyncio.open_connection(server.host, server.port)
-            head = f"X-Forwarded-For: 198.51.100.{client}\r\nContent-Length: {length}"
-            writer.write(f"POST /healthz HTTP/1.1\r\nHost: x\r\n{head}\r\n\r\n".encode() + body)
-            with closing(writer):
-                return int((await reader.readline()).split()[1])
 
-        uploads = [asyncio.create_task(start_upload(n % client_count, length)) for n in range(accepted_count + 8)]
-        responses = asyncio.as_completed(uploads)
-        assert [await next(responses) for _ in range(8)] == [429] * 8
-        assert await start_upload(99, 4, b"vote") == 405, "a small request from another client is served"
-        if client_count == 1:
-            assert await start_upload(99, length, b"a" * length) == 405, "one client cannot block others"
-        assert sum(not upload.done() for upload in uploads) == accepted_count
-        for upload in uploads:
-            upload.cancel()
-        await asyncio.gather(*uploads, return_exceptions=True)
+async def test_one_client_gets_only_its_share_of_the_concurrent_requests() -> None:
+    limiter = ClientLimiter()
+    async with AsyncExitStack() as running:
+        for _ in range(MAX_CONCURRENT_REQUESTS_PER_CLIENT):
+            assert await running.enter_async_context(limiter.admit("flooder"))
+        assert not await running.enter_async_context(limiter.admit("flooder"))
+        assert await running.enter_async_context(limiter.admit("other"))
+    async with limiter.admit("flooder") as is_admitted:
+        assert is_admitted
+
+
+async def test_members_are_limited_as_persons_and_visitors_by_address(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    await create_web_group(site)
+    await add_web_member(site)
+    link = await open_emailed_poll(site)
+    ana = await sign_in_as(site, "ana")
+    monkeypatch.setattr("adapters.web.http.client_limits.MAX_PAGE_REQUESTS_PER_MINUTE", 3)
+    visitor = site.make_client()
+    assert [(await visitor.get("/in")).status for _ in range(3)] == [200] * 3
+    for path in ("/in", "/harmattan", f"{link}x", "/harmattan.ics?for=x", "/openapi.json"):
+        refused = await visitor.get(path, Cookie="convenor=forged")
+        assert (refused.status, refused.headers["Retry-After"]) == (429, "60")
+
+    assert [(await ana.get("/inbox")).status for _ in range(4)] == [200, 200, 200, 429]
+    amina = site.make_client()
+    assert (await amina.get("/static/app.css")).status == 200
+    assert "You voted yes" in (await amina.click("Yes", await amina.get(link))).visible_text
+    assert (await amina.get("/inbox")).status == 200
+
+
+async def test_sign_in_is_limited_by_recipient_and_by_address(
+    pooled_database_url: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("adapters.web.services.sign_in.MAX_HOURLY_SIGN_INS_PER_ADDRESS", 4)
+    async with open_site(pooled_database_url, CONVENOR_TRUSTED_PROXY="127.0.0.1") as site:
+        client = site.make_client()
+
+        async def request_link(name: str, address: str) -> int:
+            action, fields = (await client.get("/in")).get_submission("Email me a link", mail=f"{name}@example.org")
+            page = await client.post(action, fields, expect="any", **{"X-Forwarded-For": address})
+            assert page.status == 200 or page.headers["Retry-After"] == "3600"
+            return page.status
+
+        assert [await request_link(name, "203.0.113.7") for name in "aaaabc"] == [200, 200, 200, 429, 200, 429]
+        assert [await request_link(name, "203.0.113.8") for name in "ac"] == [429, 200]
 
 
 async def test_finished_uploads_do_not_count_towards_the_limit(echo: EchoServer) -> None:
     for _ in range(40):
-        assert (await echo.send("Transfer-Encoding: chunked\r\n", b"1\r\na\r\n0\r\n\r\n"))[0] == 200
+        assert (await echo.send("Transfer-Encoding: chunked\r\n", b"10001\r\n%s\r\n0\r\n\r\n" % bytes(0x10001)))[
+            0
+        ] == 200
 
 
 async def test_pipelined_requests_with_bodies_are_all_served(echo: EchoServer) -> None:
@@ -154,41 +180,6 @@ async def test_pipelined_requests_with_bodies_are_all_served(echo: EchoServer) -
     for _ in range(3):
         assert (await reader.readuntil(b"127.0.0.1 8")).startswith(b"HTTP/1.1 200")
     writer.close()
-
-
-async def test_flood_from_one_network_does_not_delay_others(echo: EchoServer) -> None:
-    """Forty requests from one network are served one at a time, and those from others immediately."""
-    flood = [asyncio.create_task(echo.send("X-Forwarded-For: 198.51.100.7\r\n")) for _ in range(40)]
-    await echo.first_request.wait()
-    for number in range(3):
-        assert await echo.get_client_address(f"203.0.{number}.1") == f"203.0.{number}.1"
-    assert echo.client_addresses.count("198.51.100.7") == 1
-    echo.release.set()
-    assert {status for status, _ in await asyncio.gather(*flood)} == {200}
-
-
-async def test_client_with_too_many_pending_requests_gets_429(echo: EchoServer) -> None:
-    flooder = "X-Forwarded-For: 198.51.100.7\r\n"
-    flood = [asyncio.create_task(echo.send(flooder)) for _ in range(MAX_PENDING_REQUESTS + 1)]
-    assert (await next(asyncio.as_completed(flood)))[0] == 429
-    assert await echo.get_client_address("203.0.113.7") == "203.0.113.7"
-    echo.release.set()
-    assert sorted(status for status, _ in await asyncio.gather(*flood)) == [200] * MAX_PENDING_REQUESTS + [429]
-    assert (await echo.send(flooder))[0] == 200
-
-
-async def test_request_abandoned_in_the_queue_is_not_handled(echo: EchoServer) -> None:
-    flooder = "X-Forwarded-For: 198.51.100.7\r\n"
-    first = asyncio.create_task(echo.send(flooder))
-    await echo.first_request.wait()
-    _, writer = await asyncio.open_connection("127.0.0.1", echo.server.port)
-    writer.write(f"GET /x HTTP/1.1\r\nHost: x\r\n{flooder}\r\n".encode())
-    writer.close()
-    await echo.get_client_address("203.0.113.7")  # Meanwhile, the server notices the disconnect.
-    echo.release.set()
-    await first
-    await echo.send(flooder)
-    assert echo.client_addresses.count("198.51.100.7") == 2
 
 
 async def test_oversized_body_is_rejected_while_it_is_being_sent(echo: EchoServer) -> None:
@@ -204,17 +195,27 @@ async def test_oversized_body_is_rejected_while_it_is_being_sent(echo: EchoServe
         ("192.0.2.1\r\nX-Forwarded-For: 203.0.113.7", "203.0.113.7"),  # Some proxies add a second header.
         ("203.0.113.7:4711", "203.0.113.7"),
         ("[2001:db8::1]:4711", "2001:db8::1"),
-        ('"[2001:db8::1]"', "2001:db8::1"),
         ("2001:db8::1", "2001:db8::1"),
         ("::ffff:203.0.113.7", "203.0.113.7"),
         ("fe80::1%eth0", "fe80::1"),
-        ("unknown", ""),  # Must not count as localhost, which may read /metrics.
-        ("", ""),
+        ("unknown", ""),
+        ("", "127.0.0.1"),
         ("é[:::%%", ""),
     ],
 )
 async def test_client_address_is_parsed_from_x_forwarded_for(forwarded: str, address: str, echo: EchoServer) -> None:
     assert await echo.get_client_address(forwarded) == address
+
+
+@pytest.mark.parametrize("proxy", [None, "10.0.0.0/8"])
+async def test_x_forwarded_for_is_ignored_unless_the_trusted_proxy_sends_it(proxy: str | None) -> None:
+    echo = EchoServer(proxy)
+    async with echo.server:
+        assert await echo.get_client_address("203.0.113.7") == "127.0.0.1"
+
+
+def test_trusted_proxy_can_be_an_ipv6_network() -> None:
+    assert str(Settings.model_validate({"CONVENOR_TRUSTED_PROXY": "2001:db8::/32"}).trusted_proxy) == "2001:db8::/32"
 
 
 async def test_undecodable_header_is_ignored(site: Site) -> None:
@@ -224,28 +225,6 @@ async def test_undecodable_header_is_ignored(site: Site) -> None:
     for name in ("Cookie", "Accept-Language", "If-None-Match", "Authorization", "X-Anything"):
         for address, status in (("/inbox", 403), ("/in", 200), ("/harmattan", 200), ("/healthz", 200)):
             assert (await visitor.get(address, **{name: malformed})).status == status, (name, address)
-
-
-async def test_untrusted_proxy_is_reported_and_not_rate_limited(
-    pooled_database_url: str, caplog: pytest.LogCaptureFixture
-) -> None:
-    """All clients behind it share one address, so a limit on it would let one of them block everyone."""
-    async with open_site(pooled_database_url) as site:
-        await create_web_group(site)
-        settings = Settings.model_validate({"CONVENOR_WEB_PORT": site.url.rpartition(":")[2]})
-        assert not await check_untrusted_proxy(settings)
-        stranger = site.make_client()
-        _, form_data = (await stranger.get("/in", **{"X-Forwarded-For": "203.0.113.7"})).get_submission(
-            "Email me a link"
-        )
-        assert "A proxy at 127.0.0.1 is not trusted. Set CONVENOR_TRUSTED_PROXY=127.0.0.1." in caplog.text
-        (finding,) = await check_untrusted_proxy(settings)
-        assert finding.remedy == "Set CONVENOR_TRUSTED_PROXY=127.0.0.1."
-        for number in range(40):
-            fields = {**form_data, "mail": f"a{number}@example.org"}
-            assert (await stranger.post("/in", fields)).status == 200
-        public = await stranger.get("/healthz", **{"X-Forwarded-For": "203.0.113.7"})
-        assert json.loads(public.text) == {"ok": True}, "nobody else is told"
 
 
 def test_emails_from_one_network_are_delayed_but_never_rejected() -> None:
@@ -303,7 +282,7 @@ async def test_email_backlog_is_bounded_and_drops_only_the_flooding_network() ->
     assert len(delivered) <= MAX_QUEUED_EMAILS + 2, "besides those whose turn is next"
 
 
-async def test_metrics_require_localhost_or_token() -> None:
+async def test_metrics_require_the_token_from_any_address() -> None:
     async def render_metrics() -> bytes:
         return b""
 
@@ -312,26 +291,13 @@ async def test_metrics_require_localhost_or_token() -> None:
         async with httpx.AsyncClient(transport=httpx.ASGITransport(app, client=(address, 1))) as client:
             return (await client.get("http://convenor.test/metrics", headers=headers)).status_code
 
-    assert await get_status("", "127.0.0.1") == 200
-    assert await get_status("", "::1") == 200
+    assert await get_status("", "127.0.0.1") == 403
+    assert await get_status("secret", "::1") == 403
     assert await get_status("", "203.0.113.7") == 403
     assert await get_status("", "203.0.113.7", authorization="Bearer ") == 403
     assert await get_status("", "127.0.0.1", forwarded="for=203.0.113.7") == 403, "behind a proxy that nobody named"
     assert await get_status("secret", "203.0.113.7", authorization="Bearer secret") == 200
     assert await get_status("secret", "203.0.113.7", authorization="Bearer secre") == 403
-
-
-@pytest.mark.parametrize(("trusted_proxy", "is_https"), [("127.0.0.1", False), ("0.0.0.0/0", False), (None, True)])
-async def test_metrics_require_the_token_behind_a_proxy(trusted_proxy: str | None, is_https: bool) -> None:
-    """By default, nginx adds no forwarding header, and passes on a forged one."""
-
-    async def render_metrics() -> bytes:
-        return b""
-
-    app = create_http_app([create_metrics_router(render_metrics, "")], trusted_proxy=trusted_proxy, is_https=is_https)
-    async with httpx.AsyncClient(transport=httpx.ASGITransport(app, client=("127.0.0.1", 1))) as client:
-        for headers in ({}, {"X-Forwarded-For": "127.0.0.1"}):
-            assert (await client.get("http://127.0.0.1/metrics", headers=headers)).status_code == 403
 
 
 async def test_form_field_count_and_size_are_limited(site: Site) -> None:

@@ -8,6 +8,7 @@ from html import unescape
 import pytest
 from sqlalchemy import Engine, event
 
+from adapters.common.links.group_creation import make_create_first_group_url
 from bot.models.schemas import PAGE_SIZE
 from tests.support.scenarios.email_group import GROUP_PATH, EmailGroup, submit_web_form
 from tests.support.scenarios.web_members import add_web_member, create_web_group
@@ -174,7 +175,7 @@ async def test_founder_chooses_a_stakeholder_group(site: Site) -> None:
     preview = await submit_web_form(
         hana,
         "Continue",
-        await hana.get("/start"),
+        await hana.get(make_create_first_group_url(site.platform.links)),
         name="Coastal Data WG",
         ask="Meet every month?",
         people="Luz Vega, luz@example.org, government\nFemi Ade, femi@example.org, civil society",

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from urllib.parse import urldefrag, urljoin
 
-from adapters.common.links.signing import LinkClaims
+from adapters.common.links.claims import LinkClaims
 from adapters.web.routes.guides import (
     API_GUIDE_URL_PATH,
     HANDOVER_GUIDE_URL_PATH,

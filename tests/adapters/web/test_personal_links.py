@@ -510,7 +510,7 @@ async def test_link_expires_a_week_after_poll_closes(site: Site) -> None:
     await site.world.advance(days=7)
     assert "Passed." in (await phone.get(link)).visible_text
     await site.world.advance(days=3)
-    assert "This link has expired" in (await phone.get(link)).visible_text
+    assert "This link has expired" in (await site.make_client().get(link)).visible_text
 
 
 async def test_first_vote_transfers_under_25_kb(site: Site) -> None:

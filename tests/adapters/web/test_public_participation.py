@@ -6,7 +6,6 @@ import pytest
 import sqlalchemy as sa
 from sqlmodel import col
 
-from adapters.web.routes import private
 from bot.models.interactions import Form
 from commands.optional.letters.rules import match_organization_domain
 from storage.engine.vault import VaultEntry
@@ -23,7 +22,7 @@ BYPASS_CACHE = {"Accept-Language": "en"}
 async def test_guest_comments_are_escaped_rate_limited_and_purged(
     pooled_database_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(private, "MAX_DAILY_NEW_VISITORS_PER_NETWORK", 5)
+    monkeypatch.setattr("adapters.web.services.site.MAX_DAILY_NEW_VISITORS_PER_NETWORK", 5)
     async with open_site(pooled_database_url) as site:
         ana = site.world.get_actor("ana")
         await create_web_group(site)

@@ -7,11 +7,10 @@ import re
 from html import unescape
 
 import pytest
-from fastapi import Request
 from icalendar import Calendar
 
 from adapters.console.simulation import make_console_account
-from adapters.web.routes.public import PageSession, PublicPages
+from adapters.web.services.pages import PageSession, PublicPages
 from tests.support.harness import World
 from tests.support.scenarios.consensus_group import GNSO, create_determined_decision
 from tests.support.scenarios.groups import publish_group
@@ -80,15 +79,13 @@ async def test_decision_page_shows_its_poll_and_is_cited_by_its_own_id(site: Sit
 async def test_decision_page_shows_challenges_and_responses(world: World) -> None:
     ana, _, _, dan, _ = await create_determined_decision(world, GNSO, "consensus")
 
-    async def find_session(request: Request, address: str) -> PageSession:
-        return PageSession(make_console_account("dan"), "k3y")
-
-    pages = PublicPages(world.app.engine, "https://example.org", find_session)
+    session = PageSession(make_console_account("dan"), "k3y")
+    pages = PublicPages(world.app.engine, "https://example.org")
     await dan.send('/decision challenge D-1 "Too few took part."')
-    html = (await fetch_public_page(pages, "/~1/D-1")).text
+    html = (await fetch_public_page(pages, "/~1/D-1", session)).text
     assert re.search("Awaiting a response.*Too few took part", html, re.DOTALL)
     await ana.send('/decision respond D-1 "Everyone was asked."')
-    html = (await fetch_public_page(pages, "/~1/D-1")).text
+    html = (await fetch_public_page(pages, "/~1/D-1", session)).text
     assert re.search("Outcome maintained.*Too few took part.*Everyone was asked", html, re.DOTALL)
     assert ">Appeal</button>" in html
     assert "Challenge<small>You have already challenged this outcome." in html

@@ -2,13 +2,21 @@
 
 from __future__ import annotations
 
+import re
 from urllib.parse import urlencode
 
-from adapters.web.routes.public import PublicPages
+import pytest
+
+from adapters.common.links.buttons import make_button_url
+from adapters.common.links.claims import LinkClaims
+from adapters.web.services.pages import PublicPages
+from bot.blocks import Button
+from bot.i18n import Text
+from bot.models.interactions import UserLocale
 from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.linked_accounts import request_link_code
-from tests.support.scenarios.web_members import create_web_group
-from tests.support.web.site import Site, fetch_public_page, get_email_link
+from tests.support.scenarios.web_members import AMINA_EMAIL, add_web_member, create_web_group, open_emailed_poll
+from tests.support.web.site import Site, WebClient, WebPage, fetch_public_page, get_email_link
 
 
 async def test_emailed_link_returns_to_a_private_page_in_another_browser(site: Site) -> None:
@@ -27,6 +35,46 @@ async def test_emailed_link_returns_to_a_private_page_in_another_browser(site: S
     page = await phone.click("Continue", opened)
     assert page.url == site.url + target
     assert "This link has already been used" in (await laptop.get(get_email_link(email))).visible_text
+
+
+async def sign_in_and_continue(site: Site, client: WebClient, form: WebPage) -> WebPage:
+    site.mail_server.take_emails()
+    await client.click("Email me a link", form, mail=AMINA_EMAIL)
+    (email,) = site.mail_server.take_emails()
+    return await client.click("Continue", await client.get(get_email_link(email)))
+
+
+@pytest.mark.parametrize("is_button", [False, True])
+async def test_expired_link_leads_to_its_page_and_reveals_nothing(site: Site, is_button: bool) -> None:
+    ana = await create_web_group(site)
+    await add_web_member(site)
+    link = await open_emailed_poll(site)
+    if is_button:
+        claims, _ = site.platform.links.verify(LinkClaims, link.rpartition("/")[2])
+        button = Button(Text("Yes"), "poll vote", (*claims.command_arguments.items(), ("choice", "yes")))
+        link = make_button_url(site.platform.links, link, button, UserLocale())
+    await ana.send("/group settings public:no")
+    await site.world.advance(days=40)
+    client = site.make_client()
+    expired = await client.get(link)
+    assert "This link has expired" in expired.visible_text
+    assert not re.search("harmattan|Monday", expired.text, re.IGNORECASE)
+    page = await sign_in_and_continue(site, client, expired)
+    assert page.url.endswith("/P-1")
+    assert (await client.get(link)).url == page.url, "a member who is signed in continues at once"
+
+
+async def test_bookmark_of_a_private_page_offers_to_sign_in_and_continues(site: Site) -> None:
+    ana = await create_web_group(site)
+    await add_web_member(site)
+    await ana.send("/group settings public:no")
+    client = site.make_client()
+    bookmark = await client.get("/harmattan/polls")
+    assert "Sign in to continue" in bookmark.visible_text
+    assert bookmark.text.replace("harmattan", "absent") == (await client.get("/absent/polls")).text
+    form = await client.get(re.findall(r'class="button primary" href="([^"]+)"', bookmark.text)[0])
+    assert (await sign_in_and_continue(site, client, form)).url.endswith("/polls")
+    assert "Page not found" in (await client.get("/absent/polls")).visible_text
 
 
 async def test_code_returns_to_a_public_page(site: Site) -> None:

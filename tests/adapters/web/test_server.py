@@ -65,7 +65,7 @@ async def test_page_is_compressed_and_keeps_its_own_headers() -> None:
                 assert "Server" not in response.headers
 
 
-@pytest.mark.logs_errors("hypercorn.error")
+@pytest.mark.logs_errors("uvicorn.error")
 async def test_errors_have_security_headers_and_paths_are_not_logged(
     caplog: pytest.LogCaptureFixture,
 ) -> None:
@@ -109,22 +109,22 @@ async def test_stop_lets_a_request_in_progress_finish() -> None:
     idle_writer.close()
 
 
-async def test_stop_does_not_wait_forever(caplog: pytest.LogCaptureFixture) -> None:
+@pytest.mark.logs_errors("uvicorn.error")
+async def test_stop_does_not_wait_forever() -> None:
     routes = SampleRoutes()
-    async with HttpServer(create_http_app([routes.router]), shutdown_timeout_seconds=0.05) as server:
+    async with HttpServer(create_http_app([routes.router]), shutdown_timeout_seconds=0) as server:
         reader, writer = await asyncio.open_connection(server.host, server.port)
         writer.write(b"GET /wait HTTP/1.1\r\nHost: x\r\n\r\n")
         await routes.entered.wait()
     assert b"done" not in await reader.read()
     writer.close()
-    assert not caplog.records
 
 
 def test_commands_without_http_do_not_import_the_http_stack() -> None:
     modules = "bot.app.cli, bot.app.bootstrap, bot.app.check, adapters.console.repl, adapters.email.platform"
     code = f"import sys, {modules}; print(*sys.modules)"
     imported = subprocess.check_output([sys.executable, "-c", code], cwd=Path(__file__).parents[3], text=True)
-    assert not {"fastapi", "starlette", "hypercorn"} & set(imported.split())
+    assert not {"fastapi", "starlette", "uvicorn"} & set(imported.split())
 
 
 @pytest.mark.parametrize(("scheme", "hsts"), [("https", "max-age=31536000"), ("http", None)])

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import AsyncIterator
 
-from adapters.web.routes.public import PublicPages
+from adapters.web.services.pages import PublicPages
 from bot.addresses import AccountRef, ChannelRef
 from bot.framework.commands import Permission
 from bot.models.interactions import Reply, Request, RequestSource

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from adapters.web.routes.public import PublicPages
+from adapters.web.services.pages import PublicPages
 from tests.support.harness import Actor, World
 from tests.support.scenarios.adopted_report import run_query
 from tests.support.scenarios.groups import create_group, publish_group

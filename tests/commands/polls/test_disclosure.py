@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from adapters.web.routes.public import PublicPages
+from adapters.web.services.pages import PublicPages
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, TECHNICAL, create_group, publish_group
 from tests.support.scenarios.invitations import KAJA, send_invitations

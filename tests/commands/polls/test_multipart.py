@@ -8,7 +8,7 @@ import io
 import pytest
 
 from adapters.console.simulation import MAIN_CHANNEL
-from adapters.web.routes.public import PublicPages
+from adapters.web.services.pages import PublicPages
 from bot.models.interactions import FieldType, Form, UserLocale
 from bot.rendering.plain_text import render_plain_text
 from storage.charters import charters

@@ -146,7 +146,7 @@ _PRELOADED_MODULES = (
     "adapters.webhooks.gateway",
     "bot.app.demo",
     "bot.app.http",
-    "hypercorn.asyncio",
+    "uvicorn.protocols.http.h11_impl",
     "apscheduler.schedulers.asyncio",
     "alembic.command",
     "psycopg",

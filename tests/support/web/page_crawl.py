@@ -9,8 +9,8 @@ from itertools import product
 
 from yarl import URL
 
+from adapters.common.links.claims import SessionClaims
 from adapters.common.links.sessions import SessionCookies
-from adapters.common.links.signing import LinkClaims
 from adapters.console.users import make_console_account
 from adapters.web.pages import list_pages
 from adapters.web.pages.account import ACCOUNT_PAGE, INBOX_PAGE
@@ -50,7 +50,7 @@ async def sign_in_as(site: Site, name: str) -> WebClient:
     store = world.app.store
     await store.write(link_accounts)
     sessions = SessionCookies(site.platform.links, store, DatabaseVault(store, SECRET), world.simulation.clock)
-    headers = sessions.make_sign_in_headers(LinkClaims(web_account.user, is_verified_sign_in=True))
+    headers = sessions.make_sign_in_headers(SessionClaims(web_account.user, is_verified_sign_in=True))
     client.http.cookie_jar.update_cookies(SimpleCookie(headers["Set-Cookie"]), URL(site.url))
     return client
 

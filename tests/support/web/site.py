@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from email import message_from_bytes
 from email.message import EmailMessage
 from email.policy import default
+from functools import lru_cache
 from html import unescape
 from http import HTTPStatus
 from typing import Any, Protocol
@@ -17,13 +18,15 @@ from typing import Any, Protocol
 import httpx
 from aiohttp import ClientSession, CookieJar, DummyCookieJar
 from aiosmtpd.smtp import SMTP, Envelope
-from fastapi import Request
+from fastapi import FastAPI
 
 from adapters.console.users import make_console_account
 from adapters.email.platform import EmailPlatform
 from adapters.web.http.server import HttpServer
 from adapters.web.platform import WebPlatform
-from adapters.web.routes.public import PageSession, PublicPages
+from adapters.web.routes import static
+from adapters.web.routes.pages import create_router
+from adapters.web.services.pages import PageSession, PublicPages
 from adapters.webhooks.gateway import WebhookGateway
 from bot.app.bootstrap import build_app, make_web_and_email_platforms
 from bot.app.http import create_http_app
@@ -161,9 +164,19 @@ class WebPage:
         raise AssertionError(f"no button {label!r} in: {self.visible_text}")
 
 
-async def fetch_public_page(pages: PublicPages[UnitOfWork], address: str, **headers: str) -> httpx.Response:
+@lru_cache(maxsize=1)  # Analysing the routes takes longer than rendering a page.
+def _create_page_app(pages: PublicPages[UnitOfWork], session: PageSession | None) -> FastAPI:
+    async def find_reader() -> PageSession | None:
+        return session
+
+    return create_http_app([static.router, create_router(pages, find_reader)])
+
+
+async def fetch_public_page(
+    pages: PublicPages[UnitOfWork], address: str, session: PageSession | None = None, /, **headers: str
+) -> httpx.Response:
     """Request a page without a server. Redirects are not followed."""
-    transport = httpx.ASGITransport(create_http_app([pages.router]))
+    transport = httpx.ASGITransport(_create_page_app(pages, session))
     async with httpx.AsyncClient(transport=transport) as client:
         return await client.get(f"http://127.0.0.1{address}", headers=headers)
 
@@ -176,11 +189,8 @@ async def fetch_page_as(actor: Actor, address: str) -> str:
 
 async def fetch_response_as(actor: Actor, address: str) -> httpx.Response:
     """Request a page or a file as a chat user who has signed in, and follow redirects."""
-
-    async def find_session(request: Request, group: str) -> PageSession:
-        return PageSession(make_console_account(actor.name), "token")
-
-    response = await fetch_public_page(PublicPages(actor.world.app.engine, "", find_session), address)
+    session = PageSession(make_console_account(actor.name), "token")
+    response = await fetch_public_page(PublicPages(actor.world.app.engine, ""), address, session)
     if response.is_redirect:
         return await fetch_response_as(actor, response.headers["Location"])
     assert response.status_code == 200, address
@@ -281,7 +291,7 @@ class Site:
 
 def make_page_server(pages: PublicPages[UnitOfWork]) -> HttpServer:
     """Create a server for the public pages alone, on a free port."""
-    return HttpServer(create_http_app([pages.router]))
+    return HttpServer(_create_page_app(pages, None))
 
 
 async def start_smtp_server(mail_server: FakeMailServer, port: int, *, smtputf8: bool = True) -> asyncio.Server:
@@ -315,11 +325,11 @@ async def open_site(database_url: str, *, smtputf8: bool = True, **settings: str
         **settings,
     }
     variables = {name: value for name, value in variables.items() if value}
+    parsed_settings = Settings.model_validate(variables)
     secret_key = variables.get("CONVENOR_SECRET_KEY", SECRET)
     platforms: list[tuple[WebPlatform[UnitOfWork], EmailPlatform[UnitOfWork]]] = []
 
     def make_site_app(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> AppUnderTest:
-        parsed_settings = Settings.model_validate(variables)
         web, email = make_web_and_email_platforms(parsed_settings, clock)
         platforms.append((web, email))
         gateways = {
@@ -342,8 +352,8 @@ async def open_site(database_url: str, *, smtputf8: bool = True, **settings: str
     services = PlatformServices(engine=world.app.engine, vault=vault, clock=world.simulation.clock)
     web, email = platforms[-1]
     web.links.vault = vault
-    http_app = create_http_app([web.create_router(services)], trusted_proxy=variables.get("CONVENOR_TRUSTED_PROXY"))
-    server = HttpServer(http_app, port=port)
+    http_app = create_http_app([web.create_router(services)])
+    server = HttpServer(http_app, port=port, trusted_proxy=parsed_settings.trusted_proxy)
     server.start()
     tasks = [asyncio.create_task(platform.run(services)) for platform in (web, email)]
     await asyncio.sleep(0)

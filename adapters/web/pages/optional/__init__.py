@@ -1,10 +1,18 @@
 """The pages of the features in `commands/optional`."""
 
-from adapters.web.pages import GROUP, Page
+from adapters.web.pages import GROUP, LiveCard, Page
+
+_MEETING = {"meeting": "meetings/{meeting}"}
 
 PAGES = (
     Page(GROUP + "/meetings", "meetings/list.html", {"meetings": "meetings", "upcoming": "meetings/upcoming"}),
-    Page(GROUP + "/{meeting:M}", "meetings/detail.html", {"meeting": "meetings/{meeting}"}, form_source="meeting"),
+    Page(
+        GROUP + "/{meeting:M}",
+        "meetings/detail.html",
+        _MEETING,
+        form_source="meeting",
+        live_cards={"meeting": LiveCard("meetings/card.html", _MEETING)},
+    ),
     Page(GROUP + "/reports", "reports/detail.html", {"report": "reports"}, former_path=GROUP + "/report"),
     Page(GROUP + "/reports/text", "reports/text.html", {"report": "reports/text"}),
     Page(GROUP + "/{period:period}", "reports/detail.html", {"report": "reports"}),

@@ -57,7 +57,7 @@ def render_email_changed(context: MessageContext[UnitOfWork]) -> MessageContent 
         _get_locale(tx, people.find_person_id(tx, account)),
         notification_text=Text("Your email address has been changed"),
         direct_email=EmailWithoutAccount(
-            previous, Text("Reverse the change"), web.make_revert_email_change_url(account, change.key)
+            previous, Text("Reverse the change"), web.make_revert_email_change_url(change.key)
         ),
     )
 

@@ -7,7 +7,7 @@ from urllib.parse import urlencode
 
 import pytest
 
-from adapters.web.routes.public import PublicPages
+from adapters.web.services.pages import PublicPages
 from bot.errors import ErrorCode
 from bot.models.interactions import Form, PlatformInfo
 from storage.groups import groups

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from adapters.web.routes.public import PublicPages
+from adapters.web.services.pages import PublicPages
 from bot.addresses import WEB_PLATFORM, ChannelRef
 from bot.errors import ErrorCode
 from bot.models.interactions import Form, Reply, Request, RequestSource, SystemActor

@@ -5,16 +5,18 @@ from __future__ import annotations
 import logging
 import re
 from collections.abc import Callable, Coroutine, Mapping
+from datetime import timedelta
+from hashlib import sha256
 from string import ascii_uppercase
 from typing import Any, Final
 from urllib.parse import quote, unquote, urlencode
 
-from fastapi import APIRouter, Depends, HTTPException, Request, Response
+from fastapi import APIRouter, HTTPException, Request, Response
 from fastapi.routing import APIRoute
 from starlette.convertors import StringConvertor, register_url_convertor
 from starlette.requests import cookie_parser
 
-from adapters.common.http import get_path, get_query, read_body
+from adapters.common.http import get_path, get_query
 from adapters.web.views.layout import PageLayout
 from bot.dates.timezones import find_timezone
 from bot.framework.error_replies import make_error_reference
@@ -34,6 +36,7 @@ _EXCLUDED_RETURN_PATH: Final = re.compile(r"^/(?:in|inbox)(?:[/#]|$)|/\.|\\")
 """Matches the default page, the sign-in pages, and paths that a browser might resolve to them."""
 _MAX_RETURN_PATH_LENGTH: Final = 1000
 """The path must fit into a cookie."""
+_FORM_TOKEN: Final = re.compile(rb'<input type="hidden" name="once" value="[^"]*">')
 GROUP_PATTERN: Final = r"(?:[a-z0-9-]{2,40}|~[0-9]{1,9})"
 PERIOD_PATTERN: Final = r"2[0-9]{3}(?:-q[1-4]|-[01][0-9])?"
 SHORT_ID_NUMBER_PATTERN: Final = r"[1-9][0-9]{0,8}(?:\.[0-9]{1,4}){0,4}"
@@ -51,24 +54,34 @@ for _letter in ascii_uppercase:
     register_url_convertor(_letter, _PatternConvertor(f"{_letter}-{SHORT_ID_NUMBER_PATTERN}"))
 
 
-def create_page_router(layout: PageLayout) -> APIRouter:
-    """Create a router whose routes can use `get_body`, and answer unexpected errors with a page."""
+class PageError(Exception):
+    """The error with which a dependency ends a request, and the page that explains why."""
 
-    class PageRoute(APIRoute):
-        def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
-            handler = super().get_route_handler()
+    def __init__(self, response: Response) -> None:
+        self.response = response
 
-            async def handle(request: Request) -> Response:
-                try:
-                    return await handler(request)
-                except HTTPException:
-                    raise
-                except Exception as error:  # noqa: BLE001 - it is logged, and must end only this request
-                    return _render_error(layout, negotiate_locale(request.headers), error)
 
-            return handle
+class _PageRoute(APIRoute):
+    def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
+        handler = super().get_route_handler()
 
-    return APIRouter(route_class=PageRoute, dependencies=[Depends(read_body)], include_in_schema=False)
+        async def handle(request: Request) -> Response:
+            try:
+                return await handler(request)
+            except PageError as error:
+                return error.response
+            except HTTPException:
+                raise
+            except Exception as error:  # noqa: BLE001 - it is logged, and must end only this request
+                layout = request.state.site.layout if hasattr(request.state, "site") else PageLayout()
+                return _render_error(layout, negotiate_locale(request.headers), error)
+
+        return handle
+
+
+def create_page_router() -> APIRouter:
+    """Create a router whose routes answer errors with a page."""
+    return APIRouter(route_class=_PageRoute, include_in_schema=False)
 
 
 def _render_error(layout: PageLayout, locale: UserLocale, error: Exception) -> Response:
@@ -109,6 +122,29 @@ def with_status(response: Response, status: int) -> Response:
     """Set the status of a response, and return it."""
     response.status_code = status
     return response
+
+
+def with_retry_after(response: Response, delay: timedelta) -> Response:
+    """Turn a response into the refusal of a request that exceeds a limit, and return it."""
+    response.headers["Retry-After"] = f"{delay.total_seconds():.0f}"
+    return with_status(response, 429)
+
+
+def make_etag(response: Response) -> str:
+    """Make a weak ETag. It ignores the form token, which is new in every response."""
+    return f'W/"{sha256(_FORM_TOKEN.sub(b"", response.body)).hexdigest()[:20]}"'
+
+
+def make_conditional(request: Request, response: Response) -> Response:
+    """Give a successful response an ETag, and replace it with a 304 if the client already has that version."""
+    if response.status_code != 200:
+        return response
+    if "ETag" not in response.headers:
+        response.headers["ETag"] = make_etag(response)
+    if request.headers.get("if-none-match") != response.headers["ETag"]:
+        return response
+    headers = {name: value for name, value in response.headers.items() if not name.startswith("content-")}
+    return Response(None, 304, headers)
 
 
 def negotiate_locale(headers: Mapping[str, str]) -> UserLocale:

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import asyncio
-import re
 import time
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import replace
 from functools import partial
-from hashlib import sha256
 from typing import Final, Generic
-from urllib.parse import parse_qsl, urlencode
+from urllib.parse import urlencode
 
 import fastapi
 
@@ -21,17 +19,12 @@ from adapters.common.html.renderer import (
     get_title_from_blocks,
     render_hidden_inputs,
 )
-from adapters.common.http import get_body, get_path, get_query
-from adapters.common.links.sessions import is_same_origin
-from adapters.web.pages import GROUP, Page, find_entity_page, list_pages
-from adapters.web.routes.base import (
-    GROUP_PATTERN,
-    LANGUAGE_COOKIE,
-    LOCAL_PATH,
-    PERIOD_PATTERN,
-    SHORT_ID_NUMBER_PATTERN,
-    create_page_router,
+from adapters.common.http import get_address_key, get_path, get_query
+from adapters.web.pages import GROUP, Page, find_entity_page
+from adapters.web.routing import (
     get_return_path,
+    make_conditional,
+    make_etag,
     make_redirect,
     negotiate_locale,
     parse_accept_language,
@@ -40,9 +33,6 @@ from adapters.web.routes.base import (
 from adapters.web.views import feeds
 from adapters.web.views.command_labels import CommandLabelResolver
 from adapters.web.views.layout import (
-    ICON_SVG,
-    SCRIPT,
-    STYLESHEET,
     PageContext,
     PageLayout,
     make_site_links_absolute,
@@ -52,6 +42,7 @@ from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, AccountRef, Channe
 from bot.blocks import Button
 from bot.engine.dispatcher import Engine
 from bot.engine.queries import load_viewer, run_queries
+from bot.engine.user_queue import PerUserQueue
 from bot.errors import CommandError, ErrorCode
 from bot.framework.buttons import format_sign_in_label
 from bot.framework.permissions import find_readable_calendar
@@ -85,19 +76,9 @@ _EXPORTED_LISTS: Final[tuple[tuple[str, Mapping[str, str]], ...]] = (
     *(("requests", {"closed": closed}) for closed in ("no", "yes")),
 )
 """The queries and filters that make up a group's export."""
-_GROUP_URL: Final = re.compile(
-    rf"/({GROUP_PATTERN})(?:/([A-Z]-{SHORT_ID_NUMBER_PATTERN}|[a-z]+|{PERIOD_PATTERN}))?(\.[a-z]+)?"
-)
-_IMMUTABLE_HEADERS: Final = {"Cache-Control": "public, max-age=31536000, immutable"}
-_ROBOTS: Final = b"User-agent: *\nDisallow: /in\nDisallow: /inbox\nDisallow: /account\nDisallow: /do\n"
-_STATIC_FILES: Final[Mapping[str, tuple[bytes, str, Mapping[str, str]]]] = {
-    "/static/app.css": (STYLESHEET, "text/css", _IMMUTABLE_HEADERS),
-    "/static/app.js": (SCRIPT, "text/javascript", _IMMUTABLE_HEADERS),
-    "/icon.svg": (ICON_SVG, "image/svg+xml", _IMMUTABLE_HEADERS),
-    "/robots.txt": (_ROBOTS, "text/plain", {}),
-}
-_LANGUAGE_COOKIE_SECONDS: Final = 365 * 24 * 3600
 _SERVER_ERROR_STATUS: Final = {ErrorCode.BUSY: 503, ErrorCode.INTERNAL_ERROR: 500}
+CARD_PARAM: Final = "card"
+"""The query parameter that selects one of a page's `live_cards` instead of the whole page."""
 CALENDAR_TOKEN_PARAM: Final = "for"  # noqa: S105
 """The query parameter that authenticates a member's calendar client or feed reader."""
 
@@ -119,17 +100,12 @@ EmbeddedFormRenderer = Callable[[Request, PageContext], Awaitable[Html]]
 """A function that renders a request's form inside a group's page. The request names entities by short id."""
 
 
-async def _find_no_session(http_request: fastapi.Request, group_address: str) -> PageSession | None:
-    return None
-
-
 class PublicPages(Generic[T]):
-    """The home page, group pages, feeds and static files. Their `router` matches every path, so include it last.
+    """The renderer of the page table's pages and files, for members and the public alike.
 
     Args:
         engine: Runs the commands that produce the pages.
         url: The site's public URL.
-        find_session: Returns the signed-in user, given a request and a group's slug.
         cache_seconds: How long to cache pages for anonymous visitors.
         sends_email: Whether people can sign in by email.
         layout: The page layout.
@@ -140,7 +116,6 @@ class PublicPages(Generic[T]):
         self,
         engine: Engine[T],
         url: str,
-        find_session: Callable[[fastapi.Request, str], Awaitable[PageSession | None]] = _find_no_session,
         cache_seconds: float = PAGE_CACHE_SECONDS,
         *,
         sends_email: bool = False,
@@ -148,121 +123,87 @@ class PublicPages(Generic[T]):
         render_form: EmbeddedFormRenderer | None = None,
     ) -> None:
         self._engine = engine
-        self._url = url
-        self._find_session = find_session
+        self.url = url
         self._cache_seconds = cache_seconds
         self._sends_email = sends_email
         self._layout = layout or PageLayout()
         self._render_form = render_form
         self._link_buttons = ButtonUrlResolver(engine)
         self._cache: dict[tuple[str, ...], tuple[float, fastapi.Response]] = {}
-        self.router = create_page_router(self._layout)
-        for path in _STATIC_FILES:
-            self.router.get(path)(_serve_static_file)
-        self.router.post("/language")(_select_language)
-        self.router.get("/convenor")(self._show_about_page)  # It would otherwise be taken for a group.
-        self.router.get(f"{GROUP}/record.json")(self._download_audit_log)
-        self.router.get(f"{GROUP}.{{extension}}")(self._download_group_file)
-        for page in list_pages():
-            if page.csv_query:
-                table = Page(page.path, page.template, {"rows": page.csv_query})
-                self.router.get(f"{page.path}.csv")(self.make_endpoint(table, "csv"))
-            for extension in ("", *self._list_file_extensions(page)):
-                suffix = f".{extension}" if extension else ""
-                self.router.get(page.path + suffix)(self.make_endpoint(page, extension))
-                if page.former_path:
-                    self.router.get(page.former_path + suffix)(self._make_redirect_endpoint(page.path + suffix))
-        self.router.get("/{path:path}")(self._show_other_page)
+        self._address_queue = PerUserQueue(pause_seconds=0)
 
     async def _serve(
         self,
         http_request: fastapi.Request,
-        group: str,
+        session: PageSession | None,
         query: Mapping[str, str],
-        render: Callable[[PageSession | None], Awaitable[fastapi.Response]],
+        render: Callable[[], Awaitable[fastapi.Response]],
     ) -> fastapi.Response:
-        """Render a page for its visitor. Anonymous visitors share a brief cache, which supports ETag.
+        """Render a page for its visitor. Anonymous visitors share a brief cache.
 
         Args:
             http_request: The request.
-            group: The address of the page's group, or "".
+            session: The signed-in user, or None.
             query: The query parameters on which the page depends.
-            render: Renders the page for a session, or for the public.
+            render: Renders the page.
         """
-        session = await self._find_session(http_request, group)
         if session is not None or self._layout.demo:  # The demo's clock can jump, so nothing is cached.
-            response = await render(session)
-            response.headers["Cache-Control"] = "no-store"
-            return response
-        if group.startswith(GROUP_ID_LINK_PREFIX):
+            personal = await render()
+            personal.headers["Cache-Control"] = "no-store"
+            return make_conditional(http_request, personal)
+        if http_request.path_params.get("group", "").startswith(GROUP_ID_LINK_PREFIX):
             # Only members are sent such links, so ask them to sign in.
             page = PageContext(negotiate_locale(http_request.headers), return_path=get_return_path(http_request))
             return make_redirect(page.make_sign_in_url())
         language = find_supported_language(parse_accept_language(http_request.headers)) or ""
         timezone = parse_timezone_cookie(http_request.headers)
         key = get_path(http_request), language, timezone, *map("=".join, sorted(query.items()))
-        cached = self._cache.get(key)
-        if cached is None or cached[0] <= time.monotonic():
-            response = await render(None)
-            if response.status_code >= 500:
-                return response
-            response.headers["Cache-Control"] = f"public, max-age={PAGE_CACHE_SECONDS:.0f}"
-            response.headers["Vary"] = "Accept-Language, Cookie"
-            response.headers["ETag"] = f'"{sha256(response.body).hexdigest()[:20]}"'
-            if len(self._cache) >= MAX_CACHED_PAGES:
-                self._cache.clear()
-            cached = (time.monotonic() + self._cache_seconds, response)
-            if response.status_code != 404:  # Its sign-in link repeats the whole query, which the key omits.
-                self._cache[key] = cached
-        response = cached[1]
-        if response.status_code == 200 and http_request.headers.get("if-none-match") == response.headers["ETag"]:
-            return fastapi.Response(
-                None, 304, {name: response.headers[name] for name in ("Cache-Control", "Vary", "ETag")}
-            )
+        response = self._find_cached(key)
+        if response is None:
+            # The public has no account whose queue would stop one visitor from occupying every database reader.
+            async with self._address_queue.acquire(get_address_key(http_request)):
+                response = self._find_cached(key) or self._add_to_cache(key, await render())
         # Middleware changes the headers of a response in place, so each request gets a copy.
-        return fastapi.Response(response.body, response.status_code, response.headers)
+        return make_conditional(http_request, fastapi.Response(response.body, response.status_code, response.headers))
+
+    def _find_cached(self, key: tuple[str, ...]) -> fastapi.Response | None:
+        cached = self._cache.get(key)
+        return cached[1] if cached and cached[0] > time.monotonic() else None
+
+    def _add_to_cache(self, key: tuple[str, ...], response: fastapi.Response) -> fastapi.Response:
+        if response.status_code >= 500:
+            return response
+        response.headers["Cache-Control"] = f"public, max-age={PAGE_CACHE_SECONDS:.0f}"
+        response.headers["Vary"] = "Accept-Language, Cookie"
+        response.headers["ETag"] = make_etag(response)
+        if len(self._cache) >= MAX_CACHED_PAGES:
+            self._cache.clear()
+        if response.status_code != 404:  # Its sign-in link repeats the whole query, which the key omits.
+            self._cache[key] = time.monotonic() + self._cache_seconds, response
+        return response
 
     # Pages of the page table
 
-    def make_endpoint(
-        self, page: Page, extension: str = ""
-    ) -> Callable[[fastapi.Request], Awaitable[fastapi.Response]]:
-        """Make the request handler of a page of the page table, or of one of its files."""
+    async def serve_page(
+        self, http_request: fastapi.Request, session: PageSession | None, page: Page, extension: str = ""
+    ) -> fastapi.Response:
+        """Respond with a page of the page table, one of its files, or the live card that the query names."""
+        given = get_query(http_request)
+        if not extension:
+            page = page.select_card(given.get(CARD_PARAM, ""))
         installed = self._engine.registry.queries
-        queries = [installed[path] for path in page.queries.values()]
-        queries += [installed[path] for path in page.optional_queries.values() if path in installed]
+        queries = [installed[path] for path in {**page.queries, **page.optional_queries}.values() if path in installed]
         filters = [name for query in queries if query.filters for name in query.filters.model_fields]
+        query = {name: given[name][:MAX_QUERY_VALUE_LENGTH] for name in filters if given.get(name)}
+        render = partial(self._render_page, http_request, page, query, extension, session)
+        return await self._serve(http_request, session, {**query, CARD_PARAM: page.template}, render)
 
-        async def show_page(http_request: fastapi.Request) -> fastapi.Response:
-            given = get_query(http_request)
-            query = {name: given[name][:MAX_QUERY_VALUE_LENGTH] for name in filters if given.get(name)}
-            render = partial(self._render_page, http_request, page, query, extension)
-            return await self._serve(http_request, http_request.path_params.get("group", ""), query, render)
-
-        return show_page
-
-    def _list_file_extensions(self, page: Page) -> list[str]:
+    def list_file_extensions(self, page: Page) -> list[str]:
         """List the formats in which a page can be downloaded. Only pages that can be public have any."""
         query = self._engine.registry.queries[next(iter(page.queries.values()))]
         if not page.path.startswith(f"{GROUP}/") or not query.command.list_page_paths():
             return []
         return [*feeds.list_extensions(query.schema), *(["html"] if page.entity_param else [])]
-
-    def _make_redirect_endpoint(self, path: str) -> Callable[[fastapi.Request], Awaitable[fastapi.Response]]:
-        """Make the request handler of a former address. The query string supplies a short id that it lacks."""
-
-        async def redirect(http_request: fastapi.Request) -> fastapi.Response:
-            group = http_request.path_params["group"]
-            query = dict(get_query(http_request))
-            target = path.replace(GROUP, f"/{group}")
-            if param := re.search(r"\{(\w+):(\w)\}", target):
-                short_id = query.pop(param[1], "").upper()
-                if not re.fullmatch(f"{param[2]}-{SHORT_ID_NUMBER_PATTERN}", short_id):
-                    return await self.render_not_found(http_request, group)
-                target = target.replace(param[0], short_id)
-            return make_redirect(f"{target}?{urlencode(query)}" if query else target, 301)
-
-        return redirect
 
     async def _render_page(
         self,
@@ -297,7 +238,7 @@ class PublicPages(Generic[T]):
             html = bytes(self._layout.render(page.template, page_context, context).body).decode()
             filename = get_path(http_request).rpartition("/")[2]
             headers = {"Content-Disposition": f'attachment; filename="{filename}"'}
-            return fastapi.Response(make_site_links_absolute(html, self._url), 200, headers, "text/html")
+            return fastapi.Response(make_site_links_absolute(html, self.url), 200, headers, "text/html")
         if extension:
             continuations = self._list_continuation_urls(get_path(http_request), query, models[main_path])
             source = self._make_feed_source(http_request, viewer, continuations)
@@ -322,21 +263,21 @@ class PublicPages(Generic[T]):
         self, page: Page, page_context: PageContext, models: Mapping[str, Schema | None]
     ) -> dict[str, object]:
         """Name the read models as the template does, and add what any page of the table can use."""
-        group = page_context.viewer and page_context.viewer.group
+        group = page_context.viewer.group if page_context.viewer else None
         group_path = f"/{group.address}" if group and not page_context.is_restricted else ""
         renderer = self._make_renderer(page_context, group_path)
         return {
             **{name: models[path] for name, path in {**page.queries, **page.optional_queries}.items()},
-            "site_url": self._url,
+            "site_url": self.url,
             "sign_in_label": format_sign_in_label(can_send_email=self._sends_email),
             "render_blocks": renderer.render_blocks,
             "embedded_form": EMPTY_HTML,
         }
 
     async def render_entity_page(
-        self, request: Request, reply: Reply, page_context: PageContext, **extra: object
+        self, request: Request, reply: Reply, page_context: PageContext, card_id: str = "", **extra: object
     ) -> fastapi.Response | None:
-        """Render the page of the entity that a reply shows, at the address of a personal link.
+        """Render the page or a live card of the entity that a reply shows, at the address of a personal link.
 
         Returns:
             The page, or None if the entity has none in the page table, or the caller cannot read it there.
@@ -346,7 +287,7 @@ class PublicPages(Generic[T]):
             return None
         page, arguments = found
         request = replace(request, channel=ChannelRef(WEB_PLATFORM, "", reply.group_slug), arguments=arguments)
-        return await self.render_page_elsewhere(page, request, page_context, **extra)
+        return await self.render_page_elsewhere(page.select_card(card_id), request, page_context, **extra)
 
     async def render_page_elsewhere(
         self, page: Page, request: Request, page_context: PageContext, **extra: object
@@ -364,20 +305,14 @@ class PublicPages(Generic[T]):
 
     # Other pages
 
-    async def _show_about_page(self, http_request: fastapi.Request) -> fastapi.Response:
-        async def render(session: PageSession | None) -> fastapi.Response:
+    async def serve_about_page(self, http_request: fastapi.Request, session: PageSession | None) -> fastapi.Response:
+        """Respond with the page about Convenor."""
+
+        async def render() -> fastapi.Response:
             page = PageContext(negotiate_locale(http_request.headers), path="/convenor")
             return self._layout.render("site/about.html", page)
 
-        return await self._serve(http_request, "", {}, render)
-
-    async def _show_other_page(self, http_request: fastapi.Request) -> fastapi.Response:
-        """Correct a mistyped address, or else show the 404 page."""
-        path = get_path(http_request)
-        if not _GROUP_URL.fullmatch(path) and _GROUP_URL.fullmatch(normalized := _normalize_path(path)):
-            return make_redirect(normalized, 301)
-        group = path.split("/")[1]
-        return await self.render_not_found(http_request, group if re.fullmatch(GROUP_PATTERN, group) else "")
+        return await self._serve(http_request, session, {}, render)
 
     async def _respond_without_content(
         self, http_request: fastapi.Request, reply: Response, group: str, session: PageSession | None
@@ -423,9 +358,10 @@ class PublicPages(Generic[T]):
 
     # Errors
 
-    async def render_not_found(self, http_request: fastapi.Request, group: str) -> fastapi.Response:
-        """Respond with the 404 page, for a route of another router."""
-        return await self._serve(http_request, group, {}, partial(self._render_not_found, http_request, group))
+    async def serve_not_found(self, http_request: fastapi.Request, session: PageSession | None) -> fastapi.Response:
+        """Respond with the 404 page."""
+        render = partial(self._render_not_found, http_request, http_request.path_params.get("group", ""), session)
+        return await self._serve(http_request, session, {}, render)
 
     async def _render_not_found(
         self, http_request: fastapi.Request, group: str = "", session: PageSession | None = None
@@ -438,23 +374,34 @@ class PublicPages(Generic[T]):
         page = replace(page, return_path=get_return_path(http_request))
         if session and session.toast:  # The command has removed the page on which it was started.
             page = replace(page, form_token=session.form_token, toast=session.toast)
-        context = {"sign_in_label": format_sign_in_label(can_send_email=self._sends_email)}
+        context = {
+            "sign_in_label": format_sign_in_label(can_send_email=self._sends_email),
+            "needs_sign_in": bool(group) and session is None,
+        }
         return self._layout.render("site/not_found.html", page, context, status=404)
 
     # Files
 
-    async def _download_audit_log(self, http_request: fastapi.Request, group: str) -> fastapi.Response:
-        async def render(session: PageSession | None) -> fastapi.Response:
+    async def serve_audit_log(
+        self, http_request: fastapi.Request, session: PageSession | None, group: str
+    ) -> fastapi.Response:
+        """Respond with a group's audit log, as JSON."""
+
+        async def render() -> fastapi.Response:
             request = self._make_request(http_request, session, group)
             reply = await self._engine.handle(replace(request, path="audit verify", arguments={"file": "yes"}))
             if isinstance(reply, Reply) and reply.attachment and reply.group_slug == group:
                 return fastapi.Response(reply.attachment.text, media_type=feeds.JSON_CONTENT_TYPE)
             return await self._respond_without_content(http_request, reply, group, session)
 
-        return await self._serve(http_request, group, {}, render)
+        return await self._serve(http_request, session, {}, render)
 
-    async def _download_group_file(self, http_request: fastapi.Request, group: str, extension: str) -> fastapi.Response:
-        async def render(session: PageSession | None) -> fastapi.Response:
+    async def serve_group_file(
+        self, http_request: fastapi.Request, session: PageSession | None, group: str, extension: str
+    ) -> fastapi.Response:
+        """Respond with a group's calendar, feed or export."""
+
+        async def render() -> fastapi.Response:
             request = self._make_request(http_request, session, group)
             if extension == "ics":
                 return await self._serve_calendar(http_request, request)
@@ -462,7 +409,7 @@ class PublicPages(Generic[T]):
                 return await self._serve_export(http_request, request, group, extension)
             return await self._render_not_found(http_request, group, session)
 
-        return await self._serve(http_request, group, {}, render)
+        return await self._serve(http_request, session, {}, render)
 
     async def _read_pages(self, request: Request, path: str, first: CursorPage[S], max_pages: int) -> CursorPage[S]:
         """Extend a list's first page with those that follow, up to `max_pages` in total."""
@@ -491,7 +438,7 @@ class PublicPages(Generic[T]):
             # Imported late: it is slow to load and rarely needed.
             from bot.rendering.icalendar import render_calendar
 
-            return render_calendar(events, group.name, group.locale, f"{self._url}/{group.address}")
+            return render_calendar(events, group.name, group.locale, f"{self.url}/{group.address}")
 
         # A whole calendar is slow to render, so use a thread and keep serving other requests.
         return fastapi.Response(await asyncio.to_thread(render), media_type="text/calendar; charset=utf-8")
@@ -525,7 +472,7 @@ class PublicPages(Generic[T]):
         """List the address of the file that continues a list, or nothing if the read model is complete."""
         if not isinstance(model, CursorPage) or model.next_cursor is None:
             return []
-        return [f"{self._url}{path}?{urlencode({**filters, 'cursor': model.next_cursor})}"]
+        return [f"{self.url}{path}?{urlencode({**filters, 'cursor': model.next_cursor})}"]
 
     def _make_feed_source(
         self, http_request: fastapi.Request, viewer: Viewer, continuations: list[str]
@@ -537,26 +484,8 @@ class PublicPages(Generic[T]):
         token = get_query(http_request).get(CALENDAR_TOKEN_PARAM) if viewer.is_member else None
         query = f"?{urlencode({CALENDAR_TOKEN_PARAM: token})}" if token else ""
         return feeds.FeedSource(
-            viewer.group.name, self._url + group_path, path, viewer.locale, query, tuple(continuations)
+            viewer.group.name, self.url + group_path, path, viewer.locale, query, tuple(continuations)
         )
-
-
-async def _serve_static_file(http_request: fastapi.Request) -> fastapi.Response:
-    content, media_type, headers = _STATIC_FILES[get_path(http_request)]
-    return fastapi.Response(content, 200, headers, media_type)
-
-
-async def _select_language(http_request: fastapi.Request) -> fastapi.Response:
-    """Remember a visitor's language in a cookie, and return to the page."""
-    fields = dict(parse_qsl(get_body(http_request)[:1000].decode(errors="replace")))
-    target = fields.get("next", "")
-    language = find_supported_language(fields.get("language", ""))
-    if language is None or not is_same_origin(http_request.headers):
-        return make_redirect("/")
-    response = make_redirect(target if LOCAL_PATH.fullmatch(target) else "/")
-    is_https = http_request.scope["scheme"] == "https"
-    response.set_cookie(LANGUAGE_COOKIE, language, _LANGUAGE_COOKIE_SECONDS, secure=is_https, httponly=True)
-    return response
 
 
 def _make_page_context(
@@ -578,10 +507,3 @@ def _redirect_to_address(http_request: fastapi.Request, old: str, new: str) -> f
     path = get_path(http_request).replace(old, new, 1)
     query = urlencode(get_query(http_request))
     return make_redirect(f"{path}?{query}" if query else path, 301)
-
-
-def _normalize_path(path: str) -> str:
-    """Normalise letter case and trailing punctuation, so that `/Harmattan/p-3/` becomes `/harmattan/P-3`."""
-    group, _, page_name = path.strip("/").rstrip(".,;:)").partition("/")
-    page_name = page_name.upper() if page_name[1:2] == "-" else page_name.lower()
-    return f"/{group.lower()}/{page_name}" if page_name else f"/{group.lower()}"

@@ -1,4 +1,4 @@
-"""`/in`, where users sign in with an emailed link or a code from a coordinator, and sign out."""
+"""The sign-in page, sign-in codes, and the emails that carry a requested link."""
 
 from __future__ import annotations
 
@@ -13,27 +13,21 @@ from urllib.parse import urlsplit
 
 import fastapi
 
-from adapters.common.command_paths import CHANGE_EMAIL_PATH, LINK_ACCOUNT_PATH, SIGN_OUT_PATH
-from adapters.common.html.renderer import EMPTY_HTML, Html, get_title_from_blocks
-from adapters.common.http import get_client_ip
-from adapters.common.links.sessions import FormSubmission, SessionCookies
+from adapters.common.command_paths import CHANGE_EMAIL_PATH, LINK_ACCOUNT_PATH
+from adapters.common.html.renderer import EMPTY_HTML, Html
+from adapters.common.http import get_address_key, get_client_ip, get_client_network
+from adapters.common.links.claims import LinkClaims, PageClaims, SessionClaims, UserClaims
+from adapters.common.links.sessions import SessionCookies
 from adapters.common.links.short import add_short_link
-from adapters.common.links.signing import (
-    TOKEN_LIFETIMES,
-    BadSignatureError,
-    LinkClaims,
-    LinkExpiredError,
-    LinkSigner,
-    TokenPurpose,
-)
+from adapters.common.links.signing import LinkSigner
 from adapters.common.rate_limits import EmailThrottle, SlidingWindowRateLimiter
 from adapters.email.gateway import EmailGateway, OutgoingEmail
-from adapters.web.http.client_address import get_client_network
-from adapters.web.routes.base import (
+from adapters.web.routing import (
     get_return_path,
     make_redirect,
     negotiate_locale,
     parse_accept_language,
+    with_retry_after,
     with_status,
 )
 from adapters.web.views.command_labels import is_join_command
@@ -48,9 +42,7 @@ from bot.addresses import (
 )
 from bot.blocks import Paragraph
 from bot.engine.platform import PlatformServices
-from bot.engine.user_queue import PerUserQueue
-from bot.errors import CommandError, GatewayError
-from bot.framework.permissions import require_permission
+from bot.errors import GatewayError
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from bot.models.auth import LINK_CODE_LIFETIME_MINUTES, SIGN_IN_LINK_LIFETIME
@@ -64,6 +56,8 @@ from bot.system import generate_key
 log = logging.getLogger(__name__)
 
 OIDC_PATH: Final = "/in/oidc"
+MAX_HOURLY_SIGN_INS_PER_ADDRESS: Final = 1000
+"""The sign-in links that one IP address can request. A whole conference may share it."""
 _MAX_LINK_LENGTH: Final = 250
 """Longer links are shortened, because email clients break them and recipients distrust them."""
 _DUPLICATE_PERIOD: Final = timedelta(minutes=5)
@@ -126,8 +120,8 @@ CONTRIBUTION_CONFIRMATION_EMAIL_TEXTS: Final = LinkEmailTexts(
 )
 
 
-class SignInPages(Generic[T]):
-    """The handlers for signing in and out, and the sender of link and confirmation emails."""
+class SignInService(Generic[T]):
+    """The renderer of the sign-in page, and the sender of link and confirmation emails."""
 
     def __init__(
         self,
@@ -138,7 +132,7 @@ class SignInPages(Generic[T]):
         layout: PageLayout,
         oidc_provider: OidcProvider | None = None,
     ) -> None:
-        self._oidc_host = oidc_provider.host if oidc_provider else ""
+        self.oidc_host = oidc_provider.host if oidc_provider else ""
         self._engine = services.engine
         self._vault = services.vault
         self._clock = services.clock
@@ -147,8 +141,12 @@ class SignInPages(Generic[T]):
         self._email = email
         self._layout = layout
         self._mailbox_limiter = SlidingWindowRateLimiter(services.clock, 3, timedelta(hours=1))
+        self._address_limiter = SlidingWindowRateLimiter(
+            services.clock, MAX_HOURLY_SIGN_INS_PER_ADDRESS, timedelta(hours=1)
+        )
         self._duplicate_limiter = SlidingWindowRateLimiter(services.clock, 1, _DUPLICATE_PERIOD)
-        self._code_queue = PerUserQueue()
+        self._code_lock = asyncio.Lock()
+        """Codes are tried one at a time, so that wrong ones do not fill the queue of the database's writer."""
         self._throttle = EmailThrottle(services.clock)
         self._tasks: set[asyncio.Task[None]] = set()
 
@@ -158,10 +156,6 @@ class SignInPages(Generic[T]):
         return self._email.is_enabled
 
     # Pages
-
-    async def show_form(self, http_request: fastapi.Request) -> fastapi.Response:
-        """Show the sign-in page."""
-        return self.render_page(http_request, Text("Sign in") if self._oidc_host else Text("Request a sign-in link"))
 
     def render_page(
         self,
@@ -183,11 +177,11 @@ class SignInPages(Generic[T]):
         context = {
             "title": title,
             "lead": lead,
-            "form_token": self._links.make_form_token(LinkClaims("")),
+            "form_token": self._links.make_form_token(PageClaims()),
             "can_send_email": self.can_email_sign_in_links,
             "email_address": address,
             "code_lifetime_minutes": LINK_CODE_LIFETIME_MINUTES,
-            "oidc_host": self._oidc_host,
+            "oidc_host": self.oidc_host,
             "oidc_path": OIDC_PATH,
             "footer": footer,
         }
@@ -196,35 +190,17 @@ class SignInPages(Generic[T]):
         )
         return self._layout.render("account/sign_in.html", page, context, status=status, headers=headers)
 
-    def render_link_used_page(self, http_request: fastapi.Request) -> fastapi.Response:
+    def render_link_used_page(self, http_request: fastapi.Request, return_path: str = "") -> fastapi.Response:
         """Render the 403 page for a request outside the scope of a link that was already used."""
         lead = Text(
             "This link no longer signs you in, but it still opens the items mentioned in its email. To"
             " view anything else, request a new sign-in link."
         )
-        return self.render_page(http_request, Text("This link has already been used"), lead, status=403)
+        return self.render_page(
+            http_request, Text("This link has already been used"), lead, status=403, return_path=return_path
+        )
 
     # Submissions
-
-    async def handle_submission(self, http_request: fastapi.Request) -> fastapi.Response:
-        """Handle a form of the sign-in page or of the account page.
-
-        It emails a link, signs in with a code, changes the address, keeps the session or signs out. An
-        invalid or expired form, or one from a page that a link opened, gets 403.
-        """
-        try:
-            submission = await self._sessions.verify_submission(http_request)
-        except (BadSignatureError, LinkExpiredError):
-            return self.render_page(http_request, Text("Request a sign-in link"), status=403)
-        if submission.page_claims.is_page_opened_by_link:
-            # Pages that a link opens never contain these forms.
-            return self.render_page(http_request, Text("Request a sign-in link"), status=403)
-        if submission.page_claims.user_key:
-            return await self._handle_account_form(submission, http_request)
-        if submission.get_field_value("code"):
-            return await self._sign_in_with_code(submission.get_field_value("code"), http_request)
-        claims = LinkClaims("", return_path=get_return_path(http_request))
-        return await self.send_link_email(submission.get_field_value("mail"), claims, http_request)
 
     async def send_link_email(
         self,
@@ -268,32 +244,13 @@ class SignInPages(Generic[T]):
                 " different address."
             )
             return await reject(unsupported, 409)
-        delay = timedelta(0)
         submission_key = self._sessions.make_submission_digest(http_request)
-        if not self._duplicate_limiter.is_exhausted(submission_key):
-            mailbox = to_canonical_mailbox(to).casefold()  # Its provider may ignore the case of any letter.
-            if self._mailbox_limiter.is_exhausted(mailbox):
-                return await reject(
-                    Text("Too many links have been requested for this address. Please try again in an hour."),
-                    429,
-                )
-            self._mailbox_limiter.record_hit(mailbox)
-            if claims.user_key and self._links.has_open_signup and not await self._consume_address_quota(claims):
-                quota_message = Text(
-                    "This server has reached its daily limit for emails to new addresses. Please try again tomorrow."
-                )
-                return await reject(quota_message, 429)
-        if self._claim_once(submission_key):
-            # Members' sign-in links are never throttled. Other links are, because they can be sent to any
-            # address.
-            client_network = get_client_network(get_client_ip(http_request))
-            delay = self._throttle.reserve_next_send_time(client_network) if claims.user_key else delay
-            claims = replace(claims, unconfirmed_email=to) if claims.user_key else claims
-            send_email = partial(self._send_links, to, claims, negotiate_locale(http_request.headers), texts)
-            self.run_in_background(
-                self._throttle.send_after_delay(client_network, delay, send_email) if delay else send_email()
-            )
-        notice: LazyText = Text("{notice}", notice=texts.make_email_sent_notice(address))
+        is_repeated = self._duplicate_limiter.is_exhausted(submission_key)
+        if not is_repeated and (refusal := await self._consume_limits(to, claims, http_request)):
+            message, retry_after = refusal
+            return with_retry_after(await reject(message, 429), retry_after)
+        delay = self._queue_email(to, claims, http_request, texts) if self._claim_once(submission_key) else timedelta(0)
+        notice = texts.make_email_sent_notice(address)
         if delay > timedelta(hours=1):
             notice = Text("{notice} It may take a few hours to arrive.", notice=notice)
         elif delay:
@@ -304,6 +261,43 @@ class SignInPages(Generic[T]):
             return self.render_page(http_request, title, notice, address=address)
         hint = Text("If the address is wrong, go back, correct it and submit the form again.")
         return self._layout.render_message(locale, title, format_plain_text(notice, locale), hint)
+
+    async def _consume_limits(
+        self, to: str, claims: LinkClaims, http_request: fastapi.Request
+    ) -> tuple[Text, timedelta] | None:
+        """Count a requested email. If it exceeds a limit, return the explanation and the time to wait."""
+        mailbox = to_canonical_mailbox(to).casefold()  # Its provider may ignore the case of any letter.
+        if self._mailbox_limiter.is_exhausted(mailbox):
+            message = Text("Too many links have been requested for this address. Please try again in an hour.")
+            return message, timedelta(hours=1)
+        if not claims.user_key:
+            if self._address_limiter.is_exhausted(get_address_key(http_request)):
+                message = Text(
+                    "Too many links have been requested from your network. Use a link from an earlier email,"
+                    " or try again in an hour."
+                )
+                return message, timedelta(hours=1)
+            self._address_limiter.record_hit(get_address_key(http_request))
+        self._mailbox_limiter.record_hit(mailbox)
+        if claims.user_key and self._links.has_open_signup and not await self._consume_address_quota(claims):
+            message = Text(
+                "This server has reached its daily limit for emails to new addresses. Please try again tomorrow."
+            )
+            return message, timedelta(days=1)
+        return None
+
+    def _queue_email(
+        self, to: str, claims: LinkClaims, http_request: fastapi.Request, texts: LinkEmailTexts
+    ) -> timedelta:
+        """Send a link in the background, and return its delay."""
+        network = get_client_network(get_client_ip(http_request))
+        delay = timedelta(0)
+        if claims.user_key:  # Unlike a member's sign-in link, it can be sent to any address.
+            delay = self._throttle.reserve_next_send_time(network)
+            claims = replace(claims, unconfirmed_email=to)
+        send_email = partial(self._send_links, to, claims, negotiate_locale(http_request.headers), texts)
+        self.run_in_background(self._throttle.send_after_delay(network, delay, send_email) if delay else send_email())
+        return delay
 
     def _claim_once(self, key: str) -> bool:
         """Record a key, and return whether it had not been seen within the duplicate period."""
@@ -364,11 +358,11 @@ class SignInPages(Generic[T]):
         ):
             link = self._links.make_personal_url(link_claims)
             if len(link) > _MAX_LINK_LENGTH:  # The link carries the visitor's contribution or a long path.
-                until = self._clock.now() + TOKEN_LIFETIMES[TokenPurpose.LINK]
+                until = self._clock.now() + LinkClaims.lifetime
                 code = await add_short_link(
                     self._vault,
                     link_claims.account,
-                    self._links.sign(TokenPurpose.LINK, link_claims),
+                    self._links.sign(link_claims),
                     until=until,
                 )
                 link = f"{self._links.url}/in/{code}"
@@ -393,7 +387,7 @@ class SignInPages(Generic[T]):
             log.warning("cannot send email: %s", error, extra={"action": "email_failed"})
 
     async def notify_link_owner_of_action(
-        self, claims: LinkClaims, summary: LazyText, locale: UserLocale, request: Request
+        self, claims: UserClaims, summary: LazyText, locale: UserLocale, request: Request
     ) -> None:
         """Email a link's owner about what was done with it, because someone else may have the link.
 
@@ -416,7 +410,7 @@ class SignInPages(Generic[T]):
             )
             await self.send_email(email, self._links.make_keyed_digest(request.id))
 
-    async def get_email_address(self, claims: LinkClaims) -> str:
+    async def get_email_address(self, claims: UserClaims) -> str:
         """Return the user's email address, or "" if it is unknown or email is not configured."""
         return (
             await self._vault.get(EMAIL_ADDRESS_NAMESPACE, str(claims.account))
@@ -437,15 +431,15 @@ class SignInPages(Generic[T]):
         refs = await self._vault.list_keys_by_email(EMAIL_ADDRESS_NAMESPACE, address)
         return {AccountRef.parse(ref): await self._vault.get(EMAIL_ADDRESS_NAMESPACE, ref) or "" for ref in refs}
 
-    async def _sign_in_with_code(self, code: str, http_request: fastapi.Request) -> fastapi.Response:
+    async def sign_in_with_code(self, code: str, http_request: fastapi.Request) -> fastapi.Response:
         """Link a new web account to the owner of a code, and sign it in.
 
-        Wrong codes are not rate-limited, because 60 bits cannot be guessed in ten minutes.
+        Wrong codes lock nobody out, because 60 bits cannot be guessed in ten minutes.
         """
-        claims = LinkClaims(self._sessions.make_submission_digest(http_request), is_verified_sign_in=True)
-        async with self._code_queue.acquire(claims.user_key):
+        claims = SessionClaims(self._sessions.make_submission_digest(http_request), is_verified_sign_in=True)
+        async with self._code_lock:
             if (
-                await self._execute(claims, LINK_ACCOUNT_PATH, {"code": code, "confirm": "yes"}, http_request)
+                await self.run_command(claims, LINK_ACCOUNT_PATH, {"code": code, "confirm": "yes"}, http_request)
             ).is_successful:
                 self._duplicate_limiter.record_hit(claims.user_key)
         # After a double click, the browser reads only the second response.
@@ -459,61 +453,10 @@ class SignInPages(Generic[T]):
         )
         return self.render_page(http_request, message, status=403)
 
-    async def _handle_account_form(self, submission: FormSubmission, http_request: fastapi.Request) -> fastapi.Response:
-        """Change the email address, make the session persistent, or sign out."""
-        claims = submission.session_claims or LinkClaims(submission.page_claims.user_key)
-        action = submission.get_field_value("do")
-        if action == "keep":
-            return make_redirect(
-                "/account",
-                headers=self._sessions.make_sign_in_headers(replace(claims, is_persistent_session=True)),
-            )
-        if action == "mail":
-            return await self._request_email_change(claims, submission.get_field_value("mail"), http_request)
-        text: LazyText
-        if action == "end":
-            reply = await self._execute(claims, SIGN_OUT_PATH, {"confirmed": "yes"}, http_request)
-            if not reply.is_successful:
-                return self.render_page(http_request, get_title_from_blocks(reply.blocks), status=503)
-            text = get_title_from_blocks(reply.blocks[1:])
-        else:
-            await self._sessions.revoke_session(claims)
-            text = Text(
-                "Any email links you opened on this device have also been deactivated. Your next email"
-                " will contain a new link."
-            )
-        return self.render_page(
-            http_request,
-            Text("You have been signed out"),
-            text,
-            headers=self._sessions.make_sign_out_headers(),
-        )
-
-    async def _request_email_change(
-        self, claims: LinkClaims, address: str, http_request: fastapi.Request
-    ) -> fastapi.Response:
-        """Send a confirmation link to a new address, if this session may change it."""
-        request = Request(
-            "",
-            claims.account,
-            ChannelRef.for_private_conversation(claims.account),
-            RequestSource.FORM,
-            platform_info=PlatformInfo(auth_level=claims.auth_level),
-        )
-        signature = self._engine.signatures[CHANGE_EMAIL_PATH]
-        try:
-            await self._engine.store.read(
-                lambda tx: require_permission(self._engine.make_context(tx, request, {}), signature, {})
-            )
-        except CommandError as error:
-            return self.render_page(http_request, Text("Nothing was changed."), error.text, status=403)
-        return await self.send_link_email(
-            address, LinkClaims(claims.user_key, CHANGE_EMAIL_PATH), http_request, CHANGE_EMAIL_TEXTS
-        )
-
-    async def _execute(
-        self, claims: LinkClaims, path: str, arguments: Mapping[str, str], http_request: fastapi.Request
+    async def run_command(
+        self, claims: SessionClaims, path: str, arguments: Mapping[str, str], http_request: fastapi.Request
     ) -> Reply:
+        """Execute a command with all its arguments, as a session's user."""
         info = PlatformInfo(locale=parse_accept_language(http_request.headers), auth_level=claims.auth_level)
         channel = ChannelRef.for_private_conversation(claims.account)
         response = await self._engine.handle(

@@ -17,20 +17,22 @@ from adapters.common.html.renderer import (
     HtmlRenderer,
     render_hidden_inputs,
 )
-from adapters.common.links.signing import LinkClaims, LinkSigner
+from adapters.common.links.claims import PageClaims
+from adapters.common.links.signing import LinkSigner
 from adapters.common.templating import get_macro
-from adapters.web.views.command_labels import CommandLabelResolver
+from adapters.web.views.command_labels import CommandLabelResolver, is_join_command
 from adapters.web.views.endings import get_subject_destination, render_toast
 from adapters.web.views.form_controls import SubmittedInputs
 from adapters.web.views.forms import NO_INPUTS, render_html_form
 from adapters.web.views.layout import TEMPLATES, PageContext, PageLayout
 from adapters.web.views.link_buttons import ButtonUrlResolver
-from bot.addresses import WEB_PLATFORM, ChannelRef
+from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef
 from bot.blocks import Button, Heading
 from bot.engine.dispatcher import Engine
 from bot.engine.queries import load_subject, load_viewer, run_queries
 from bot.errors import CommandError, ErrorCode
 from bot.framework.context import CommandContext
+from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.interactions import (
@@ -41,8 +43,10 @@ from bot.models.interactions import (
     Reply,
     Request,
     Response,
+    UserLocale,
     list_param_names_of_field,
 )
+from bot.models.schemas import Viewer
 from bot.ports import T
 
 SIGN_IN_REDIRECT_FIELD_NAME: Final = "go"
@@ -58,6 +62,17 @@ _HTTP_STATUS: Final = {
     ErrorCode.BUSY: 503,
 }
 """All other command errors get status 409."""
+IDENTITY_FIELDS: Final = (
+    FormField(
+        "own_name",
+        Text("Your name"),
+        required=True,
+        hint=Text("Your name and stakeholder group will appear on the public member list."),
+        max_length=80,
+    ),
+    FormField("own_mail", Text("Your email address"), required=True, max_length=254),
+)
+"""The fields in which an unknown visitor identifies themselves."""
 _MAX_RADIO_CHOICES_WITH_DEFAULT: Final = 5
 _MAX_RADIO_CHOICES: Final = 12
 """Fields with more choices remain drop-down menus."""
@@ -79,9 +94,7 @@ class ResponseRenderer(Generic[T]):
         """Load the command context of a request, which identifies its user and group."""
         return await self.engine.store.read(lambda tx: self.engine.make_context(tx, request, request.arguments))
 
-    async def render_continue_page(
-        self, claims: LinkClaims, request: Request, headers: Mapping[str, str] | None
-    ) -> fastapi.Response:
+    async def render_continue_page(self, claims: PageClaims, request: Request, return_path: str) -> fastapi.Response:
         """Render the button that starts a session and opens a sign-in link's `return_path`.
 
         The link cannot redirect there itself, because an email scanner would use it up.
@@ -92,9 +105,9 @@ class ResponseRenderer(Generic[T]):
             form_token=self.link_signer.make_form_token(claims),
             link_user_name=viewer.name,
             is_opened_by_link=True,
-            return_path=claims.return_path,
+            return_path=return_path,
         )
-        return self.layout.render("account/continue.html", page, headers=headers)
+        return self.layout.render("account/continue.html", page)
 
     def render_form(
         self,
@@ -108,13 +121,7 @@ class ResponseRenderer(Generic[T]):
         inputs: SubmittedInputs = NO_INPUTS,
     ) -> Html:
         """Render a form. Arguments that have no field become hidden inputs."""
-        # What a button or a link has chosen does not become a field when the form is shown again.
-        fixed = {*inputs.get("fixed").split()} - {error.field for error in form.field_errors}
-        subject = self.engine.signatures[form.path].entity_param
-        if subject and subject.name in (arguments or {}) and "fixed" not in inputs:  # The sheet's header names it.
-            fixed.update(
-                field.name for field in form.fields if field.name == subject.name and field.value and not field.error
-            )
+        fixed = self._list_fixed_names(form, arguments, inputs)
         form = form.remove_fields(*fixed)
         if form.preview is None:
             form = form.map_fields(_expand_short_menu)
@@ -132,9 +139,44 @@ class ResponseRenderer(Generic[T]):
         renderer = HtmlRenderer(locale=form.locale, hidden_inputs=hidden, resolve_command=resolve_command)
         return render_html_form(form, renderer, level=int(has_title), inputs=inputs, cancel_path=cancel_path)
 
+    def _list_fixed_names(self, form: Form, arguments: Mapping[str, str] | None, inputs: SubmittedInputs) -> set[str]:
+        # What a button or a link has chosen does not become a field when the form is shown again.
+        fixed = {*inputs.get("fixed").split()} - {error.field for error in form.field_errors}
+        subject = self.engine.signatures[form.path].entity_param
+        if subject and subject.name in (arguments or {}) and "fixed" not in inputs:  # The sheet's header names it.
+            fixed.update(
+                field.name for field in form.fields if field.name == subject.name and field.value and not field.error
+            )
+        return fixed
+
+    async def render_embedded_form(self, request: Request, page: PageContext) -> Html:
+        """Render a command's form without its title, or empty HTML if the visitor may not use it."""
+        user_key = request.actor.user if isinstance(request.actor, AccountRef) else ""
+        claims = PageClaims(user_key, group_slug=request.channel.channel)
+        request = replace(request, actor=claims.account)
+        form = await self.load_form(claims, request)
+        if not isinstance(form, Form):
+            return EMPTY_HTML
+        if param := self.engine.signatures[form.path].entity_param:  # The page is about that entity.
+            form = form.remove_fields(param.name)
+        return self.render_form(
+            form,
+            self.link_signer.make_form_token(claims),
+            request.arguments,
+            has_title=False,
+            next_path=page.url_with(),
+        )
+
+    async def load_form(self, claims: PageClaims, request: Request) -> Response:
+        """Open a command's form without a draft. An unknown visitor is also asked to identify themselves."""
+        response = await self.engine.open_form(request, save_draft=False)
+        if not claims.user_key and isinstance(response, Form):
+            return _add_identity_fields(response, self.engine.signatures[request.path])
+        return response
+
     async def render_page(
         self,
-        claims: LinkClaims,
+        claims: PageClaims,
         response: Response,
         request: Request,
         *,
@@ -144,7 +186,6 @@ class ResponseRenderer(Generic[T]):
         inputs: SubmittedInputs = NO_INPUTS,
         has_changed: bool = False,
         footer: Html = EMPTY_HTML,
-        headers: Mapping[str, str] | None = None,
         invitation: Reply | None = None,
         is_restricted: bool = False,
         render_entity: EntityPageRenderer | None = None,
@@ -161,40 +202,21 @@ class ResponseRenderer(Generic[T]):
             inputs: What was submitted of the form that is shown again.
             has_changed: Whether the page behind the sheet is now out of date.
             footer: HTML below the content.
-            headers: Further response headers.
             invitation: A reply that says who invited the user.
             is_restricted: Whether the link is restricted to its scope, which hides the group's navigation.
             render_entity: Renders the page of the reply's entity, which is preferred to the reply's blocks.
         """
         viewer = await load_viewer(self.engine, request)
-        link_buttons = ButtonUrlResolver(self.engine)
         form_token = self.link_signer.make_form_token(claims)
-        address = response.group_slug if isinstance(response, Reply) and not is_restricted else ""
-        renderer = HtmlRenderer(
-            locale=response.locale,
-            group_url_path=f"/{address}" if address else "",
-            hidden_inputs=render_hidden_inputs(once=form_token, next=next_path),
-            current_short_id=response.list_item.short_id
-            if isinstance(response, Reply) and response.list_item and address
-            else "",
-            resolve_command=CommandLabelResolver(self.engine).resolve,
-            is_navigation_button=link_buttons.is_navigation_button,
-            get_button_url=_get_no_url
-            if claims.is_page_opened_by_link and (is_restricted or not viewer.is_member)
-            else link_buttons.get_command_url,
-        )
+        renderer = self._make_renderer(response, form_token, next_path, is_restricted=is_restricted)
+        can_sign_in = viewer.is_member and not is_restricted
+        if claims.link and not can_sign_in:
+            renderer = replace(renderer, get_button_url=_get_no_url)
         banner = EMPTY_HTML
+        page = _make_page_context(claims, viewer, response.locale, form_token, is_restricted=is_restricted)
         if invitation is not None:
             banner = replace(renderer, is_navigation_button=lambda button: True).render_blocks(invitation.blocks)
-        shows_name = claims.is_page_opened_by_link and invitation is None
-        page = PageContext(
-            response.locale,
-            None if is_restricted else viewer,
-            form_token=form_token,
-            link_user_name=(viewer.name or claims.visitor_name) if shows_name else "",
-            is_opened_by_link=claims.is_page_opened_by_link,
-            is_restricted=is_restricted,
-        )
+            page = replace(page, link_user_name="")
         rendered = None
         if render_entity and isinstance(response, Reply) and response.is_successful:
             rendered = await render_entity(response, page, banner=banner)
@@ -204,15 +226,13 @@ class ResponseRenderer(Generic[T]):
             context = self._make_sheet_context(response, request, renderer)
             context |= {"banner": banner, "footer": footer, "has_changed": has_changed, "form": EMPTY_HTML}
             if form is not None:
-                home_path = f"/{viewer.group.address}" if viewer.group else "/inbox"
-                cancel_path = "" if claims.is_page_opened_by_link else next_path or home_path
                 context["form"] = self.render_form(
                     form,
                     form_token,
                     arguments,
                     has_title=is_page,
                     next_path=next_path,
-                    cancel_path=cancel_path,
+                    cancel_path=_get_cancel_path(claims, viewer, next_path),
                     inputs=inputs,
                 )
             if isinstance(response, Reply) and response.is_user_erased:
@@ -225,9 +245,26 @@ class ResponseRenderer(Generic[T]):
                 context |= await self._load_subject_context(request, next_path)
                 rendered = self.layout.render("sheet.html", page, context)
         html = bytes(rendered.body).decode()
-        if claims.is_page_opened_by_link and viewer.is_member and not is_restricted:
+        if claims.link and can_sign_in:
             html = _SESSION_LINK.sub(_convert_link_to_button, html)
-        return HTMLResponse(html, _get_status(response), {"Cache-Control": "no-store", **(headers or {})})
+        return HTMLResponse(html, _get_status(response), {"Cache-Control": "no-store"})
+
+    def _make_renderer(
+        self, response: Response, form_token: str, next_path: str, *, is_restricted: bool
+    ) -> HtmlRenderer:
+        link_buttons = ButtonUrlResolver(self.engine)
+        address = response.group_slug if isinstance(response, Reply) and not is_restricted else ""
+        return HtmlRenderer(
+            locale=response.locale,
+            group_url_path=f"/{address}" if address else "",
+            hidden_inputs=render_hidden_inputs(once=form_token, next=next_path),
+            current_short_id=response.list_item.short_id
+            if isinstance(response, Reply) and response.list_item and address
+            else "",
+            resolve_command=CommandLabelResolver(self.engine).resolve,
+            is_navigation_button=link_buttons.is_navigation_button,
+            get_button_url=link_buttons.get_command_url,
+        )
 
     def _make_sheet_context(self, response: Response, request: Request, renderer: HtmlRenderer) -> dict[str, object]:
         """Return a sheet's title, the sentence below it and its blocks. The title names the command."""
@@ -271,6 +308,32 @@ class ResponseRenderer(Generic[T]):
             get_button_url=ButtonUrlResolver(self.engine).get_command_url,
         )
         return render_toast(reply, renderer, row_id)
+
+
+def _add_identity_fields(form: Form, signature: CommandSignature) -> Form:
+    identity_fields = (
+        IDENTITY_FIELDS if is_join_command(signature) else [replace(field, hint=None) for field in IDENTITY_FIELDS]
+    )
+    return replace(form, fields=(*identity_fields, *form.fields))
+
+
+def _make_page_context(
+    claims: PageClaims, viewer: Viewer, locale: UserLocale, form_token: str, *, is_restricted: bool
+) -> PageContext:
+    return PageContext(
+        locale,
+        None if is_restricted else viewer,
+        form_token=form_token,
+        link_user_name=(viewer.name or claims.visitor_name) if claims.link else "",
+        is_opened_by_link=claims.link is not None,
+        is_restricted=is_restricted,
+    )
+
+
+def _get_cancel_path(claims: PageClaims, viewer: Viewer, next_path: str) -> str:
+    """Return where cancelling a form leads, or "" for a user who arrived by link and may have no session."""
+    home_path = f"/{viewer.group.address}" if viewer.group else "/inbox"
+    return "" if claims.link else next_path or home_path
 
 
 def _get_status(response: Response) -> int:

@@ -1,0 +1,183 @@
+"""The dependencies with which routes authenticate and limit their callers.
+
+Those that every page has call `get_site` themselves, because FastAPI analyses each dependency again for each route.
+"""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import nullcontext, suppress
+from dataclasses import replace
+from datetime import timedelta
+from typing import Annotated, Final, cast
+
+import fastapi
+from fastapi import Depends
+
+from adapters.common.http import get_address_key, get_query
+from adapters.common.links.buttons import find_linked_button
+from adapters.common.links.claims import (
+    CalendarClaims,
+    GroupCreationGrant,
+    LinkClaims,
+    PageClaims,
+    SessionClaims,
+    UserClaims,
+)
+from adapters.common.links.sessions import FormSubmission, hash_link_token
+from adapters.common.links.signing import BadSignatureError, LinkExpiredError
+from adapters.web.routing import PageError, negotiate_locale, with_retry_after
+from adapters.web.services.links import PersonalLink, make_return_path, render_expired_link, select_button
+from adapters.web.services.pages import CALENDAR_TOKEN_PARAM, PageSession
+from adapters.web.services.requests import make_page_claims
+from adapters.web.services.site import WebSite
+from adapters.web.services.submissions import render_stored_toast
+from bot.i18n import Text
+
+SubmissionError = BadSignatureError | LinkExpiredError
+RefusalRenderer = Callable[
+    [WebSite, fastapi.Request, SessionClaims | None, SubmissionError], Awaitable[fastapi.Response]
+]
+"""A function that explains why a form was refused."""
+
+
+async def get_site(http_request: fastapi.Request) -> WebSite:
+    """Return the site that serves a request."""
+    site: WebSite = http_request.state.site
+    return site
+
+
+SiteDep = Annotated[WebSite, Depends(get_site)]
+
+
+async def find_session(http_request: fastapi.Request) -> SessionClaims | None:
+    """Return the browser's session, or None if it is not signed in."""
+    site = await get_site(http_request)
+    return await site.sessions.find_session(http_request.headers)
+
+
+SessionDep = Annotated[SessionClaims | None, Depends(find_session)]
+
+
+async def require_member(site: SiteDep, http_request: fastapi.Request, session: SessionDep) -> SessionClaims:
+    """Return the browser's session, or ask the visitor to sign in. The engine checks their role in a group."""
+    if session is None:
+        raise PageError(site.sign_in.render_page(http_request, Text("Request a sign-in link"), status=403))
+    return session
+
+
+MemberDep = Annotated[SessionClaims, Depends(require_member)]
+
+
+async def find_reader(http_request: fastapi.Request, session: SessionDep) -> PageSession | None:
+    """Return who reads a page or a file, or None for the public.
+
+    A calendar client or a feed reader cannot sign in, so the token in its URL counts instead.
+    """
+    site = await get_site(http_request)
+    group_slug = http_request.path_params.get("group", "")
+    if (token := _find_subscription_token(http_request)) is not None:
+        subscription = await site.sessions.find_subscription(token)
+        return PageSession(subscription.account) if subscription and subscription.group_slug == group_slug else None
+    if session is None:
+        return None
+    page = make_page_claims(session, group_slug)
+    form_token = site.links.make_form_token(page)
+    toast = await render_stored_toast(site, http_request, session, page, form_token)
+    calendar_token = site.links.sign(CalendarClaims(session.user_key, group_slug))
+    return PageSession(session.account, form_token, session.auth_level, calendar_token, toast)
+
+
+ReaderDep = Annotated[PageSession | None, Depends(find_reader)]
+
+
+def _find_subscription_token(http_request: fastapi.Request) -> str | None:
+    is_subscription = http_request.path_params.get("extension") in ("ics", "atom")
+    return get_query(http_request).get(CALENDAR_TOKEN_PARAM) if is_subscription else None
+
+
+async def require_link(site: SiteDep, http_request: fastapi.Request, session: SessionDep, token: str) -> PersonalLink:
+    """Return the personal link in the path. One that is incomplete, expired or used up offers to sign in."""
+    button = find_linked_button(site.links, token, get_query(http_request))
+    try:
+        claims, issued_at = await site.sessions.verify_link(token)
+    except LinkExpiredError as error:
+        expired = select_button(cast(LinkClaims, error.claims), button)
+        raise PageError(await render_expired_link(site, http_request, expired, session)) from error
+    except BadSignatureError as error:
+        advice = Text("Email programs sometimes split long links. Copy the whole link, or request a new one.")
+        raise PageError(
+            site.sign_in.render_page(http_request, Text("This link is incomplete"), advice, status=404)
+        ) from error
+    page = await _expire_first_group_grant(site, site.scope.make_page_claims(claims, hash_link_token(token), issued_at))
+    claims = select_button(claims, button)
+    is_restricted = await site.scope.is_page_restricted_to_scope(page, session)
+    if button and is_restricted and not site.scope.is_command_in_scope(page, button.path, dict(button.values)):
+        raise PageError(site.sign_in.render_link_used_page(http_request, make_return_path(site, claims)))
+    return PersonalLink(claims, page, button, is_restricted)
+
+
+LinkDep = Annotated[PersonalLink, Depends(require_link)]
+
+
+def make_csrf_check(render_refusal: RefusalRenderer) -> Callable[..., Awaitable[FormSubmission]]:
+    """Make a dependency that returns the submitted form, if it comes from a page that was served to its sender."""
+
+    async def require_submission(site: SiteDep, http_request: fastapi.Request, session: SessionDep) -> FormSubmission:
+        try:
+            submission = await site.sessions.verify_submission(http_request, session)
+        except (BadSignatureError, LinkExpiredError) as error:
+            raise PageError(await render_refusal(site, http_request, session, error)) from error
+        return replace(submission, page_claims=await _expire_first_group_grant(site, submission.page_claims))
+
+    return require_submission
+
+
+async def _expire_first_group_grant(site: WebSite, page: PageClaims) -> PageClaims:
+    """Withdraw what the operator's link has granted once a group exists, even from a form that is still open."""
+    is_used = page.group_creation is GroupCreationGrant.FIRST and await site.has_groups()
+    return replace(page, group_creation=None) if is_used else page
+
+
+async def limit_requests(http_request: fastapi.Request, session: SessionDep) -> AsyncIterator[UserClaims | None]:
+    """Count a request for the person whom it authenticates, or else for its address, and refuse it beyond the limit."""
+    site = await get_site(http_request)
+    user = session or await _find_token_owner(site, http_request)
+    # With the purpose in the key, the holder of a forwarded email cannot use up the limit of its owner's session.
+    key = f"{user.purpose} {user.user_key}" if user else get_address_key(http_request)
+    async with site.client_limiter.admit(key) as is_admitted:
+        if not is_admitted:
+            title = Text("There have been too many requests")
+            locale = negotiate_locale(http_request.headers)
+            page = site.layout.render_message(locale, title, Text("Try again in a minute."), status=429)
+            raise PageError(with_retry_after(page, timedelta(minutes=1)))
+        yield user
+
+
+LIMIT_REQUESTS: Final = Depends(limit_requests, scope="function")
+"""Gives the person, or None for an anonymous request. It ends before the response is sent to a slow reader."""
+
+
+async def _queue_visitors(
+    site: SiteDep, http_request: fastapi.Request, user: Annotated[UserClaims | None, LIMIT_REQUESTS]
+) -> AsyncIterator[None]:
+    async with nullcontext() if user else site.visitor_queue.acquire(get_address_key(http_request)):
+        yield
+
+
+QUEUE_VISITORS: Final = Depends(_queue_visitors, scope="function")
+"""For routes that open a command's form. All visitors share one queue in the engine, which no address may fill."""
+
+
+async def _find_token_owner(site: WebSite, http_request: fastapi.Request) -> UserClaims | None:
+    """Return the known user whom a request authenticates without a session. Anybody can obtain a visitor's link."""
+    if token := _find_subscription_token(http_request):
+        return await site.sessions.find_subscription(token)
+    with suppress(BadSignatureError, LinkExpiredError):
+        if token := http_request.path_params.get("token"):
+            link, _ = await site.sessions.verify_link(token)
+            return None if link.visitor_name else link
+        if http_request.method == "POST":
+            page = await site.sessions.verify_form_token(http_request)
+            return page if page.link and not page.visitor_name else None
+    return None

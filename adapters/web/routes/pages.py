@@ -1,0 +1,118 @@
+"""The routes of the page table, of a group's files, and of addresses that do not exist."""
+
+import re
+from collections.abc import Awaitable, Callable
+from typing import Annotated, Final, TypeAlias
+from urllib.parse import parse_qsl, urlencode
+
+import fastapi
+from fastapi import APIRouter, Depends
+
+from adapters.common.http import get_body, get_path, get_query
+from adapters.common.links.sessions import is_same_origin
+from adapters.web.pages import GROUP, Page, list_pages
+from adapters.web.routing import (
+    GROUP_PATTERN,
+    LANGUAGE_COOKIE,
+    LOCAL_PATH,
+    PERIOD_PATTERN,
+    SHORT_ID_NUMBER_PATTERN,
+    create_page_router,
+    make_redirect,
+)
+from adapters.web.services.pages import PageSession, PublicPages
+from bot.i18n.catalog import find_supported_language
+from bot.ports import T
+
+_GROUP_URL: Final = re.compile(
+    rf"/({GROUP_PATTERN})(?:/([A-Z]-{SHORT_ID_NUMBER_PATTERN}|[a-z]+|{PERIOD_PATTERN}))?(\.[a-z]+)?"
+)
+_LANGUAGE_COOKIE_SECONDS: Final = 365 * 24 * 3600
+
+
+def create_router(pages: PublicPages[T], find_reader: Callable[..., Awaitable[PageSession | None]]) -> APIRouter:
+    """Create the routes for the installed features. They match every path, so include them last.
+
+    Args:
+        pages: Renders the pages.
+        find_reader: The dependency that returns the signed-in user, or None for the public.
+    """
+    router = create_page_router()
+    Reader: TypeAlias = Annotated[PageSession | None, Depends(find_reader)]
+
+    @router.post("/language")
+    async def select_language(http_request: fastapi.Request) -> fastapi.Response:
+        """Remember a visitor's language in a cookie, and return to the page."""
+        fields = dict(parse_qsl(get_body(http_request)[:1000].decode(errors="replace")))
+        target = fields.get("next", "")
+        language = find_supported_language(fields.get("language", ""))
+        if language is None or not is_same_origin(http_request.headers):
+            return make_redirect("/")
+        response = make_redirect(target if LOCAL_PATH.fullmatch(target) else "/")
+        is_https = pages.url.startswith("https://")
+        response.set_cookie(LANGUAGE_COOKIE, language, _LANGUAGE_COOKIE_SECONDS, secure=is_https, httponly=True)
+        return response
+
+    @router.get("/convenor")  # It would otherwise be taken for a group.
+    async def show_about_page(http_request: fastapi.Request, reader: Reader) -> fastapi.Response:
+        return await pages.serve_about_page(http_request, reader)
+
+    @router.get(GROUP + "/record.json")
+    async def download_audit_log(http_request: fastapi.Request, reader: Reader, group: str) -> fastapi.Response:
+        return await pages.serve_audit_log(http_request, reader, group)
+
+    @router.get(GROUP + ".{extension}")
+    async def download_group_file(
+        http_request: fastapi.Request, reader: Reader, group: str, extension: str
+    ) -> fastapi.Response:
+        return await pages.serve_group_file(http_request, reader, group, extension)
+
+    def add_page(page: Page, extension: str) -> None:
+        suffix = f".{extension}" if extension else ""
+
+        @router.get(page.path + suffix)
+        async def show_page(http_request: fastapi.Request, reader: Reader) -> fastapi.Response:
+            return await pages.serve_page(http_request, reader, page, extension)
+
+        if page.former_path:
+
+            @router.get(page.former_path + suffix)
+            async def redirect_to_page(http_request: fastapi.Request, reader: Reader) -> fastapi.Response:
+                url = _find_current_url(http_request, page.path + suffix)
+                return make_redirect(url, 301) if url else await pages.serve_not_found(http_request, reader)
+
+    for page in list_pages():
+        if page.csv_query:
+            add_page(Page(page.path, page.template, {"rows": page.csv_query}), "csv")
+        for extension in ("", *pages.list_file_extensions(page)):
+            add_page(page, extension)
+
+    @router.get("/{path:path}")
+    @router.get(GROUP + "/{path:path}")
+    async def show_not_found(http_request: fastapi.Request, reader: Reader) -> fastapi.Response:
+        """Correct a mistyped address, or else show the 404 page."""
+        path = get_path(http_request)
+        if not _GROUP_URL.fullmatch(path) and _GROUP_URL.fullmatch(normalized := _normalize_path(path)):
+            return make_redirect(normalized, 301)
+        return await pages.serve_not_found(http_request, reader)
+
+    return router
+
+
+def _find_current_url(http_request: fastapi.Request, path: str) -> str | None:
+    """Fill in a page's path from a request for its former address, or return None if that lacks the short id."""
+    values = {**get_query(http_request), **http_request.path_params}
+    target = path.replace(GROUP, f"/{values.pop('group')}")
+    if param := re.search(r"\{(\w+):(\w)\}", target):
+        short_id = values.pop(param[1], "").upper()
+        if not re.fullmatch(f"{param[2]}-{SHORT_ID_NUMBER_PATTERN}", short_id):
+            return None
+        target = target.replace(param[0], short_id)
+    return f"{target}?{urlencode(values)}" if values else target
+
+
+def _normalize_path(path: str) -> str:
+    """Normalise letter case and trailing punctuation, so that `/Harmattan/p-3/` becomes `/harmattan/P-3`."""
+    group, _, page_name = path.strip("/").rstrip(".,;:)").partition("/")
+    page_name = page_name.upper() if page_name[1:2] == "-" else page_name.lower()
+    return f"/{group.lower()}/{page_name}" if page_name else f"/{group.lower()}"

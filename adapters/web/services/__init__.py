@@ -1,0 +1,1 @@
+"""What the routes call: rendering pages, executing submissions and emailing links."""

@@ -1,0 +1,399 @@
+"""Execution of button clicks and form submissions, and the choice of the page that follows."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+from functools import partial
+from hashlib import sha256
+from typing import Final
+
+import fastapi
+
+from adapters.common.command_paths import ACCEPT_INVITATION_PATH, CHANGE_EMAIL_PATH
+from adapters.common.html.renderer import EMPTY_HTML, Html, HtmlRenderer, get_title_from_blocks
+from adapters.common.http import get_client_ip, get_client_network, get_query
+from adapters.common.links.claims import FlashClaims, LinkClaims, PageClaims, SessionClaims
+from adapters.common.links.sessions import FormSubmission, add_opened_link
+from adapters.common.links.signing import BadSignatureError, LinkExpiredError
+from adapters.web.routing import LOCAL_PATH, make_redirect, with_retry_after, with_status
+from adapters.web.services.requests import call_engine, is_read_only, make_page_claims, make_request
+from adapters.web.services.responses import IDENTITY_FIELDS, SIGN_IN_REDIRECT_FIELD_NAME
+from adapters.web.services.site import WebSite
+from adapters.web.views.command_labels import is_command_open_to_visitors, is_join_command
+from adapters.web.views.endings import find_created_destination, get_subject_destination, needs_sheet
+from adapters.web.views.form_controls import REFRESH_INPUT, SubmittedInputs
+from adapters.web.views.forms import add_form_errors, parse_submission, render_submitted_text_for_copying
+from adapters.web.views.layout import PageContext
+from bot.addresses import WEB_PLATFORM, ChannelRef, is_same_email_address, to_canonical_mailbox
+from bot.engine.queries import load_subject
+from bot.errors import ErrorCode, FieldError
+from bot.framework.buttons import CANCEL_CONFIRMATION_PATH
+from bot.framework.signature import SKIP_CONFIRMATION_PARAM
+from bot.i18n import LazyText, Text
+from bot.models.auth import AuthLevel
+from bot.models.interactions import Form, Reply, Request, RequestSource, Response, fields_to_arguments
+from bot.ports import EMAIL_ADDRESS_NAMESPACE
+from bot.rendering.reply_json import deserialize_reply
+from bot.system import generate_key
+
+_MAX_LINK_ARGUMENTS_LENGTH: Final = 4000
+"""The characters of text that a link can carry. Longer links would not open."""
+_MAX_TRACKED_PAGES: Final = 10_000
+"""The number of pages whose latest submission is remembered."""
+_FLASH_PARAM: Final = "flash"
+"""The query parameter that identifies the reply that a page shows as a toast."""
+_NEXT_FIELD_NAME: Final = "next"
+"""The form field with the page to return to after a change."""
+
+
+def make_request_id(site: WebSite, submission: FormSubmission) -> str:
+    """Return an id that is the same for a repeated submission.
+
+    Submitting Yes, No and Yes again from one page gives three different ids. That relies on this instance's memory.
+    """
+    digest = sha256(repr(submission.fields).encode()).hexdigest()[:16]
+    last_digest, number = site.last_submissions.get(submission.page_claims.token_id, ("", 0))
+    number += digest != last_digest
+    site.last_submissions[submission.page_claims.token_id] = digest, number
+    if len(site.last_submissions) > _MAX_TRACKED_PAGES:
+        site.last_submissions.popitem(last=False)
+    return f"web {submission.page_claims.token_id} {number} {digest}"
+
+
+async def refresh_form(
+    site: WebSite, request: Request, submission: FormSubmission, http_request: fastapi.Request
+) -> fastapi.Response:
+    """Show a form again for its current values, within its link's scope. Nothing is executed or stored.
+
+    Raises:
+        BadSignatureError: It is not the form of a known user.
+    """
+    claims = submission.page_claims
+    if not claims.user_key or request.source is not RequestSource.FORM:
+        raise BadSignatureError
+    is_restricted = await site.scope.is_page_restricted_to_scope(claims, submission.session_claims)
+    if is_restricted and not await site.scope.is_request_in_scope(claims, request):
+        return site.sign_in.render_link_used_page(http_request)
+    session = await _get_session(site, submission, is_restricted=is_restricted)
+    request = _with_auth(request, AuthLevel.LINK if is_restricted else session.auth_level)
+    resolved = await site.scope.resolve_menu_choice_or_draft(request) or request
+    response = await site.engine.refresh_form(request)
+    return await _render_sheet(site, response, resolved, claims, submission, is_restricted=is_restricted)
+
+
+async def sign_in_and_redirect(
+    site: WebSite, submission: FormSubmission, http_request: fastapi.Request
+) -> fastapi.Response:
+    """Start a session for a user who arrived by link, and redirect to the page that they chose.
+
+    Raises:
+        BadSignatureError: The target is not a local path, or the user is unknown.
+    """
+    claims = submission.page_claims
+    target = submission.get_field_value(SIGN_IN_REDIRECT_FIELD_NAME)
+    if not claims.user_key or claims.visitor_name or not LOCAL_PATH.fullmatch(target):
+        raise BadSignatureError
+    if await site.scope.is_page_restricted_to_scope(claims, submission.session_claims):
+        return site.sign_in.render_link_used_page(http_request)
+    session = await _get_session(site, submission, is_restricted=False)
+    await site.scope.record_link_use(claims)
+    return make_redirect(target, headers=site.sessions.make_sign_in_headers(session))
+
+
+async def execute_as_newcomer(
+    site: WebSite, request: Request, submission: FormSubmission, http_request: fastapi.Request
+) -> fastapi.Response:
+    """Execute the request of a visitor who has just confirmed their email address.
+
+    One mailbox is one person, with one vote. At some providers a variant of an address belongs to
+    someone else, so only the exact known address opens an existing account. For a variant, a new link
+    is sent to the known address.
+    """
+    async with site.newcomer_queue.acquire(to_canonical_mailbox(submission.page_claims.unconfirmed_email)):
+        return await _execute_for_mailbox(site, request, submission, http_request)
+
+
+async def _execute_for_mailbox(
+    site: WebSite, request: Request, submission: FormSubmission, http_request: fastapi.Request
+) -> fastapi.Response:
+    claims = submission.page_claims
+    accounts = await site.sign_in.get_accounts_sharing_mailbox(claims.unconfirmed_email)
+    client_network = get_client_network(get_client_ip(http_request))
+    signature = site.engine.signatures.get(request.path)
+    if client_network and signature is not None and not is_join_command(signature):
+        if site.newcomer_limiter.is_exhausted(f"{client_network} {request.path}"):
+            title = Text("There have been too many submissions from your network today. Please try again tomorrow.")
+            return with_retry_after(site.sign_in.render_page(http_request, title), timedelta(days=1))
+        site.newcomer_limiter.record_hit(f"{client_network} {request.path}")
+    same_account = next(
+        (account for account, address in accounts.items() if is_same_email_address(address, claims.unconfirmed_email)),
+        None,
+    )
+    if accounts and same_account is None:
+        link_claims = LinkClaims(
+            generate_key(),
+            request.path,
+            request.arguments,
+            claims.group_slug,
+            visitor_name=claims.visitor_name,
+        )
+        return await site.sign_in.send_link_email(next(iter(accounts.values())), link_claims, http_request)
+    if same_account is not None:
+        claims = replace(claims, user_key=same_account.user)
+    return await execute_submission(
+        site, replace(request, actor=claims.account), replace(submission, page_claims=claims), http_request
+    )
+
+
+async def execute_submission(
+    site: WebSite, request: Request, submission: FormSubmission, http_request: fastapi.Request
+) -> fastapi.Response:
+    """Execute a submission within its link's scope, update the session, and show the result."""
+    claims = submission.page_claims
+    is_restricted = await site.scope.is_page_restricted_to_scope(claims, submission.session_claims)
+    if is_restricted and not await site.scope.is_request_in_scope(claims, request):
+        return site.sign_in.render_link_used_page(http_request)
+    session = await _get_session(site, submission, is_restricted=is_restricted)
+    request = _with_auth(request, AuthLevel.LINK if is_restricted else session.auth_level)
+    if not claims.visitor_name:
+        await site.scope.record_link_use(claims)
+    resolved = await site.scope.resolve_menu_choice_or_draft(request) or request
+    response = await call_engine(site, request, claims)
+    if isinstance(response, Reply) and response.is_successful and not is_read_only(site, resolved.path):
+        if claims.visitor_name:
+            await _register_newcomer(site, claims, http_request, is_restricted=is_restricted)
+        session = _report_first_change(site, session, request, response)
+    elif claims.visitor_name:
+        # A newcomer gets no session until their email address is stored.
+        return await _render_sheet(site, response, resolved, claims, submission, is_restricted=is_restricted)
+    page = await _render_result(site, response, resolved, submission, None if is_restricted else session)
+    if not is_restricted and session != submission.session_claims:
+        page.headers.update(site.sessions.make_sign_in_headers(session))
+    return page
+
+
+async def _register_newcomer(
+    site: WebSite, claims: PageClaims, http_request: fastapi.Request, *, is_restricted: bool
+) -> None:
+    """Use up a newcomer's link, and store the email address that it has confirmed."""
+    await site.scope.record_link_use(claims)
+    if claims.unconfirmed_email and not is_restricted:
+        if not await site.sign_in.get_email_address(claims):
+            await site.vault.put(EMAIL_ADDRESS_NAMESPACE, str(claims.account), claims.unconfirmed_email)
+        network = get_client_network(get_client_ip(http_request))
+        site.links.join_request_tracker.record_request(str(claims.account), network)
+
+
+def _report_first_change(site: WebSite, session: SessionClaims, request: Request, reply: Reply) -> SessionClaims:
+    """Email a link's owner about the first change in its session, and return the updated session."""
+    if not session.needs_email_after_first_change or reply.is_user_erased or request.path == ACCEPT_INVITATION_PATH:
+        return session
+    if request.path != CHANGE_EMAIL_PATH:  # That command notifies the previous address.
+        summary = reply.summary_line or get_title_from_blocks(reply.blocks_for_repeated_request or reply.blocks)
+        site.sign_in.run_in_background(
+            site.sign_in.notify_link_owner_of_action(session, summary, reply.locale, request)
+        )
+    return replace(session, needs_email_after_first_change=False)
+
+
+async def _render_result(
+    site: WebSite, response: Response, request: Request, submission: FormSubmission, session: SessionClaims | None
+) -> fastapi.Response:
+    """Show a response as a toast, a page or a sheet. `session` is None if the link is restricted to its scope."""
+    claims = make_page_claims(session, submission.page_claims.group_slug) if session else submission.page_claims
+    # A browser that sent no session may not accept one either, so it could not follow a redirect.
+    accepted_session = session if submission.session_claims else None
+    if isinstance(response, Reply) and await _can_show_as_toast(site, response, request):
+        if accepted_session:
+            return await _redirect_with_toast(site, response, request, accepted_session, _get_next_path(submission))
+        return await _render_page_with_toast(site, response, request, claims, is_restricted=session is None)
+    if accepted_session and (path := _find_page_for_response(site, response, request, submission)):
+        return make_redirect(path)
+    return await _render_sheet(site, response, request, claims, submission, is_restricted=session is None)
+
+
+async def _can_show_as_toast(site: WebSite, reply: Reply, request: Request) -> bool:
+    if not reply.is_successful or is_read_only(site, request.path) or needs_sheet(reply):
+        return False
+    return bool(await site.engine.store.read(lambda tx: tx.find_stored_reply(request.id)))
+
+
+async def _redirect_with_toast(
+    site: WebSite, reply: Reply, request: Request, session: SessionClaims, next_path: str
+) -> fastapi.Response:
+    """Redirect to what a command created, or else to where it was started, or else to its subject.
+
+    A `next_path` with a fragment names an exact place, which comes first.
+    """
+    subject = await load_subject(site.engine, request)
+    created = find_created_destination(reply, subject)
+    path = (created or get_subject_destination(subject)).path
+    origin, _, place = next_path.partition("#")
+    if origin and (place or created is None) and not subject.is_outsider:
+        path = origin
+    row_id = reply.list_item.short_id if reply.list_item else subject.short_id
+    flash = FlashClaims(request.id, session.token_id, subject.group_address, row_id)
+    separator = "&" if "?" in path else "?"
+    fragment = "" if path.endswith(row_id) else f"#{place or row_id}"
+    return make_redirect(f"{path}{separator}{_FLASH_PARAM}={site.links.sign(flash)}{fragment}")
+
+
+async def render_stored_toast(
+    site: WebSite, http_request: fastapi.Request, session: SessionClaims, page: PageClaims, form_token: str
+) -> Html:
+    """Render the reply that the request's flash token identifies, if it is this session's."""
+    try:
+        claims, _ = site.links.verify(FlashClaims, get_query(http_request)[_FLASH_PARAM])
+    except (KeyError, BadSignatureError, LinkExpiredError):
+        return EMPTY_HTML
+    stored = await site.engine.store.read(lambda tx: tx.find_stored_reply(claims.request_id))
+    if not stored or claims.session_id != session.token_id:
+        return EMPTY_HTML
+    ctx = await site.responses.load_context(make_request(page, http_request))
+    reply = replace(deserialize_reply(stored), locale=ctx.locale)
+    return site.responses.render_toast(reply, form_token, claims.group_slug, claims.row_id)
+
+
+async def _render_page_with_toast(
+    site: WebSite, reply: Reply, request: Request, claims: PageClaims, *, is_restricted: bool
+) -> fastapi.Response:
+    """Render a command's destination at once. A restricted link shows only its own entity, or else a sheet."""
+    subject = await load_subject(site.engine, request)
+    created = None if is_restricted else find_created_destination(reply, subject)
+    destination = created or get_subject_destination(subject)
+    address = destination.group_address
+    channel = ChannelRef(WEB_PLATFORM, "", address) if address else ChannelRef.for_private_conversation(claims.account)
+    page_request = replace(request, channel=channel, arguments=destination.arguments, draft_key="")
+
+    async def render_destination(reply: Reply, page: PageContext, **extra: object) -> fastapi.Response | None:
+        if is_restricted and not destination.arguments:
+            return None
+        row_id = reply.list_item.short_id if reply.list_item else subject.short_id
+        toast = site.responses.render_toast(reply, page.form_token, "" if is_restricted else address, row_id)
+        page = replace(page, toast=toast, path="" if is_restricted else destination.path)
+        return await site.pages.render_page_elsewhere(destination.page, page_request, page)
+
+    claims = claims if is_restricted else replace(claims, group_slug=address)
+    return await site.responses.render_page(
+        claims, reply, request, is_restricted=is_restricted, render_entity=render_destination
+    )
+
+
+def _find_page_for_response(site: WebSite, response: Response, request: Request, submission: FormSubmission) -> str:
+    """Return the path of the page that takes the place of a response which changed nothing, or ""."""
+    if request.path == CANCEL_CONFIRMATION_PATH:
+        return _get_next_path(submission)
+    return site.link_buttons.get_canonical_url(request.path, request.arguments, response)
+
+
+async def _render_sheet(
+    site: WebSite,
+    response: Response,
+    request: Request,
+    claims: PageClaims,
+    submission: FormSubmission,
+    *,
+    is_restricted: bool,
+) -> fastapi.Response:
+    """Render a response as a sheet. A refused form comes back with its values, if it can still be opened."""
+    refused_form = None
+    is_refused = isinstance(response, Reply) and response.error_code not in (None, ErrorCode.INCOMPLETE)
+    if isinstance(response, Reply) and is_refused and submission.get_field_value("path"):
+        errors = tuple(error for error in response.field_errors if error.field != SKIP_CONFIRMATION_PARAM)
+        reopened = await site.engine.refresh_form(parse_submission(submission.fields, request), errors)
+        if isinstance(reopened, Form) and reopened.fields:
+            refused_form = replace(reopened, field_errors=())  # The reply above it states them.
+    form = response if isinstance(response, Form) else refused_form
+    is_same_form = form is not None and form.path == submission.get_field_value("path")
+    inputs = SubmittedInputs(submission.fields if is_same_form else ())
+    # Otherwise the draft has the values that no field shows.
+    keeps_values = refused_form is not None or REFRESH_INPUT in inputs
+    is_query = is_read_only(site, request.path)
+    return await site.responses.render_page(
+        claims,
+        response,
+        request,
+        arguments=fields_to_arguments(inputs.make_field_values()) if keeps_values else None,
+        inputs=inputs,
+        next_path=_get_next_path(submission),
+        refused_form=refused_form,
+        has_changed=isinstance(response, Reply) and not is_query,
+        footer=EMPTY_HTML if refused_form else _render_rejected_text(response, submission),
+        is_restricted=is_restricted,
+        render_entity=partial(site.pages.render_entity_page, request) if is_query else None,
+    )
+
+
+async def _get_session(site: WebSite, submission: FormSubmission, *, is_restricted: bool) -> SessionClaims:
+    """Return the browser's session, or a new one. A sign-in link verifies it, unless another page has used it."""
+    claims = submission.page_claims
+    session = submission.session_claims
+    if session is None or session.user_key != claims.user_key:
+        session = SessionClaims(
+            claims.user_key,
+            needs_email_after_first_change=is_restricted or not claims.visitor_name,
+            start_timestamp=submission.received_timestamp,
+        )
+    if (
+        claims.link
+        and claims.link.is_verified_sign_in
+        and not await site.scope.is_page_restricted_to_scope(claims, None)
+    ):
+        session = replace(session, is_verified_sign_in=True)
+    return replace(add_opened_link(session, claims.link), token_id=session.token_id or generate_key())
+
+
+async def send_confirmation_link(
+    site: WebSite, request: Request, claims: PageClaims, http_request: fastapi.Request
+) -> fastapi.Response:
+    """Email an unknown visitor a link that confirms their address and continues their request."""
+    arguments = dict(request.arguments)
+    name, address = (arguments.pop(field.name, "").strip() for field in IDENTITY_FIELDS)
+    signature = site.engine.signatures.get(request.path)
+    if signature is None or not is_command_open_to_visitors(signature) or not name or not claims.group_slug:
+        return site.sign_in.render_page(http_request, Text("Request a sign-in link"), status=403)
+
+    async def show_error(message: LazyText, field: str = "own_mail") -> fastapi.Response:
+        return await render_form_error(site, request, claims, FieldError(field, message))
+
+    if sum(map(len, arguments.values())) > _MAX_LINK_ARGUMENTS_LENGTH:
+        return with_status(await show_error(Text("Your text is too long. The limit is 4,000 characters."), ""), 413)
+    link_claims = LinkClaims(
+        site.sessions.make_submission_digest(http_request),
+        request.path,
+        arguments,
+        claims.group_slug,
+        visitor_name=name[:80],
+    )
+    page = await site.sign_in.send_link_email(address, link_claims, http_request, show_error=show_error)
+    if not is_join_command(signature) and page.status_code == 200:
+        page.headers.update(site.sessions.make_contributor_cookie_headers(link_claims))
+    return page
+
+
+async def render_form_error(site: WebSite, request: Request, claims: PageClaims, error: FieldError) -> fastapi.Response:
+    """Show a submitted form again, with its values and an error."""
+    identity_names = {field.name for field in IDENTITY_FIELDS}
+    arguments = {name: value for name, value in request.arguments.items() if name not in identity_names}
+    form = await site.responses.load_form(claims, replace(request, arguments=arguments))
+    if isinstance(form, Form):
+        form = add_form_errors(form.with_initial_values(request.arguments), (error,))
+    return await site.responses.render_page(claims, form, request, arguments=arguments)
+
+
+def _get_next_path(submission: FormSubmission) -> str:
+    """Return the page on which a command was started, or "" if the form names none on this site."""
+    path = submission.get_field_value(_NEXT_FIELD_NAME)
+    return path if LOCAL_PATH.fullmatch(path) else ""
+
+
+def _with_auth(request: Request, auth: AuthLevel) -> Request:
+    return replace(request, platform_info=replace(request.platform_info, auth_level=auth))
+
+
+def _render_rejected_text(response: Response, submission: FormSubmission) -> Html:
+    """Render the submitted text if the command failed and its form is not shown again."""
+    if isinstance(response, Form) or response.error_code in (None, ErrorCode.INCOMPLETE):
+        return EMPTY_HTML
+    return render_submitted_text_for_copying(submission.fields, HtmlRenderer(locale=response.locale))
