@@ -13,7 +13,6 @@ from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
 from bot.rendering.phrases import with_label
 from commands.context import Context
 from commands.governance.decisions.lookup import (
-    get_decision_poll,
     load_implementation_histories,
     load_implementation_history,
 )
@@ -77,7 +76,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
 def make_outcome_minutes_line(tx: UnitOfWork, group_id: int, short_id: str, name: str) -> MinutesLine | None:
     """Return the line in the minutes for a determined outcome, or None if there is no such decision."""
     decision = decisions.find_by_number(tx, group_id, *parse_short_id_with_item(short_id, "d"))
-    return None if decision is None else results.make_outcome_minutes_line(tx, get_decision_poll(tx, decision))
+    return None if decision is None else results.make_outcome_minutes_line(tx, decision.poll)
 
 
 def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:

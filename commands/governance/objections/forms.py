@@ -157,10 +157,8 @@ def customize_response_form(ctx: Context, arguments: Mapping[str, Any], form: Fo
 
 def _make_bulk_response_form(ctx: Context, comment: Objection, form: Form) -> Form:
     """Adapt the response form to quote a comment and offer others that the same response may suit."""
-    parent = polls.find_by_number(ctx.tx, comment.group_id, comment.poll.number)
-    unanswered = comments.list_unanswered(
-        ctx.tx, parent.id if parent else comment.poll_id, MAX_COMMENTS_IN_BULK_RESPONSE_MENU + 1
-    )
+    parent = polls.get_parent_poll(ctx.tx, comment.poll)
+    unanswered = comments.list_unanswered(ctx.tx, parent.id, MAX_COMMENTS_IN_BULK_RESPONSE_MENU + 1)
     others = [other for other in unanswered if other.id != comment.id and other.text != comment.text][
         :MAX_COMMENTS_IN_BULK_RESPONSE_MENU
     ]

@@ -40,7 +40,6 @@ from commands.governance.decisions.lookup import (
     can_appeal_further,
     filter_open_challenges_and_appeals,
     find_next_appeal_stage,
-    get_decision_poll,
     is_challenge_response_awaiting_acceptance,
     list_current_challenges_and_appeals,
     list_own_challenges_and_appeals,
@@ -85,7 +84,7 @@ def challenge_outcome(ctx: Context, command: ChallengeOutcome) -> Reply:
     ctx = make_party_context(ctx, decision)
     due_at = compute_deadline(
         ctx.now,
-        get_challenge_response_period(group_rules.get_poll_policy(tx, get_decision_poll(tx, decision)).appeal_stages),
+        get_challenge_response_period(group_rules.get_poll_policy(tx, decision.poll).appeal_stages),
     )
     seq = audit.log_event(ctx, DecisionAudit.CHALLENGED, decision, reason=command.reason)
     _add_appeal_case(ctx, decision, seq, 0, AppealStage(""), due_at)
@@ -107,7 +106,7 @@ def respond_to_challenge(ctx: Context, command: RespondToChallenge) -> Reply:
     designation = command.designation.removeprefix(cards.UNCHANGED_DESIGNATION_MARKER) or decision.outcome
     after = before
     if designation != decision.outcome or command.effect:
-        after = parse_outcome(ctx, get_decision_poll(tx, decision), designation, command.effect)
+        after = parse_outcome(ctx, decision.poll, designation, command.effect)
     changed = after != before
     until = _find_appeal_deadline(ctx, decision)
     facts = {
@@ -133,14 +132,14 @@ def respond_to_challenge(ctx: Context, command: RespondToChallenge) -> Reply:
         decision.decided_at = ctx.now
     recompute_decision_status(ctx, decision, seq)
     if changed:
-        results.announce_changed_outcome(ctx, get_decision_poll(tx, decision))
+        results.announce_changed_outcome(ctx, decision.poll)
     person_ids = []
     for case in challenges:  # A challenger who has been removed is told too.
         challenger = memberships.find_latest_by_number(tx, decision.group_id, case.appellant_number)
         if challenger is not None and challenger.keeps_standing:
             person_ids.append(challenger.person_id)
     delivery_log.schedule_bulk_notification_planning(tx, person_ids, ctx.now)
-    outcome = results.get_outcome(tx, get_decision_poll(tx, decision)).label
+    outcome = results.get_outcome(tx, decision.poll).label
     return Reply.from_text(
         cards.format_challenge_response_confirmation(
             outcome, [case.appellant.name for case in challenges], changed=changed
@@ -234,7 +233,7 @@ def support_appeal(ctx: Context, command: SupportAppeal) -> Reply:
     count = 1 + len(appeals.list_case_supporters(tx, appeal.id))
     reply = Reply.from_text(phrases.format_supporter_count(count, appeal.required_supporter_count))
     if count >= appeal.required_supporter_count:
-        stages = list_appeal_stages(group_rules.get_poll_policy(tx, get_decision_poll(tx, decision)).appeal_stages)
+        stages = list_appeal_stages(group_rules.get_poll_policy(tx, decision.poll).appeal_stages)
         due_at = _compute_ruling_deadline(ctx, stages[appeal.level - 1])
         appeal.state = AppealStatus.OPEN
         appeal.due_at = due_at
@@ -273,7 +272,7 @@ def decide_appeal(ctx: Context, command: DecideAppeal) -> Reply:
     person_ids = [appellant.person_id] if appellant is not None and appellant.keeps_standing else []
     change_notices.add_change_notice(ctx, seq, decision.poll.question, person_ids, speed=Speed.AT_ONCE)
     if not confirmed:
-        results.announce_changed_outcome(ctx, get_decision_poll(tx, decision))
+        results.announce_changed_outcome(ctx, decision.poll)
     return Reply.from_parts(
         cards.format_appeal_ruling_confirmation(appeal.appellant.name, confirmed=confirmed),
         *forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, ignores_holiday=True).render(),
@@ -288,7 +287,7 @@ def _find_appeal_deadline(ctx: Context, decision: Decision) -> datetime | None:
 
     During a mediation, the period starts when the suspension ends.
     """
-    period = group_rules.get_poll_policy(ctx.tx, get_decision_poll(ctx.tx, decision)).challenge_period
+    period = group_rules.get_poll_policy(ctx.tx, decision.poll).challenge_period
     return compute_deadline(max(ctx.now, decision.appeal_suspended_until or ctx.now), period) if period else None
 
 
@@ -357,7 +356,7 @@ def _restore_superseded(ctx: Context, changed: Decision) -> None:
     tx = ctx.tx
     for later in filter(None, (changed, decisions.find_by_number(tx, changed.group_id, changed.number))):
         earlier = decisions.list_superseded_by(tx, later.id)
-        if not earlier or results.get_outcome(tx, get_decision_poll(tx, later)).is_adopted:
+        if not earlier or results.get_outcome(tx, later.poll).is_adopted:
             continue
         for _, (first, *item_decisions) in groupby(earlier, lambda decision: decision.changed_seq):
             seq = audit.log_event(ctx, DecisionAudit.RESTORED, first, {"previous": later.short_id}, actor=None)
@@ -376,5 +375,5 @@ def _restore_superseded(ctx: Context, changed: Decision) -> None:
                 decision.state = status
                 decision.replaced_by_id = None
             ctx.emit_event(DecisionSuspensionEnded(first.id))
-            results.announce_changed_outcome(ctx, get_decision_poll(tx, first))
+            results.announce_changed_outcome(ctx, first.poll)
             outbox.refresh_cards(tx, "poll card", first.poll.key)

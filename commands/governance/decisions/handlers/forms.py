@@ -12,7 +12,7 @@ from bot.models.interactions import FieldType, Form, FormField, Suggestion
 from bot.parse.tokenizer import parse_short_id_with_item
 from commands.context import Context
 from commands.governance.decisions.handlers import item_determination
-from commands.governance.decisions.lookup import get_decision_poll, list_designations_consistent_with_votes
+from commands.governance.decisions.lookup import list_designations_consistent_with_votes
 from commands.governance.decisions.rules import APPEAL_RULING_LABELS
 from commands.polls.api.results import determination
 from storage.decisions.decisions import Decision
@@ -54,7 +54,7 @@ def customize_challenge_response_form(ctx: Context, arguments: Mapping[str, Any]
     if arguments.get("designation"):
         return replace(form, fields=tuple(field for field in form.fields if field.name != "effect"))
     if (decision := arguments.get("decision")) is not None:
-        form = _adapt_meaning_field(ctx, get_decision_poll(ctx.tx, decision), form)
+        form = _adapt_meaning_field(ctx, decision.poll, form)
     title = Text("Change outcome")
     return replace(form, title=title, submit_label=title).map_fields(
         lambda field: (

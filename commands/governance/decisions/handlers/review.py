@@ -18,7 +18,7 @@ from commands.governance.decisions.commands import (
 )
 from commands.governance.decisions.handlers.forms import customize_supersede_form
 from commands.governance.decisions.handlers.suspension import suspend_action_items
-from commands.governance.decisions.lookup import get_decision, get_decision_poll
+from commands.governance.decisions.lookup import get_decision
 from commands.governance.decisions.permissions import (
     require_can_supersede,
     require_in_force,
@@ -116,7 +116,7 @@ def supersede_decision(ctx: Context, command: SupersedeDecision) -> Reply:
     later = command.by
     if later.number <= decision.number:
         raise invalid_argument_error("by", Text("A decision can only be superseded by a later one."))
-    if not results.get_outcome(ctx.tx, get_decision_poll(ctx.tx, later)).is_adopted:
+    if not results.get_outcome(ctx.tx, later.poll).is_adopted:
         raise invalid_argument_error(
             "by",
             Text(
@@ -134,7 +134,7 @@ def supersede_decision(ctx: Context, command: SupersedeDecision) -> Reply:
         affected.state = DecisionStatus.SUPERSEDED
         affected.replaced_by_id = later.id
     decision.status_requested_at = None
-    results.announce_changed_outcome(ctx, get_decision_poll(ctx.tx, decision))
+    results.announce_changed_outcome(ctx, decision.poll)
     outbox.refresh_cards(ctx.tx, "poll card", decision.poll.key)
     return Reply.from_text(
         Text("“{earlier}” has been superseded by “{later}”.", later=later.poll.question, earlier=decision.poll.question)

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable
 from functools import partial
 
 from bot.blocks import Button
-from bot.framework.calls import button_for, unparsed
+from bot.framework.calls import button_for
 from bot.framework.commands import Command
 from bot.framework.feature import passes_guard
 from bot.i18n import Text
@@ -94,7 +94,7 @@ def _list_amendment_buttons(ctx: Context, objection: Objection) -> list[Button]:
         buttons.append(
             button_for(
                 Text("Open amendment vote"),
-                partial(VoteOnAmendments, item=unparsed(objection.poll.key)),
+                partial(VoteOnAmendments, item=objection.poll),
                 objection.group_id,
             )
         )

@@ -191,7 +191,6 @@ def apply_amendment_vote_result(ctx: Context, event: opening.BindingPollEnded) -
         wording = audit.find_personal_value(tx, item.group_id, entries[winner][1], "resolve") or ""
         _require_can_apply(ctx, item, version, wording)
         _extend_parent_poll(ctx, item, ranking)
-        item = polls.find_in_any_group(tx, key) or item
     if item.state != PollStatus.OPEN:
         return
     for index, (number, seq) in enumerate(entries):

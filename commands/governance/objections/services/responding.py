@@ -59,8 +59,7 @@ def respond_to_comments(ctx: Context, command: RespondToObjection) -> CommentsAn
     tx = ctx.tx
     first = command.objection
     responder = ctx.membership.participant_number
-    poll = polls.find_by_number(tx, first.group_id, first.poll.number)
-    assert poll is not None, "a poll is never deleted"
+    poll = polls.get_parent_poll(tx, first.poll)
     others = tuple(comment for comment in command.others if comment.id != first.id)
     for comment in others:
         if comment.poll.number != first.poll.number or not comment.is_comment:

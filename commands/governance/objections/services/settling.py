@@ -17,7 +17,6 @@ from storage.members import memberships
 from storage.objections import objections
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls import alternates, voters
-from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
 
@@ -74,7 +73,8 @@ def release_vote(ctx: Context, objection: Objection) -> tuple[Button, ...]:
 
 def reinstate_own(ctx: Context, saved: Settlement) -> Objection:
     """Reinstate what the caller has resolved or withdrawn. An objection becomes their vote again."""
-    objection, poll = _require_reinstatable(ctx, saved, ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)
+    objection = _require_reinstatable(ctx, saved, ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)
+    poll = objection.poll
     if not objection.is_comment and poll.state == PollStatus.OPEN:
         if alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person.id):
             voting.reclaim_vote_from_alternate(ctx, poll)
@@ -82,28 +82,29 @@ def reinstate_own(ctx: Context, saved: Settlement) -> Objection:
         if voting.is_objection_a_vote(poll):
             voting.cast_objection_vote(ctx, poll, objection.text)
     audit.log_event(ctx, ObjectionAudit.RESTORED, objection, actor=objection.author_number)
-    _reinstate(ctx, objection, poll, saved.old_state)
+    _reinstate(ctx, objection, saved.old_state)
     return objection
 
 
 def reinstate_overruled(ctx: Context, saved: Settlement) -> Objection:
     """Reinstate an objection that the caller has overruled, and tell a named author."""
-    objection, poll = _require_reinstatable(ctx, saved, ObjectionStatus.OVERRULED)
+    objection = _require_reinstatable(ctx, saved, ObjectionStatus.OVERRULED)
+    poll = objection.poll
     author = objection.author_number
     if voting.is_objection_a_vote(poll):
         voter = voters.find_for_participant(ctx.tx, poll.id, author)
         if voter is not None and voter.choice not in (None, "", "object"):
             raise undo_conflict_error()  # The author has since cast a different vote.
     seq = audit.log_event(ctx, ObjectionAudit.RESTORED, objection, audit.make_affected_facts(ctx, [author]))
-    _reinstate(ctx, objection, poll, saved.old_state)
+    _reinstate(ctx, objection, saved.old_state)
     if not objection.is_anonymous:
         person_ids = notifications.list_person_ids_for_participants(ctx.tx, objection.group_id, [author])
         change_notices.add_change_notice(ctx, seq, objection.text, person_ids)
     return objection
 
 
-def _require_reinstatable(ctx: Context, saved: Settlement, *settled_as: ObjectionStatus) -> tuple[Objection, Poll]:
-    """Check that neither a settled objection nor its poll has moved on, and return both."""
+def _require_reinstatable(ctx: Context, saved: Settlement, *settled_as: ObjectionStatus) -> Objection:
+    """Check that neither a settled objection nor its poll has moved on, and return the objection."""
     objection = objections.find_by_key(ctx.tx, ctx.group.id, saved.objection_key)
     if objection is None or objection.state not in settled_as:
         raise undo_conflict_error()
@@ -112,10 +113,11 @@ def _require_reinstatable(ctx: Context, saved: Settlement, *settled_as: Objectio
         # A poll that has closed since was counted without the objection.
         permissions.require_open_for_objections(ctx, poll)
     permissions.require_undecided_poll(ctx, objection)
-    return objection, poll
+    return objection
 
 
-def _reinstate(ctx: Context, objection: Objection, poll: Poll, state: ObjectionStatus) -> None:
+def _reinstate(ctx: Context, objection: Objection, state: ObjectionStatus) -> None:
+    poll = objection.poll
     objection.restore_status(state)
     if not objection.is_comment and poll.state == PollStatus.OPEN:
         voting.postpone_deadline_for_objection(ctx, poll)

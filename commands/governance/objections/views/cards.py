@@ -8,7 +8,7 @@ from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Select, to_blocks
 from bot.framework.buttons import make_command_menu
-from bot.framework.calls import SELECTED, button_for, select_for, unparsed
+from bot.framework.calls import SELECTED, button_for, select_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
 from bot.models.delivery_log import Speed
@@ -59,9 +59,7 @@ def make_mediator_button(objection: Objection) -> Button:
 def make_edit_objection_button(objection: Objection) -> Button:
     """Return the button with which an author edits their objection or comment."""
     kind = ObjectionKindChoice.COMMENT if objection.is_comment else ObjectionKindChoice.OBJECTION
-    return button_for(
-        Text("Edit"), partial(RaiseObjection, poll=unparsed(objection.poll.key), kind=kind), objection.group_id
-    )
+    return button_for(Text("Edit"), partial(RaiseObjection, poll=objection.poll, kind=kind), objection.group_id)
 
 
 def make_withdraw_button(objection: Objection) -> Button:
@@ -71,9 +69,7 @@ def make_withdraw_button(objection: Objection) -> Button:
 
 def make_edit_poll_button(objection: Objection) -> Button:
     """Return the button that edits the proposal which an objection is about."""
-    return button_for(
-        Text("Edit proposal"), partial(EditPoll, poll=unparsed(objection.poll.key)), objection.group_id, open_form=True
-    )
+    return button_for(Text("Edit proposal"), partial(EditPoll, poll=objection.poll), objection.group_id, open_form=True)
 
 
 def make_add_comment_button(poll: Poll) -> Button:
@@ -230,7 +226,7 @@ def _make_inbox_item(objection: Objection, text: LazyText, *buttons: Button, sen
 
 
 def _make_details_button(objection: Objection) -> Button:
-    return button_for(Text("Details"), partial(ShowPoll, poll=unparsed(objection.poll.key)), objection.group_id)
+    return button_for(Text("Details"), partial(ShowPoll, poll=objection.poll), objection.group_id)
 
 
 def render_multipart_poll_response_request(parent: Poll, count: int) -> InboxItem:
@@ -336,7 +332,7 @@ def render_objection_ended_notice_for_supporter(objection: Objection) -> InboxIt
     return _make_inbox_item(
         objection,
         text,
-        button_for(Text("Object"), partial(RaiseObjection, poll=unparsed(objection.poll.key)), objection.group_id),
+        button_for(Text("Object"), partial(RaiseObjection, poll=objection.poll), objection.group_id),
         _make_details_button(objection),
     )
 

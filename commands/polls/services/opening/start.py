@@ -157,7 +157,10 @@ def plan_opening_of_draft(ctx: Context, draft: PollDraft) -> OpeningPlan:
     stored = draft.charter_limits.stored_charter
     assert stored.version is not None, "a poll is held under an adopted charter"
     charter = PollCharter(
-        charter=stored, poll_kind=draft.charter_limits.poll_kind, is_binding_on_poll=draft.is_under_charter
+        charter_id=stored.id,
+        charter=stored,
+        poll_kind=draft.charter_limits.poll_kind,
+        is_binding_on_poll=draft.is_under_charter,
     )
     return plan_opening(ctx, ctx.group, draft.poll, charter, draft.roll_sizes, draft.election_or_recall_roll)
 
