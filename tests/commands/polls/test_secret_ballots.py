@@ -105,7 +105,8 @@ async def test_ballot_is_found_and_decrypted_with_the_polls_secret(world: World)
     await cast_secret_votes(world)
     cells = await dump_database(world)
     (secret_row,) = list_table_rows(cells, "poll_secret")
-    membership_ids = {row["name"]: row["id"] for row in list_table_rows(cells, "membership")}
+    names = {row["number"]: row["name"] for row in list_table_rows(cells, "participant")}
+    membership_ids = {names[row["number"]]: row["id"] for row in list_table_rows(cells, "membership")}
     by_tag = {row["tag"]: row["encrypted_choice"] for row in list_table_rows(cells, "secret_ballot")}
     cipher = BallotCipher(secret_row["secret"])
     for name, choice in VOTES.items():
