@@ -154,8 +154,15 @@ class Turn(Model, table=True):
     swap_partner_number: int | None = personal_column(survives_erasure=True, default=None)
     swap_turn_id: int | None = Field(default=None, foreign_key="turn.id", index=True)
 
-    group: Group = Relationship(sa_relationship_kwargs={"lazy": "joined"})
-    rotation: Rotation = Relationship(sa_relationship_kwargs={"lazy": "joined"})
+    group: Group = Relationship(sa_relationship_kwargs={"lazy": "joined", "innerjoin": True})
+    # The group id in both joins lets PostgreSQL use an index on each table, whether it is given a group or a rotation.
+    rotation: Rotation = Relationship(
+        sa_relationship_kwargs={
+            "primaryjoin": "and_(Turn.rotation_id == Rotation.id, Turn.group_id == Rotation.group_id)",
+            "lazy": "joined",
+            "innerjoin": True,
+        }
+    )
     backup: Participant | None = participant_relationship("Turn.backup_number")
     swap_requester: Participant | None = participant_relationship("Turn.swap_requester_number", lazy="select")
     assignments: list[TurnAssignment] = Relationship(
