@@ -137,7 +137,7 @@ class LiaisonSide(Model, table=True):
     """Whether it came from a subgroup, and therefore requires a response."""
     is_unsolicited: bool = False
     """Whether it came from an unrelated group and has not been taken up. Only members see it, without notification."""
-    last_visible_event_id: int | None = Field(default=None, foreign_key="liaison_event.id")
+    last_visible_event_id: int | None = Field(default=None, foreign_key="liaison_event.id", index=True)
     """The id of the last event that this group may read after it declined or lost the request."""
     is_open: bool = True
     changed_at: datetime = datetime_column()

@@ -7,6 +7,7 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
+from scripts.docs import data_model
 from scripts.docs.pictures import canvas, languages, slack, terminal, web
 from tests.support.web.browser import Browser, measure_overflow
 
@@ -33,6 +34,11 @@ def test_terminal_picture_has_alternative_text(play: Path) -> None:
     assert title.startswith("A terminal: ")
     described = [line.strip() for line in description.split("\n") if line.strip()]
     assert described == terminal.extract_terminal_lines(terminal.get_picture_path(play).read_text(encoding="utf-8"))
+
+
+def test_diagram_of_the_data_model_is_up_to_date() -> None:
+    hint = "to draw it again: .venv/bin/python -m scripts.docs.data_model"
+    assert data_model.make_graph_id() in data_model.PICTURE.read_text(encoding="utf-8"), hint
 
 
 def test_slack_pictures_are_up_to_date() -> None:

@@ -22,7 +22,6 @@ from storage.members import memberships, people
 from storage.members.memberships import Member
 from storage.optional import liaisons, subgroups
 from storage.optional.liaisons import LiaisonEvent, LiaisonRecipient, LiaisonSide
-from storage.polls import polls
 from storage.session import UnitOfWork
 
 ANY_RELATED_GROUP_KEYWORD = "anybody"
@@ -196,7 +195,7 @@ def make_liaison_view(
 def _make_event_view(
     tx: UnitOfWork, event: LiaisonEvent, party: LiaisonSide | None, side: LiaisonSide, *, public: bool
 ) -> LiaisonEventView:
-    poll = polls.find_in_any_group(tx, event.poll.key) if event.poll else None
+    poll = event.poll
     written_at = poll.opens_at if poll else event.created_at
     if public and (party is None or not party.was_public(written_at)):
         return LiaisonEventView(event, None)
