@@ -210,11 +210,12 @@ _BY_NUMBER = _POLL_WITH_OWN_PART.where(Poll.number == sa.bindparam("number"), Po
 
 
 def _find_poll(session: Session, query: sa.Executable, person_id: int | None, **params: Hashable) -> Poll | None:
-    poll: Poll
-    for poll, *values in session.read_all(query, person_id=person_id, **params):
-        _get_remembered(session, person_id)[poll.id] = _make_own_voter(values)
-        return poll
-    return None
+    rows = session.read_all(query, person_id=person_id, **params)
+    if not rows:
+        return None
+    poll: Poll = rows[0][0]
+    _get_remembered(session, person_id)[poll.id] = _make_own_voter(rows[0][1:])
+    return poll
 
 
 def find_poll_by_key(session: Session, group_id: int, key: str, person_id: int | None) -> Poll | None:

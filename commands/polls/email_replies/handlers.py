@@ -36,6 +36,7 @@ from bot.rendering.phrases import join_lines
 from commands.context import Context
 from commands.governance.objections.commands import RaiseObjection
 from commands.polls.api import results, voting
+from commands.polls.api.voting import find_own_voter, get_own_voters
 from commands.polls.commands import CastVote
 from commands.polls.email_replies import views
 from commands.polls.email_replies.commands import (
@@ -49,7 +50,6 @@ from commands.polls.email_replies.commands import (
     SubmitEmailReplyFromWeb,
 )
 from commands.polls.email_replies.notifications import queue_response
-from commands.polls.selectors.own_voter import find_own_voter, get_own_voters
 from storage import disclosures
 from storage.account import revocations
 from storage.polls import polls

@@ -127,7 +127,6 @@ def start_scheduled_poll(ctx: Context, poll: Poll) -> None:
     group = people.get_group(tx, poll.group_id)
     plan = plan_opening(ctx, group, poll, charters.get_poll_charter(tx, poll.id), roll)
     start_voting(ctx, poll, plan, None, poll_series.find_recurrence(tx, poll.id))
-    outbox.refresh_cards(tx, POLL_CARD_KIND, poll.key)  # Unlike a new poll, it may have a card already.
 
 
 def plan_opening(
