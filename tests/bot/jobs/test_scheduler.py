@@ -282,7 +282,7 @@ async def wait_for_post(gateway: FlakyGateway, text: str) -> None:
 
 
 async def enqueue_tea_call(room: sample_feature.TeaRoom, subject: str, platform: str = "console") -> None:
-    address, now = str(ChannelRef(platform, "local", "main")), SystemClock().now()
+    address, now = ChannelRef(platform, "local", "main"), SystemClock().now()
     await room.store.write(
         partial(outbox.enqueue_message, kind="tea call", subject=subject, address=address, not_before=now)
     )
