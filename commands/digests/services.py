@@ -17,7 +17,7 @@ from commands.digests.summaries import collect_digest, select_unreported_poll_ke
 from storage import audit
 from storage.audit_kinds import DigestAudit
 from storage.digests import schedules
-from storage.digests.schedules import SEND_DIGEST_JOB, DigestIssue, DigestSchedule, ScheduleAudience
+from storage.digests.schedules import DigestIssue, DigestSchedule, ScheduleAudience
 from storage.session import UnitOfWork
 
 SENT_DIGEST_RETENTION_PERIOD = timedelta(days=366)
@@ -72,9 +72,9 @@ def advance_schedule(ctx: Context, schedule: DigestSchedule, timezone: str) -> N
 def set_due_time(tx: UnitOfWork, schedule: DigestSchedule, due_at: datetime | None) -> None:
     """Set when a digest is next sent, and replace its job. None means never."""
     schedule.due_at = due_at
-    SEND_DIGEST_JOB.cancel(tx, schedule)
+    schedules.SEND_DIGEST_JOB.cancel(tx, schedule)
     if due_at is not None:
-        SEND_DIGEST_JOB.schedule(tx, schedule, due_at, QueuePriority.NORMAL)
+        schedules.SEND_DIGEST_JOB.schedule(tx, schedule, due_at, QueuePriority.NORMAL)
 
 
 def close_period(ctx: Context, schedule: DigestSchedule, group: GroupProfile) -> DigestIssue | None:
