@@ -156,6 +156,7 @@ def plan_opening_of_draft(ctx: Context, draft: PollDraft) -> OpeningPlan:
     stored = draft.charter_limits.stored_charter
     assert stored.version is not None, "a poll is held under an adopted charter"
     charter = PollCharter(
+        poll_id=draft.poll.id,
         charter_id=stored.id,
         charter=stored,
         poll_kind=draft.charter_limits.poll_kind,
