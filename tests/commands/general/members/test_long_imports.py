@@ -24,7 +24,7 @@ IMPORT = f"/member import {' | '.join(f'{name}, government' for name in NAMES)}"
 
 
 async def list_imported_names(world: World) -> list[str]:
-    query = select(Membership.name).order_by(col(Membership.number))
+    query = select(Membership.name).select_from(Membership).order_by(col(Membership.number))
     return await world.read_db(lambda tx: [name for name in tx.exec(query) if name in NAMES])
 
 
