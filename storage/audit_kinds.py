@@ -207,6 +207,8 @@ class PollAudit(AuditKind):
     OPTION_UNHIDDEN = "poll.option_unhidden"
     OPTIONS_REMOVED = "poll.options_removed"
     POSTPONED = "poll.postponed"
+    LAST_CALL = "poll.last_call"
+    TIME_RESTORED = "poll.time_restored"
     DEADLINE_RESTORED = "poll.deadline_restored"
     EXTENDED = "poll.extended"
     RESTARTED = "poll.restarted"

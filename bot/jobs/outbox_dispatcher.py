@@ -189,7 +189,7 @@ class OutboxDispatcher(Generic[T]):
         for outage in responding:
             if self._outages[outage.address_prefix] is outage:  # A failure would have replaced it.
                 log.warning("%s is accepting messages again", outage.address_prefix, extra={"action": "outage_ended"})
-                await self._jobs.end_outage(outage)
+                await self._jobs.end_outage(outage, self._clock.now())
         return len(messages)
 
     async def _probe(self, gateway: Gateway, outage: OutageStatus) -> None:

@@ -61,6 +61,8 @@ class PollPolicy:
     """The shortest time for which a poll may be open."""
     fixed_deadline: bool | None = None
     """Whether the deadline stays fixed after an objection in the last 24 hours. Otherwise it is extended once."""
+    last_call: bool | None = None
+    """Whether a binding poll is extended once, by three working days, if a stakeholder group has not voted."""
     non_response: NonResponsePolicy | None = None
     abstention: AbstentionPolicy | None = None
     visibility: str = ""

@@ -51,6 +51,8 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
         visibility=AuditVisibility.PUBLIC,
     ),
     PollAudit.POSTPONED: OrdinaryAct(Text("Poll extended after an objection"), visibility=AuditVisibility.PUBLIC),
+    PollAudit.LAST_CALL: OrdinaryAct(Text("Poll extended for a last call"), visibility=AuditVisibility.PUBLIC),
+    PollAudit.TIME_RESTORED: OrdinaryAct(Text("Poll extended after an outage"), visibility=AuditVisibility.PUBLIC),
     PollAudit.DEADLINE_RESTORED: PrivilegedAct(
         Text("Original poll deadline restored"),
         lambda n: Plural("{n} extension undone", "{n} extensions undone", n=n),

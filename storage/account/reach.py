@@ -199,6 +199,13 @@ def list_person_ids_in_doubt(session: Session, group_id: int, *, includes_invite
 
     Without `includes_invitees`, an invitee is listed only if their emails have stopped or not begun.
     """
+    is_in_doubt = is_in_doubt_condition(session, includes_invitees=includes_invitees)
+    query = sa.select(col(Membership.person_id)).where(_IN_GROUP, MEMBERSHIP_NOT_ENDED_CONDITION, is_in_doubt)
+    return list(session.scalars(query, {"group_id": group_id}))
+
+
+def is_in_doubt_condition(session: Session, *, includes_invitees: bool) -> sa.ColumnElement[bool]:
+    """Build the condition on memberships for `list_person_ids_in_doubt`."""
     is_invited: sa.ColumnElement[bool] = col(Membership.invitation_status).is_not(None)
     if not includes_invitees:
         is_invited &= col(Membership.invitation_status).not_in((InvitationStatus.QUEUED, InvitationStatus.SENT))
@@ -206,6 +213,4 @@ def list_person_ids_in_doubt(session: Session, group_id: int, *, includes_invite
         col(NotificationPreferences.person_id) == Membership.person_id,
         col(NotificationPreferences.frequency) == NotificationFrequency.OFF,
     )
-    is_in_doubt = may_need_mention_condition(session) | is_off | is_invited
-    query = sa.select(col(Membership.person_id)).where(_IN_GROUP, MEMBERSHIP_NOT_ENDED_CONDITION, is_in_doubt)
-    return list(session.scalars(query, {"group_id": group_id}))
+    return may_need_mention_condition(session) | is_off | is_invited

@@ -16,7 +16,7 @@ REPOST_AFTER_MESSAGE_COUNT: Final = 3
 """The card is posted again on Monday if at least this many of the bot's messages follow it."""
 CARD_REFRESHING_AUDIT_KINDS: Final = frozenset(
     """
-    poll.opened poll.edited poll.postponed poll.extended poll.deadline_restored
+    poll.opened poll.edited poll.postponed poll.extended poll.deadline_restored poll.last_call poll.time_restored
     poll.cancelled poll.item_cancelled poll.corrected poll.reopened poll.closed
     decision.adopted decision.rejected decision.determined decision.appeal_decided decision.superseded
     meeting.scheduled meeting.edited meeting.schedule_restored meeting.cancelled meeting.started meeting.adjourned

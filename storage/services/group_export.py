@@ -54,7 +54,7 @@ EXCLUDED_TABLES: Final = frozenset(
         "secret_ballot",
         # The server's own state, which is shared between its groups.
         *("draft", "email_response", "erased_account", "erasure_secret"),
-        *("handled_request", "invitation_quota", "outage", "sent_email", "server_email_quota"),
+        *("handled_request", "heartbeat", "invitation_quota", "outage", "sent_email", "server_email_quota"),
     )
 )
 """The tables that an export leaves empty."""

@@ -21,6 +21,8 @@ class ResultReason(StrEnum):
     """The stakeholder groups in `failing_group_names` did not reach their quorum."""
     TOO_FEW_GROUPS = "too_few_groups"
     """`voting_group_count` stakeholder groups voted, and `required_count` are required."""
+    GROUPS_NOT_REACHED = "groups_not_reached"
+    """It would have passed, but nobody in the stakeholder groups in `failing_group_names` could be notified."""
     OBJECTED = "objected"
     """`in_favor_count` agreed, but `blocking_count` objections are open."""
     BLOCKED = "blocked"
@@ -68,6 +70,7 @@ NO_RESULT_REASONS = (
     ResultReason.TOO_FEW_SECRET_VOTES,
     ResultReason.NO_GROUP_QUORUM,
     ResultReason.TOO_FEW_GROUPS,
+    ResultReason.GROUPS_NOT_REACHED,
 )
 """The reasons that leave a poll without a result because participation was insufficient."""
 

@@ -60,7 +60,7 @@ class DecisionListItem(Listable):
     def to_feed_entry(self) -> FeedEntry:
         """Summarise it for feeds."""
         progress = self.implementation.summary if self.implementation else ""
-        status = f"{self.outcome.label}. {self.outcome.explanation} {progress}".strip()
+        status = f"{self.outcome.label}. {self.outcome.full_explanation} {progress}".strip()
         status = f"{status} {self.jurisdiction_summary or ''}".strip()
         return FeedEntry(self.id, self.question, status, self.decided_at)
 
@@ -83,7 +83,7 @@ class DecisionListItem(Listable):
             self.question,
             self.state_label,
             self.outcome.label,
-            self.outcome.explanation,
+            self.outcome.full_explanation,
             self.decided_at,
             self.poll_id,
             self.implementation.summary if self.implementation else None,

@@ -14,7 +14,8 @@ from commands.polls.commands import CancelPoll
 from commands.polls.models import MIN_TIME_OPEN_AFTER_VOTER_REMOVAL, is_informal
 from commands.polls.selectors.batches import needs_batched_count
 from commands.polls.selectors.charter_limits import format_rule_source, get_min_time_open_after_edit
-from commands.polls.selectors.details import count_people_who_voted, is_poll_result_certain
+from commands.polls.selectors.details import count_people_who_voted, is_poll_result_certain, list_awaited_groups
+from commands.polls.views.heard import format_groups
 from commands.polls.views.labels import make_details_button
 from storage import audit
 from storage.audit_kinds import PollAudit
@@ -55,6 +56,14 @@ def require_can_close_early(ctx: Context, poll: Poll) -> None:
             text,
             buttons=(button_for(Text("Cancel poll"), partial(CancelPoll, poll=poll), poll.group_id, open_form=True),),
         )
+    # This comes first, because the other refusals depend on the tally.
+    if unheard := list_awaited_groups(ctx.tx, poll):
+        text = Text(
+            "This poll cannot be closed early, because no one in {groups} has voted. It closes {closes}.",
+            groups=format_groups(unheard),
+            closes=RelativeTime(poll.closes_at),
+        )
+        raise CommandError(text)
     _require_settled_result(ctx, poll)
     _require_time_to_review_changes(ctx, poll)
     _require_min_duration(ctx, poll)

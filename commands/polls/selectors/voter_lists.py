@@ -35,6 +35,12 @@ class RollPage:
     next_page: int | None
 
 
+def can_name_non_voters(tx: UnitOfWork, poll: Poll) -> bool:
+    """Return whether members may see who has yet to vote. An anonymous objector would stand out among them."""
+    is_live = poll.state == PollStatus.OPEN and poll.visibility == VoteVisibility.OPEN
+    return is_live and not has_anonymous_objection(tx, poll.parent_id or poll.id)
+
+
 def get_roll_page(tx: UnitOfWork, poll: Poll, page: int) -> RollPage:
     """Return a page of the roll, counted from 1, or raise `CommandError` if there is no such page."""
     rows = ballots.list_roll_members(tx, poll.id, (page - 1) * VOTERS_PER_PAGE, VOTERS_PER_PAGE + 1)
@@ -56,8 +62,7 @@ def get_roll_page(tx: UnitOfWork, poll: Poll, page: int) -> RollPage:
         for member in rows[:VOTERS_PER_PAGE]
     ]
     non_voters = []
-    is_live = poll.state == PollStatus.OPEN and poll.visibility == VoteVisibility.OPEN
-    if is_live and not has_anonymous_objection(tx, poll.parent_id or poll.id):
+    if can_name_non_voters(tx, poll):
         names = {member.participant_number: member.name for member in rows[:VOTERS_PER_PAGE]}
         non_voters = [names[number] for number in sorted(participation.list_non_voter_numbers(tx, poll.id, names))]
     return RollPage(voters, non_voters, recused, _find_next_page(rows, page))

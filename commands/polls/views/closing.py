@@ -33,7 +33,9 @@ def render_outcome(closed: PollDetails | CountPending | DrawAnnounced) -> Reply:
     match closed:
         case PollDetails():
             assert closed.outcome is not None, "the poll has ended"
-            return Reply.from_parts(closed.outcome.status_line, draws.render_tie_details(closed))
+            return Reply.from_parts(
+                closed.outcome.status_line, closed.outcome.silence_note, draws.render_tie_details(closed)
+            )
         case CountPending():
             return Reply.from_text(Text("Voting has ended. The result will be available shortly."))
         case DrawAnnounced():

@@ -170,6 +170,7 @@ def make_superseded_outcome(previous: PollOutcome, decision: Decision) -> PollOu
         is_adopted=False,
         rationale=None,
         consensus_level_summary=None,
+        qualified_label=None,
         is_label_clear_without_question=False,
     )
 

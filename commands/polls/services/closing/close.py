@@ -16,7 +16,7 @@ from commands.polls.rules.time_slots import select_time_slot
 from commands.polls.selectors import result_facts
 from commands.polls.selectors.added_options import has_changed_options
 from commands.polls.selectors.batches import needs_batched_count
-from commands.polls.selectors.details import build_poll_details, compute_result
+from commands.polls.selectors.details import build_poll_details, compute_final_result
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing import binding_polls
 from commands.polls.services.closing.announcing import announce_result
@@ -53,7 +53,7 @@ def close_poll(ctx: Context, poll: Poll, actor: int | None, *, chosen_slot_key: 
 
     tx = ctx.tx
     binding_polls.exclude_withdrawn_candidates(ctx, poll)
-    count = _count_votes(tx, poll, chosen_slot_key)
+    count = _count_votes(ctx, poll, chosen_slot_key)
     _log_count(ctx, poll, count, actor)
     _end_forming(tx, poll)
 
@@ -106,12 +106,13 @@ class _FinalCount:
     chosen_slot_key: str | None
 
 
-def _count_votes(tx: UnitOfWork, poll: Poll, chosen_slot_key: str | None) -> _FinalCount:
+def _count_votes(ctx: Context, poll: Poll, chosen_slot_key: str | None) -> _FinalCount:
+    tx = ctx.tx
     objection_summary = objections.summarize_objections(tx, poll.id)
     if poll.item_count and not needs_batched_count(poll):
-        tally_next_item_batch(tx, poll)
+        tally_next_item_batch(ctx, poll)
     # A poll that was counted in batches already has its result.
-    result = poll.result or compute_result(tx, poll, objection_summary)
+    result = poll.result or compute_final_result(tx, poll, objection_summary, ctx.now)
     changes = poll_changes.list_changes(tx, poll.id)
     if any(change.kind == PollChangeKind.RENEWED for change in changes):
         result = replace(result, was_vote_restarted=True)

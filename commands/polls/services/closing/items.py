@@ -6,7 +6,7 @@ from bot.models.audit_chain import format_timestamp
 from commands.context import Context
 from commands.polls.models import CLOSE_POLL_JOB
 from commands.polls.selectors.batches import get_item_batch_size
-from commands.polls.selectors.details import compute_result
+from commands.polls.selectors.details import compute_final_result
 from commands.polls.services import multipart
 from commands.polls.services.audit_log import log_poll_event
 from storage.audit_kinds import PollAudit
@@ -14,7 +14,6 @@ from storage.objections import objections
 from storage.objections.objections import PollObjections
 from storage.polls import poll_items
 from storage.polls.polls import Poll
-from storage.session import UnitOfWork
 
 
 def stop_voting(ctx: Context, parent: Poll) -> None:
@@ -31,10 +30,10 @@ def stop_voting(ctx: Context, parent: Poll) -> None:
 def continue_batched_count(ctx: Context, parent: Poll) -> bool:
     """Count the next items or else the whole poll, and run the closing job again. Return False if all is counted."""
     tx = ctx.tx
-    if not tally_next_item_batch(tx, parent):
+    if not tally_next_item_batch(ctx, parent):
         if parent.result is not None:
             return False
-        result = compute_result(tx, parent, objections.summarize_objections(tx, parent.id))
+        result = compute_final_result(tx, parent, objections.summarize_objections(tx, parent.id), ctx.now)
         parent.result = result
     # The running job may have the same due time as its successor.
     CLOSE_POLL_JOB.cancel(tx, parent)
@@ -42,15 +41,16 @@ def continue_batched_count(ctx: Context, parent: Poll) -> bool:
     return True
 
 
-def tally_next_item_batch(tx: UnitOfWork, parent: Poll) -> bool:
+def tally_next_item_batch(ctx: Context, parent: Poll) -> bool:
     """Count and store the next batch of items, and return whether there were any.
 
     The items stay open until their parent closes.
     """
+    tx = ctx.tx
     # Items are synchronised at the end of a transaction, which may have changed their parent.
     tx.write_deferred()
     uncounted = poll_items.list_items_without_result(tx, parent.id, get_item_batch_size(parent))
     objection_summary = objections.summarize_objections(tx, parent.id) if uncounted else PollObjections()
     for item in uncounted:
-        item.result = compute_result(tx, item, objection_summary.filter_by_item(item.id))
+        item.result = compute_final_result(tx, item, objection_summary.filter_by_item(item.id), ctx.now)
     return bool(uncounted)

@@ -32,7 +32,7 @@ from storage.session import UnitOfWork
 
 _OUTAGE: Final = timedelta(hours=1)
 """A poll that closes this much too late did so because of downtime, during which nobody could object."""
-_HARMLESS_CHANGES: Final = (PollChangeKind.CORRECTED, PollChangeKind.EXTENDED)
+_HARMLESS_CHANGES: Final = (PollChangeKind.CORRECTED, PollChangeKind.EXTENDED, PollChangeKind.LAST_CALL)
 
 
 def find_evidence_if_unopposed(ctx: Context, poll: Poll) -> ConsensusEvidence | None:

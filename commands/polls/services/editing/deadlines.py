@@ -20,11 +20,13 @@ from commands.polls.selectors.charter_limits import (
     get_poll_policy,
 )
 from commands.polls.selectors.quorum import apply_reduced_quorum, get_question_opened_or_edited_at
+from commands.polls.selectors.working_days import get_poll_calendar
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing_jobs import cancel_closing_jobs, schedule_closing_jobs
 from commands.polls.services.opening.validation import MAX_POLL_DURATION
 from commands.polls.services.roll.eligibility import restore_votes_from_alternates
 from storage.audit_kinds import PollAudit
+from storage.members import people
 from storage.polls import poll_changes, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
@@ -33,20 +35,29 @@ from storage.session import UnitOfWork
 LATE_OBJECTION_PERIOD = timedelta(hours=24)
 """An objection this close to the deadline postpones it."""
 TIME_OPEN_AFTER_LATE_OBJECTION = timedelta(hours=48)
-"""How long a poll stays open after a late objection."""
+"""How long a poll stays open after a late objection, in working time."""
 _JOB_DELAY_MARGIN = timedelta(hours=1)
 """The margin for a job that runs late."""
 
 
-def move_deadline(ctx: Context, poll: Poll, until: datetime) -> Mapping[str, AuditValue]:
+def add_working_time(ctx: Context, poll: Poll, start: datetime, period: timedelta) -> datetime:
+    """Return when a period ends that skips weekends and the poll's holidays."""
+    return get_poll_calendar(people.get_group(ctx.tx, poll.group_id), poll).add(start, period)
+
+
+def move_deadline(
+    ctx: Context, poll: Poll, until: datetime, *, adds_voting_time: bool = True
+) -> Mapping[str, AuditValue]:
     """Set a poll's deadline, reschedule its jobs, and return the facts for the audit entry.
 
     The reduced quorum applies if the poll is now long enough, and absent members who will be back in time
-    get their vote back from their alternates.
+    get their vote back from their alternates. Without `adds_voting_time`, the quorum stays as it is.
     """
     old_closes_at = poll.closes_at
     old_rules = poll.rules
-    rules = apply_reduced_quorum(ctx.tx, poll, old_rules, get_question_opened_or_edited_at(poll), until)
+    rules = old_rules
+    if adds_voting_time:
+        rules = apply_reduced_quorum(ctx.tx, poll, old_rules, get_question_opened_or_edited_at(poll), until)
     poll.closes_at = until
     poll.rules = rules
     cancel_closing_jobs(ctx.tx, poll)
@@ -60,8 +71,8 @@ def move_deadline(ctx: Context, poll: Poll, until: datetime) -> Mapping[str, Aud
 
 
 def keep_open_for(ctx: Context, poll: Poll, period: timedelta) -> Mapping[str, AuditValue]:
-    """Move a poll's deadline if less than `period` is left, and return any facts for the audit entry."""
-    until = ctx.now.replace(second=0, microsecond=0) + period
+    """Move the deadline if less than `period` of working time is left, and return any facts for the audit entry."""
+    until = add_working_time(ctx, poll, ctx.now, period)
     return move_deadline(ctx, poll, until) if until > poll.closes_at else {}
 
 
@@ -84,7 +95,7 @@ def postpone_deadline_for_objection(ctx: Context, poll: Poll) -> None:
         return
     if any(change.kind == PollChangeKind.POSTPONED for change in poll_changes.list_changes(ctx.tx, poll.id)):
         return
-    until = ctx.now.replace(second=0, microsecond=0) + TIME_OPEN_AFTER_LATE_OBJECTION
+    until = add_working_time(ctx, poll, ctx.now, TIME_OPEN_AFTER_LATE_OBJECTION)
     facts = move_deadline(ctx, poll, until)
     log_poll_event(ctx, poll, PollAudit.POSTPONED, None, facts, change=PollChangeKind.POSTPONED)
 

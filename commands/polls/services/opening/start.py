@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from bot.addresses import ChannelRef
 from bot.frozen import frozen
 from bot.models.members import GroupProfile
@@ -10,6 +12,7 @@ from commands.context import Context
 from commands.polls.models import POLL_CARD_KIND
 from commands.polls.selectors import charter_limits
 from commands.polls.selectors.quorum import compute_rules_with_quorum
+from commands.polls.selectors.working_days import get_poll_calendar, is_about_office_or_rules
 from commands.polls.services import vote_invalidation
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing_jobs import schedule_closing_jobs
@@ -68,6 +71,7 @@ def start_voting(
     versions = vote_invalidation.compute_text_versions(tx, poll, keeps_votes=False)
     as_proposed = copy_row(poll)
     poll.opens_at = ctx.now
+    poll.holidays = get_poll_calendar(plan.group, poll).holidays
     poll.text_versions = versions.pop(poll.id)
     apply_opening_plan(poll, plan)
     alternates = _freeze_roll(ctx, poll, plan, actor)
@@ -82,7 +86,7 @@ def start_voting(
         poll_items.copy_parent_state_to_items(tx, poll.id)
         poll_items.set_text_versions(tx, versions)
     sync_requests.request_group_sync(tx, poll.group_id, ctx.now)
-    _announce_opening(ctx, as_proposed, plan)
+    _announce_opening(ctx, poll, plan)
 
     facts = make_poll_audit_facts(tx, poll, plan.charter)
     log_poll_event(ctx, poll, PollAudit.OPENED, actor, facts, member_facts=make_voter_facts(tx, poll, alternates))
@@ -121,6 +125,7 @@ def start_scheduled_poll(ctx: Context, poll: Poll) -> None:
     if obstacle := find_obstacle_to_opening(ctx, poll, limits, roll, closes_at):
         cancel_unopenable_poll(ctx, poll, obstacle)
         return
+    poll.opens_at += closes_at - poll.closes_at  # The next round takes its duration from this one.
     poll.closes_at = closes_at
     applies = poll.rules.method in limits.supported_methods
     charters.set_poll_charter(tx, poll.id, limits.stored_charter.id, limits.poll_kind, applies=applies)
@@ -173,3 +178,5 @@ def apply_opening_plan(poll: Poll, plan: OpeningPlan) -> None:
     # A poll cannot be made binding by removing the other voters.
     if plan.rules.decision_quorum > sum_roll_sizes(plan.roll_sizes).eligible_count:
         poll.is_binding = False
+    if plan.charter.policy.last_call and poll.is_binding and not (poll.is_open_call or is_about_office_or_rules(poll)):
+        poll.rules = replace(poll.rules, has_last_call=True)

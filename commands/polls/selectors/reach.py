@@ -1,0 +1,97 @@
+"""Who has been heard in a poll, and whom its notifications have missed."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+
+from bot.frozen import frozen
+from bot.models.notifications import MemberState
+from bot.models.polls.results import PollResult, ResultRow
+from bot.models.polls.verdict import ResultReason
+from commands.context import Context
+from commands.polls.models import is_informal
+from commands.polls.rules.reach import UnnotifiedVoter, add_reach
+from commands.polls.rules.silence import LAST_CALL_PERIOD, list_silent_rows
+from commands.polls.selectors.working_days import get_poll_calendar
+from storage.account.reach import MemberReach, get_member_reach
+from storage.polls import participation, polls
+from storage.polls.participation import RollContact
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
+
+
+@frozen
+class RollReach:
+    """The voters of a poll who have not been notified or have not joined, and how messages get to them."""
+
+    voters: Sequence[RollContact]
+    doubtful: Mapping[int, MemberReach]
+    """By person id, the current members among them for whom a private message may not work."""
+
+    def can_notify(self, voter: RollContact) -> bool:
+        """Return whether a message can reach a voter before the poll closes."""
+        reach = self.doubtful.get(voter.person_id)
+        return voter.is_member and not voter.is_away and (reach is None or reach.state.is_notified)
+
+    def list_unnotified(self, *, is_final: bool) -> list[UnnotifiedVoter]:
+        """List those who have not been notified. In the final count, it is too late for all of them."""
+        return [
+            UnnotifiedVoter(voter.stakeholder, voter.has_taken_part, not is_final and self.can_notify(voter))
+            for voter in self.voters
+            if not voter.is_notified
+        ]
+
+    def is_cut_off(self, row: ResultRow) -> bool:
+        """Return whether nobody in a stakeholder group was notified, and none chose that by being off or away."""
+        members = [voter for voter in self.voters if voter.stakeholder == row.stakeholder_name and voter.is_member]
+        off_ids = {person_id for person_id, reach in self.doubtful.items() if reach.state is MemberState.OFF}
+        if not members or row.reach is None or row.reach.notified_count:
+            return False
+        return not any(voter.is_away or voter.person_id in off_ids for voter in members)
+
+
+def find_roll_reach(tx: UnitOfWork, poll: Poll, now: datetime) -> RollReach | None:
+    """Read whom a poll has not reached, or return None if it is not of a kind that is sent to its voters."""
+    if is_informal(poll) or poll.is_check_in or poll.is_open_call:
+        return None
+    voters = participation.list_roll_contacts(tx, poll, now)
+    doubtful_ids = [voter.person_id for voter in voters if voter.is_in_doubt]
+    return RollReach(voters, get_member_reach(tx, poll.group_id, now, doubtful_ids) if doubtful_ids else {})
+
+
+def list_groups_preventing_decision(tx: UnitOfWork, poll: Poll, result: PollResult, reach: RollReach) -> list[str]:
+    """List the silent stakeholder groups that were cut off, unless this question has already waited for a new vote."""
+    names = [row.stakeholder_names[0] for row in list_silent_rows(result.stakeholder_rows) if reach.is_cut_off(row)]
+    if not names:
+        return []
+    for earlier in polls.list_earlier_results(tx, poll):
+        if earlier.verdict.reason is ResultReason.GROUPS_NOT_REACHED:
+            return []
+        if earlier.has_passed:  # The question is being asked afresh.
+            break
+    return names
+
+
+@frozen
+class LiveTurnout:
+    """A poll's turnout as the viewer may see it, with its reach and any last call."""
+
+    rows: Sequence[ResultRow]
+    reach: RollReach | None = None
+    last_call_until: datetime | None = None
+    """The deadline that a last call has set, or would set."""
+
+
+def get_live_turnout(ctx: Context, poll: Poll, rows: Sequence[ResultRow]) -> LiveTurnout:
+    """Add the reach of an open poll to its turnout, for a member. A closed poll's rows have it from the count."""
+    if poll.state != PollStatus.OPEN or ctx.is_outsider or (reach := find_roll_reach(ctx.tx, poll, ctx.now)) is None:
+        return LiveTurnout(rows)
+    unnotified = reach.list_unnotified(is_final=False)
+    until = None
+    if poll.last_call:
+        until = poll.closes_at
+    elif poll.rules.has_last_call and poll.parent_id is None:
+        until = get_poll_calendar(ctx.group, poll).add(poll.closes_at, LAST_CALL_PERIOD)
+    return LiveTurnout([add_reach(row, unnotified, is_secret=poll.rules.is_secret) for row in rows], reach, until)

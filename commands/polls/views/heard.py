@@ -1,0 +1,181 @@
+"""Who has been heard: silent stakeholder groups, the last call, and the voters who were not reached."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from datetime import datetime
+from functools import partial
+
+from bot.blocks import Button, ButtonRow, Part
+from bot.framework.calls import button_for, by_number
+from bot.frozen import frozen
+from bot.i18n import Bold, LazyText, Plural, ShortDay, StakeholderName, Text, TextArg, join_and, to_text
+from bot.models.delivery_log import DeliveryReason
+from bot.models.polls.methods import VotingMethod
+from bot.models.polls.results import PollResult, ResultRow
+from bot.models.polls.verdict import ResultReason
+from bot.rendering.phrases import join_sentences, join_with_overflow_count
+from bot.rendering.role_labels import capitalize_first
+from commands.general.members.commands import ReinviteMember
+from commands.polls.models import PollOutcome, Silence
+from commands.polls.rules.silence import list_silent_groups, list_silent_rows
+from commands.polls.views import charts
+from storage.polls.participation import RollContact
+from storage.polls.polls import Poll
+
+MAX_NAMES_SHOWN = 12
+
+_UNREACHED_REASONS: dict[DeliveryReason | None, Text] = {
+    DeliveryReason.BOUNCED: Text("Email to their address bounced."),
+    DeliveryReason.NO_ADDRESS: Text("They have no email address or chat account."),
+    DeliveryReason.OPTED_OUT: Text("They have stopped all messages."),
+    DeliveryReason.INVITATION_LIMIT: Text("They get no email about polls until they accept their invitation."),
+}
+
+
+def format_groups(names: Iterable[str]) -> TextArg:
+    """Join the names of stakeholder groups for use in a sentence."""
+    return join_and(*map(StakeholderName, names))
+
+
+# Results
+
+
+def add_silence(outcome: PollOutcome, poll: Poll, result: PollResult) -> PollOutcome:
+    """Add who was not heard to a closed poll's outcome. `result` has passed through the rule of disclosure."""
+    overall = result.overall_row
+    if poll.is_check_in or poll.method is VotingMethod.AVAILABILITY:
+        return outcome
+    if poll.rules.can_pass_in_silence and overall.reach and overall.reach.unreached_count:
+        unreached = Plural(
+            "{n} member was not reached, and is not counted as agreeing.",
+            "{n} members were not reached, and are not counted as agreeing.",
+            n=overall.reach.unreached_count,
+        )
+        outcome = replace(outcome, explanation=join_sentences(outcome.explanation, unreached))
+    names = list_silent_groups(result.stakeholder_rows)
+    if not names or result.verdict.reason is ResultReason.NOBODY_VOTED:
+        return outcome
+    groups = format_groups((capitalize_first(names[0]), *names[1:]))
+    title = Plural("{groups} did not vote", "{groups} did not vote", n=len(names), groups=groups)
+    sentences = _describe_reach(list_silent_rows(result.stakeholder_rows))
+    if poll.last_call:
+        sentences.append(Text("The poll was extended once."))
+    silence = Silence(names, title, join_sentences(*sentences) if sentences else None)
+    return replace(outcome, silence=silence, qualified_label=_qualify_label(outcome, poll, result))
+
+
+def _qualify_label(outcome: PollOutcome, poll: Poll, result: PollResult) -> LazyText | None:
+    """Say how many stakeholder groups carried a proposal, if a plain "Passed" would suggest that all did."""
+    rows = [row for row in result.stakeholder_rows if any(row.stakeholder_names) and row.eligible_count]
+    counts_groups = poll.rules.stakeholder_threshold or poll.rules.min_stakeholder_groups or poll.rules.has_last_call
+    if not (outcome.is_adopted and counts_groups) or any(row.combined_names for row in rows):
+        return None
+    return Text(
+        "{word}, with {voting} of {total} stakeholder groups voting",
+        word=outcome.label,
+        voting=sum(row.voted_count > 0 for row in rows),
+        total=len(rows),
+    )
+
+
+def _describe_reach(rows: Sequence[ResultRow]) -> list[LazyText]:
+    notified = sum(row.reach.notified_count for row in rows if row.reach)
+    unreached = sum(row.reach.unreached_count for row in rows if row.reach)
+    total = notified + unreached
+    if total == 1:
+        return [Text("Its only member was notified.") if notified else Text("Its only member was not reached.")]
+    counts = []
+    if notified:
+        counts.append(Plural("{n} was notified", "{n} were notified", n=notified))
+    if unreached:
+        counts.append(Plural("{n} was not reached", "{n} were not reached", n=unreached))
+    if not counts:
+        return []
+    if len(rows) == 1:
+        return [Text("Of its {total} members, {counts}.", total=total, counts=join_and(*counts))]
+    return [Text("Of their {total} members, {counts}.", total=total, counts=join_and(*counts))]
+
+
+# Open polls
+
+
+def format_last_call(poll: Poll, rows: Sequence[ResultRow], until: datetime | None) -> LazyText | None:
+    """Announce the last call, or warn that there will be one. Return None if neither applies."""
+    if until is None:
+        return None
+    if poll.last_call:
+        groups = format_groups(poll.last_call.stakeholder_names)
+        return Text("Last call: extended until {day}, to hear from {groups}.", day=ShortDay(until), groups=groups)
+    names = list_silent_groups(rows)
+    if len(names) > 1:
+        return Text(
+            "If any stakeholder group stays silent, the poll is extended once, until {day}.", day=ShortDay(until)
+        )
+    if not names:
+        return None
+    return Text(
+        "If no one in {group} votes, the poll is extended once, until {day}.",
+        group=format_groups(names),
+        day=ShortDay(until),
+    )
+
+
+@frozen
+class FollowUp:
+    """Somebody who has not been heard, and what the viewer can do about it."""
+
+    title: LazyText
+    """A sentence without its full stop."""
+    detail: LazyText | None
+    button: Button | None
+    is_unreached: bool = False
+
+
+def make_unreached_follow_up(poll: Poll, voter: RollContact, reason: DeliveryReason | None) -> FollowUp:
+    """Say why a voter was not reached. Only an invitee's address can be corrected for them."""
+    detail = _UNREACHED_REASONS.get(reason, Text("They receive neither direct messages nor mentions."))
+    button = None
+    if voter.is_invited and reason is DeliveryReason.BOUNCED:
+        detail = Text("The invitation bounced.")
+    if voter.is_invited and reason is not DeliveryReason.OPTED_OUT:
+        reinvite = partial(ReinviteMember, who=by_number(voter.number))
+        button = button_for(Text("Correct address"), reinvite, poll.group_id, open_form=True)
+    return FollowUp(Text("{name} was not reached", name=voter.name), detail, button, is_unreached=True)
+
+
+def make_invitee_follow_up(poll: Poll, voter: RollContact) -> FollowUp:
+    """Offer to invite a voter again."""
+    return FollowUp(
+        Text("{name} has not joined yet", name=voter.name),
+        Text("Notified of this poll by email.") if voter.is_notified else None,
+        button_for(Text("Resend invitation"), partial(ReinviteMember, who=by_number(voter.number)), poll.group_id),
+    )
+
+
+def make_reminder_follow_up(
+    poll: Poll, rows: Sequence[ResultRow], names: Sequence[str], button: Button
+) -> FollowUp | None:
+    """Count those whom a reminder is for, or return None if there are none. `names` is empty if they are hidden."""
+    if poll.rules.is_secret:
+        count = sum(row.eligible_count - row.voted_count for row in rows)
+        title = Plural("{n} has not voted", "{n} have not voted", n=count)
+    else:
+        count = sum(row.reach.notified_count for row in rows if row.reach)
+        title = Plural("{n} was notified and has not voted", "{n} were notified and have not voted", n=count)
+    detail = to_text(join_with_overflow_count(names, MAX_NAMES_SHOWN)) if names else None
+    return FollowUp(title, detail, button) if count else None
+
+
+def render_heard(
+    poll: Poll, rows: Sequence[ResultRow], last_call_until: datetime | None, follow_ups: Sequence[FollowUp]
+) -> list[Part]:
+    """Render who has been heard in an open poll, for a chat."""
+    parts: list[Part] = [charts.make_turnout_chart(rows)]
+    if pending := sum(row.reach.pending_count for row in rows if row.reach):
+        parts.append(Plural("{n} member is still to be notified.", "{n} members are still to be notified.", n=pending))
+    parts.append(format_last_call(poll, rows, last_call_until))
+    for entry in follow_ups:
+        parts += [join_sentences(Bold(Text("{word}.", word=entry.title)), entry.detail), ButtonRow([entry.button])]
+    return parts
