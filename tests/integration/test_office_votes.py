@@ -41,7 +41,9 @@ async def test_recently_promoted_allies_cannot_vote(world: World, steering_group
     await ana.send(f"/member add {' '.join(f'@{name}' for name in FRIENDS)} role:observer")
     await world.advance(days=15)
     await send_batch(world, ((ana, f"/member role @{name} facilitator") for name in FRIENDS))
-    assert "0 of 7 voted. The quorum is 4." in (await ben.send("/member recall @ana")).get_post()
+    card = (await ben.send("/member recall @ana")).get_post()
+    assert "0 of 7 members voted." in card
+    assert "at least 4 members" in card
     assert "You are not eligible to vote." in await read_refusal(world.get_actor("f0"), "/vote P-2 no")
     await cast_ballots("P-2", "yes", ben, *others[:3])
     await advance_past_poll(world)
@@ -76,7 +78,9 @@ async def test_recently_disenfranchised_members_can_propose_vote_and_take_office
     ana, *critics = steering_group
     await send_batch(world, ((ana, line.format(critic.name)) for critic in critics for line in lines))
     await world.advance(days=13)
-    assert "0 of 7 voted. The quorum is 4." in (await critics[0].send("/member recall @ana by:@chi")).get_post()
+    card = (await critics[0].send("/member recall @ana by:@chi")).get_post()
+    assert "0 of 7 members voted." in card
+    assert "at least 4 members" in card
     await cast_ballots("P-2", "yes", *critics[:4])
     await advance_past_poll(world)
     assert await list_holders(world) == {"chi"}
@@ -151,7 +155,9 @@ async def test_departed_members_are_not_counted_but_can_vote_on_return(
     _ana, ben, chi, dan, *_ = steering_group
     await chi.send("/member leave")
     await dan.leave_workspace()
-    assert "0 of 5 voted. The quorum is 3." in (await ben.send("/member recall @ana")).get_post()
+    card = (await ben.send("/member recall @ana")).get_post()
+    assert "0 of 5 members voted." in card
+    assert "at least 3 members" in card
     await dan.rejoin_workspace()
     await dan.send("/vote P-2 yes")
     assert await list_roll(world, "P-2") == set(STEERING_NAMES) - {"chi"}

@@ -97,7 +97,7 @@ async def test_debian_rules_name_one_quorum(world: World) -> None:
     await world.advance(minutes=5)
     card = render_plain_text(world.get_message("P-1").blocks, UserLocale())
     assert "Turnout: 5 of 17" in card
-    assert "The quorum is 7." in card
+    assert "at least 7 members" in card
     assert re.findall(r"At least (\d+)", (await people[0].send("/poll show P-1")).text) == ["7"]
 
 

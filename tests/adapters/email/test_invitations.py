@@ -200,10 +200,12 @@ async def test_invitees_count_towards_the_quorum(site: Site) -> None:
         await browser.click("Yes", await browser.get(get_email_link(email)))
     card = (await site.world.advance(minutes=1)).get_post()
     assert "Turnout: 3 of 55" in card
-    assert "The quorum is 11." in card
+    assert "at least 11 members" in card
     assert "the quorum drops to 11." in (await ana.send("/charter show")).text
     opened_poll = await ana.send('/poll open "Shall we meet?" quorum:1/2 closes:"in 9 days"')
-    assert "0 of 55 voted. The quorum is 28." in opened_poll.get_post()
+    card = opened_poll.get_post()
+    assert "0 of 55 members voted." in card
+    assert "at least 28 members" in card
     assert (
         "Yes: 3. No: 0. The result is non-binding because the quorum of 11 was not met."
         in (await site.world.advance(days=7)).get_poll_outcome()

@@ -92,8 +92,8 @@ async def test_small_stakeholder_groups_are_not_shown_to_the_public(site: Site, 
     await site.world.get_actor("ben").send("/vote P-1 no")
     await amina.click("Submit vote", await amina.get("/harmattan/P-1"), **{"f-choice": "yes"})
     await site.world.advance(days=15)
-    assert "Result by stakeholder group" in (await amina.get("/harmattan/P-1")).visible_text
-    assert "Result by stakeholder group" not in (await site.make_client().get("/harmattan/P-1")).text
+    assert "seat yes" in (await amina.get("/harmattan/P-1")).text
+    assert "seat yes" not in (await site.make_client().get("/harmattan/P-1")).text
 
 
 async def test_non_binding_poll_says_so_before_anyone_votes(site: Site, amina: WebClient) -> None:

@@ -56,7 +56,7 @@ async def test_bloc_vote_stays_secret_from_the_chair(world: World) -> None:
     assert "Yes: 5. No: 7." in details
     assert "Government: 6 of 6" in details
     assert "By stakeholder group" not in details
-    assert "Result by stakeholder group" not in await fetch_page_as(ana, "/tea/P-1")
+    assert "seat yes" not in await fetch_page_as(ana, "/tea/P-1")
 
 
 async def test_secret_rejection_names_no_stakeholder_group(world: World) -> None:

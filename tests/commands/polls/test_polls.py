@@ -46,7 +46,9 @@ async def test_quorum_counts_abstentions_and_excludes_absent_members(world: Worl
     ana, ben, cleo, dan = await create_group(world)
     await dan.send('/away until:"in 20 days"')
     opened = await ana.send('/poll open "Adopt?" quorum:1')
-    assert "0 of 4 voted. The quorum is 3." in opened.get_post()
+    card = opened.get_post()
+    assert "0 of 4 members voted." in card
+    assert "at least 3 members" in card
     await ana.send("/poll vote P-1 yes")
     await ben.send("/poll vote P-1 abstain")
     assert "At least 3 people must vote." in (await cleo.send("/poll show P-1")).text

@@ -145,7 +145,7 @@ async def test_card_and_details_show_the_same_quorum(world: World) -> None:
     await ana.send(f'/poll "Adopt?" {CLOSES_IN_DAYS.format(7)}')
     card = (await world.get_actor("zoe").send("/vote P-2 yes")).get_post()
     assert "Turnout: 1 of 13" in card
-    assert "The quorum is 4" in card
+    assert "at least 4 members" in card
     assert "At least 4 people must vote." in (await ana.send("/poll P-2")).text
 
 
@@ -169,8 +169,12 @@ async def test_proposer_is_told_that_more_time_lowers_the_quorum(world: World) -
         "The full quorum of 6 applies because the voting period is short.\nIf the poll is extended to Fri"
         " 4 Dec, the quorum drops to 3."
     ) in response.text
-    assert "0 of 12 voted. The quorum is 6." in response.get_post()
-    assert "0 of 12 voted. The quorum is 3." in (await people[0].click("Extend deadline")).get_post()
+    card = response.get_post()
+    assert "0 of 12 members voted." in card
+    assert "at least 6 members" in card
+    card = (await people[0].click("Extend deadline")).get_post()
+    assert "0 of 12 members voted." in card
+    assert "at least 3 members" in card
     (extended,) = await list_audit_facts(world, "poll.extended")
     assert extended["closes"] == "2026-12-04T10:00:00.000000Z"
 
@@ -325,11 +329,12 @@ async def test_question_edited_late_needs_half_the_group(world: World) -> None:
     await proposer.send('/poll "Tea at noon?" closes:"in 7 days"')
     await world.advance(days=5)
     changed = await proposer.send('/poll P-2 edit "Give m1 the budget?"')
-    assert "0 of 9 voted. The quorum is 5." in changed.get_post()
-    assert (
-        "0 of 9 voted. The quorum is 3"
-        in (await proposer.send('/poll P-2 until "in 5 days" "Time to read"')).get_post()
-    )
+    card = changed.get_post()
+    assert "0 of 9 members voted." in card
+    assert "at least 5 members" in card
+    card = (await proposer.send('/poll P-2 until "in 5 days" "Time to read"')).get_post()
+    assert "0 of 9 members voted." in card
+    assert "at least 3 members" in card
     for actor in (proposer, *others[:2]):
         await actor.send("/vote P-2 yes")
     assert "Passed" in "\n".join((await world.advance(days=5)).posts)
@@ -386,10 +391,12 @@ async def test_imported_members_raise_the_quorum_except_for_a_recall(world: Worl
     ana, ben, *_ = await create_group(world, members=number_members(5), stakeholders="none")
     await close_first_poll(world)
     await ana.send("/member import " + " | ".join(f"Nobody {n}" for n in range(50)))
-    assert (
-        "0 of 55 voted. The quorum is 11." in (await ben.send(f'/poll "Adopt?" {CLOSES_IN_DAYS.format(7)}')).get_post()
-    )
-    assert "0 of 5 voted. The quorum is 3." in (await ben.send("/member recall @m1 by:@m2")).get_post()
+    card = (await ben.send(f'/poll "Adopt?" {CLOSES_IN_DAYS.format(7)}')).get_post()
+    assert "0 of 55 members voted." in card
+    assert "at least 11 members" in card
+    card = (await ben.send("/member recall @m1 by:@m2")).get_post()
+    assert "0 of 5 members voted." in card
+    assert "at least 3 members" in card
 
 
 def get_last_form(world: World) -> Form:
@@ -420,7 +427,9 @@ async def test_members_can_change_the_quorum_by_vote(world: World) -> None:
     assert "A simple majority is required." in rules
     assert "the quorum drops to 6." in rules
     assert "Change quorum" not in rules, "only coordinators can ask for that"
-    assert "0 of 16 voted. The quorum is 6" in (await ana.send(f'/poll "Adopt?" {CLOSES_IN_DAYS.format(7)}')).get_post()
+    card = (await ana.send(f'/poll "Adopt?" {CLOSES_IN_DAYS.format(7)}')).get_post()
+    assert "0 of 16 members voted." in card
+    assert "at least 6 members" in card
 
 
 async def test_group_can_be_created_with_a_custom_quorum(world: World) -> None:

@@ -187,7 +187,9 @@ async def test_poll_can_tighten_the_charter(world: World) -> None:
     ana, *_ = await create_group(world)
     await adopt_charter(ana, "roberts-two-thirds", "quorum=1/2 | min_duration=3 days")
     opened = await ana.send('/poll open "Adopt?" threshold:3/4 quorum:3/4 closes:"in 3 days"')
-    assert "0 of 4 voted. The quorum is 3" in opened.get_post()
+    card = opened.get_post()
+    assert "0 of 4 members voted." in card
+    assert "at least 3 members" in card
     assert "Required to pass: 3/4" in (await ana.send("/poll show P-1")).text
 
 

@@ -18,16 +18,18 @@ LEFT_CHANNEL_MESSAGE = "You are no longer in the channel for Tea."
 async def test_departure_lowers_the_quorum_and_keeps_the_ballot(world: World) -> None:
     ana, ben, cleo, dan, eve, fay, *_ = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
     await ana.send('/action add "Minutes" who:@eve due:friday')
-    assert "0 of 8 voted. The quorum is 6." in (await ana.send('/poll "Adopt?" quorum:2/3')).get_post()
+    card = (await ana.send('/poll "Adopt?" quorum:2/3')).get_post()
+    assert "0 of 8 members voted." in card
+    assert "at least 6 members" in card
     await eve.click("Yes", on="P-1")
     assert not (await eve.leave_workspace()).posts, "she has voted"
     card = (await ben.leave_workspace()).get_post()
     assert "Turnout: 1 of 7" in card
-    assert "The quorum is 5." in card
+    assert "at least 5 members" in card
     await cleo.leave_workspace()
     card = (await dan.leave_workspace()).get_post()
     assert "Turnout: 1 of 5" in card
-    assert "The quorum is 4." in card
+    assert "at least 4 members" in card
     assert not (await fay.leave_workspace()).posts, "a poll needs at least two thirds of what it needed at first"
 
     for rejected in (
@@ -43,7 +45,7 @@ async def test_departure_lowers_the_quorum_and_keeps_the_ballot(world: World) ->
 
     card = (await dan.rejoin_workspace()).get_post()
     assert "Turnout: 1 of 6" in card
-    assert "The quorum is 4." in card
+    assert "at least 4 members" in card
     assert "Turnout: 2 of 6" in (await dan.click("No", on="P-1")).get_post()
     await eve.rejoin_workspace()
     assert "Your vote has been changed to no." in (await eve.click("No", on="P-1")).text
@@ -58,7 +60,9 @@ async def test_early_close_ignores_departed_and_absent_members_and_keeps_the_quo
 ) -> None:
     ana, ben, cleo, dan, _, fay, gil, hana = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
     await hana.send('/away until:"in 30 days"')
-    assert "0 of 8 voted. The quorum is 7" in (await ana.send('/poll "Adopt?" quorum:all "in 9 days"')).get_post()
+    card = (await ana.send('/poll "Adopt?" quorum:all "in 9 days"')).get_post()
+    assert "0 of 8 members voted." in card
+    assert "at least 7 members" in card
     await ana.click("Yes")
     await ben.leave_workspace()
     await cleo.send("/member leave confirmed:yes")
@@ -72,7 +76,7 @@ async def test_early_close_ignores_departed_and_absent_members_and_keeps_the_quo
     )
     card = (await gil.click("Yes", on="P-1")).get_post()
     assert "Turnout: 2 of 6" in card
-    assert "The quorum is 5." in card
+    assert "at least 5 members" in card
     assert "Close" in (await ana.click("Details", on="P-1")).text
     assert "Everyone has voted." in (await ana.send("/poll remind P-1", expect="refusal")).text
     await ana.send("/poll close P-1 confirmed:yes")

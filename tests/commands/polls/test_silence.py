@@ -1,0 +1,137 @@
+"""Silent stakeholder groups are named and get a last call, and lost time does not count against anybody."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from sqlmodel import select
+
+from bot.errors import ErrorCode
+from storage.members.invitations import InviteeEmail
+from tests.support.chat.flaky_gateway import make_outage_error
+from tests.support.database.verification import assert_verified
+from tests.support.scenarios.chat_and_email import ChatAndEmailWorld, open_chat_and_email_world
+from tests.support.web.site import fetch_page_as
+
+
+@pytest.fixture
+async def tea(pooled_database_url: str) -> AsyncIterator[ChatAndEmailWorld]:
+    """Provide a group under the Balanced rules on Tuesday 1 December. Nothing reaches Rui, its only youth member."""
+    async with open_chat_and_email_world(pooled_database_url, datetime(2026, 12, 1, 10, tzinfo=UTC)) as tea:
+        await tea.send("ana", '/group create Tea rules:balanced zone:UTC stakeholders:"state | trade | civil | youth"')
+        await tea.send("ana", "/member import @ana, state | @gus, state | @ben, trade | @cleo, civil | Rui Paz, youth")
+        yield tea
+
+
+async def vote(tea: ChatAndEmailWorld, poll: str, choice: str = "yes") -> None:
+    for name in ("ana", "ben", "cleo"):
+        await tea.send(name, f"/vote {poll} {choice}")
+
+
+async def show(tea: ChatAndEmailWorld, arguments: str, name: str = "ana") -> str:
+    return " ".join((await tea.world.get_actor(name).send(f"/poll show {arguments}")).text.split())
+
+
+async def test_silent_group_gets_one_last_call_and_is_named_in_the_result(tea: ChatAndEmailWorld) -> None:
+    ana = tea.world.get_actor("ana")
+    await ana.send("/member add @dan youth")
+    await ana.send('/poll "Adopt?" closes:"in 3 days"')
+    await vote(tea, "P-1")
+    page = await fetch_page_as(ana, "/tea/P-1")
+    for text in ("1 to be notified", "1 not reached", "extended once, until", "was not reached"):
+        assert text in page
+    assert "Rui" not in await show(tea, "P-1", "ben")
+    await tea.world.advance(days=2)
+    assert "no one in youth" in (await ana.send("/poll close P-1", expect=ErrorCode.CONFLICT)).text
+
+    await tea.world.advance(days=6)
+    assert tea.list_times("dan", "Last call") == ["Mon 7 09:00", "Tue 8 09:00"]
+    assert tea.list_times("gus", "Last call") == ["Tue 8 09:00"]
+    note = "Youth did not vote. Of its 2 members, 1 was notified and 1 was not reached. The poll was extended once."
+    assert note in await show(tea, "P-1 section:minutes")
+    assert note in " ".join((await ana.send("/digest show")).text.split())
+    assert "with 3 of 4 stakeholder groups voting" in await fetch_page_as(ana, "/tea/P-1")
+    await assert_verified(tea.world)
+
+
+async def test_unreachable_group_prevents_a_decision_once(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll "Adopt?" closes:"in 1 day"')
+    await vote(tea, "P-1")
+    await tea.world.advance(days=7)
+    assert "No decision. The proposal had enough support, but no one in youth" in await show(tea, "P-1")
+    assert "Vote again" in await fetch_page_as(tea.world.get_actor("ana"), "/tea/P-1")
+
+    for poll, question, choice in (("P-2", "Adopt?", "yes"), ("P-3", "Other?", "yes"), ("P-4", "Bad?", "no")):
+        await tea.send("ana", f'/poll "{question}" like:P-1 closes:"in 1 day"')
+        await vote(tea, poll, choice)
+    await tea.world.advance(days=7)
+    assert "groups voting. Yes: 3. No: 0. Youth did not vote." in await show(tea, "P-2")
+    assert "No decision." in await show(tea, "P-3")
+    assert "Rejected." in await show(tea, "P-4")
+
+
+async def test_group_that_stops_its_messages_cannot_prevent_a_decision(tea: ChatAndEmailWorld) -> None:
+    await tea.send("dan", "/member join youth")
+    await tea.send("dan", "/settings messages:off")
+    await tea.send("ana", '/poll "Adopt?" closes:"in 1 day" items:"Budget | Venue"')
+    await vote(tea, "P-1")
+    await tea.world.advance(days=7)
+    result = await show(tea, "P-1")
+    assert "Passed, with 3 of 4" in result
+    assert "2 were not reached. The poll was extended once." in result
+
+
+async def test_last_call_is_a_new_poll_for_an_invitee(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/member import "Ada, ada@example.org, youth" send:yes')
+    await tea.send("ana", '/poll "Adopt?"')
+    await tea.world.advance(days=11)
+    emails = await tea.world.read_db(lambda tx: list(tx.exec(select(InviteeEmail))))
+    assert sorted(email.queued_at.day for email in emails if email.has_new_poll) == [2, 9]
+
+
+async def test_only_a_holiday_announced_before_the_poll_delays_it(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll "Before?" closes:"in 1 day"')
+    await tea.send("ana", '/group pause "from 3 December to 4 December"')
+    await tea.send("ana", '/poll "After?" closes:"in 1 day"')
+    await tea.send("ana", '/poll "By default?"')
+    await tea.world.advance(days=1)
+    assert "Closes Monday 7 December" in await show(tea, "P-1")
+    assert "Closes Wednesday 9 December" in await show(tea, "P-2")
+    assert "Closes Thursday 10 December" in await show(tea, "P-3")
+
+
+async def test_binding_poll_gets_the_working_time_of_downtime_back(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll "Adopt?" closes:"in 7 days"')
+    await tea.send("ana", '/poll "Soon?" closes:"friday 12:00"')
+    await tea.simulate_downtime(timedelta(hours=1))
+    await tea.world.advance(days=3)
+    await tea.simulate_downtime(timedelta(days=3))
+    assert "Closes Wednesday 9 December 2026, 10:00" in await show(tea, "P-1")
+    assert "Closes Monday 7 December 2026, 12:00" in await show(tea, "P-2")
+    assert len(tea.list_messages("#main", "was unavailable")) == 2
+    await assert_verified(tea.world)
+
+
+async def test_binding_poll_is_not_counted_while_its_platform_is_down(tea: ChatAndEmailWorld) -> None:
+    tea.chat.outage = make_outage_error()
+    await tea.send("ana", '/poll "Adopt?" closes:"in 1 hour"')
+    await tea.world.advance(minutes=70)
+    tea.chat.outage = None
+    await tea.world.advance(minutes=10)
+    assert "Closes Tuesday 1 December 2026, 12:1" in await show(tea, "P-1")
+
+
+async def test_round_that_opens_late_does_not_lengthen_the_next(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll "Fine?" every:"every wednesday 10:00" closes:"wednesday 12:00"')
+    await tea.simulate_downtime(timedelta(days=2))
+    assert "Closes Wednesday 9 December 2026, 12:00" in await show(tea, "P-2")
+
+
+async def test_announcement_of_a_tie_names_the_options(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll "Where?" Geneva, Nairobi, Lima closes:"in 1 hour"')
+    await tea.send("ben", "/vote P-1 Geneva")
+    await tea.send("cleo", "/vote P-1 Lima")
+    await tea.world.advance(hours=1)
+    assert tea.list_messages("#main", "Tie. Geneva 1, Lima 1.")
