@@ -36,7 +36,7 @@ def record_heartbeat(session: Session, now: datetime) -> None:
 
 def resume_after_downtime(session: Session, now: datetime) -> None:
     """Schedule the open binding polls to get back the time since the last heartbeat."""
-    seen_at = session.exec(select(Heartbeat.seen_at).with_for_update()).first()
+    seen_at = session.exec(select(Heartbeat.seen_at).where(Heartbeat.id == 1).with_for_update()).first()
     if seen_at is not None and now - seen_at > MAX_IGNORED_OUTAGE:
         _resume_polls(session, seen_at, now)
         record_heartbeat(session, now)

@@ -86,6 +86,12 @@ def _describe_reach(rows: Sequence[ResultRow]) -> list[LazyText]:
     total = notified + unreached
     if total == 1:
         return [Text("Its only member was notified.") if notified else Text("Its only member was not reached.")]
+    if notified and not unreached:
+        return [
+            Text("Its {total} members were notified.", total=total)
+            if len(rows) == 1
+            else Text("Their {total} members were notified.", total=total)
+        ]
     counts = []
     if notified:
         counts.append(Plural("{n} was notified", "{n} were notified", n=notified))

@@ -780,7 +780,7 @@ def upgrade() -> None:
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("version", sa.Integer(), nullable=True),
         sa.Column("overrides", sa.String(), nullable=False),
-        sa.Column("rules", storage.charters.charters.SerializedCharter(), nullable=False),
+        sa.Column("rules", sa.Text(), nullable=False),
         sa.Column("proposer_number", sa.Integer(), nullable=False),
         sa.Column("proposed_at", UtcDateTime(), nullable=False),
         sa.Column("adopted_at", UtcDateTime(), nullable=True),

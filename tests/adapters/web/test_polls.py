@@ -78,7 +78,7 @@ async def test_names_and_reasons_appear_to_members_after_the_close(site: Site, a
     page = await amina.get("/harmattan/P-1")
     assert "<strong>this</strong> &lt;script&gt;" in page.text
     assert "Too costly" not in page.text
-    assert "Not voted yet" not in page.text
+    assert "follow-up" not in page.text
     assert (await amina.get("/harmattan/P-1/votes")).status == 404
 
     await site.world.advance(days=15)
@@ -271,7 +271,9 @@ async def test_voter_adds_an_option_and_is_held_to_the_limit(site: Site, amina: 
 
 
 async def test_page_names_no_non_voters_after_an_anonymous_objection(site: Site, amina: WebClient) -> None:
-    await site.world.get_actor("ana").send('/poll open "Adopt the draft?" method:consent votes:live binding:no')
-    assert "Not voted yet" in (await amina.get("/harmattan/P-1")).text
+    ana = site.world.get_actor("ana")
+    await ana.send('/charter propose consent overrides:"visibility=open" confirmed:yes')
+    await ana.send('/poll open "Adopt the draft?"')
+    assert re.search(r"not voted\W*ana", await fetch_page_as(ana, "/harmattan/P-1"))
     await site.world.get_actor("ben").send('/object P-1 "Too costly" attribution:member')
-    assert "Not voted yet" not in (await amina.get("/harmattan/P-1")).text
+    assert not re.search(r"not voted\W*ana", await fetch_page_as(ana, "/harmattan/P-1"))

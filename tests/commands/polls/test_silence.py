@@ -22,6 +22,7 @@ async def tea(pooled_database_url: str) -> AsyncIterator[ChatAndEmailWorld]:
     async with open_chat_and_email_world(pooled_database_url, datetime(2026, 12, 1, 10, tzinfo=UTC)) as tea:
         await tea.send("ana", '/group create Tea rules:balanced zone:UTC stakeholders:"state | trade | civil | youth"')
         await tea.send("ana", "/member import @ana, state | @gus, state | @ben, trade | @cleo, civil | Rui Paz, youth")
+        await tea.publish_page("ana", "tea")
         yield tea
 
 
@@ -93,7 +94,7 @@ async def test_last_call_is_a_new_poll_for_an_invitee(tea: ChatAndEmailWorld) ->
 
 async def test_only_a_holiday_announced_before_the_poll_delays_it(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/poll "Before?" closes:"in 1 day"')
-    await tea.send("ana", '/group pause "from 3 December to 4 December"')
+    await tea.send("ana", '/group pause "3 dec to 4 dec"')
     await tea.send("ana", '/poll "After?" closes:"in 1 day"')
     await tea.send("ana", '/poll "By default?"')
     await tea.world.advance(days=1)

@@ -134,7 +134,7 @@ async def test_passed_card_matches_expected_view(world: World, twelve_members: l
     await click_vote_buttons(people, *["Yes"] * 7, "No", "No", "Abstain")
     response = await world.advance(days=7)
     assert_matches_view("poll-passed", world.get_message("10 of 12"), **CLOSED_PLACEHOLDERS)
-    assert response.get_post() == f"{DRAFT}\n✓ Passed, 7 to 2."
+    assert response.get_post() == f"{DRAFT}\n✓ Passed, 7 to 2. Youth did not vote. Its 2 members were notified."
 
 
 async def test_failed_result_post_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
@@ -142,7 +142,7 @@ async def test_failed_result_post_matches_expected_view(world: World, twelve_mem
     await people[0].send("/charter propose balanced")
     await people[0].send(f'/poll "{DRAFT}"')
     await click_vote_buttons(people, *["Yes"] * 4, "Yes", "Abstain", "No", "No")
-    await world.advance(days=7)
+    await world.advance(days=10)
     assert_matches_view("result-reply-failed", world.get_message("Rejected:"), question=DRAFT)
 
 
@@ -164,7 +164,7 @@ async def test_failed_card_names_the_stakeholder_group_without_a_majority(
     await people[0].send("/charter propose balanced")
     await people[0].send(f'/poll "{DRAFT}"')
     await click_vote_buttons(people, *["Yes"] * 5, "Abstain", "No", "No")
-    await world.advance(days=7)
+    await world.advance(days=10)
     assert_matches_view("poll-failed", world.get_message("8 of 12"), **CLOSED_PLACEHOLDERS)
 
 
@@ -192,7 +192,7 @@ async def test_card_without_a_quorum_matches_expected_view(world: World, twelve_
     await people[0].send(f'/poll "{DRAFT}" quorum:1/2')
     await click_vote_buttons(people, "Yes", "Yes")
     await world.advance(days=7)
-    assert_matches_view("poll-noquorum", world.get_message("2 of 12"), **CLOSED_PLACEHOLDERS)
+    assert_matches_view("poll-noquorum", world.get_message("P-1"), **CLOSED_PLACEHOLDERS)
 
 
 async def test_short_poll_with_few_votes_is_shown_as_non_binding(world: World, twelve_members: list[Actor]) -> None:
@@ -235,9 +235,8 @@ async def test_polls_that_close_together_share_a_result_post(world: World, twelv
         await click_vote_buttons(people, "Yes", "Yes", "Yes", on=f"P-{number}")
     await people[0].send('/poll "Cake?" closes:saturday')
     posts = (await world.advance(days=4)).posts
-    assert [post for post in posts if post.startswith("Tea?")] == [
-        "Tea?\n✓ Passed, 3 to 0.\nCoffee?\n✓ Passed, 3 to 0."
-    ]
+    result = "✓ Passed, 3 to 0. Private sector, civil society and youth did not vote. Their 9 members were notified."
+    assert [post for post in posts if post.startswith("Tea?")] == [f"Tea?\n{result}\nCoffee?\n{result}"]
 
 
 async def test_undo_deletes_the_card(world: World, twelve_members: list[Actor]) -> None:

@@ -6,7 +6,7 @@ import re
 from collections import Counter
 from dataclasses import replace
 from fractions import Fraction
-from random import Random
+from random import Random  # noqa: TID251 - a seed reproduces the polls
 
 import pytest
 
