@@ -16,7 +16,7 @@ from sqlmodel.sql.expression import Select
 from bot.frozen import frozen
 from bot.models.members import MembershipId
 from storage.db.session import Session
-from storage.groups.tables import Membership, in_person_groups_condition
+from storage.groups.tables import Membership
 from storage.polls.ballots import (
     SECRET_VOTER_ROLL_JOIN,
     Ballot,
@@ -246,10 +246,13 @@ _IS_PROPOSER = sa.exists().where(
     col(_PROPOSER.number) == Poll.proposer_number,
     col(_PROPOSER.person_id) == _PERSON_ID,
 )
+# As an IN condition, the groups would come after the eight joins that PostgreSQL reorders, and it would read all polls.
+_OWN_GROUPS = select(Membership.group_id).where(Membership.person_id == _PERSON_ID).distinct().subquery("own_group")
 _OPEN = (
     Select[Any](Poll, _IS_PROPOSER.correlate(Poll), *_OWN_COLUMNS)
     .select_from(_OWN_PART)
-    .where(in_person_groups_condition(Poll, _PERSON_ID), Poll.state == PollStatus.OPEN, IS_TOP_LEVEL_CONDITION)
+    .join(_OWN_GROUPS, _OWN_GROUPS.c.group_id == Poll.group_id)
+    .where(Poll.state == PollStatus.OPEN, IS_TOP_LEVEL_CONDITION)
     .order_by(col(Poll.closes_at), col(Poll.id))
 )
 
