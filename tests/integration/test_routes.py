@@ -50,7 +50,7 @@ def list_lines(tea: ChatAndEmailWorld, text: str) -> list[str]:
 
 
 async def read_notified(tea: ChatAndEmailWorld) -> set[str]:
-    query = select(Membership.name).join(RollEntry).where(col(RollEntry.notified_at).is_not(None))
+    query = select(Membership.name).join_from(Membership, RollEntry).where(col(RollEntry.notified_at).is_not(None))
     return await tea.world.read_db(lambda tx: set(tx.exec(query)))
 
 

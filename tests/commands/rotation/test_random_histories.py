@@ -166,7 +166,7 @@ class History:
         """Check that a stakeholder group is planned again only after all that could take that turn have served."""
         if (await self.get_fields())["turn_sharing"] != "equal":
             return
-        query = select(Membership.name, Absence.starts_at, Absence.ends_at).join(Absence)
+        query = select(Membership.name, Absence.starts_at, Absence.ends_at).join_from(Membership, Absence)
         absences = await self.world.read_db(lambda tx: tx.exec(query.where(col(Membership.ended_at).is_(None))).all())
         remaining = [turn for turn in await self.list_turns() if turn.is_unfinished]
         seats = [{holder.stakeholder.name for holder in turn.holders if holder.stakeholder} for turn in remaining]
