@@ -62,7 +62,8 @@ class Attack:
 
 def make_request(method: str, path: str, body: bytes = b"", headers: Mapping[str, str | bytes] | None = None) -> bytes:
     """Build a raw HTTP request."""
-    default_headers = {"Host": "127.0.0.1"}
+    # Without Accept-Encoding, Caddy would decompress the response and omit its length.
+    default_headers = {"Host": "127.0.0.1", "Accept-Encoding": "identity"}
     if body:
         default_headers |= {"Content-Type": _FORM, "Content-Length": str(len(body))}
     parts = [f"{method} {path} HTTP/1.1".encode()]

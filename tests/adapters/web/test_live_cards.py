@@ -46,6 +46,7 @@ async def test_card_needs_the_same_access_as_its_page(site: Site) -> None:
 @pytest.mark.optional
 async def test_meeting_card_is_unchanged_although_its_form_token_is_new(site: Site, chair: WebClient) -> None:
     ana, ben = site.world.get_actors("ana", "ben")
-    await ana.send('/meet "in 1 hour"')
+    await ana.send('/meet "in 1 hour" about:"Q&A"')
     await site.world.advance(hours=1)
     await assert_card_follows(chair, "/harmattan/M-1", "meeting", ben, "/meeting speak")
+    assert "Q&A. Meeting M-1" in (await chair.get("/harmattan/M-1")).visible_text
