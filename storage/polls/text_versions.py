@@ -23,19 +23,6 @@ _MAX_BUTTON_VERSIONS: Final = 20
 _as_json: Final = json.JSONEncoder(sort_keys=True, check_circular=False).encode
 
 
-EXTRA_TEXT_NAMES: Final = ("text", "link")
-"""The texts of a poll, other than its question, that are only stored and shown.
-
-To add one, name it here, and declare it as a column of `Poll` and as a parameter of the poll commands. It can then be
-entered and edited, and appears in the audit log, in the details and on the web page.
-"""
-
-
-def get_extra_texts(source: object) -> dict[str, Any]:
-    """Return the `EXTRA_TEXT_NAMES` of a poll or a command, with their values."""
-    return {name: getattr(source, name) for name in EXTRA_TEXT_NAMES}
-
-
 def compute_digest(*texts: object) -> str:
     """Hash texts to 16 characters (96 bits of SHA-256 over their JSON), which is all that fits on a button."""
     return urlsafe_b64encode(sha256(_as_json(texts).encode()).digest()[:12]).decode()

@@ -12,6 +12,7 @@ from bot.i18n import Text, join_and, to_text
 from bot.models.interactions import FieldType, Form, FormField, Suggestion
 from bot.models.members import Role
 from bot.models.polls.choices import format_option_key
+from bot.models.polls.extra_texts import get_extra_texts
 from bot.models.polls.methods import VotingMethod
 from commands.context import Context
 from commands.polls.permissions import require_can_edit_series
@@ -23,7 +24,6 @@ from commands.polls.services.opening.time_options import format_time_option_inpu
 from commands.polls.views import labels
 from storage.polls import ties
 from storage.polls.polls import Poll
-from storage.polls.text_versions import get_extra_texts
 
 
 def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:

@@ -11,6 +11,7 @@ from bot.errors import CommandError, FieldError, invalid_argument_error, require
 from bot.frozen import frozen
 from bot.i18n import Code, Text
 from bot.models.audit_chain import AuditValue
+from bot.models.polls.extra_texts import get_extra_texts
 from bot.models.polls.poll_rules import PollRules, sum_roll_sizes
 from bot.models.polls.thresholds import Threshold
 from bot.parse.urls import format_invalid_url, is_http_url
@@ -26,7 +27,6 @@ from storage.db.base import copy_row, format_short_id
 from storage.polls import poll_changes
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
-from storage.polls.text_versions import get_extra_texts
 from storage.session import UnitOfWork
 
 MAX_CORRECTED_WORDS = 5

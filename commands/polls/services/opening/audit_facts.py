@@ -6,11 +6,11 @@ from collections.abc import Sequence
 
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
+from bot.models.polls.extra_texts import get_extra_texts
 from storage.charters.charters import PollCharter
 from storage.polls import personnel, polls, voter_rolls
 from storage.polls.alternates import AvailableAlternate
 from storage.polls.polls import Poll
-from storage.polls.text_versions import get_extra_texts
 from storage.session import UnitOfWork
 
 
