@@ -35,11 +35,11 @@ def record_heartbeat(session: Session, now: datetime) -> None:
 
 
 def resume_after_downtime(session: Session, now: datetime) -> None:
-    """Schedule the open binding polls to get back the time since the last heartbeat."""
+    """Schedule the open binding polls to get back the time since the last heartbeat, and record a new one."""
     seen_at = session.exec(select(Heartbeat.seen_at).where(Heartbeat.id == 1).with_for_update()).first()
     if seen_at is not None and now - seen_at > MAX_IGNORED_OUTAGE:
         _resume_polls(session, seen_at, now)
-        record_heartbeat(session, now)
+    record_heartbeat(session, now)
 
 
 def resume_after_outage(session: Session, address_prefix: str, started_at: datetime, now: datetime) -> None:

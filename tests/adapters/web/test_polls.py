@@ -118,8 +118,8 @@ async def test_house_that_missed_its_threshold_is_not_in_favour(site: Site, amin
     await amina.click("Submit vote", await amina.get("/harmattan/P-1"), **{"f-choice": "yes"})
     await site.world.advance(days=15)
     text = (await amina.get("/harmattan/P-1")).visible_text
-    assert "Government Yes: 1 Below the threshold" in text
-    assert "Civil society Yes: 1 In favour" in text
+    assert "Government 1 voted · 1 notified Yes: 1 Below the threshold" in text
+    assert "Civil society 1 voted Yes: 1 In favour" in text
 
 
 async def test_scale_lists_its_levels_below_each_stakeholder_group(site: Site, amina: WebClient) -> None:

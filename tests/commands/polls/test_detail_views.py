@@ -14,7 +14,7 @@ async def test_open_poll_details_match_expected_view(world: World, twelve_member
     people = twelve_members
     await people[0].send("/charter propose balanced")
     ana = people[0]
-    await ana.send('/poll "Shall we begin?" "in 1 hour"')
+    await ana.send('/poll "Shall we begin?" "in 1 hour" binding:no')
     await world.advance(hours=1)  # New members can vote until the first poll has closed.
     await ana.send(f'/poll "{DRAFT}" text:"It has 12 pages."')
     await click_vote_buttons(people, *["Yes"] * 8, on="P-2")
@@ -61,7 +61,7 @@ async def test_closed_poll_details_match_expected_view(world: World, twelve_memb
     await people[6].send("/vote P-1 yes")
     await people[7].send("/vote P-1 no")
     await people[8].send('/vote P-1 no "It is too long."')
-    await world.advance(days=7)
+    await world.advance(days=10)
     await people[0].send("/poll P-1")
     manage_menu = render_notation(world.last_response)[-1]
     assert manage_menu.startswith("[[Manage poll|Repeat poll")
@@ -71,7 +71,7 @@ async def test_closed_poll_details_match_expected_view(world: World, twelve_memb
         question=DRAFT,
         who="omar",
         reason="It is too long.",
-        closed="Tuesday 8 December 2026, 09:00 UTC",
+        closed="Friday 11 December 2026, 09:00 UTC",
         replacements={
             "[[Manage poll|Repeat poll; Break tie; Set review date; Supersede decision]]": manage_menu,
         },
@@ -84,11 +84,11 @@ async def test_text_for_minutes_matches_expected_view(world: World, twelve_membe
     await people[0].send('/poll "Send the draft report to the board?"')
     for number, choice in ((0, "yes"), (1, "yes"), (3, "yes"), (4, "yes"), (6, "yes"), (7, "no"), (8, "no")):
         await people[number].send(f"/vote P-1 {choice}")
-    await world.advance(days=7)
+    await world.advance(days=10)
     await people[1].send("/poll P-1")
     await people[1].click("Summary for minutes")
     (text,) = expected_views.load_expected_views()["minutes"]
-    assert render_notation(world.last_response) == [text.replace("8 Dec", "Tuesday 8 Dec")]
+    assert render_notation(world.last_response) == [text.replace("8 Dec", "Friday 11 Dec")]
 
 
 async def test_voters_are_listed_and_votes_are_shown_after_closing(world: World, twelve_members: list[Actor]) -> None:

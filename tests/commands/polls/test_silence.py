@@ -8,7 +8,6 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from sqlmodel import select
 
-from bot.errors import ErrorCode
 from storage.members.invitations import InviteeEmail
 from tests.support.chat.flaky_gateway import make_outage_error
 from tests.support.database.verification import assert_verified
@@ -45,7 +44,7 @@ async def test_silent_group_gets_one_last_call_and_is_named_in_the_result(tea: C
         assert text in page
     assert "Rui" not in await show(tea, "P-1", "ben")
     await tea.world.advance(days=2)
-    assert "no one in youth" in (await ana.send("/poll close P-1", expect=ErrorCode.CONFLICT)).text
+    assert "no one in youth" in (await ana.send("/poll close P-1", expect="refusal")).text
 
     await tea.world.advance(days=6)
     assert tea.list_times("dan", "Last call") == ["Mon 7 09:00", "Tue 8 09:00"]
@@ -94,7 +93,7 @@ async def test_last_call_is_a_new_poll_for_an_invitee(tea: ChatAndEmailWorld) ->
 
 async def test_only_a_holiday_announced_before_the_poll_delays_it(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/poll "Before?" closes:"in 1 day"')
-    await tea.send("ana", '/group pause "3 dec to 4 dec"')
+    assert "Fri 4 Dec" in (await tea.world.get_actor("ana").send('/group pause "3 dec to 4 dec"')).text
     await tea.send("ana", '/poll "After?" closes:"in 1 day"')
     await tea.send("ana", '/poll "By default?"')
     await tea.world.advance(days=1)
