@@ -23,12 +23,15 @@ async def assert_card_follows(client: WebClient, url: str, card_id: str, actor: 
     assert (await client.get(card.url, **condition)).status == 200
 
 
-@pytest.mark.parametrize(("card_id", "options"), [("turnout", ""), ("totals", "votes:live binding:no")])
+@pytest.mark.parametrize(
+    ("card_id", "options"),
+    [("turnout", 'options:"Green, Black"'), ("totals", 'options:"Green, Black" votes:live binding:no')],
+)
 async def test_poll_card_follows_the_votes(site: Site, chair: WebClient, card_id: str, options: str) -> None:
     ana, ben = site.world.get_actors("ana", "ben")
     await ana.send(f'/poll open "Tea?" {options}')
-    await ana.send("/vote P-1 yes")
-    await assert_card_follows(chair, "/harmattan/P-1", card_id, ben, "/vote P-1 yes")
+    await ana.send("/vote P-1 Green")
+    await assert_card_follows(chair, "/harmattan/P-1", card_id, ben, "/vote P-1 Green")
 
 
 async def test_card_needs_the_same_access_as_its_page(site: Site) -> None:
