@@ -708,7 +708,7 @@ async def test_only_requested_messages_are_sent_when_downtime_ends_at_night(
 ) -> None:
     await tea.send("ben", "/settings messages:weekly")
     await tea.send("ana", '/action add "Draft" who:@ben')
-    await tea.send("ana", '/poll open "Missed?" closes:"7 december 20:00"')
+    await tea.send("ana", '/poll open "Missed?" closes:"7 december 20:00" binding:no')
     await tea.send("ben", '/remind "Agenda" saturday')
     await advance_to(tea, 4)
     await tea.simulate_downtime(make_december_time(8, 2) - tea.now)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import date
 
 from bot.addresses import ChannelRef
 from bot.frozen import frozen
@@ -47,6 +48,7 @@ class OpeningPlan:
     rules: PollRules
     """The poll's rules, with the quorum of the group as it is now."""
     roll_sizes: tuple[RollSize, ...]
+    holidays: tuple[date, ...]
     office_roll: OfficeRoll | None
     """The voters, if it is a vote about an office."""
 
@@ -71,7 +73,6 @@ def start_voting(
     versions = vote_invalidation.compute_text_versions(tx, poll, keeps_votes=False)
     as_proposed = copy_row(poll)
     poll.opens_at = ctx.now
-    poll.holidays = get_poll_calendar(plan.group, poll).holidays
     poll.text_versions = versions.pop(poll.id)
     apply_opening_plan(poll, plan)
     alternates = _freeze_roll(ctx, poll, plan, actor)
@@ -152,6 +153,7 @@ def plan_opening(
             tx, group, poll, charter.policy, ctx.now, poll.closes_at, office_roll=office_roll
         ),
         roll_sizes=() if poll.is_open_call else roll_sizes,
+        holidays=get_poll_calendar(group, poll).holidays,
         office_roll=office_roll,
     )
 
@@ -175,6 +177,7 @@ def apply_opening_plan(poll: Poll, plan: OpeningPlan) -> None:
     poll.state = PollStatus.OPEN
     poll.rules = plan.rules
     poll.roll_sizes = plan.roll_sizes
+    poll.holidays = plan.holidays
     # A poll cannot be made binding by removing the other voters.
     if plan.rules.decision_quorum > sum_roll_sizes(plan.roll_sizes).eligible_count:
         poll.is_binding = False
