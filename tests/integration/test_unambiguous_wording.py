@@ -76,7 +76,10 @@ async def test_closed_non_binding_poll_says_that_it_is_not_a_decision(world: Wor
     ana, *_ = await create_group(world)
     await ana.send('/poll open "Where?" options:"Lima | Oslo" binding:no')
     await ana.send("/vote P-1 Lima")
-    assert (await world.advance(days=7)).get_post() == "Where?\nLima, 1 of 1 vote. The result is non-binding."
+    assert (
+        (await world.advance(days=7)).get_post()
+        == "Where?\nLima, 1 of 1 vote. The result is non-binding. Private sector and civil society did not vote."
+    )
 
 
 async def test_balanced_poll_says_that_only_one_stakeholder_group_voted(world: World) -> None:
@@ -97,7 +100,8 @@ async def test_debian_rules_name_one_quorum(world: World) -> None:
     await world.advance(minutes=5)
     card = render_plain_text(world.get_message("P-1").blocks, UserLocale())
     assert "Turnout: 5 of 17" in card
-    assert "at least 7 members" in card
+    assert "At least 7 voters" in card
+    assert "quorum" not in card
     assert re.findall(r"At least (\d+)", (await people[0].send("/poll show P-1")).text) == ["7"]
 
 

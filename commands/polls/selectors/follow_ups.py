@@ -23,15 +23,17 @@ def list_follow_ups(
 ) -> list[heard.FollowUp]:
     """List the voters whom a coordinator can help, and the reminder if it is among the viewer's `manage_buttons`."""
     remind = next((button for button in manage_buttons if button.path == RemindVoters.path), None)
-    if turnout.reach is None or not (remind or ctx.is_coordinator):
+    if not remind and not (turnout.reach and ctx.is_coordinator):
         return []
     can_name = can_name_non_voters(ctx.tx, poll)
     follow_ups: list[heard.FollowUp] = []
-    if ctx.is_coordinator:
+    if turnout.reach and ctx.is_coordinator:
         personal = _iter_personal_follow_ups(poll, turnout.reach, omits_voted=can_name)
         follow_ups += sorted(personal, key=lambda entry: not entry.is_unreached)[:MAX_VOTERS_FOLLOWED_UP]
     if remind:
-        names = participation.list_notified_non_voter_names(ctx.tx, poll.id) if can_name else []
+        names: list[str] = []
+        if can_name:
+            names = participation.list_non_voter_names(ctx.tx, poll.id, only_notified=turnout.reach is not None)
         if reminder := heard.make_reminder_follow_up(poll, turnout.rows, names, remind):
             follow_ups.append(reminder)
     return follow_ups

@@ -204,7 +204,7 @@ async def test_invitees_count_towards_the_quorum(site: Site) -> None:
     assert "the quorum drops to 11." in (await ana.send("/charter show")).text
     opened_poll = await ana.send('/poll open "Shall we meet?" quorum:1/2 closes:"in 9 days"')
     card = opened_poll.get_post()
-    assert "0 of 55 members voted." in card
+    assert "0 of 55 voted." in card
     assert "at least 28 members" in card
     assert (
         "Yes: 3. No: 0. The result is non-binding because the quorum of 11 was not met."

@@ -47,7 +47,7 @@ async def test_quorum_counts_abstentions_and_excludes_absent_members(world: Worl
     await dan.send('/away until:"in 20 days"')
     opened = await ana.send('/poll open "Adopt?" quorum:1')
     card = opened.get_post()
-    assert "0 of 4 members voted." in card
+    assert "0 of 4 voted." in card
     assert "at least 3 members" in card
     await ana.send("/poll vote P-1 yes")
     await ben.send("/poll vote P-1 abstain")
@@ -172,13 +172,14 @@ async def test_results_of_many_polls_are_batched_into_few_posts(world: World) ->
     assert [post.count("\nNo result.") for post in (full, rest)] == [30, 2]
 
 
-async def test_poll_due_during_downtime_closes_after_restart_with_all_votes(world: World) -> None:
+async def test_poll_due_during_downtime_closes_after_the_lost_time_with_all_votes(world: World) -> None:
     ana, ben, cleo, *_ = await create_group(world)
     await ana.send('/poll open "Adopt?" closes:"in 2 hours"')
     for voter in (ben, cleo):
         await voter.send("/poll vote P-1 yes")
     world.simulation.clock.advance_to(world.now + timedelta(days=3))
-    assert "Passed. Yes: 2. No: 0." in (await world.restart()).get_poll_outcome()
+    await world.restart()
+    assert "Passed. Yes: 2. No: 0." in (await world.advance(hours=2)).get_poll_outcome()
 
 
 async def test_scheduled_poll_is_posted_and_gets_its_roll_at_opening(world: World) -> None:

@@ -170,10 +170,10 @@ async def test_proposer_is_told_that_more_time_lowers_the_quorum(world: World) -
         " 4 Dec, the quorum drops to 3."
     ) in response.text
     card = response.get_post()
-    assert "0 of 12 members voted." in card
+    assert "0 of 12 voted." in card
     assert "at least 6 members" in card
     card = (await people[0].click("Extend deadline")).get_post()
-    assert "0 of 12 members voted." in card
+    assert "0 of 12 voted." in card
     assert "at least 3 members" in card
     (extended,) = await list_audit_facts(world, "poll.extended")
     assert extended["closes"] == "2026-12-04T10:00:00.000000Z"
@@ -330,10 +330,10 @@ async def test_question_edited_late_needs_half_the_group(world: World) -> None:
     await world.advance(days=5)
     changed = await proposer.send('/poll P-2 edit "Give m1 the budget?"')
     card = changed.get_post()
-    assert "0 of 9 members voted." in card
+    assert "0 of 9 voted." in card
     assert "at least 5 members" in card
     card = (await proposer.send('/poll P-2 until "in 5 days" "Time to read"')).get_post()
-    assert "0 of 9 members voted." in card
+    assert "0 of 9 voted." in card
     assert "at least 3 members" in card
     for actor in (proposer, *others[:2]):
         await actor.send("/vote P-2 yes")
@@ -392,10 +392,10 @@ async def test_imported_members_raise_the_quorum_except_for_a_recall(world: Worl
     await close_first_poll(world)
     await ana.send("/member import " + " | ".join(f"Nobody {n}" for n in range(50)))
     card = (await ben.send(f'/poll "Adopt?" {CLOSES_IN_DAYS.format(7)}')).get_post()
-    assert "0 of 55 members voted." in card
+    assert "0 of 55 voted." in card
     assert "at least 11 members" in card
     card = (await ben.send("/member recall @m1 by:@m2")).get_post()
-    assert "0 of 5 members voted." in card
+    assert "0 of 5 voted." in card
     assert "at least 3 members" in card
 
 
@@ -428,7 +428,7 @@ async def test_members_can_change_the_quorum_by_vote(world: World) -> None:
     assert "the quorum drops to 6." in rules
     assert "Change quorum" not in rules, "only coordinators can ask for that"
     card = (await ana.send(f'/poll "Adopt?" {CLOSES_IN_DAYS.format(7)}')).get_post()
-    assert "0 of 16 members voted." in card
+    assert "0 of 16 voted." in card
     assert "at least 6 members" in card
 
 

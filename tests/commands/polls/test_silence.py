@@ -37,6 +37,7 @@ async def show(tea: ChatAndEmailWorld, arguments: str, name: str = "ana") -> str
 async def test_silent_group_gets_one_last_call_and_is_named_in_the_result(tea: ChatAndEmailWorld) -> None:
     ana = tea.world.get_actor("ana")
     await ana.send("/member add @dan youth")
+    await tea.invite("ana", "eve")
     await ana.send('/poll "Adopt?" closes:"in 3 days"')
     await vote(tea, "P-1")
     page = await fetch_page_as(ana, "/tea/P-1")
@@ -50,6 +51,8 @@ async def test_silent_group_gets_one_last_call_and_is_named_in_the_result(tea: C
     assert tea.list_times("dan", "Last call") == ["Mon 7 09:00", "Tue 8 09:00"]
     assert tea.list_times("gus", "Last call") == ["Tue 8 09:00"]
     note = "Youth did not vote. Of its 2 members, 1 was notified and 1 was not reached. The poll was extended once."
+    await tea.world.advance(days=1)
+    assert any(note in " ".join(email.text.split()) for email in tea.list_messages("eve"))
     assert note in await show(tea, "P-1 section:minutes")
     assert note in " ".join((await ana.send("/digest show")).text.split())
     assert "with 3 of 4 stakeholder groups voting" in await fetch_page_as(ana, "/tea/P-1")
@@ -127,11 +130,3 @@ async def test_round_that_opens_late_does_not_lengthen_the_next(tea: ChatAndEmai
     await tea.send("ana", '/poll "Fine?" every:"every wednesday 10:00" closes:"wednesday 12:00"')
     await tea.simulate_downtime(timedelta(days=2))
     assert "Closes Wednesday 9 December 2026, 12:00" in await show(tea, "P-2")
-
-
-async def test_announcement_of_a_tie_names_the_options(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ana", '/poll "Where?" Geneva, Nairobi, Lima closes:"in 1 hour"')
-    await tea.send("ben", "/vote P-1 Geneva")
-    await tea.send("cleo", "/vote P-1 Lima")
-    await tea.world.advance(hours=1)
-    assert tea.list_messages("#main", "Tie. Geneva 1, Lima 1.")

@@ -145,7 +145,8 @@ async def test_polls_take_their_defaults_from_the_charter(world: World) -> None:
     )
     opened = await ana.send('/poll open "Adopt the draft?"')
     card = opened.get_post()
-    assert "Closes Fri 11 Dec, 09:00 (in 10 days). 0 of 4 voted. The quorum is 2." in card
+    assert "Closes Fri 11 Dec, 09:00 (in 10 days). 0 of 4 voted." in card
+    assert "at least 2 members" in card
     assert "Voters’ names are visible immediately." in card
     (entry,) = await list_audit_facts(world, "poll.opened")
     assert entry["charter"] == {"preset": "roberts-two-thirds", "version": 2}
@@ -188,7 +189,7 @@ async def test_poll_can_tighten_the_charter(world: World) -> None:
     await adopt_charter(ana, "roberts-two-thirds", "quorum=1/2 | min_duration=3 days")
     opened = await ana.send('/poll open "Adopt?" threshold:3/4 quorum:3/4 closes:"in 3 days"')
     card = opened.get_post()
-    assert "0 of 4 members voted." in card
+    assert "0 of 4 voted." in card
     assert "at least 3 members" in card
     assert "Required to pass: 3/4" in (await ana.send("/poll show P-1")).text
 

@@ -24,17 +24,17 @@ async def test_balanced_charter_needs_a_majority_in_each_voting_stakeholder_grou
     await actors["ana"].send('/poll open "Adopt it now?"')
     await cast_votes_by_choice(actors, "P-3", yes="ana ben bob cleo carl cora")
     await world.restart()
-    await world.advance(days=8)
+    await world.advance(days=10)
     passed, against, few = [
         collapse_spaces((await actors["ana"].send(f"/poll show P-{number}")).text) for number in (1, 2, 3)
     ]
-    assert "Passed. Yes: 6. No: 1." in passed
+    assert "Passed, with 3 of 4 stakeholder groups voting. Yes: 6. No: 1." in passed
     assert "Rejected. Yes: 7. No: 1. There was no majority in private sector." in against
     assert "No result. 2 stakeholder groups voted, but the minimum is 3." in few
-    closed = (await list_audit_facts(world, "poll.closed"))[0]["result"]
+    closed = (await list_audit_facts(world, "poll.closed"))[1]["result"]
     assert isinstance(closed, dict)
     assert [line.get("meets_threshold") for line in closed["stakeholder_groups"]] == ["yes", "yes", "yes", None]
-    assert "The audit log is intact (all 43 entries checked)" in (await actors["ana"].send("/audit verify")).text
+    assert "The audit log is intact (all 45 entries checked)" in (await actors["ana"].send("/audit verify")).text
 
 
 @pytest.mark.parametrize("charter", ["balanced", "consent"])
@@ -66,7 +66,7 @@ async def test_one_organization_has_one_vote(world: World) -> None:
             choice = "no" if name == "cora" else "yes"
             await actors[name].send(f"/poll vote P-{number} {choice}")
     await cast_votes_by_choice(actors, "P-2", no="cid")
-    await world.advance(days=8)
+    await world.advance(days=10)
     passed, tied = [collapse_spaces((await actors["ana"].send(f"/poll show P-{number}")).text) for number in (1, 2)]
     assert "Passed. Yes: 1. No: 0." in passed
     assert "Rejected. Yes: 1. No: 1." in tied

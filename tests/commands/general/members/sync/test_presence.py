@@ -19,7 +19,7 @@ async def test_departure_lowers_the_quorum_and_keeps_the_ballot(world: World) ->
     ana, ben, cleo, dan, eve, fay, *_ = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
     await ana.send('/action add "Minutes" who:@eve due:friday')
     card = (await ana.send('/poll "Adopt?" quorum:2/3')).get_post()
-    assert "0 of 8 members voted." in card
+    assert "0 of 8 voted." in card
     assert "at least 6 members" in card
     await eve.click("Yes", on="P-1")
     assert not (await eve.leave_workspace()).posts, "she has voted"
@@ -61,7 +61,7 @@ async def test_early_close_ignores_departed_and_absent_members_and_keeps_the_quo
     ana, ben, cleo, dan, _, fay, gil, hana = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
     await hana.send('/away until:"in 30 days"')
     card = (await ana.send('/poll "Adopt?" quorum:all "in 9 days"')).get_post()
-    assert "0 of 8 members voted." in card
+    assert "0 of 8 voted." in card
     assert "at least 7 members" in card
     await ana.click("Yes")
     await ben.leave_workspace()
