@@ -20,6 +20,7 @@ class ActionItemAudit(AuditKind):
     NOTE_RESTORED = "action.note_restored"
     DECLINED = "action.declined"
     RESCHEDULED = "action.rescheduled"
+    PART_COMPLETED = "action.part_completed"
     COMPLETED = "action.completed"
     CANCELLED = "action.cancelled"
     REOPENED = "action.reopened"

@@ -84,7 +84,7 @@ _ROWS: Final = (
     _Row("object", path="objection raise", required=("poll", "text"), optional=("item",)),
     _Row("decision list", optional=("search", "state")),
     _Row("decision show", required=("decision",)),
-    _Row("action add", required=("text",), optional=("who", "due", "decision")),
+    _Row("action add", required=("text",), optional=("who", "due", "each", "decision")),
     _Row("action list", optional=("who", "state")),
     _Row("action show", required=("action",)),
     _Row("action done", required=("action",), optional=("note",)),

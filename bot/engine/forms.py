@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from bot.parse.values import is_clearing
+from bot.framework.signature import PREFILLED_ARGUMENT
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -68,6 +70,20 @@ def generate_form(
     Raises:
         CommandError: A guard refuses one of the entities, or a chosen value needs a module that is off.
     """
+    cleared = {param.name for param in signature.params if is_clearing(arguments.get(param.name, ""), param.type)}
+    form = _build_form(ctx, signature, {name: raw for name, raw in arguments.items() if name not in cleared}, errors)
+    clearable = {param.name for param in signature.params if param.type.is_clearable}
+    prefilled = cleared | {field.name for field in form.fields if field.name in clearable and field.value}
+    if not prefilled:
+        return form
+    for name in cleared:  # The form's hook has filled in the stored value.
+        form = form.update_field(name, value="", initial_datetime=None)
+    return replace(form, hidden_values=(*form.hidden_values, (PREFILLED_ARGUMENT, " ".join(sorted(prefilled)))))
+
+
+def _build_form(
+    ctx: CommandContext[T], signature: CommandSignature, arguments: Mapping[str, str], errors: Sequence[FieldError]
+) -> Form:
     values, unresolved, _ = resolve_arguments(ctx, signature, convert_arguments(signature, arguments)[0])
     _require_modules_of_choices(ctx, signature, values)
     errors_by_name = {error.field: error.text for error in (*unresolved, *errors)}
@@ -412,7 +428,7 @@ def _make_date_field(field: FormField, param_type: DateTimeParam, value: datetim
         if param_type.multiple:
             return replace(field, field_type=FieldType.LONG_TEXT, max_length=1000)
         return replace(field, max_length=100)
-    if field.value and not value:
+    if field.value and not isinstance(value, datetime):
         return field
     return replace(
         field, field_type=FieldType.DAY if param_type.date_only else FieldType.DATETIME, initial_datetime=value

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from enum import Enum, StrEnum
-from typing import Annotated, Any
+from typing import Annotated, Any, Final, TypeVar
 
 from bot.addresses import AccountRef
 from bot.dates import DayBoundary
@@ -13,6 +13,31 @@ from bot.i18n import Text
 from bot.i18n.catalog import fold_case_and_accents
 from bot.i18n.input_words import fold_and_expand_contractions, get_folded_translations, to_english_keywords
 from bot.models.members import MembershipId
+
+
+V = TypeVar("V")
+
+
+class Cleared(Enum):
+    """The type of `CLEARED`."""
+
+    CLEARED = "none"
+
+
+CLEARED: Final = Cleared.CLEARED
+"""The argument that removes an optional value. None, in contrast, means that the argument was omitted."""
+
+
+def get_edited_value(argument: V | Cleared | None, current: V | None) -> V | None:
+    """Return an optional value after an edit.
+
+    Args:
+        argument: The argument of a parameter with `is_clearable`.
+        current: The value before the edit, which an omitted argument keeps.
+    """
+    if isinstance(argument, Cleared):
+        return None
+    return current if argument is None else argument
 
 
 class ValueSyntax(Enum):
@@ -61,6 +86,8 @@ class BaseParam:
     """Its unquoted words may look like `name:value`, as the scores in a vote do. The handler must check them."""
     is_keyword_only: bool = False
     """A line must give it as `name:value`, because a value without a name would be taken for another parameter."""
+    is_clearable: bool = False
+    """Whether its value can be `CLEARED`: by typing "none", by emptying a prefilled field, or by null in the API."""
     syntax: ValueSyntax | None = None
     """Overrides how its values are recognised in a line."""
     flags: tuple[tuple[str, str], ...] = ()
@@ -185,6 +212,8 @@ class DateTimeParam(BaseParam):
     """Which end of a day, week or morning is meant: the end for a deadline, the start for a reminder."""
     date_only: bool = False
     """Whether a form asks for a day without a time."""
+    allow_recurrence: bool = False
+    """Also accepts a recurrence, as a `SeriesPhrase`."""
     duration: DurationParam | None = None
     """Also accepts a duration within these limits ("14:00-15:30") and a recurrence. The value is then a
     `ParsedSchedule`.

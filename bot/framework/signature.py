@@ -43,6 +43,8 @@ NEEDS_REVIEW_FLAG: Final = "inexact"
 """The arguments come from an inexact line, and the user has not reviewed them yet."""
 UNBOUND_WORDS_ARGUMENT: Final = "unbound"
 """The words of a line that no parameter took."""
+PREFILLED_ARGUMENT: Final = "prefilled"
+"""The clearable parameters whose fields showed a value, so that an empty field removes it."""
 UNDO_FLAG: Final = "undo"
 """Marks an **Undo** button: there is no confirmation, and the reply begins with "Undone"."""
 NEXT_DRAFT_ARGUMENT: Final = "then"
@@ -54,6 +56,7 @@ CONTROL_ARGUMENT_NAMES: Final = frozenset(
         OPEN_FORM_FLAG,
         NEEDS_REVIEW_FLAG,
         UNBOUND_WORDS_ARGUMENT,
+        PREFILLED_ARGUMENT,
         UNDO_FLAG,
         NEXT_DRAFT_ARGUMENT,
         JOIN_SECRET_ARGUMENT,

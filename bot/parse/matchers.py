@@ -6,6 +6,7 @@ Matching only decides which parameter takes a phrase. `values` converts it after
 from __future__ import annotations
 
 import re
+from bot.parse.values import is_clearing
 from collections.abc import Sequence
 from typing import Final
 
@@ -62,7 +63,7 @@ def get_max_words(*params: Param) -> int:
     has_several_dates = any(
         param.range_start_param_name
         or param.syntax in (ValueSyntax.RECURRENCE, ValueSyntax.SCHEDULE)
-        or (isinstance(param.type, DateTimeParam) and param.type.duration)
+        or (isinstance(param.type, DateTimeParam) and (param.type.duration or param.type.allow_recurrence))
         for param in params
     )
     return 2 * MAX_WORDS_PER_VALUE if has_several_dates else MAX_WORDS_PER_VALUE
@@ -79,6 +80,8 @@ def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False
     kind = param.type
     if (tokens[1:] or tokens[0].name) and any(token.is_quoted for token in tokens):
         return None
+    if is_named and len(tokens) == 1 and is_clearing(tokens[0].value, kind):
+        return tokens[0].value
     if isinstance(kind, EntityParam) and param.syntax is not ValueSyntax.PEOPLE:
         return _match_ids(kind, tokens)
     phrase = join_tokens_unquoted(tokens).rstrip(_TRAILING)
@@ -142,7 +145,7 @@ def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
         is_date(phrase)
         or (kind.rescheduled_attribute and is_reschedule_phrase(phrase))
         or (kind.multiple and split_time_list(phrase))
-        or (kind.duration and is_recurrence(phrase))
+        or ((kind.duration or kind.allow_recurrence) and is_recurrence(phrase))
     )
 
 

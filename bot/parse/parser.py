@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+from bot.framework.params import CLEARED
+from bot.framework.signature import PREFILLED_ARGUMENT
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final, Generic
@@ -184,6 +186,9 @@ def prepare_command(request: Request, handler: Handler[T], raw_arguments: Mappin
     """Convert named arguments, and apply the control values among them."""
     signature = get_signature(handler.command)
     arguments = {name: value for name, value in raw_arguments.items() if name not in CONTROL_ARGUMENT_NAMES}
+    for name in raw_arguments.get(PREFILLED_ARGUMENT, "").split():
+        if name in arguments and not arguments[name].strip():
+            arguments[name] = CLEARED.value
     used = arguments
     if request.source is RequestSource.FORM and request.platform_info.can_refresh_forms:
         unused = signature.list_unused_params(arguments)

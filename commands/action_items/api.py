@@ -19,6 +19,6 @@ def add_mediation(
     Raises:
         CommandError: The mediator has left, the due date is invalid, or the daily quota is used up.
     """
-    task = AddActionItem(text=command.text, who=command.who, due=command.due)
+    task = AddActionItem(text=command.text, who=command.who, due=command.due, each=False)
     item = services.add_item(ctx, task, mediated_decision_id=decision_id, mediated_objection_id=objection_id)
     return views.render_added(item, ctx.now).followed_by(render_delivery_notes(ctx, item))

@@ -44,6 +44,7 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
         only_on_others=True,
         visibility=AuditVisibility.PUBLIC,
     ),
+    ActionItemAudit.PART_COMPLETED: OrdinaryAct(Text("Part of an action item completed")),
     ActionItemAudit.COMPLETED: PrivilegedAct(
         Text("Action item completed"),
         lambda n: Plural("{n} action item closed as done", "{n} action items closed as done", n=n),

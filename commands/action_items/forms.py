@@ -2,6 +2,13 @@
 
 from __future__ import annotations
 
+from commands.action_items.commands import AddActionItem
+from bot.models.interactions import Suggestion
+from bot.models.arguments import join_list
+from commands.action_items.due_dates import format_due_field
+from commands.action_items.lookup import find_decision
+from storage.action_items import ActionItem
+from commands.action_items.views import format_recurrence
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
@@ -17,6 +24,9 @@ from storage.polls.polls import Poll
 
 _MAX_PREFILL_LENGTH = 200
 """The number of characters that are copied into a form from a message."""
+_MAX_NAMES_LENGTH = 200
+"""The longest list of assignees that can be submitted."""
+_EACH_CHOICES = (Suggestion("yes", Text("Each person")), Suggestion("no", Text("Any one of them")))
 _ITEM_FIELD = FormField(
     "item", Text("Item"), hint=Text("Enter the item number, or leave blank for the whole poll."), max_length=20
 )
@@ -37,25 +47,48 @@ def customize_action_item_form(ctx: Context, arguments: Mapping[str, Any], form:
 
     def customize_field(field: FormField) -> FormField:
         match field.name:
-            case "text" if "action" in arguments:
-                return replace(field, value=field.value or arguments["action"].text)
+            case "each":
+                return replace(field, choices=_EACH_CHOICES)
+            case "every":
+                return replace(field, start_field="due")
             case "text" if ctx.request.source is RequestSource.SHORTCUT:
                 return replace(field, value=field.value[:_MAX_PREFILL_LENGTH])
             case "who" if form.is_full:
                 value = ctx.request.arguments.get("who", "")
                 return replace(
-                    field, field_type=FieldType.PEOPLE, choices=(), value=value, required="action" in arguments
+                    field, field_type=FieldType.PEOPLE, choices=(), value=value
                 )
             case "who" if not field.value:
                 return replace(field, field_type=FieldType.PEOPLE, choices=())
-            case "due" if not field.value and "action" not in arguments:
+            case "due" if not field.value and form.path == AddActionItem.path and "every" not in arguments:
                 return replace(field, value="in 1 week", initial_datetime=ctx.now + WEEK)
             case _:
                 return field
 
-    if poll := arguments.get("poll"):
+    if form.path == AddActionItem.path and (poll := arguments.get("poll")):
         form = _add_follow_up_fields(form, poll)
     return warn_of_unreached_members(ctx, form.map_fields(customize_field), "who", InviteeTopic.ACTION_ITEM)
+
+
+def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Show an action item's current values. Emptying an optional one removes it."""
+    form = customize_action_item_form(ctx, arguments, form)
+    item: ActionItem | None = arguments.get("action")
+    if item is None:
+        return form
+    values = {"text": item.text, "workstream": item.label, "each": "yes" if item.is_for_each else "no"}
+    names = join_list(assignee.name for assignee in item.assignees)
+    if form.is_full and len(names) <= _MAX_NAMES_LENGTH and all(assignee.membership for assignee in item.assignees):
+        values["who"] = names
+    else:
+        form = form.update_field("who", hint=Text("Leave blank to keep the assignees."))
+    if decision := find_decision(ctx, item):
+        values["decision"] = decision.short_id
+        form = form.update_field("decision", field_type=FieldType.TEXT)  # A menu may not reach back to it.
+    if not form.get_value("due"):
+        form = form.update_field("due", value=format_due_field(ctx, item), initial_datetime=item.due_at)
+    form = form.update_field("each", required=True).with_initial_values(values)
+    return replace(form, subtitle=format_recurrence(item.series, ctx.now) or form.subtitle)
 
 
 def _add_follow_up_fields(form: Form, poll: Poll) -> Form:

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from commands.action_items.commands import AddActionItem
+from bot.dates.series import Series
+from storage.action_items import ActionItem, ActionItemStatus
 from datetime import datetime
 
 from bot.frozen import frozen
@@ -12,6 +15,9 @@ class Access:
     """A viewer's relation to an action item, which determines its buttons."""
 
     is_assignee: bool = False
+    has_done_part: bool = False
+    can_decline: bool = False
+    can_add_note: bool = False
     can_manage: bool = False
     can_remind: bool = False
     can_take: bool = False
@@ -22,12 +28,60 @@ class Access:
         return self.is_assignee or self.can_manage
 
 
+
+@frozen(kw_only=True)
+class DueDates:
+    """When an action item is due, and how it repeats. The attributes are those of `ActionItem`."""
+
+    due_at: datetime | None = None
+    series: Series | None = None
+    occurrence_at: datetime | None = None
+
+
+@frozen(kw_only=True)
+class ItemSnapshot:
+    """Everything about an action item that a member can change."""
+
+    text: str
+    label: str
+    poll_id: int | None
+    dates: DueDates
+    assignees: list[int]
+    is_for_each: bool
+    done_times: dict[int, datetime]
+    state: ActionItemStatus
+    result: str
+    ended_at: datetime | None
+
+    @classmethod
+    def from_item(cls, item: ActionItem) -> ItemSnapshot:
+        """Copy the current values of an action item."""
+        return cls(
+            text=item.text,
+            label=item.label,
+            poll_id=item.poll_id,
+            dates=DueDates(due_at=item.due_at, series=item.series, occurrence_at=item.occurrence_at),
+            assignees=item.assignee_numbers,
+            is_for_each=item.is_for_each,
+            done_times=item.done_times,
+            state=item.state,
+            result=item.result,
+            ended_at=item.ended_at,
+        )
+
+
 @frozen
-class ActionItemEdit:
-    """What Undo needs to reverse an edit."""
+class ItemChange:
+    """What Undo needs to reverse a change."""
 
     item_key: str
-    old_text: str
-    new_text: str
-    old_due_at: datetime | None
-    """None if the due date did not change."""
+    before: ItemSnapshot
+    after: ItemSnapshot
+
+
+@frozen
+class PastedItem:
+    """A valid line of a pasted list."""
+
+    command: AddActionItem
+    dates: DueDates

@@ -1,7 +1,9 @@
-"""Timing rules for action item reminders."""
+"""Timing rules for action items and their reminders."""
 
 from __future__ import annotations
 
+from bot.dates.series import Series, DayRange
+from bot.dates.timezones import end_of_day, start_of_day
 from datetime import datetime, timedelta
 from typing import Final
 
@@ -11,6 +13,28 @@ UNDO_HOURS: Final = 24
 """How long a change to an action item can be undone."""
 INBOX_DUE_OR_NEW_PERIOD: Final = timedelta(days=4)
 """Items that are due or were assigned within this time are in the inbox. It spans a weekend."""
+MAX_OPEN_OCCURRENCES: Final = 5
+"""A series waits while this many of its action items in a row are open."""
+
+
+def find_next_due_time(
+    series: Series, previous: datetime | None, now: datetime, timezone: str, holiday: DayRange | None
+) -> datetime | None:
+    """Return the first future due time on a day after that of `previous`, or None if the series has ended.
+
+    Without a time of day in the rule, an action item is due at the end of the day.
+    """
+    rule = series.recurrence.parsed_rule
+    timezone = rule.timezone or timezone
+    after = start_of_day(now, timezone) - datetime.resolution
+    if previous is not None:
+        after = max(after, series.get_period_end(previous, timezone))
+    while occurrence := series.find_next(after, timezone, holiday):
+        due_at = occurrence if rule.hours else end_of_day(occurrence, timezone)
+        if due_at > now:
+            return due_at
+        after = occurrence
+    return None
 
 
 def get_next_overdue_reminder_time(due_at: datetime, after: datetime) -> datetime:

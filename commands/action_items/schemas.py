@@ -43,6 +43,15 @@ class ActionItem(Listable):
     """Null unless it is open."""
     assignees: list[PersonRef]
     """Empty until somebody takes it."""
+    is_for_each: bool
+    """Whether each assignee has to do it, rather than any one of them."""
+    done_count: int
+    """The number of assignees who have marked their own part as done."""
+    days_overdue: int | None
+    """Calendar days since the due date, in the group's time zone. Null unless it is overdue."""
+    recurrence: str | None
+    """How it repeats, as an RFC 5545 rule. Only the newest action item of a series has one."""
+    recurrence_label: str | None
     created_by: PersonRef
     label: str | None
     result: str | None
@@ -93,7 +102,7 @@ class ActionItem(Listable):
 
 
 class ProgressNote(Schema):
-    """An assignee's note on the progress of an action item."""
+    """A member's note on the progress of an action item."""
 
     number: int
     author: PersonRef
@@ -106,11 +115,41 @@ class ProgressNote(Schema):
     actions: list[Action]
 
 
+class Assignment(Schema):
+    """One assignee's part of an action item."""
+
+    person: PersonRef
+    done_at: AwareDatetime | None
+    """Null unless they have marked their own part as done."""
+    actions: list[Action]
+
+
+class DueDateChange(Schema):
+    """A change of an action item's due date."""
+
+    author: PersonRef
+    created_at: AwareDatetime
+    due_at: AwareDatetime | None
+    extension_days: int | None
+    """Null unless the deadline was moved to a later day."""
+
+
 class ActionItemDetails(ActionItem):
     """An action item with its progress notes."""
 
     notes: list[ProgressNote]
     """Oldest first. Empty for viewers outside the group."""
+    assignments: list[Assignment]
+    """Those who still have to do it come first."""
+    due_date_changes: list[DueDateChange]
+    """The recent ones, oldest first. Empty for viewers outside the group."""
+    decision_id: str | None
+    """The decision that it implements."""
+    decision_title: str | None
+    next_id: str | None
+    """The action item that follows it in its series."""
+    next_reminder_at: AwareDatetime | None
+    """When the viewer will next be reminded of it."""
 
 
 class ActionItemFilters(Filters):

@@ -6,6 +6,19 @@ Commands, Undo and event listeners therefore cannot differ in whom they notify.
 
 from __future__ import annotations
 
+from bot.framework.undo import UNDO_PERIOD
+from dataclasses import replace
+from commands.action_items.due_dates import make_due_dates, edit_due_dates
+from commands.action_items.commands import EditActionItem
+from bot.framework.params import CLEARED, get_edited_value
+from commands.action_items import rules
+from commands.action_items.jobs import REPEAT_JOB
+from storage.members import people
+from bot.models.members import GroupStatus
+from bot.framework.undo import undo_conflict_error
+from commands.action_items.permissions import require_can_manage, require_decision_in_force, can_manage, require_room_for_note
+from storage.action_items import ProgressNote
+from commands.action_items.lookup import find_decision
 from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 from typing import Any, Final
@@ -20,7 +33,7 @@ from commands.action_items import views
 from commands.action_items.commands import AddActionItem, AssignedMembers
 from commands.action_items.events import ActionItemAssigning, ActionItemEnding, ActionItemReopening
 from commands.action_items.jobs import reschedule_reminders_and_refresh_card
-from commands.action_items.models import ActionItemEdit
+from commands.action_items.models import ItemChange, ItemSnapshot
 from commands.action_items.permissions import require_can_assign_to, require_poll_allows_follow_up
 from commands.context import Context
 from storage import action_items, audit
@@ -61,10 +74,8 @@ def add_item(
     if command.who is not None:
         require_can_assign_to(ctx, command.who, is_mediation=bool(mediated_decision_id or mediated_objection_id))
         assignees = [member.participant_number for member in command.who]
-    due_at = None
-    if command.due is not None:
-        due_at = resolve_due_date(ctx, "due", command.due, get_due_timezone(ctx, assignees))
-    poll = _find_source_poll(ctx, command)
+    dates = make_due_dates(ctx, command, assignees)
+    poll = find_source_poll(ctx, command)
 
     item = ActionItem(
         key=ctx.generate_key(),
@@ -77,26 +88,109 @@ def add_item(
         creator_number=ctx.membership.participant_number,
         created_at=ctx.now,
         changed_at=ctx.now,
-        due_at=due_at,
+        due_at=dates.due_at,
+        series=dates.series,
+        occurrence_at=dates.occurrence_at,
+        is_for_each=command.each,
         poll_id=poll.id if poll else None,
         mediated_decision_id=mediated_decision_id,
         mediated_objection_id=mediated_objection_id,
     )
-    action_items.set_assignees(ctx.tx, item, assignees)
-    ctx.tx.save(item)
-
-    facts: dict[str, AuditValue] = {"text": item.text, "assignees": [*assignees]}
-    if due_at is not None:
-        facts["due"] = format_timestamp(due_at)
-    if item.label:
-        facts["workstream"] = item.label
-    if poll is not None:
-        facts["poll"] = poll.short_id
-    record_change(ctx, item, ActionItemAudit.ADDED, before=(), facts=facts, link=ctx.request.platform_info.permalink)
+    _save_new_item(ctx, item, assignees)
     return item
 
 
-def _find_source_poll(ctx: Context, command: AddActionItem) -> Poll | None:
+def _save_new_item(ctx: Context, item: ActionItem, assignees: Sequence[int]) -> None:
+    action_items.set_assignees(ctx.tx, item, assignees)
+    ctx.tx.save(item)
+    facts: dict[str, AuditValue] = {**_make_facts(ctx, item), "assignees": [*assignees]}
+    if item.due_at is not None:
+        facts["due"] = format_timestamp(item.due_at)
+    # The assignees of a series know about it, so they are only reminded before each date.
+    is_repeat = item.previous_id is not None
+    before = assignees if is_repeat else ()
+    record_change(ctx, item, ActionItemAudit.ADDED, before, facts, is_automatic=is_repeat, link=item.link or "")
+
+
+def _make_facts(ctx: Context, item: ActionItem) -> dict[str, AuditValue]:
+    facts: dict[str, AuditValue] = {"text": item.text}
+    if item.label:
+        facts["workstream"] = item.label
+    if item.poll_id is not None:
+        facts["poll"] = ctx.tx.get_one(Poll, item.poll_id).short_id
+    if item.series is not None:
+        facts["every"] = item.series.recurrence.rule
+    return facts
+
+
+def continue_series(ctx: Context, item: ActionItem) -> None:
+    """Add the next occurrence when the date of an unfinished one has come.
+
+    While the item is suspended, or too many before it are unfinished, the job tries again each day.
+    """
+    people.lock_group(ctx.tx, item.group_id)
+    ctx.tx.refresh(item)  # The item may have changed while this job waited for the lock.
+    group = people.get_group(ctx.tx, item.group_id)
+    if item.series is None or item.ended_at is not None or group.status is GroupStatus.CLOSED:
+        return
+    if item.is_suspended or _has_backlog(ctx, item):
+        REPEAT_JOB.schedule(ctx.tx, item, ctx.now + rules.DAY)
+    else:
+        _add_next_occurrence(replace(ctx, group_or_none=group), item)
+
+
+def _has_backlog(ctx: Context, item: ActionItem) -> bool:
+    for _ in range(rules.MAX_OPEN_OCCURRENCES - 1):
+        if item.previous_id is None:
+            return False
+        item = ctx.tx.get_one(ActionItem, item.previous_id)
+        if item.ended_at is not None:
+            return False
+    return True
+
+
+def _add_next_occurrence(ctx: Context, item: ActionItem) -> None:
+    """Pass an action item's series on to a copy that is due on the next date, if there is one."""
+    if item.series is None:
+        return
+    due_at = rules.find_next_due_time(item.series, item.occurrence_at, ctx.now, ctx.group.timezone, ctx.group.holiday)
+    if due_at is None:
+        return
+    following = ActionItem(
+        key=ctx.generate_key(),
+        group_id=item.group_id,
+        number=allocate_number(ctx.tx, item.group_id, "action"),
+        text=item.text,
+        label=item.label,
+        normalized_label=item.normalized_label,
+        creator_number=item.creator_number,
+        created_at=ctx.now,
+        changed_at=ctx.now,
+        due_at=due_at,
+        series=item.series,
+        occurrence_at=due_at,
+        previous_id=item.id,
+        is_for_each=item.is_for_each,
+        poll_id=item.poll_id,
+        suspending_decision_id=item.suspending_decision_id,
+    )
+    item.series = None
+    _save_new_item(ctx, following, [assignee.number for assignee in item.assignees if assignee.membership])
+
+
+def _take_back_series(ctx: Context, item: ActionItem) -> None:
+    """Cancel the occurrence that an early completion added, unless somebody has worked on it."""
+    if item.occurrence_at is None or item.occurrence_at <= ctx.now:
+        return
+    following = action_items.find_next_occurrence(ctx.tx, item.id)
+    if following and following.created_at == item.ended_at and following.is_untouched:
+        item.series = following.series
+        following.series = None
+        following.previous_id = None
+        end_item(ctx, following, ActionItemStatus.CANCELLED, is_automatic=True)
+
+
+def find_source_poll(ctx: Context, command: AddActionItem) -> Poll | None:
     """Return the poll or poll item that a new action item follows up.
 
     Raises:
@@ -118,61 +212,132 @@ def _find_source_poll(ctx: Context, command: AddActionItem) -> Poll | None:
     return poll_item
 
 
-def get_due_timezone(ctx: Context, assignees: list[int]) -> str:
-    """Return the zone in which a due day ends: the caller's if the item is theirs alone, or else the group's."""
-    if assignees == [ctx.membership.participant_number]:
-        return ctx.locale.timezone
-    return ctx.group.timezone
 
 
-def edit_item(ctx: Context, item: ActionItem, text: str, due_at: datetime | None) -> ActionItemEdit:
-    """Change the text, the due date or both, and return what they were. A `due_at` of None keeps the date.
+
+
+
+
+def edit_item(ctx: Context, command: EditActionItem) -> None:
+    """Change the given values of an open action item.
 
     Raises:
-        CommandError: The due date is invalid, or nothing would change.
+        CommandError: A value is invalid or not the caller's to change, the quota is used up, or nothing would change.
     """
-    if due_at is None:
-        due_at = item.due_at
-    else:
-        due_at = resolve_due_date(ctx, "due", due_at, get_due_timezone(ctx, item.assignee_numbers))
-    require_change((item.text, item.due_at), (text, due_at), views.format_item_summary(item))
+    item = command.action
+    before = ItemSnapshot.from_item(item)
+    assignees = before.assignees
+    if command.who is not None:
+        members = () if command.who is CLEARED else command.who
+        assignees = sorted(member.participant_number for member in members)
+        if assignees != before.assignees:
+            require_can_assign_to(ctx, members, is_mediation=item.is_mediation)
+            ctx.emit_event(ActionItemAssigning(item, members))
+    is_for_each = item.is_for_each if command.each is None else command.each
+    after = replace(
+        before,
+        text=command.text or item.text,
+        label=get_edited_value(command.workstream, item.label) or "",
+        poll_id=_get_edited_poll_id(ctx, command),
+        dates=edit_due_dates(ctx, command, assignees),
+        assignees=assignees,
+        is_for_each=is_for_each,
+        done_times=before.done_times if is_for_each else {},
+    )
+    require_change(before, after, views.format_item_summary(item))
+    if after.poll_id != before.poll_id or (item.has_parts and not is_for_each):
+        require_can_manage(ctx, item)
+    _apply_snapshot(ctx, item, after)
+    _end_if_all_done(ctx, item)
 
-    old_text = item.text
-    old_due_at = None
-    if due_at is not None and due_at != item.due_at:
-        old_due_at = item.due_at
-        _set_due_date(ctx, item, due_at)
-    if text != old_text:
-        _set_text(ctx, item, text)
-    return ActionItemEdit(item_key=item.key, old_text=old_text, new_text=text, old_due_at=old_due_at)
+
+def _get_edited_poll_id(ctx: Context, command: EditActionItem) -> int | None:
+    if command.poll is CLEARED or command.decision is CLEARED:
+        return None
+    poll = command.decision.poll if command.decision else command.poll
+    if poll is None or poll.id == command.action.poll_id:
+        return command.action.poll_id
+    if command.decision:
+        require_decision_in_force(ctx, command.decision)
+    require_poll_allows_follow_up(ctx, poll)
+    return poll.id
 
 
-def _set_text(ctx: Context, item: ActionItem, text: str) -> None:
-    """Change the text of an action item, and tell the other assignees."""
+def undo_change(ctx: Context, item: ActionItem, change: ItemChange) -> None:
+    """Restore an action item. Its assignees are checked as in any assignment, but no quota is spent.
+
+    Raises:
+        CommandError: It has changed again, an assignee can no longer have it, or the caller has lost their role.
+    """
+    before = change.before
+    if ItemSnapshot.from_item(item) != change.after:
+        raise undo_conflict_error()
+    if ctx.membership.participant_number not in before.assignees:
+        require_can_manage(ctx, item)
+    if returning := set(before.assignees) - set(item.assignee_numbers):
+        members = tuple(filter(None, (memberships.find_by_number(ctx.tx, item.group_id, n) for n in returning)))
+        if len(members) < len(returning):
+            raise undo_conflict_error()
+        ctx.emit_event(ActionItemAssigning(item, members))
+    if ctx.membership.participant_number in returning:
+        _retract_undone_edit(ctx, item, ActionItemAudit.DECLINED)
+    if item.ended_at is not None and before.ended_at is None:
+        _reopen(ctx, item)
+    if before.dates.series is not None and action_items.find_next_occurrence(ctx.tx, item.id):
+        raise undo_conflict_error()
+    _apply_snapshot(ctx, item, before)
+    if before.ended_at is not None:
+        end_item(ctx, item, before.state, before.result)
+        item.ended_at = before.ended_at
+
+
+def _apply_snapshot(ctx: Context, item: ActionItem, new: ItemSnapshot) -> None:
+    """Set everything except the status, and log and announce what differs."""
+    if new.assignees != item.assignee_numbers:
+        set_assignees(ctx, item, new.assignees, ActionItemAudit.ASSIGNED)
+    item.occurrence_at = new.dates.occurrence_at
+    if new.dates.due_at != item.due_at:
+        _set_due_date(ctx, item, new.dates.due_at)
+    old = ItemSnapshot.from_item(item)
+    item.text = new.text
+    item.label = new.label
+    item.normalized_label = normalize_name(new.label)
+    item.poll_id = new.poll_id
+    item.series = new.dates.series
+    item.is_for_each = new.is_for_each
+    for assignment in item.assignments:
+        assignment.done_at = new.done_times.get(assignment.participant_number)
+    if ItemSnapshot.from_item(item) == old:
+        return
     _retract_undone_edit(ctx, item, ActionItemAudit.EDITED)
     item.mark_changed(ctx.now)
-    item.text = text
-    record_change(ctx, item, ActionItemAudit.EDITED, _list_responsible(item), {"text": text})
+    record_change(ctx, item, ActionItemAudit.EDITED, _list_responsible(item), _make_facts(ctx, item))
+    for poll_id in filter(None, {old.poll_id} ^ {new.poll_id}):
+        ctx.emit_event(ActionItemChanged(item.group_id, ctx.tx.get_one(Poll, poll_id).short_id))
 
 
-def _set_due_date(ctx: Context, item: ActionItem, due_at: datetime) -> None:
+def _set_due_date(ctx: Context, item: ActionItem, due_at: datetime | None) -> None:
     """Change the due date of an action item, and tell the other assignees."""
     _retract_undone_edit(ctx, item, ActionItemAudit.RESCHEDULED)
     item.mark_changed(ctx.now)
     facts = audit.make_affected_facts(ctx, [item.creator_number, *_list_responsible(item)])
     if item.due_at is not None:
         facts["from"] = format_timestamp(item.due_at)
-    facts["to"] = format_timestamp(due_at)
+    headline = Text("“{text}” no longer has a due date.", text=item.text)
+    if due_at is not None:
+        facts["to"] = format_timestamp(due_at)
+        headline = Text("“{text}” is now due {due}.", text=item.text, due=DueDate(due_at))
     item.due_at = due_at
     audit_seq = audit.log_event(ctx, ActionItemAudit.RESCHEDULED, item, facts)
-    headline = Text("“{text}” is now due {due}.", text=item.text, due=DueDate(due_at))
     _notify_of_edit(ctx, item, audit_seq, serialize_text(headline))
     reschedule_reminders_and_refresh_card(ctx, item)
 
 
 def _retract_undone_edit(ctx: Context, item: ActionItem, kind: ActionItemAudit) -> None:
     if ctx.is_undo and (entry := audit.find_latest_of_kind(ctx.tx, item.group_id, item.short_id, kind)):
-        change_notices.retract_change_notice(ctx.tx, item.group_id, entry.seq, ctx.now)
+        is_callers = entry.actor_number == ctx.membership.participant_number
+        if is_callers and ctx.now - entry.created_at < UNDO_PERIOD:
+            change_notices.retract_change_notice(ctx.tx, item.group_id, entry.seq, ctx.now)
 
 
 def _notify_of_edit(ctx: Context, item: ActionItem, audit_seq: int, headline: str = "") -> None:
@@ -184,46 +349,108 @@ def _notify_of_edit(ctx: Context, item: ActionItem, audit_seq: int, headline: st
     change_notices.add_change_notice(ctx, audit_seq, item.text, person_ids, headline=headline, deadline=item.due_at)
 
 
-def end_item(ctx: Context, item: ActionItem, state: ActionItemStatus, result: str = "") -> None:
+def end_item(ctx: Context, item: ActionItem, state: ActionItemStatus, result: str = "", *, is_automatic: bool = False) -> None:
     """Mark an action item as done or cancelled, or replace the result of one that is done."""
     item.mark_changed(ctx.now)
     before = _list_responsible(item)
     item.state = state
     item.result = result
     if item.ended_at is None:
+        if item.done_times and not before:  # No part is left, but the creator is still waiting.
+            before = [item.creator_number]
         item.ended_at = ctx.now
         ctx.emit_event(ActionItemEnding(item))
     if state is ActionItemStatus.DONE:
-        record_change(ctx, item, ActionItemAudit.COMPLETED, before, note=result)
+        record_change(ctx, item, ActionItemAudit.COMPLETED, before, is_automatic=is_automatic, note=result)
+        _add_next_occurrence(ctx, item)
     else:
-        record_change(ctx, item, ActionItemAudit.CANCELLED, before, reason=result)
+        record_change(ctx, item, ActionItemAudit.CANCELLED, before, is_automatic=is_automatic, reason=result)
+
+
+def complete_part(ctx: Context, item: ActionItem) -> None:
+    """Mark the caller's part as done. The last part completes the action item."""
+    for assignment in item.assignments:
+        if assignment.participant_number == ctx.membership.participant_number:
+            assignment.done_at = ctx.now
+    delivery_log.schedule_bulk_notification_planning(ctx.tx, [ctx.person_id], ctx.now)
+    if item.pending_assignees:
+        item.mark_changed(ctx.now)
+        record_change(ctx, item, ActionItemAudit.PART_COMPLETED, _list_responsible(item))
+    else:
+        end_item(ctx, item, ActionItemStatus.DONE)
+
+
+def _end_if_all_done(ctx: Context, item: ActionItem) -> None:
+    """Complete an action item whose remaining assignees have all done their parts."""
+    if item.assignees and not item.pending_assignees:
+        end_item(ctx, item, ActionItemStatus.DONE, is_automatic=True)
 
 
 def reopen_item(ctx: Context, item: ActionItem) -> None:
-    """Return an action item that has ended to its assignees."""
-    ctx.emit_event(ActionItemReopening(item))
+    """Return an action item to those who had not finished it, or else reopen the caller's part, or else all parts."""
+    caller = ctx.membership.participant_number
+    parts = set(item.done_times)
+    if item.ended_at is not None and item.pending_assignees:
+        parts = set()
+    elif caller in parts:
+        parts = {caller}
+    _reopen(ctx, item, parts)
+    for assignee in item.pending_assignees:
+        if assignee.membership is None and not item.is_mediation:
+            remove_assignee(ctx, item, assignee.number)
+
+
+def _reopen(ctx: Context, item: ActionItem, parts: Collection[int] = ()) -> None:
+    before = _list_responsible(item)
+    if item.ended_at is not None:
+        ctx.emit_event(ActionItemReopening(item))
+        _take_back_series(ctx, item)
+        decision = find_decision(ctx, item) if ctx.is_undo and item.is_suspended else None
+        if decision is None or decision.is_in_force:  # Undo must not lift a suspension.
+            item.suspending_decision_id = None
+    for assignment in item.assignments:
+        if assignment.participant_number in parts:
+            assignment.done_at = None
     item.mark_changed(ctx.now)
     item.state = ActionItemStatus.OPEN
     item.result = ""
     item.ended_at = None
-    item.suspending_decision_id = None
     if item.creator_number not in _list_responsible(item):  # The creator must not hear that it has ended.
         for person_id in notifications.list_person_ids_for_participants(ctx.tx, item.group_id, [item.creator_number]):
             change_notices.delete_change_notices(ctx.tx, person_id, item.group_id, item.short_id, _LOSS_AUDIT_KINDS)
-    record_change(ctx, item, ActionItemAudit.REOPENED, before=())
+    record_change(ctx, item, ActionItemAudit.REOPENED, before)
 
 
-def reassign_item(ctx: Context, item: ActionItem, members: AssignedMembers) -> None:
-    """Give an open action item to the members whom the caller has chosen.
+def add_note(ctx: Context, item: ActionItem, text: str) -> ProgressNote:
+    """Add the caller's note, and tell those whom it concerns.
 
     Raises:
-        CommandError: One of them cannot have it, the daily quota is used up, or nothing would change.
+        CommandError: The action item has too many notes.
     """
-    require_can_assign_to(ctx, members, is_mediation=item.is_mediation)
-    ctx.emit_event(ActionItemAssigning(item, members))
-    assignees = [member.participant_number for member in members]
-    require_change(set(item.assignee_numbers), set(assignees), views.format_item_summary(item))
-    set_assignees(ctx, item, assignees, ActionItemAudit.ASSIGNED)
+    require_room_for_note(item)
+    number = item.next_note_number
+    note = ProgressNote(
+        group_id=item.group_id,
+        number=number,
+        author_number=ctx.membership.participant_number,
+        text=text,
+        text_seq=audit.log_event(ctx, ActionItemAudit.NOTE_ADDED, item, {"note": number}, note=text),
+        created_at=ctx.now,
+    )
+    item.notes.append(note)
+    notify_participants(ctx, item, list_note_recipients(item, note), note.text_seq)
+    return note
+
+
+def list_note_recipients(item: ActionItem, note: ProgressNote) -> list[int]:
+    """List who hears of a note. An assignee reports to the creator; anybody else also addresses the assignees."""
+    if note.author_number in item.assignee_numbers and note.author_number != item.creator_number:
+        return [item.creator_number]
+    return [item.creator_number, *_list_responsible(item)]
+
+
+
+
 
 
 def set_assignees(
@@ -232,8 +459,9 @@ def set_assignees(
     """Replace the assignees of an open action item. See `record_change` for `kind` and `assigner`."""
     item.mark_changed(ctx.now)
     before = _list_responsible(item)
+    facts: dict[str, AuditValue] = {"from": [*item.assignee_numbers], "to": [*assignees]}
     action_items.set_assignees(ctx.tx, item, assignees)
-    record_change(ctx, item, kind, before, {"from": list(before), "to": list(assignees)}, assigner=assigner)
+    record_change(ctx, item, kind, before, facts, assigner=assigner)
 
 
 def remove_assignee(ctx: Context, item: ActionItem, participant: int) -> None:
@@ -250,15 +478,27 @@ def remove_assignee(ctx: Context, item: ActionItem, participant: int) -> None:
         successors = [creator] if creator else memberships.list_coordinators(ctx.tx, item.group_id)[:1]
         assignees = [member.participant_number for member in successors]
     set_assignees(ctx, item, assignees, ActionItemAudit.DECLINED, assigner=participant)
+    _end_if_all_done(ctx, item)
 
 
-def remind_assignees(ctx: Context, item: ActionItem) -> None:
-    """Have an action item announced again to its assignees, other than the caller."""
+def remind_assignees(ctx: Context, item: ActionItem, members: AssignedMembers | None) -> list[int]:
+    """Have an action item announced again to some or all who still have to do it, and return their person ids.
+
+    Raises:
+        CommandError: One of the members does not have to do it.
+    """
     person_ids = action_items.list_assignee_person_ids(ctx.tx, item.id)
+    if members:
+        chosen = [member.person_id for member in members]
+        if not set(chosen) <= set(person_ids):
+            text = Text("You can only remind those who still have to do it: {names}.", names=item.assignee_names)
+            raise invalid_argument_error("who", text)
+        person_ids = chosen
     for person_id in person_ids:
         if person_id != ctx.person_id:
             notifications.request_repeat_notification(ctx.tx, person_id, item.key, ctx.now, ctx.person_id)
     delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now)
+    return person_ids
 
 
 def record_change(
@@ -269,6 +509,7 @@ def record_change(
     facts: Mapping[str, AuditValue] | None = None,
     *,
     assigner: int | None = None,
+    is_automatic: bool = False,
     **personal_values: Any,
 ) -> None:
     """Log a change, and notify those who have gained or lost the action item.
@@ -280,12 +521,16 @@ def record_change(
         before: The participants who were responsible for it before the change.
         facts: The facts of the audit entry.
         assigner: The participant whom new assignees get it from. None means the caller.
+        is_automatic: Whether the change follows from a rule, so that the log names no actor.
         **personal_values: The erasable texts of the audit entry.
     """
     after = _list_responsible(item)
-    owners = before or item.assignee_numbers
-    affected = audit.make_affected_facts(ctx, [item.creator_number, *owners])
-    audit_seq = audit.log_event(ctx, kind, item, {**(facts or {}), **affected}, **personal_values)
+    owners = [item.creator_number, *(before or item.assignee_numbers), *item.done_times]
+    if kind == ActionItemAudit.REOPENED or ctx.is_undo:
+        owners += after
+    affected = {} if is_automatic else audit.make_affected_facts(ctx, owners)
+    actor = None if is_automatic else audit.CALLER_AS_ACTOR
+    audit_seq = audit.log_event(ctx, kind, item, {**(facts or {}), **affected}, actor=actor, **personal_values)
     for assignment in item.assignments:
         if assignment.participant_number in after and assignment.participant_number not in before:
             assignment.was_declined = kind == ActionItemAudit.DECLINED
@@ -293,14 +538,15 @@ def record_change(
     to_notify = set(before) - set(after)
     # A creator to whom a declined item returns hears of that from the item itself.
     if (
-        (not after or kind == ActionItemAudit.DECLINED)
+        (item.ended_at or not item.assignees or kind == ActionItemAudit.DECLINED)
         and before
         and item.creator_number not in set(after) - set(before)
     ):
         to_notify.add(item.creator_number)
     # Nobody should hurry to finish an item that is no longer theirs.
     deadline = item.due_at if kind in (ActionItemAudit.ASSIGNED, ActionItemAudit.CANCELLED) else None
-    notify_participants(ctx, item, to_notify, audit_seq, deadline)
+    is_withdrawn = is_automatic and kind == ActionItemAudit.CANCELLED
+    notify_participants(ctx, item, to_notify, audit_seq, deadline, is_correction=ctx.is_undo or is_withdrawn)
     if kind == ActionItemAudit.EDITED:
         _notify_of_edit(ctx, item, audit_seq)
     if kind in _STATUS_AUDIT_KINDS and item.poll_id is not None:
@@ -312,7 +558,7 @@ def record_change(
 def _list_responsible(item: ActionItem) -> list[int]:
     if item.ended_at is not None:
         return []
-    return item.assignee_numbers
+    return [assignee.number for assignee in item.pending_assignees]
 
 
 def _notify_of_gain(ctx: Context, item: ActionItem, assignment: ActionAssignment, assigner: int) -> None:
@@ -329,11 +575,11 @@ def _notify_of_gain(ctx: Context, item: ActionItem, assignment: ActionAssignment
 
 
 def notify_participants(
-    ctx: Context, item: ActionItem, participants: Collection[int], audit_seq: int, deadline: datetime | None = None
+    ctx: Context, item: ActionItem, participants: Collection[int], audit_seq: int, deadline: datetime | None = None, *, is_correction: bool = False
 ) -> None:
     """Tell participants, other than the caller, of the change that an audit entry records."""
     person_ids = notifications.list_person_ids_for_participants(ctx.tx, item.group_id, participants)
-    if ctx.is_undo:  # A mistake that was corrected in time concerns nobody.
+    if is_correction:  # A mistake that was corrected in time concerns nobody.
         person_ids = [person_id for person_id in person_ids if _has_heard(ctx, person_id, [item.key])]
     change_notices.add_change_notice(ctx, audit_seq, item.text, person_ids, deadline=deadline)
 

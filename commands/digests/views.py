@@ -152,7 +152,7 @@ def _render_email_row(content: DigestContent, item: DigestItem) -> Block:
     if item.outcome:
         return replace(row, text=item.outcome.text, aside=item.outcome.label, aside_tone=item.outcome.tone)
     if item.overdue_days is not None:
-        late = Plural("{n} day late", "{n} days late", n=item.overdue_days) if item.overdue_days else Text("Overdue")
+        late = Plural("{n} day overdue", "{n} days overdue", n=item.overdue_days) if item.overdue_days else Text("Overdue")
         return replace(row, aside=late, aside_tone=Tone.FAILURE)
     return row
 

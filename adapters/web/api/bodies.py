@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+from bot.framework.params import CLEARED
+from typing import ClassVar
 from collections.abc import Collection, Mapping
 from datetime import datetime
 from typing import Annotated, Any, Final, Literal, assert_never
@@ -87,16 +89,24 @@ def make_body_model(
         and (not param.type.hidden or isinstance(param.type, BoolParam))
     }
     name = f"{signature.command.__name__}Request"
-    return create_model(
+    model = create_model(
         name, __base__=_GeneratedBody, __doc__=f"The parameters of `/{signature.command.path}`.", **fields
     )
+    model.clearable_names = {param.name for param in signature.params if param.type.is_clearable}
+    return model
 
 
 class _GeneratedBody(RequestBody):
+    clearable_names: ClassVar[Collection[str]]
+
     def to_arguments(self, current: Schema | None) -> dict[str, str]:
-        return {
-            name: _format_value(value) for name, value in self.model_dump(by_alias=True).items() if value is not None
-        }
+        arguments = {}
+        for name, value in self.model_dump(by_alias=True).items():
+            if value is not None:
+                arguments[name] = _format_value(value)
+            elif name in self.clearable_names and f"param_{name}" in self.model_fields_set:
+                arguments[name] = CLEARED.value
+        return arguments
 
 
 def _make_field(param: Param, id_prefixes: Mapping[str, str]) -> tuple[Any, Any]:
@@ -112,6 +122,8 @@ def _make_field(param: Param, id_prefixes: Mapping[str, str]) -> tuple[Any, Any]
         description += " In minutes."
     elif param.syntax is ValueSyntax.PEOPLE:
         description += " A person is given by id or by name."
+    if param.type.is_clearable:
+        description += " Null removes it."
     if param.required:
         return _get_annotation(param, id_prefixes), Field(alias=param.name, description=description)
     return _get_annotation(param, id_prefixes) | None, Field(None, alias=param.name, description=description)

@@ -2,6 +2,13 @@
 
 from __future__ import annotations
 
+from bot.framework.commands import Command
+from bot.framework.params import get_edited_value
+from commands.action_items.lookup import get_action_item
+from commands.action_items.due_dates import get_due_timezone
+from commands.action_items.permissions import require_can_manage, require_part_pending, is_assignee
+from commands.action_items.forms import customize_edit_form
+from commands.action_items.commands import ImportActionItems
 from functools import partial
 
 from bot.blocks import Button
@@ -38,7 +45,7 @@ from commands.action_items.events import (
 )
 from commands.action_items.forms import customize_action_item_form
 from commands.action_items.lookup import format_assignee_numbers
-from commands.action_items.models import ActionItemEdit
+from commands.action_items.models import ItemChange, ItemSnapshot
 from commands.action_items.notifications import render_change_warnings, render_delivery_notes
 from commands.action_items.permissions import (
     can_manage,
@@ -68,8 +75,6 @@ router = CommandRouter(ActionItem)
 
 
 CHAT_PAGE_SIZE = 20
-_MAX_ASSIGNEES_IN_BUTTON = 3
-"""The number of members that the payload of an Undo button can hold."""
 
 
 def show_own_action_items(ctx: Context) -> Reply | None:
@@ -119,6 +124,7 @@ def show_action_item(ctx: Context, command: ShowActionItem) -> Reply:
         list_visible_notes(ctx, item),
         get_access(ctx, item),
         ctx.membership_or_none,
+        ctx.now,
         is_public=ctx.sees_only_public_content,
     )
     return Reply(details, list_item=views.make_web_list_item(item, ctx.now))
@@ -153,51 +159,64 @@ def list_action_items(ctx: Context, command: ListActionItems) -> Reply:
     return Reply(views.render_chat_list(matches[:CHAT_PAGE_SIZE], command.state, ctx.group.id, ctx.now, next_page))
 
 
-def undo_action_item_edit(ctx: Context, saved: ActionItemEdit) -> Reply:
-    """Undo an edit of an action item's text, unless the text has changed again since.
-
-    Raises:
-        CommandError: The text has changed again, the item has ended, or the caller may not edit it.
-    """
-    item = action_items.find_by_key(ctx.tx, saved.item_key)
-    if item is None or item.text != saved.new_text:
-        raise undo_conflict_error()
-    return edit_action_item(ctx, EditActionItem(action=item, text=saved.old_text, due=saved.old_due_at))
+def undo_item_change(ctx: Context, saved: ItemChange) -> Reply:
+    """Undo an edit, a reassignment, a refusal or a reopening."""
+    item = get_action_item(ctx, saved.item_key, is_key=True)
+    ctx = make_item_context(ctx, item)
+    services.undo_change(ctx, item, saved)
+    return views.render_updated(item, ctx.now).followed_by(render_delivery_notes(ctx, item))
 
 
-@router.command(
-    guards={"action": require_open_and_editable}, customize_form=customize_action_item_form, undo=undo_action_item_edit
-)
+def _offer_undo(ctx: Context, command: type[Command], item: ActionItem, before: ItemSnapshot) -> tuple[Button, ...]:
+    return make_undo_buttons(ctx, command, ItemChange(item.key, before, ItemSnapshot.from_item(item)))
+
+
+@router.command(guards={"action": require_open_and_editable}, customize_form=customize_edit_form, undo=undo_item_change)
 def edit_action_item(ctx: Context, command: EditActionItem) -> Reply:
-    """Change the text or the due date of an open action item. Without either, ask for them."""
+    """Change the given values of an open action item. Without any, ask for them."""
     item = command.action
-    if not command.text and command.due is None:
+    if command == EditActionItem(action=item, extend=command.extend):
         if not command.extend:
             raise FormRequired(EditActionItem.path)
-        timezone = services.get_due_timezone(ctx, item.assignee_numbers)
+        timezone = get_due_timezone(ctx, item.assignee_numbers)
         return Reply(views.render_due_date_extension_buttons(item, timezone, ctx.now))
 
-    edit = services.edit_item(ctx, item, command.text or item.text, command.due)
-    if edit.new_text == edit.old_text:
-        reply = views.render_rescheduled(item, edit.old_due_at, ctx.locale.timezone, is_undo=ctx.is_undo)
-    else:
-        reply = views.render_updated(item, make_undo_buttons(ctx, EditActionItem, edit))
-    return reply.followed_by(render_change_warnings(ctx, item, item.assignee_numbers))
+    before = ItemSnapshot.from_item(item)
+    services.edit_item(ctx, command)
+    reply = views.render_edited(item, before, ctx.now, _offer_undo(ctx, EditActionItem, item, before))
+    if item.assignee_numbers != before.assignees:
+        reply = reply.followed_by(render_delivery_notes(ctx, item))
+    return reply.followed_by(render_change_warnings(ctx, item, set(before.assignees) - set(item.done_times)))
 
 
 # A completed item can still be given a result, but only open ones are suggested.
 @router.command(
-    guards={"action": require_can_edit}, suggestion_filters={"action": partial(passes_guard, require_open_and_editable)}
+    guards={"action": require_can_edit},
+    suggestion_filters={"action": partial(passes_guard, require_open_and_editable)},
+    undo=undo_item_change,
 )
 def complete_action_item(ctx: Context, command: CompleteActionItem) -> Reply:
-    """Mark an action item as done, or set the result of one that is already done."""
+    """Mark an action item or the caller's part of it as done, or set the result of one that is already done."""
     item = command.action
     ctx = make_item_context(ctx, item)
+    note = get_edited_value(command.note, item.result) or ""
     if item.state is ActionItemStatus.DONE and command.note:
-        require_change(item.result, command.note, views.format_quoted_text(item))
-    else:
-        require_open(item)
-    services.end_item(ctx, item, ActionItemStatus.DONE, command.note)
+        require_change(item.result, note, views.format_quoted_text(item))
+        before = ItemSnapshot.from_item(item)
+        services.end_item(ctx, item, ActionItemStatus.DONE, note)
+        undo = _offer_undo(ctx, CompleteActionItem, item, before)
+        return views.render_confirmation(Text("Completed:"), views.format_quoted_text(item), undo, note)
+
+    require_open(item)
+    if item.has_parts and is_assignee(ctx, item) and not command.everyone:
+        require_part_pending(ctx, item)
+        if note:
+            services.add_note(ctx, item, note)
+        services.complete_part(ctx, item)
+        return _confirm_end(ctx, item) if item.ended_at else views.render_part_done(item, note)
+    if item.has_parts:
+        require_can_manage(ctx, item)
+    services.end_item(ctx, item, ActionItemStatus.DONE, note)
     return _confirm_end(ctx, item)
 
 
@@ -211,32 +230,31 @@ def cancel_action_item(ctx: Context, command: CancelActionItem) -> Reply:
 
 
 def _confirm_end(ctx: Context, item: ActionItem) -> Reply:
-    concerned = [item.creator_number, *item.assignee_numbers]
-    return views.render_ended(item).followed_by(render_change_warnings(ctx, item, concerned))
+    concerned = [item.creator_number, *(assignee.number for assignee in item.pending_assignees)]
+    following = action_items.find_next_occurrence(ctx.tx, item.id) if item.occurrence_at else None
+    return views.render_ended(item, following).followed_by(render_change_warnings(ctx, item, concerned))
 
 
-@router.command(guards={"action": require_can_reopen})
+@router.command(guards={"action": require_can_reopen}, undo=undo_item_change)
 def reopen_action_item(ctx: Context, command: ReopenActionItem) -> Reply:
     """Reopen a completed or cancelled action item."""
     item = command.action
+    before = ItemSnapshot.from_item(item)
     services.reopen_item(ctx, item)
-    return views.render_reopened(item).followed_by(render_delivery_notes(ctx, item))
+    undo = _offer_undo(ctx, ReopenActionItem, item, before)
+    return views.render_reopened(item, undo).followed_by(render_delivery_notes(ctx, item))
 
 
-@router.command(guards={"action": require_open_and_editable}, customize_form=customize_action_item_form)
+@router.command(guards={"action": require_open_and_editable}, customize_form=customize_action_item_form, undo=undo_item_change)
 def assign_action_item(ctx: Context, command: AssignActionItem) -> Reply:
     """Replace the assignees of an open action item."""
     item = command.action
     ctx = make_item_context(ctx, item)
-    previous = item.assignee_numbers
-    services.reassign_item(ctx, item, command.who)
-
-    undo: tuple[Button, ...] = ()
-    if can_manage(ctx, item) and len(previous) <= _MAX_ASSIGNEES_IN_BUTTON:  # A former assignee may not take it back.
-        restore = partial(AssignActionItem, action=item, who=unparsed(format_assignee_numbers(previous)))
-        undo = undo_buttons_for(restore, item.group_id)
-    return views.render_updated(item, undo).followed_by(
-        render_delivery_notes(ctx, item), render_change_warnings(ctx, item, set(previous) - set(item.assignee_numbers))
+    before = ItemSnapshot.from_item(item)
+    services.edit_item(ctx, EditActionItem(action=item, who=command.who))
+    undo = _offer_undo(ctx, AssignActionItem, item, before)
+    return views.render_updated(item, ctx.now, undo).followed_by(
+        render_delivery_notes(ctx, item), render_change_warnings(ctx, item, set(before.assignees) - set(item.assignee_numbers))
     )
 
 
@@ -246,10 +264,10 @@ def take_action_item(ctx: Context, command: TakeActionItem) -> Reply:
     item = command.action
     services.set_assignees(ctx, item, [ctx.membership.participant_number], ActionItemAudit.TAKEN)
     undo = undo_buttons_for(partial(AssignActionItem, action=item, who=unparsed(NOBODY)), item.group_id)
-    return views.render_updated(item, undo)
+    return views.render_updated(item, ctx.now, undo)
 
 
-@router.command(guards={"action": require_can_decline})
+@router.command(guards={"action": require_can_decline}, undo=undo_item_change)
 def decline_action_item(ctx: Context, command: DeclineActionItem) -> Reply:
     """Remove the caller from an action item. If no assignee is left, it returns to its creator.
 
@@ -257,18 +275,19 @@ def decline_action_item(ctx: Context, command: DeclineActionItem) -> Reply:
     """
     item = command.action
     ctx = make_item_context(ctx, item)
-    was_only_assignee = len(item.assignees) == 1
+    before = ItemSnapshot.from_item(item)
     services.remove_assignee(ctx, item, ctx.membership.participant_number)
-    if item.ended_at is not None:
-        return views.render_confirmation(Text("Cancelled:"), views.format_quoted_text(item))
-    if was_only_assignee and item.assignees:
-        return views.render_returned(item).followed_by(render_delivery_notes(ctx, item, speed=Speed.DAILY))
-    return views.render_updated(item)
+    undo = _offer_undo(ctx, DeclineActionItem, item, before)
+    if item.state is ActionItemStatus.CANCELLED:
+        return views.render_confirmation(Text("Cancelled:"), views.format_quoted_text(item), undo)
+    if len(before.assignees) == 1 and item.assignees:
+        return views.render_returned(item, undo).followed_by(render_delivery_notes(ctx, item, speed=Speed.DAILY))
+    return views.render_updated(item, ctx.now, undo)
 
 
 @router.command(guards={"action": require_can_remind_assignees})
 def remind_assignees(ctx: Context, command: RemindAssignees) -> Reply:
     """Remind the assignees of an action item, without waiting for their regular message."""
     item = command.action
-    services.remind_assignees(ctx, item)
-    return views.render_reminded(item).followed_by(render_delivery_notes(ctx, item, is_reminder=True))
+    person_ids = services.remind_assignees(ctx, item, command.who)
+    return views.render_reminded(item).followed_by(render_delivery_notes(ctx, item, reminded_ids=person_ids))

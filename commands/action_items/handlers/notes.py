@@ -43,22 +43,12 @@ NOTE_EDIT_QUOTA = DailyQuota(
 
 @router.command(guards={"action": require_can_add_note})
 def add_progress_note(ctx: Context, command: AddProgressNote) -> Reply:
-    """Add an assignee's note, and tell the item's creator."""
+    """Add a member's note."""
     item = command.action
-    number = item.next_note_number
-    note = ProgressNote(
-        group_id=item.group_id,
-        number=number,
-        author_number=ctx.membership.participant_number,
-        text=command.text,
-        text_seq=audit.log_event(ctx, ActionItemAudit.NOTE_ADDED, item, {"note": number}, note=command.text),
-        created_at=ctx.now,
-    )
-    item.notes.append(note)
-    services.notify_participants(ctx, item, [item.creator_number], note.text_seq)
+    note = services.add_note(ctx, item, command.text)
     undo = undo_buttons_for(partial(DeleteProgressNote, action=item, note=note.number), item.group_id)
     reply = views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), undo, note=note.text)
-    return reply.followed_by(render_change_warnings(ctx, item, [item.creator_number]))
+    return reply.followed_by(render_change_warnings(ctx, item, services.list_note_recipients(item, note)))
 
 
 def _get_unhidden_note(item: ActionItem, number: int) -> ProgressNote:
@@ -89,7 +79,25 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     return form.with_initial_values({"text": _get_own_note(ctx, arguments["action"], arguments["note"]).text})
 
 
-@router.command(guards={"action": lambda ctx, item: require_open(item)}, customize_form=customize_edit_form)
+@frozen
+class EditedNote:
+    """What Undo needs to reverse an edit of a note."""
+
+    action_key: str
+    number: int
+    old_text: str
+    new_text: str
+
+
+def undo_edit_note(ctx: Context, saved: EditedNote) -> Reply:
+    """Restore the text of a note through another edit, so that it stays marked as edited."""
+    item = lookup.get_action_item(ctx, saved.action_key, is_key=True)
+    if _get_own_note(ctx, item, saved.number).text != saved.new_text:
+        raise undo_conflict_error()
+    return edit_progress_note(ctx, EditProgressNote(action=item, note=saved.number, text=saved.old_text))
+
+
+@router.command(guards={"action": lambda ctx, item: require_open(item)}, customize_form=customize_edit_form, undo=undo_edit_note)
 def edit_progress_note(ctx: Context, command: EditProgressNote) -> Reply:
     """Replace the text of the caller's note on an open action item, and mark it as edited."""
     item = command.action
@@ -97,11 +105,12 @@ def edit_progress_note(ctx: Context, command: EditProgressNote) -> Reply:
     require_change(note.text, command.text)
     require_remaining_quota(ctx, NOTE_EDIT_QUOTA)
     change_notices.delete_notices_of_entry(ctx.tx, item.group_id, note.text_seq)
+    undo = make_undo_buttons(ctx, EditProgressNote, EditedNote(item.key, note.number, note.text, command.text))
     note.text = command.text
     note.edited_at = ctx.now
     note.text_seq = audit.log_event(ctx, ActionItemAudit.NOTE_EDITED, item, {"note": note.number}, note=command.text)
-    services.notify_participants(ctx, item, [item.creator_number], note.text_seq)
-    return views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), note=command.text)
+    services.notify_participants(ctx, item, services.list_note_recipients(item, note), note.text_seq)
+    return views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), undo, note=command.text)
 
 
 @frozen

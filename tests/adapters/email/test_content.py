@@ -108,7 +108,7 @@ async def test_vote_result_and_digest_read_well_on_a_phone(site: Site, browser: 
         assert "6 of 8 members voted." in get_email_text(result)
         assert re.findall(r'class="cell aside[^>]+>(?:<[^>]+>)*([^<]+)', get_html(digest)) == [
             "Passed",
-            "4 days late",
+            "4 days overdue",
         ]
         assert 'class="status warning"' in get_html(digest)
         assert "2 yes and 1 no" in get_html(result)

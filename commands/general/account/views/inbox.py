@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from bot.i18n import verbatim_text
+from storage.audit_kinds import ActionItemAudit
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -218,6 +220,10 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
         (paragraph,) = deserialize_reply(notice.headline).blocks
         assert isinstance(paragraph, Paragraph)
         text = paragraph.text
+    is_completion = notice.entry.kind == ActionItemAudit.COMPLETED and bool(notice.actor_name)
+    if is_completion:
+        done = Text("{name} marked this as done.", name=format_name_or_placeholder(notice.actor_name))
+        text = join_lines(verbatim_text(notice.title), done)
     if notice.is_undone:
         text = Text(
             "{name} has undone this change. {change}",
@@ -233,7 +239,7 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
                 text=format_text_or_erased_placeholder(notice.reason),
             ),
         )
-    elif notice.actor_name:
+    elif notice.actor_name and not is_completion:
         text = join_lines(text, Text("Changed by {name}.", name=format_name_or_placeholder(notice.actor_name)))
     buttons = tuple(list_numbered_buttons(deserialize_reply(notice.buttons).blocks)) if notice.buttons else ()
     return InboxItem(

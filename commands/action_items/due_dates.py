@@ -1,0 +1,132 @@
+"""The due date and the series that a command's arguments give an action item."""
+
+from __future__ import annotations
+
+from bot.dates.rrule import Frequency
+from dataclasses import replace
+from datetime import datetime
+
+from bot.dates.recurrence import Recurrence
+from bot.dates.series import Series
+from bot.dates.series_phrase import SeriesPhrase
+from bot.dates.timezones import to_local_date
+from bot.errors import invalid_argument_error
+from bot.framework.params import CLEARED
+from bot.i18n import Code, Text
+from bot.parse.due_dates import resolve_due_date
+from bot.parse.series import NO_OCCURRENCE_TEXT, edit_series, make_series
+from commands.action_items.commands import AddActionItem, EditActionItem
+from commands.action_items.models import DueDates
+from commands.action_items.rules import find_next_due_time
+from commands.context import Context
+from storage import action_items
+from storage.action_items import ActionItem
+
+
+def get_due_timezone(ctx: Context, assignees: list[int]) -> str:
+    """Return the zone in which a due day ends: the caller's if the item is theirs alone, or else the group's."""
+    if assignees == [ctx.membership.participant_number]:
+        return ctx.locale.timezone
+    return ctx.group.timezone
+
+
+def make_due_dates(ctx: Context, command: AddActionItem, assignees: list[int]) -> DueDates:
+    """Return the dates of a new action item.
+
+    Raises:
+        CommandError: The due date has passed, or the series is invalid.
+    """
+    due_at = None
+    if isinstance(command.due, datetime):
+        due_at = resolve_due_date(ctx, "due", command.due, get_due_timezone(ctx, assignees))
+    phrase = _find_phrase(ctx, command)
+    return _start_series(ctx, phrase, due_at) if phrase else DueDates(due_at=due_at)
+
+
+def edit_due_dates(ctx: Context, command: EditActionItem, assignees: list[int]) -> DueDates:
+    """Return the dates of an action item after an edit. A new due date alone does not move the later ones.
+
+    Raises:
+        CommandError: The due date has passed, or the series is invalid or belongs to a later action item.
+    """
+    item = command.action
+    due_at = item.due_at
+    if isinstance(command.due, datetime) and ctx.request.arguments.get("due") != format_due_field(ctx, item):
+        due_at = resolve_due_date(ctx, "due", command.due, get_due_timezone(ctx, assignees))
+    phrase = _find_phrase(ctx, command)
+    if phrase or command.edited_series_fields:
+        _require_can_repeat(ctx, item)
+    if command.due is CLEARED:
+        due_at = None
+    if phrase is None and CLEARED in (command.every, command.due):
+        return DueDates(due_at=due_at)
+
+    if item.series is not None:
+        dates = DueDates(due_at=due_at, series=item.series, occurrence_at=item.occurrence_at)
+    elif phrase is not None:
+        is_kept = due_at is not None and due_at > ctx.now and not isinstance(command.due, SeriesPhrase)
+        dates = _start_series(ctx, phrase, due_at if is_kept else None)
+    elif command.edited_series_fields:
+        example = Code(Text("every tuesday"))
+        text = Text("This action item does not repeat. Give it a schedule first, such as {example}.", example=example)
+        raise invalid_argument_error(command.edited_series_fields[0], text)
+    else:
+        return DueDates(due_at=due_at)
+    return _edit_series(ctx, replace(command, every=phrase), dates)
+
+
+def format_due_field(ctx: Context, item: ActionItem) -> str:
+    """Return the day with which the edit form opens. Submitting it changes nothing, even if it has passed."""
+    return str(to_local_date(item.due_at, ctx.locale.timezone)) if item.due_at else ""
+
+
+def _find_phrase(ctx: Context, command: AddActionItem | EditActionItem) -> SeriesPhrase | None:
+    phrases = [value for value in (command.due, command.every) if isinstance(value, SeriesPhrase)]
+    if not phrases:
+        return None
+    if len(phrases) > 1:
+        raise invalid_argument_error("every", Text("Two schedules were given. Remove one of them."))
+    (phrase,) = phrases
+    rule = phrase.recurrence.parsed_rule
+    if rule.freq is Frequency.HOURLY or len(rule.hours) > 1:
+        text = Text("An action item can repeat at most once a day. Choose a longer interval.")
+        raise invalid_argument_error("every" if command.every else "due", text)
+    if rule.hours and not rule.timezone and ctx.locale.timezone != ctx.group.timezone:
+        # The caller is shown the due time in their own zone, so it is read in that zone.
+        return replace(phrase, recurrence=Recurrence(replace(rule, timezone=ctx.locale.timezone).serialize()))
+    return phrase
+
+
+def _require_can_repeat(ctx: Context, item: ActionItem) -> None:
+    if item.is_mediation:
+        raise invalid_argument_error("every", Text("A mediation cannot repeat."))
+    if following := action_items.find_next_occurrence(ctx.tx, item.id):
+        text = Text("This series has continued with {item}. Change its schedule there.", item=following.short_id)
+        raise invalid_argument_error("every", text)
+
+
+def _start_series(ctx: Context, phrase: SeriesPhrase, due_at: datetime | None) -> DueDates:
+    timezone = ctx.group.timezone
+    first_day = to_local_date(due_at, timezone) if due_at and not phrase.starts else None
+    series = make_series(ctx, phrase, timezone, field="every" if due_at else "due", first_day=first_day)
+    due_at = due_at or _find_due_time(ctx, series, previous=None)
+    if due_at is None:
+        raise invalid_argument_error("due", NO_OCCURRENCE_TEXT)
+    return DueDates(due_at=due_at, series=series, occurrence_at=due_at)
+
+
+def _edit_series(ctx: Context, command: EditActionItem, dates: DueDates) -> DueDates:
+    """Change a series. If that changes its next date, the open action item moves there."""
+    assert dates.series is not None
+    item = command.action
+    series = edit_series(ctx, dates.series, command, ctx.group.timezone)
+    previous = ctx.tx.get_one(ActionItem, item.previous_id).occurrence_at if item.previous_id else None
+    next_at = _find_due_time(ctx, series, previous)
+    if dates.due_at is not None and next_at in (None, _find_due_time(ctx, dates.series, previous)):
+        return replace(dates, series=series)
+    has_own_date = isinstance(command.due, datetime) and dates.due_at != item.due_at
+    return DueDates(due_at=dates.due_at if has_own_date else next_at, series=series, occurrence_at=next_at)
+
+
+def _find_due_time(ctx: Context, series: Series, previous: datetime | None) -> datetime | None:
+    return find_next_due_time(series, previous, ctx.now, ctx.group.timezone, ctx.group.holiday)
