@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from bot.parse.values import is_clearing
-from bot.framework.signature import PREFILLED_ARGUMENT
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -35,7 +33,7 @@ from bot.framework.params import (
     ValueSyntax,
 )
 from bot.framework.payloads import ENTITY_KEY_PREFIX
-from bot.framework.signature import GROUP_PARAM, CommandSignature, Param
+from bot.framework.signature import GROUP_PARAM, PREFILLED_ARGUMENT, CommandSignature, Param
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text, verbatim_text
 from bot.models.arguments import join_list, split_list
@@ -49,7 +47,7 @@ from bot.models.interactions import (
     list_param_names_of_field,
 )
 from bot.parse.resolver import resolve_arguments
-from bot.parse.values import DEFAULT_CHOICE_KEYWORD, convert_arguments
+from bot.parse.values import DEFAULT_CHOICE_KEYWORD, convert_arguments, is_clearing
 from bot.ports import T
 
 _MAX_QUOTED_LENGTH: Final = 100
@@ -70,9 +68,10 @@ def generate_form(
     Raises:
         CommandError: A guard refuses one of the entities, or a chosen value needs a module that is off.
     """
-    cleared = {param.name for param in signature.params if is_clearing(arguments.get(param.name, ""), param.type)}
+    optional = [param for param in signature.params if not param.required]
+    cleared = {param.name for param in optional if is_clearing(arguments.get(param.name, ""), param.type)}
     form = _build_form(ctx, signature, {name: raw for name, raw in arguments.items() if name not in cleared}, errors)
-    clearable = {param.name for param in signature.params if param.type.is_clearable}
+    clearable = {param.name for param in optional if param.type.is_clearable}
     prefilled = cleared | {field.name for field in form.fields if field.name in clearable and field.value}
     if not prefilled:
         return form

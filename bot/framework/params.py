@@ -14,7 +14,6 @@ from bot.i18n.catalog import fold_case_and_accents
 from bot.i18n.input_words import fold_and_expand_contractions, get_folded_translations, to_english_keywords
 from bot.models.members import MembershipId
 
-
 V = TypeVar("V")
 
 

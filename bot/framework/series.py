@@ -8,12 +8,20 @@ from typing import Annotated, Final
 from bot.dates.series import Series
 from bot.dates.series_phrase import SeriesPhrase, parse_series_phrase
 from bot.framework.commands import Command
-from bot.framework.params import CustomParam, TextParam, ValueSyntax
+from bot.framework.params import Cleared, CustomParam, TextParam, ValueSyntax
 from bot.i18n import Code, Text, join_and, join_or
 from bot.models.interactions import FieldType, Form, Suggestion
 
 SERIES_FIELDS: Final = ("every", "until", "skip", "pause", "starts", "unskip")
 """The parameters of `SeriesEdit` in the order of a form, most important first."""
+RECURRENCE_PARAM: Final = CustomParam(
+    description=Text("the schedule, such as every Monday"),
+    label=Text("How often?"),
+    parse=parse_series_phrase,
+    hint=Text("Try {examples}.", examples=join_or(Code(Text("every monday")), Code(Text("every month")))),
+    syntax=ValueSyntax.RECURRENCE,
+    is_keyword_only=True,
+)
 
 
 class SeriesEdit(Command):
@@ -23,17 +31,7 @@ class SeriesEdit(Command):
     entity stays the first parameter.
     """
 
-    every: Annotated[
-        SeriesPhrase | None,
-        CustomParam(
-            description=Text("the schedule, such as every Monday"),
-            label=Text("How often?"),
-            parse=parse_series_phrase,
-            hint=Text("Try {examples}.", examples=join_or(Code(Text("every monday")), Code(Text("every month")))),
-            syntax=ValueSyntax.RECURRENCE,
-            is_keyword_only=True,
-        ),
-    ] = None
+    every: Annotated[SeriesPhrase | Cleared | None, replace(RECURRENCE_PARAM, is_clearable=True)] = None
     starts: Annotated[
         str,
         TextParam(
@@ -45,7 +43,7 @@ class SeriesEdit(Command):
         ),
     ] = ""
     until: Annotated[
-        str,
+        str | Cleared,
         TextParam(
             description=Text("the last day of the series, or never"),
             label=Text("Last day"),
@@ -53,6 +51,7 @@ class SeriesEdit(Command):
             max_length=100,
             syntax=ValueSyntax.DATE,
             is_keyword_only=True,
+            is_clearable=True,
         ),
     ] = ""
     skip: Annotated[

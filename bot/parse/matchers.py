@@ -6,7 +6,6 @@ Matching only decides which parameter takes a phrase. `values` converts it after
 from __future__ import annotations
 
 import re
-from bot.parse.values import is_clearing
 from collections.abc import Sequence
 from typing import Final
 
@@ -28,7 +27,7 @@ from bot.models.arguments import LIST_SEPARATORS
 from bot.parse.date_ranges import parse_date_range
 from bot.parse.lists import parse_list
 from bot.parse.tokenizer import SHORT_ID_PATTERN, Token, join_tokens_unquoted
-from bot.parse.values import parse_yes_no
+from bot.parse.values import is_clearing, parse_yes_no
 
 SELF_KEYWORDS: Final = make_keyword_set("me myself")
 MAX_WORDS_PER_VALUE: Final = 11
@@ -80,7 +79,7 @@ def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False
     kind = param.type
     if (tokens[1:] or tokens[0].name) and any(token.is_quoted for token in tokens):
         return None
-    if is_named and len(tokens) == 1 and is_clearing(tokens[0].value, kind):
+    if (is_named or param.required) and len(tokens) == 1 and is_clearing(tokens[0].value, kind):
         return tokens[0].value
     if isinstance(kind, EntityParam) and param.syntax is not ValueSyntax.PEOPLE:
         return _match_ids(kind, tokens)

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import re
-from bot.framework.params import CLEARED
-from bot.framework.signature import PREFILLED_ARGUMENT
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final, Generic
@@ -15,6 +13,7 @@ from bot.framework.buttons import COMMAND_MENU_PARAM, COMMAND_MENU_PATH
 from bot.framework.commands import ConfirmWhen, NewMenuItem
 from bot.framework.error_replies import unknown_command_error
 from bot.framework.feature import Handler
+from bot.framework.params import CLEARED
 from bot.framework.payloads import is_undo
 from bot.framework.permissions import can_see_command
 from bot.framework.registry import Registry
@@ -22,6 +21,7 @@ from bot.framework.signature import (
     CONTROL_ARGUMENT_NAMES,
     NEEDS_REVIEW_FLAG,
     OPEN_FORM_FLAG,
+    PREFILLED_ARGUMENT,
     SKIP_CONFIRMATION_PARAM,
     UNBOUND_WORDS_ARGUMENT,
     CommandSignature,

@@ -19,6 +19,7 @@ from bot.dates.series_phrase import SeriesPhrase
 from bot.dates.timezones import get_timezone, local_to_utc, to_local_date
 from bot.errors import CommandError, ParseError, invalid_argument_error
 from bot.framework.context import CommandContext
+from bot.framework.params import CLEARED
 from bot.framework.series import SeriesEdit
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text
@@ -84,11 +85,13 @@ def edit_series(ctx: CommandContext[T], series: Series, edit: SeriesEdit, timezo
     """
     if not edit.edited_series_fields:
         return series
+    if edit.every is CLEARED:
+        raise invalid_argument_error("every", NO_DATE_LEFT_TEXT)
     if edit.every is not None:
         series = apply_series_phrase(ctx, series, edit.every, timezone, field="every")
     if edit.starts:
         series = replace(series, first_day=_DayArgument(ctx, "starts", edit.starts).parse_day(edit.starts))
-    if edit.until.casefold() in _REMOVAL_KEYWORDS:
+    if edit.until is CLEARED:
         series = replace(series, last_day=None)
     elif edit.until:
         last_day = _DayArgument(ctx, "until", edit.until).parse_last_day(

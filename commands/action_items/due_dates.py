@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from bot.dates.rrule import Frequency
 from dataclasses import replace
 from datetime import datetime
 
 from bot.dates.recurrence import Recurrence
+from bot.dates.rrule import Frequency
 from bot.dates.series import Series
 from bot.dates.series_phrase import SeriesPhrase
 from bot.dates.timezones import to_local_date

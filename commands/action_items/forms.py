@@ -2,24 +2,23 @@
 
 from __future__ import annotations
 
-from commands.action_items.commands import AddActionItem
-from bot.models.interactions import Suggestion
-from bot.models.arguments import join_list
-from commands.action_items.due_dates import format_due_field
-from commands.action_items.lookup import find_decision
-from storage.action_items import ActionItem
-from commands.action_items.views import format_recurrence
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
 from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.i18n import Text
-from bot.models.interactions import FieldType, Form, FormField, RequestSource
+from bot.models.arguments import join_list
+from bot.models.interactions import FieldType, Form, FormField, RequestSource, Suggestion
 from bot.models.invitations import InviteeTopic
+from commands.action_items.commands import AddActionItem
+from commands.action_items.due_dates import format_due_field
+from commands.action_items.lookup import find_decision
 from commands.action_items.rules import WEEK
+from commands.action_items.views import format_recurrence
 from commands.context import Context
 from commands.delivery.forecast import warn_of_unreached_members
+from storage.action_items import ActionItem
 from storage.polls.polls import Poll
 
 _MAX_PREFILL_LENGTH = 200
@@ -55,9 +54,7 @@ def customize_action_item_form(ctx: Context, arguments: Mapping[str, Any], form:
                 return replace(field, value=field.value[:_MAX_PREFILL_LENGTH])
             case "who" if form.is_full:
                 value = ctx.request.arguments.get("who", "")
-                return replace(
-                    field, field_type=FieldType.PEOPLE, choices=(), value=value
-                )
+                return replace(field, field_type=FieldType.PEOPLE, choices=(), value=value)
             case "who" if not field.value:
                 return replace(field, field_type=FieldType.PEOPLE, choices=())
             case "due" if not field.value and form.path == AddActionItem.path and "every" not in arguments:

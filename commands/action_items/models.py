@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from commands.action_items.commands import AddActionItem
-from bot.dates.series import Series
-from storage.action_items import ActionItem, ActionItemStatus
 from datetime import datetime
 
+from bot.dates.series import Series
 from bot.frozen import frozen
+from commands.action_items.commands import AddActionItem
+from storage.action_items import ActionItem, ActionItemStatus
 
 
 @frozen(kw_only=True)
@@ -26,7 +26,6 @@ class Access:
     def can_edit(self) -> bool:
         """Whether they may complete, reschedule, reassign, edit or reopen it."""
         return self.is_assignee or self.can_manage
-
 
 
 @frozen(kw_only=True)

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from bot.dates.series import Series, DayRange
-from bot.dates.timezones import end_of_day, start_of_day
 from datetime import datetime, timedelta
 from typing import Final
+
+from bot.dates.series import DayRange, Series
+from bot.dates.timezones import end_of_day, start_of_day
 
 DAY: Final = timedelta(days=1)
 WEEK: Final = timedelta(days=7)

@@ -6,43 +6,41 @@ Commands, Undo and event listeners therefore cannot differ in whom they notify.
 
 from __future__ import annotations
 
-from bot.framework.undo import UNDO_PERIOD
-from dataclasses import replace
-from commands.action_items.due_dates import make_due_dates, edit_due_dates
-from commands.action_items.commands import EditActionItem
-from bot.framework.params import CLEARED, get_edited_value
-from commands.action_items import rules
-from commands.action_items.jobs import REPEAT_JOB
-from storage.members import people
-from bot.models.members import GroupStatus
-from bot.framework.undo import undo_conflict_error
-from commands.action_items.permissions import require_can_manage, require_decision_in_force, can_manage, require_room_for_note
-from storage.action_items import ProgressNote
-from commands.action_items.lookup import find_decision
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final
 
 from bot.errors import invalid_argument_error, require_change
 from bot.framework.events import ActionItemChanged
+from bot.framework.params import CLEARED, get_edited_value
+from bot.framework.undo import UNDO_PERIOD, undo_conflict_error
 from bot.i18n import DueDate, Text
 from bot.models.audit_chain import AuditValue, format_timestamp
-from bot.parse.due_dates import resolve_due_date
+from bot.models.members import GroupStatus
 from bot.rendering.reply_json import serialize_text
-from commands.action_items import views
-from commands.action_items.commands import AddActionItem, AssignedMembers
+from commands.action_items import rules, views
+from commands.action_items.commands import AddActionItem, AssignedMembers, EditActionItem
+from commands.action_items.due_dates import edit_due_dates, make_due_dates
 from commands.action_items.events import ActionItemAssigning, ActionItemEnding, ActionItemReopening
-from commands.action_items.jobs import reschedule_reminders_and_refresh_card
+from commands.action_items.jobs import REPEAT_JOB, reschedule_reminders_and_refresh_card
+from commands.action_items.lookup import find_decision
 from commands.action_items.models import ItemChange, ItemSnapshot
-from commands.action_items.permissions import require_can_assign_to, require_poll_allows_follow_up
+from commands.action_items.permissions import (
+    require_can_assign_to,
+    require_can_manage,
+    require_decision_in_force,
+    require_poll_allows_follow_up,
+    require_room_for_note,
+)
 from commands.context import Context
 from storage import action_items, audit
 from storage.account import change_notices, delivery_log, notifications
-from storage.action_items import ActionAssignment, ActionItem, ActionItemStatus
+from storage.action_items import ActionAssignment, ActionItem, ActionItemStatus, ProgressNote
 from storage.audit_kinds import ActionItemAudit
 from storage.db.normalize import normalize_name
 from storage.db.short_ids import allocate_number
-from storage.members import memberships
+from storage.members import memberships, people
 from storage.polls import polls
 from storage.polls.polls import Poll
 
@@ -212,12 +210,6 @@ def find_source_poll(ctx: Context, command: AddActionItem) -> Poll | None:
     return poll_item
 
 
-
-
-
-
-
-
 def edit_item(ctx: Context, command: EditActionItem) -> None:
     """Change the given values of an open action item.
 
@@ -349,7 +341,9 @@ def _notify_of_edit(ctx: Context, item: ActionItem, audit_seq: int, headline: st
     change_notices.add_change_notice(ctx, audit_seq, item.text, person_ids, headline=headline, deadline=item.due_at)
 
 
-def end_item(ctx: Context, item: ActionItem, state: ActionItemStatus, result: str = "", *, is_automatic: bool = False) -> None:
+def end_item(
+    ctx: Context, item: ActionItem, state: ActionItemStatus, result: str = "", *, is_automatic: bool = False
+) -> None:
     """Mark an action item as done or cancelled, or replace the result of one that is done."""
     item.mark_changed(ctx.now)
     before = _list_responsible(item)
@@ -447,10 +441,6 @@ def list_note_recipients(item: ActionItem, note: ProgressNote) -> list[int]:
     if note.author_number in item.assignee_numbers and note.author_number != item.creator_number:
         return [item.creator_number]
     return [item.creator_number, *_list_responsible(item)]
-
-
-
-
 
 
 def set_assignees(
@@ -575,7 +565,13 @@ def _notify_of_gain(ctx: Context, item: ActionItem, assignment: ActionAssignment
 
 
 def notify_participants(
-    ctx: Context, item: ActionItem, participants: Collection[int], audit_seq: int, deadline: datetime | None = None, *, is_correction: bool = False
+    ctx: Context,
+    item: ActionItem,
+    participants: Collection[int],
+    audit_seq: int,
+    deadline: datetime | None = None,
+    *,
+    is_correction: bool = False,
 ) -> None:
     """Tell participants, other than the caller, of the change that an audit entry records."""
     person_ids = notifications.list_person_ids_for_participants(ctx.tx, item.group_id, participants)

@@ -7,11 +7,8 @@ from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.dates.rrule import Frequency
 from bot.errors import ParseError
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, NewMenuItem, Permission
-from bot.framework.params import ChoiceParam, CustomParam, IntParam, ValueSyntax
+from bot.framework.params import ChoiceParam, Cleared, CustomParam, IntParam, ValueSyntax
 from bot.i18n import Code, Text, join_or
-from bot.i18n.input_words import make_keyword_set
-
-_NEVER_WORDS = make_keyword_set("never no none stop")
 
 
 class DigestAudience(StrEnum):
@@ -21,14 +18,12 @@ class DigestAudience(StrEnum):
     COORDINATORS = "coordinators"
 
 
-def parse_digest_schedule(text: str) -> Recurrence | None:
-    """Parse how often a digest is sent, and return None for "never".
+def parse_digest_schedule(text: str) -> Recurrence:
+    """Parse how often a digest is sent.
 
     Raises:
         ParseError: The text is not a recurrence, or recurs more than once a day.
     """
-    if text.strip().casefold() in _NEVER_WORDS:
-        return None
     recurrence = parse_recurrence(text)
     rule = recurrence.parsed_rule
     if rule.freq is Frequency.HOURLY or len(rule.times_of_day) > 1:
@@ -51,7 +46,7 @@ class ScheduleDigest(Command):
     entry_points = (NewMenuItem(Text("Digest schedule"), Text("Send a regular summary of the group’s work."), order=5),)
 
     every: Annotated[
-        Recurrence | None,
+        Recurrence | Cleared,
         CustomParam(
             description=Text("the schedule, such as every monday 9:00, or never"),
             label=Text("How often?"),
@@ -59,6 +54,7 @@ class ScheduleDigest(Command):
             list_examples=lambda: (Text("every monday 9:00"), Text("every month"), Text("never")),
             hint=Text("Try {examples}.", examples=join_or(Code(Text("every monday 9:00")), Code(Text("never")))),
             syntax=ValueSyntax.RECURRENCE,
+            is_clearable=True,
         ),
     ]
     to: Annotated[

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from bot.blocks import render_button_row
+from bot.framework.params import get_edited_value
 from bot.framework.router import CommandRouter
+from bot.framework.undo import make_undo_buttons
 from bot.models.interactions import Reply
 from bot.rendering.button_limit import fit_buttons
 from commands.context import Context
@@ -14,6 +17,7 @@ from commands.digests.commands import (
     UnsubscribeFromDigest,
 )
 from commands.digests.lookup import (
+    find_schedule,
     get_personal_schedule,
     list_unreached_names,
 )
@@ -21,15 +25,31 @@ from commands.digests.notifications.issues import render_chat_digest
 from commands.digests.summaries import collect_digest, make_caller_context
 from storage.account import reach
 from storage.digests import subscriptions
-from storage.digests.schedules import ScheduleAudience
+from storage.digests.schedules import DigestSchedule, ScheduleAudience
 
 router = CommandRouter()
 
 
-@router.command()
+def undo_schedule(ctx: Context, saved: services.ScheduleChange) -> Reply:
+    """Restore the schedule that a digest had before."""
+    return _confirm_schedule(ctx, services.undo_schedule_change(ctx, saved))
+
+
+@router.command(undo=undo_schedule)
 def schedule_digest(ctx: Context, command: ScheduleDigest) -> Reply:
     """Change when a digest is sent, or turn it off. The reply names the recipients who cannot be reached."""
-    schedule = services.set_recurrence(ctx, ScheduleAudience(command.to), command.every)
+    audience = ScheduleAudience(command.to)
+    current = find_schedule(ctx.tx, ctx.group.id, audience)
+    old_recurrence = current.recurrence if current else None
+    old_starts_at = current.starts_at if current else None
+    schedule = services.set_recurrence(ctx, audience, get_edited_value(command.every, old_recurrence))
+    change = services.ScheduleChange(audience, old_recurrence, old_starts_at, schedule.recurrence)
+    return _confirm_schedule(ctx, schedule).followed_by(
+        render_button_row(make_undo_buttons(ctx, ScheduleDigest, change))
+    )
+
+
+def _confirm_schedule(ctx: Context, schedule: DigestSchedule) -> Reply:
     if schedule.audience is ScheduleAudience.CHANNEL:
         return Reply.from_text(views.format_channel_confirmation(schedule.recurrence, schedule.due_at))
     return views.render_schedule_confirmation(

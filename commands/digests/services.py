@@ -8,6 +8,8 @@ from datetime import datetime, timedelta
 from bot.dates.recurrence import Recurrence, fill_in_recurrence_day, find_first_occurrence, find_next_occurrence
 from bot.errors import invalid_argument_error, require_change
 from bot.framework.summaries import SummaryContext
+from bot.framework.undo import undo_conflict_error
+from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.members import GroupProfile
 from bot.ports import QueuePriority
@@ -24,8 +26,32 @@ SENT_DIGEST_RETENTION_PERIOD = timedelta(days=366)
 """How long an issue stays in the archive."""
 
 
-def set_recurrence(ctx: Context, audience: ScheduleAudience, recurrence: Recurrence | None) -> DigestSchedule:
-    """Change when an audience gets the digest. None turns it off.
+@frozen
+class ScheduleChange:
+    """What Undo needs to restore a digest's schedule."""
+
+    audience: ScheduleAudience
+    old_recurrence: Recurrence | None
+    old_starts_at: datetime | None
+    new_recurrence: Recurrence | None
+
+
+def undo_schedule_change(ctx: Context, change: ScheduleChange) -> DigestSchedule:
+    """Restore a digest's schedule, in its former rhythm.
+
+    Raises:
+        CommandError: It has changed again, or the group no longer has a channel.
+    """
+    schedule = find_schedule(ctx.tx, ctx.group.id, change.audience)
+    if schedule is None or schedule.recurrence != change.new_recurrence:
+        raise undo_conflict_error()
+    return set_recurrence(ctx, change.audience, change.old_recurrence, change.old_starts_at)
+
+
+def set_recurrence(
+    ctx: Context, audience: ScheduleAudience, recurrence: Recurrence | None, starts_at: datetime | None = None
+) -> DigestSchedule:
+    """Change when an audience gets the digest. None turns it off. Intervals count from `starts_at`, or from now.
 
     Raises:
         CommandError: The group has no channel to post in, the recurrence has no future date, or nothing would change.
@@ -38,7 +64,9 @@ def set_recurrence(ctx: Context, audience: ScheduleAudience, recurrence: Recurre
             raise invalid_argument_error(
                 "to", Text("This group has no chat channel. Add one first, in the group’s settings.")
             )
-        due_at = find_first_occurrence(recurrence, group.timezone, ctx.now)
+        due_at = find_first_occurrence(recurrence, group.timezone, starts_at or ctx.now)
+        if starts_at and due_at and due_at <= ctx.now:
+            due_at = find_next_occurrence(recurrence, group.timezone, ctx.now, starts_at)
         if due_at is None:
             raise invalid_argument_error("every", Text("This schedule does not match any future date."))
         recurrence = fill_in_recurrence_day(recurrence, group.timezone, due_at)
@@ -50,7 +78,7 @@ def set_recurrence(ctx: Context, audience: ScheduleAudience, recurrence: Recurre
         schedule = schedules.add_schedule(tx, ctx.generate_key(), group.id, audience, ctx.now)
         schedule.period_end = get_personal_schedule(tx, group.id).period_end
     schedule.recurrence = recurrence
-    schedule.starts_at = ctx.now
+    schedule.starts_at = starts_at or ctx.now
     set_due_time(tx, schedule, due_at)
     audit.append_entry(
         tx,

@@ -8,7 +8,7 @@ from datetime import datetime
 
 from bot.blocks import Block, Breakdown, Button, ButtonRow, Heading, ListItem, Paragraph, StatusLine, Tone
 from bot.dates.recurrence import Recurrence
-from bot.framework.calls import button_for
+from bot.framework.calls import button_for, undo_buttons_for
 from bot.framework.email_updates import link_title_to_entity_page
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryItem
@@ -152,7 +152,9 @@ def _render_email_row(content: DigestContent, item: DigestItem) -> Block:
     if item.outcome:
         return replace(row, text=item.outcome.text, aside=item.outcome.label, aside_tone=item.outcome.tone)
     if item.overdue_days is not None:
-        late = Plural("{n} day overdue", "{n} days overdue", n=item.overdue_days) if item.overdue_days else Text("Overdue")
+        late = (
+            Plural("{n} day overdue", "{n} days overdue", n=item.overdue_days) if item.overdue_days else Text("Overdue")
+        )
         return replace(row, aside=late, aside_tone=Tone.FAILURE)
     return row
 
@@ -232,7 +234,7 @@ def render_subscribed(group: GroupProfile, recurrence: Recurrence | None, *, is_
     return Reply.from_parts(
         Text("You are subscribed to the digest of {group}.", group=group.name),
         delivery,
-        ButtonRow([make_subscription_button(group.id, is_subscribed=True)]),
+        ButtonRow(undo_buttons_for(UnsubscribeFromDigest, group.id)),
     )
 
 
@@ -241,6 +243,7 @@ def render_unsubscribed(group: GroupProfile, *, was_subscribed: bool) -> Reply:
     text = Text("You have no subscription to the digest of {group}.", group=group.name)
     if was_subscribed:
         text = Text("You have unsubscribed from the digest of {group}.", group=group.name)
+        return Reply.from_text(text, *undo_buttons_for(SubscribeToDigest, group.id))
     return Reply.from_text(text, make_subscription_button(group.id, is_subscribed=False))
 
 

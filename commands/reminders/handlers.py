@@ -87,13 +87,15 @@ def _iter_entries(ctx: Context) -> Iterator[views.ListEntry]:
 def undo_reminder_change(ctx: Context, saved: ReminderChange) -> Reply:
     """Undo an edit, a snooze, a completion or a cancellation."""
     reminder = services.undo_change(ctx, saved)
+    if reminder.due_at is None:
+        return Reply.from_text(Text("“{text}” will not be sent again.", text=reminder.text))
     reply = views.render_next_due_time(reminder, ctx.locale.timezone, ctx.now)
     return reply.followed_by(render_delivery_notes(ctx, reminder))
 
 
 def _offer_undo(ctx: Context, command: Command, change: ReminderChange | None) -> tuple[Button, ...]:
-    """Return the Undo button, unless the reminder had no other due time to restore."""
-    if change is None or change.before.due_at is None:
+    """Return the Undo button, unless there is nothing to restore."""
+    if change is None or change.before == change.after:
         return ()
     return make_undo_buttons(ctx, type(command), change)
 

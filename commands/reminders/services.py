@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.dates.predicates import is_time_only
 from bot.errors import CommandError, invalid_argument_error, require_change
+from bot.framework.params import CLEARED
 from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Code, Text
@@ -24,6 +26,7 @@ from commands.reminders.permissions import (
     require_at_most_daily,
     require_can_change_audience,
     require_can_edit,
+    require_can_keep_audience,
     require_can_remind_audience,
     require_reminder_quota,
 )
@@ -47,6 +50,8 @@ class ReminderChange:
     after: ReminderSnapshot
     notice_seq: int | None
     """The audit entry of the change, or None if the change was private."""
+    fired_at: datetime | None = None
+    """When a snoozed reminder had been sent, so that Undo returns it to the inbox."""
 
 
 def add_reminder(ctx: Context, command: AddReminder) -> Reminder:
@@ -120,6 +125,9 @@ def _make_edited_copy(ctx: Context, command: EditReminder) -> Reminder:
         command.to.apply_to(ctx.tx, edited)
     if command.when not in ("", format_time_field(ctx, original)):
         _apply_schedule(ctx, edited, command.when)
+    if command.every is CLEARED:  # It is sent once more.
+        edited.series = None
+        command = replace(command, every=None)
     elif command.every is not None and edited.series is None:
         edited.series = make_series(ctx, command.every, edited.timezone, field="every")
 
@@ -171,9 +179,10 @@ def snooze_reminder(ctx: Context, reminder: Reminder, until: datetime) -> Remind
     if reminder.is_for_others:
         _spend_audience_quota(ctx, reminder)
     before = ReminderSnapshot.model_validate(reminder)
+    fired_at = reminder.fired_at
     rules.mark_snoozed(reminder, until)
     authorize_alert(ctx, reminder)
-    return _save_change(ctx, reminder, before)
+    return replace(_save_change(ctx, reminder, before), fired_at=fired_at)
 
 
 def complete_reminder(ctx: Context, reminder: Reminder, *, was_sent: bool) -> ReminderChange | None:
@@ -250,7 +259,12 @@ def undo_change(ctx: Context, saved: ReminderChange) -> Reminder:
     )
     if _is_in_holiday(ctx, restored):
         raise undo_conflict_error()
+    if saved.after.due_at is None and reminder.author_number == ctx.membership.participant_number:
+        require_reminder_quota(ctx)  # Another reminder may have taken its place.
     before.apply_to(ctx.tx, reminder)
+    reminder.fired_at = reminder.fired_at or saved.fired_at
+    if reminder.due_at is not None and reminder.author_number == ctx.membership.participant_number:
+        require_can_keep_audience(ctx, reminder)
     recipients.update_recipients(ctx, reminder)
     schedule_reminder(ctx, reminder)
     _log_change(ctx, reminder, saved.after)

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import re
-from bot.framework.params import CLEARED
-from typing import ClassVar
 from collections.abc import Collection, Mapping
 from datetime import datetime
-from typing import Annotated, Any, Final, Literal, assert_never
+from typing import Annotated, Any, ClassVar, Final, Literal, assert_never
 
 from pydantic import (
     Field,
@@ -20,6 +18,7 @@ from pydantic import (
 
 from bot.dates.series_phrase import join_series_phrase
 from bot.framework.params import (
+    CLEARED,
     BoolParam,
     ChoiceParam,
     CustomParam,

@@ -30,7 +30,7 @@ from adapters.web.demo.messages import DemoChat, DemoMailbox, StoredEmail
 from adapters.web.demo.tour import GROUP_PATH, TOUR_POLL, TOUR_POLL_PATH, TOUR_STEPS, TourStep
 from adapters.web.http.server import SECURITY_HEADERS
 from adapters.web.routes.guides import API_GUIDE_URL_PATH, SERVER_SETUP_GUIDE_URL_PATH
-from adapters.web.routing import LOCAL_PATH, create_page_router, make_redirect
+from adapters.web.routing import LOCAL_PATH, create_page_router, make_redirect, parse_timezone_cookie
 from adapters.web.views.forms import add_form_errors, parse_submission, render_html_form
 from adapters.web.views.layout import PageLayout
 from adapters.web.views.link_buttons import ButtonUrlResolver
@@ -312,13 +312,16 @@ class DemoPages:
             await advance_clock(self.clock, self._scheduler, max(step.starts_at - self.clock.now(), timedelta(0)))
         return self._redirect_as(step.user_name, step.path)
 
-    async def _send_to_chat(self, fields: FormFields) -> fastapi.Response:
+    async def _send_to_chat(self, http_request: fastapi.Request, fields: FormFields) -> fastapi.Response:
         """Execute a typed command, a button click or a form submission as the current member."""
         if name := self.user_name:
             try:
                 request = self._parse_chat_request(name, fields)
             except ValueError:
                 return fastapi.Response("No page of the demo sends this form.", 400)
+            # The page shows the chat's times in the browser's zone, so the chat reports that zone, as Slack would.
+            timezone = parse_timezone_cookie(http_request.headers)
+            request = replace(request, platform_info=replace(request.platform_info, timezone=timezone))
             response = await self._reopen_form(name, await self._engine.handle(request), request.channel)
             await self._scheduler.run_until_idle()
             self._last_exchanges[name] = _Exchange(self.clock.now(), request.line, response)

@@ -2,13 +2,6 @@
 
 from __future__ import annotations
 
-from bot.framework.commands import Command
-from bot.framework.params import get_edited_value
-from commands.action_items.lookup import get_action_item
-from commands.action_items.due_dates import get_due_timezone
-from commands.action_items.permissions import require_can_manage, require_part_pending, is_assignee
-from commands.action_items.forms import customize_edit_form
-from commands.action_items.commands import ImportActionItems
 from functools import partial
 
 from bot.blocks import Button
@@ -18,9 +11,11 @@ from bot.errors import (
     require_change,
 )
 from bot.framework.calls import page_button_for, undo_buttons_for, unparsed
+from bot.framework.commands import Command
 from bot.framework.feature import passes_guard
+from bot.framework.params import get_edited_value
 from bot.framework.router import CommandRouter, guard_for
-from bot.framework.undo import make_undo_buttons, undo_conflict_error
+from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
 from bot.models.delivery_log import Speed
 from bot.models.interactions import Reply, RequestSource
@@ -40,27 +35,30 @@ from commands.action_items.commands import (
     ShowActionItem,
     TakeActionItem,
 )
+from commands.action_items.due_dates import get_due_timezone
 from commands.action_items.events import (
     added_in_meeting_hook,
 )
-from commands.action_items.forms import customize_action_item_form
-from commands.action_items.lookup import format_assignee_numbers
+from commands.action_items.forms import customize_action_item_form, customize_edit_form
+from commands.action_items.lookup import format_assignee_numbers, get_action_item
 from commands.action_items.models import ItemChange, ItemSnapshot
 from commands.action_items.notifications import render_change_warnings, render_delivery_notes
 from commands.action_items.permissions import (
-    can_manage,
     get_access,
+    is_assignee,
     list_visible_notes,
     make_item_context,
     require_can_cancel,
     require_can_decline,
     require_can_edit,
+    require_can_manage,
     require_can_remind_assignees,
     require_can_reopen,
     require_can_take,
     require_decision_in_force,
     require_open,
     require_open_and_editable,
+    require_part_pending,
     require_poll_allows_follow_up,
 )
 from commands.context import Context
@@ -245,7 +243,9 @@ def reopen_action_item(ctx: Context, command: ReopenActionItem) -> Reply:
     return views.render_reopened(item, undo).followed_by(render_delivery_notes(ctx, item))
 
 
-@router.command(guards={"action": require_open_and_editable}, customize_form=customize_action_item_form, undo=undo_item_change)
+@router.command(
+    guards={"action": require_open_and_editable}, customize_form=customize_action_item_form, undo=undo_item_change
+)
 def assign_action_item(ctx: Context, command: AssignActionItem) -> Reply:
     """Replace the assignees of an open action item."""
     item = command.action
@@ -254,7 +254,8 @@ def assign_action_item(ctx: Context, command: AssignActionItem) -> Reply:
     services.edit_item(ctx, EditActionItem(action=item, who=command.who))
     undo = _offer_undo(ctx, AssignActionItem, item, before)
     return views.render_updated(item, ctx.now, undo).followed_by(
-        render_delivery_notes(ctx, item), render_change_warnings(ctx, item, set(before.assignees) - set(item.assignee_numbers))
+        render_delivery_notes(ctx, item),
+        render_change_warnings(ctx, item, set(before.assignees) - set(item.assignee_numbers)),
     )
 
 

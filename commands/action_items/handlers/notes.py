@@ -97,7 +97,9 @@ def undo_edit_note(ctx: Context, saved: EditedNote) -> Reply:
     return edit_progress_note(ctx, EditProgressNote(action=item, note=saved.number, text=saved.old_text))
 
 
-@router.command(guards={"action": lambda ctx, item: require_open(item)}, customize_form=customize_edit_form, undo=undo_edit_note)
+@router.command(
+    guards={"action": lambda ctx, item: require_open(item)}, customize_form=customize_edit_form, undo=undo_edit_note
+)
 def edit_progress_note(ctx: Context, command: EditProgressNote) -> Reply:
     """Replace the text of the caller's note on an open action item, and mark it as edited."""
     item = command.action

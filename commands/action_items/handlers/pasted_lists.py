@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from bot.rendering.role_labels import capitalize_first
 from dataclasses import replace
 from typing import Final
 
@@ -12,14 +11,14 @@ from bot.dates.predicates import resembles_date_word
 from bot.errors import CommandError, ErrorCode, invalid_argument_error, require_valid_fields
 from bot.framework import drafts
 from bot.framework.buttons import CONTINUE_DRAFT_PATH, make_edit_draft_button
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.router import CommandRouter
 from bot.framework.signature import GROUP_PARAM, SKIP_CONFIRMATION_PARAM, get_signature
-from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Plural, Text
 from bot.models.delivery_log import Speed
-from bot.models.interactions import Reply, RequestSource
+from bot.models.interactions import Reply
 from bot.models.invitations import InviteeTopic
 from bot.parse.binder import bind_tokens
 from bot.parse.matchers import is_mention
@@ -28,6 +27,7 @@ from bot.parse.tokenizer import UnclosedQuoteError, tokenize_line
 from bot.parse.usage import make_unbound_tokens_error
 from bot.parse.values import convert_arguments
 from bot.rendering.phrases import join_lines
+from bot.rendering.role_labels import capitalize_first
 from commands.action_items import lookup, services, views
 from commands.action_items.commands import NOBODY, AddActionItem, ImportActionItems
 from commands.action_items.due_dates import make_due_dates
@@ -97,12 +97,11 @@ def _make_preview(ctx: Context, command: ImportActionItems, pasted: list[PastedI
     label = Plural("Add {n} action item", "Add {n} action items", n=len(pasted))
     add = Button(label, CONTINUE_DRAFT_PATH, (("draft", key),), ButtonStyle.PRIMARY)
     edit = make_edit_draft_button(Text("Edit"), drafts.save_draft(ctx, signature, arguments))
-    reply = Reply.from_parts(
+    return Reply.from_parts(
         Text("Check the list. Nothing has been saved yet."),
         [views.format_pasted_item(line, ctx.now) for line in pasted],
         ButtonRow((add, edit)),
     )
-    return replace(reply, error_code=ErrorCode.INCOMPLETE)
 
 
 def _parse_list(ctx: Context, text: str) -> list[PastedItem]:

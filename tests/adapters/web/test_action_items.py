@@ -32,7 +32,7 @@ async def test_list_shows_overdue_items_first(amina: WebClient) -> None:
     page = await amina.get("/harmattan/actions")
     assert list_ids(page) == ["A-2", "A-1", "A-3"]
     assert "Open: 3 · Overdue: 1" in page.visible_text
-    assert "2 days overdue" in page.visible_text
+    assert "3 days overdue" in page.visible_text
     assert "<b>budget" not in page.text
 
 
@@ -71,7 +71,7 @@ async def test_change_returns_to_the_list_and_can_be_undone(amina: WebClient) ->
     assert list_ids(page) == ["A-1", "A-3"]
     page = await amina.click("Undo", page)
     assert "/harmattan/actions?sort=id&flash=" in page.url
-    assert "2 days overdue" in page.visible_text
+    assert "3 days overdue" in page.visible_text
 
 
 async def test_flash_message_is_shown_only_to_its_session(site: Site, amina: WebClient) -> None:

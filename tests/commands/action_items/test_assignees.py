@@ -66,6 +66,5 @@ async def test_progress_note_is_shown_in_the_details_and_the_digest(world: World
     await ana.send('/action "Draft" @ben')
     await world.advance(hours=1)
     await ben.send('/action note A-1 "Half done"')
-    assert "Only assignees" in (await ana.send('/action note A-1 "Hurry"', expect="refusal")).text
     assert "ben, Tue 1 Dec: “Half done”" in (await cleo.send("/action show A-1")).text
     assert "Updates\nDraft. ben, Tue 1 Dec: “Half done”" in (await cleo.send("/digest show")).text

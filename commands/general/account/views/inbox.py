@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from bot.i18n import verbatim_text
-from storage.audit_kinds import ActionItemAudit
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -36,7 +34,7 @@ from commands.general.account.commands import ShowHelp, ShowInbox, UpdatePersona
 from commands.general.groups.commands import ShowGroup
 from commands.polls.commands import ListPolls
 from storage.account.change_notices import ChangeNotice
-from storage.audit_kinds import PollAudit
+from storage.audit_kinds import ActionItemAudit, PollAudit
 from storage.services.activity import GroupActivity
 
 _INTRODUCTION = Text("Convenor helps working groups run polls, reach consensus and keep a record of their decisions.")
