@@ -9,7 +9,7 @@ from bot.dates.recurrence import Recurrence
 from bot.dates.rrule import Frequency
 from bot.dates.series import Series
 from bot.dates.series_phrase import SeriesPhrase
-from bot.dates.timezones import to_local_date
+from bot.dates.timezones import end_of_day, get_timezone, to_local_date
 from bot.errors import invalid_argument_error
 from bot.framework.params import CLEARED
 from bot.i18n import Code, Text
@@ -40,7 +40,7 @@ def make_due_dates(ctx: Context, command: AddActionItem, assignees: list[int]) -
     if isinstance(command.due, datetime):
         due_at = resolve_due_date(ctx, "due", command.due, get_due_timezone(ctx, assignees))
     phrase = _find_phrase(ctx, command)
-    return _start_series(ctx, phrase, due_at) if phrase else DueDates(due_at=due_at)
+    return _start_series(ctx, phrase, due_at, assignees) if phrase else DueDates(due_at=due_at)
 
 
 def edit_due_dates(ctx: Context, command: EditActionItem, assignees: list[int]) -> DueDates:
@@ -65,7 +65,7 @@ def edit_due_dates(ctx: Context, command: EditActionItem, assignees: list[int]) 
         dates = DueDates(due_at=due_at, series=item.series, occurrence_at=item.occurrence_at)
     elif phrase is not None:
         is_kept = due_at is not None and due_at > ctx.now and not isinstance(command.due, SeriesPhrase)
-        dates = _start_series(ctx, phrase, due_at if is_kept else None)
+        dates = _start_series(ctx, phrase, due_at if is_kept else None, assignees)
     elif command.edited_series_fields:
         example = Code(Text("every tuesday"))
         text = Text("This action item does not repeat. Give it a schedule first, such as {example}.", example=example)
@@ -91,7 +91,7 @@ def _find_phrase(ctx: Context, command: AddActionItem | EditActionItem) -> Serie
     if rule.freq is Frequency.HOURLY or len(rule.hours) > 1:
         text = Text("An action item can repeat at most once a day. Choose a longer interval.")
         raise invalid_argument_error("every" if command.every else "due", text)
-    if rule.hours and not rule.timezone and ctx.locale.timezone != ctx.group.timezone:
+    if rule.hours and not rule.timezone:
         # The caller is shown the due time in their own zone, so it is read in that zone.
         return replace(phrase, recurrence=Recurrence(replace(rule, timezone=ctx.locale.timezone).serialize()))
     return phrase
@@ -105,8 +105,14 @@ def _require_can_repeat(ctx: Context, item: ActionItem) -> None:
         raise invalid_argument_error("every", text)
 
 
-def _start_series(ctx: Context, phrase: SeriesPhrase, due_at: datetime | None) -> DueDates:
-    timezone = ctx.group.timezone
+def _start_series(ctx: Context, phrase: SeriesPhrase, due_at: datetime | None, assignees: list[int]) -> DueDates:
+    """Start a series. Without a time of day, it takes that of the first due date, or else the end of the day."""
+    rule = phrase.recurrence.parsed_rule
+    timezone = rule.timezone or get_due_timezone(ctx, assignees)
+    if not rule.hours:
+        local = (due_at or end_of_day(ctx.now, timezone)).astimezone(get_timezone(timezone))
+        rule = replace(rule, hours=(local.hour,), minute=local.minute, timezone=timezone)
+        phrase = replace(phrase, recurrence=Recurrence(rule.serialize()))
     first_day = to_local_date(due_at, timezone) if due_at and not phrase.starts else None
     series = make_series(ctx, phrase, timezone, field="every" if due_at else "due", first_day=first_day)
     due_at = due_at or _find_due_time(ctx, series, previous=None)

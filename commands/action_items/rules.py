@@ -6,7 +6,6 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from bot.dates.series import DayRange, Series
-from bot.dates.timezones import end_of_day, start_of_day
 
 DAY: Final = timedelta(days=1)
 WEEK: Final = timedelta(days=7)
@@ -21,21 +20,9 @@ MAX_OPEN_OCCURRENCES: Final = 5
 def find_next_due_time(
     series: Series, previous: datetime | None, now: datetime, timezone: str, holiday: DayRange | None
 ) -> datetime | None:
-    """Return the first future due time on a day after that of `previous`, or None if the series has ended.
-
-    Without a time of day in the rule, an action item is due at the end of the day.
-    """
-    rule = series.recurrence.parsed_rule
-    timezone = rule.timezone or timezone
-    after = start_of_day(now, timezone) - datetime.resolution
-    if previous is not None:
-        after = max(after, series.get_period_end(previous, timezone))
-    while occurrence := series.find_next(after, timezone, holiday):
-        due_at = occurrence if rule.hours else end_of_day(occurrence, timezone)
-        if due_at > now:
-            return due_at
-        after = occurrence
-    return None
+    """Return the first future due time on a day after that of `previous`, or None if the series has ended."""
+    after = now if previous is None else max(now, series.get_period_end(previous, timezone))
+    return series.find_next(after, timezone, holiday)
 
 
 def get_next_overdue_reminder_time(due_at: datetime, after: datetime) -> datetime:

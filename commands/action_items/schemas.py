@@ -48,7 +48,7 @@ class ActionItem(Listable):
     done_count: int
     """The number of assignees who have marked their own part as done."""
     days_overdue: int | None
-    """Calendar days since the due date, in the group's time zone. Null unless it is overdue."""
+    """Calendar days since the due date, in the viewer's time zone. Null unless it is overdue."""
     recurrence: str | None
     """How it repeats, as an RFC 5545 rule. Only the newest action item of a series has one."""
     recurrence_label: str | None

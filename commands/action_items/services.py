@@ -519,7 +519,7 @@ def record_change(
     if kind == ActionItemAudit.REOPENED or ctx.is_undo:
         owners += after
     affected = {} if is_automatic else audit.make_affected_facts(ctx, owners)
-    actor = None if is_automatic else audit.CALLER_AS_ACTOR
+    actor: audit.Actor = None if is_automatic else audit.CALLER_AS_ACTOR
     audit_seq = audit.log_event(ctx, kind, item, {**(facts or {}), **affected}, actor=actor, **personal_values)
     for assignment in item.assignments:
         if assignment.participant_number in after and assignment.participant_number not in before:

@@ -72,11 +72,12 @@ def subscribe_to_digest(ctx: Context, command: SubscribeToDigest) -> Reply:
     """Send the caller the digest on the coordinators' schedule, and say if anything prevents that."""
     if ctx.is_coordinator:
         return views.render_coordinator_subscription(ctx.group.id)
-    if not subscriptions.is_subscribed(ctx.tx, ctx.group.id, ctx.person_id):
+    is_new = not subscriptions.is_subscribed(ctx.tx, ctx.group.id, ctx.person_id)
+    if is_new:
         subscriptions.add_subscription(ctx.tx, ctx.group.id, ctx.person_id)
     schedule = get_personal_schedule(ctx.tx, ctx.group.id)
     state = reach.get_member_states(ctx.tx, ctx.group.id, ctx.now, [ctx.person_id])[ctx.person_id]
-    return views.render_subscribed(ctx.group, schedule.recurrence, is_reachable=state.is_notified)
+    return views.render_subscribed(ctx.group, schedule.recurrence, is_reachable=state.is_notified, is_new=is_new)
 
 
 @router.command()

@@ -226,15 +226,16 @@ def render_schedule_confirmation(
     return Reply.from_text(join_lines(*texts))
 
 
-def render_subscribed(group: GroupProfile, recurrence: Recurrence | None, *, is_reachable: bool) -> Reply:
+def render_subscribed(group: GroupProfile, recurrence: Recurrence | None, *, is_reachable: bool, is_new: bool) -> Reply:
     """Confirm a subscription, and say when the digest arrives or why it will not."""
+    undo = undo_buttons_for(UnsubscribeFromDigest, group.id)
     delivery = format_schedule(recurrence)
     if not is_reachable:
         delivery = Text("It will not arrive while Convenor cannot send you direct messages. Check your settings.")
     return Reply.from_parts(
         Text("You are subscribed to the digest of {group}.", group=group.name),
         delivery,
-        ButtonRow(undo_buttons_for(UnsubscribeFromDigest, group.id)),
+        ButtonRow(undo if is_new else [make_subscription_button(group.id, is_subscribed=True)]),
     )
 
 

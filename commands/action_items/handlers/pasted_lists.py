@@ -62,7 +62,9 @@ def undo_import(ctx: Context, saved: ImportedItems) -> Reply:
         if not item.is_untouched:
             raise undo_conflict_error()
         services.end_item(ctx, item, ActionItemStatus.CANCELLED)
-    return Reply.from_text(Plural("{n} action item cancelled", "{n} action items cancelled", n=len(saved.keys)))
+    return Reply.from_text(
+        Plural("{n} action item was cancelled.", "{n} action items were cancelled.", n=len(saved.keys))
+    )
 
 
 @router.command(undo=undo_import)
@@ -72,6 +74,8 @@ def import_action_items(ctx: Context, command: ImportActionItems) -> Reply:
     Raises:
         CommandError: The list is too long, or has bad lines. Each is named, and nothing is saved.
     """
+    if command.confirmed and ctx.request.draft_key:
+        _use_preview(ctx)
     pasted = _parse_list(ctx, command.items)
     if not command.confirmed:
         return _make_preview(ctx, command, pasted)
@@ -87,6 +91,14 @@ def import_action_items(ctx: Context, command: ImportActionItems) -> Reply:
         ButtonRow(make_undo_buttons(ctx, ImportActionItems, ImportedItems([item.key for item in items]))),
         planned.render(),
     )
+
+
+def _use_preview(ctx: Context) -> None:
+    """Record that a preview has been confirmed, so that a second click adds nothing."""
+    request_id = f"import {ctx.request.draft_key}"
+    if ctx.tx.find_stored_reply(request_id) is not None:
+        raise CommandError(Text("This action has already been completed."))
+    ctx.tx.store_reply(request_id, ctx.now, "")
 
 
 def _make_preview(ctx: Context, command: ImportActionItems, pasted: list[PastedItem]) -> Reply:

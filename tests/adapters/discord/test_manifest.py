@@ -14,6 +14,7 @@ from bot.i18n import Text
 from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import load_vocabulary, use_input_languages
 from bot.models.interactions import UserLocale
+from bot.parse.values import is_clearing
 from bot.rendering.formatter import PlainMarkup, format_text
 from tests.adapters.discord import request_schemas
 from tests.adapters.discord.contract import list_contract_violations
@@ -122,8 +123,10 @@ def test_suggested_examples_are_accepted(language: str) -> None:
                 examples = [*param_type.list_examples()]
                 assert examples, param_type.description
                 for example in examples:
-                    param_type.parse(
+                    text = (
                         format_text(example, UserLocale(language), PlainMarkup())
                         if isinstance(example, Text)
                         else example
                     )
+                    if not is_clearing(text, param_type):
+                        param_type.parse(text)

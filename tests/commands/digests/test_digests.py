@@ -212,7 +212,7 @@ async def test_member_gets_the_digest_while_subscribed(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     for actor in (ana, ben, ben, cleo, dan):
         await actor.send("/digest subscribe")
-    await cleo.click("Unsubscribe")
+    await cleo.send("/digest unsubscribe")
     await dan.leave_workspace()
     await open_weekly_poll(ana, "Tea?", "in 9 days")
     week = await world.advance(days=7)
