@@ -59,6 +59,7 @@ async def test_silent_group_gets_one_last_call_and_is_named_in_the_result(tea: C
     await assert_verified(tea.world)
 
 
+@pytest.mark.postgres
 async def test_unreachable_group_prevents_a_decision_once(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/poll "Adopt?" closes:"in 1 day"')
     await vote(tea, "P-1")
@@ -117,6 +118,7 @@ async def test_binding_poll_gets_the_working_time_of_downtime_back(tea: ChatAndE
     await assert_verified(tea.world)
 
 
+@pytest.mark.postgres
 async def test_binding_poll_is_not_counted_while_its_platform_is_down(tea: ChatAndEmailWorld) -> None:
     tea.chat.outage = make_outage_error()
     await tea.send("ana", '/poll "Adopt?" closes:"in 1 hour"')
