@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterable
 from dataclasses import replace
 from datetime import UTC, date, datetime, time, timedelta
+from typing import Final, TypeAlias
 
 from bot.dates.recurrence import Recurrence, find_first_occurrence, find_next_occurrence
 from bot.dates.recurrence_text import describe_rule
@@ -12,6 +14,8 @@ from bot.dates.rrule import Frequency
 from bot.dates.timezones import local_to_utc, to_local_date
 from bot.frozen import frozen
 from bot.i18n import LazyText, ShortDay, Text, join_and
+
+_DAY: Final = timedelta(days=1)
 
 
 def format_day(day: date) -> ShortDay:
@@ -29,8 +33,15 @@ class DayRange:
     def __contains__(self, day: date) -> bool:
         return self.first <= day <= self.last
 
+    @property
+    def is_single_day(self) -> bool:
+        """Whether the first day is also the last."""
+        return self.first == self.last
+
     def describe(self) -> Text:
-        """Describe the days as part of a sentence: "from Mon 21 Dec to Sun 3 Jan"."""
+        """Describe the days as part of a sentence: "from Mon 21 Dec to Sun 3 Jan", or "on Fri 1 Jan"."""
+        if self.is_single_day:
+            return Text("on {day}", day=format_day(self.first))
         return Text("from {first} to {last}", first=format_day(self.first), last=format_day(self.last))
 
     def serialize(self) -> str:
@@ -43,22 +54,64 @@ class DayRange:
         return cls(*map(date.fromisoformat, text.split("/")))
 
 
+Breaks: TypeAlias = tuple[DayRange, ...]
+"""The days on which a series, or a whole group, rests. The earliest come first."""
+
+
+def find_break(breaks: Iterable[DayRange], day: date) -> DayRange | None:
+    """Return the first break that includes a day."""
+    return next((days for days in breaks if day in days), None)
+
+
+def list_remaining_breaks(breaks: Breaks, today: date) -> Breaks:
+    """List the breaks that are not over."""
+    return tuple(days for days in breaks if days.last >= today)
+
+
+def merge_breaks(breaks: Iterable[DayRange], *, max_gap_days: int = 0) -> Breaks:
+    """Join the breaks that overlap, or have at most `max_gap_days` between them."""
+    merged: list[DayRange] = []
+    for days in _sort_breaks(breaks):
+        if merged and (days.first - merged[-1].last).days <= max_gap_days + 1:
+            merged[-1] = DayRange(merged[-1].first, max(merged[-1].last, days.last))
+        else:
+            merged.append(days)
+    return tuple(merged)
+
+
+def subtract_days(breaks: Breaks, *removed: DayRange) -> Breaks:
+    """Take days out of breaks, which removes, shortens or splits them."""
+    for cut in removed:
+        before = [DayRange(days.first, min(days.last, cut.first - _DAY)) for days in breaks if days.first < cut.first]
+        after = [DayRange(max(days.first, cut.last + _DAY), days.last) for days in breaks if days.last > cut.last]
+        breaks = _sort_breaks(before + after)
+    return breaks
+
+
+def describe_breaks(breaks: Breaks) -> LazyText:
+    """Describe one or more breaks as part of a sentence."""
+    return Text("{item}", item=join_and(*(days.describe() for days in breaks)))
+
+
+def _sort_breaks(breaks: Iterable[DayRange]) -> Breaks:
+    return tuple(sorted(set(breaks), key=lambda days: (days.first, days.last)))
+
+
 @frozen
 class Series:
-    """A recurrence with a first day, a last day, skipped days and a pause.
+    """A recurrence with a first day, a last day and a list of breaks.
 
     The `timezone` that the methods take is that of the series' owner. It applies unless the rule names its own.
-    `holiday` is the pause of the whole group. Instants are timezone-aware, and are returned in UTC.
+    `holidays` are the breaks of the whole group. Instants are timezone-aware, and are returned in UTC.
 
-    Skipping and pausing only omit occurrences, like EXDATE in RFC 5545. They never shift the later ones.
+    Breaks only omit occurrences, like EXDATE in RFC 5545. They never shift the later ones.
     """
 
     recurrence: Recurrence
     first_day: date
     """Intervals, as in "every other week", are counted from the first occurrence on or after this day."""
     last_day: date | None = None
-    skipped_days: frozenset[date] = frozenset()
-    pause: DayRange | None = None
+    breaks: Breaks = ()
     first_hour: int = 0
     """The local hour on `first_day` at which an hourly rule begins. Other rules name their hours themselves."""
 
@@ -67,6 +120,26 @@ class Series:
         """Whether the interval is counted in hours."""
         return self.recurrence.parsed_rule.freq is Frequency.HOURLY
 
+    @property
+    def skipped_days(self) -> frozenset[date]:
+        """The breaks of a single day."""
+        return frozenset(days.first for days in self.breaks if days.is_single_day)
+
+    @property
+    def pauses(self) -> Breaks:
+        """The breaks of several days."""
+        return tuple(days for days in self.breaks if not days.is_single_day)
+
+    def with_breaks(self, added: Iterable[DayRange], today: date) -> Series:
+        """Return the series with more breaks, and without the earlier ones that are over.
+
+        Pauses that meet are joined. Single days stay apart, because each omits a whole turn of a rotation.
+        """
+        breaks = (*list_remaining_breaks(self.breaks, today), *added)
+        pauses = merge_breaks(days for days in breaks if not days.is_single_day)
+        single_days = [days for days in breaks if days.is_single_day]
+        return replace(self, breaks=_sort_breaks([*pauses, *single_days]))
+
     def get_period_end(self, occurrence: datetime, timezone: str) -> datetime:
         """Return the last instant that counts as the same occurrence, even if the time of day is edited.
 
@@ -74,7 +147,7 @@ class Series:
         """
         if self.is_hourly or len(self.recurrence.parsed_rule.hours) > 1:
             return occurrence
-        return self._get_start(self.get_day(occurrence, timezone) + timedelta(days=1), timezone) - datetime.resolution
+        return self._get_start(self.get_day(occurrence, timezone) + _DAY, timezone) - datetime.resolution
 
     def get_day(self, instant: datetime, timezone: str) -> date:
         """Return the day of an instant in the series' calendar."""
@@ -92,29 +165,29 @@ class Series:
         first = self.find_first(timezone)
         return find_next_occurrence(self.recurrence, timezone, after, first) if first else None
 
-    def find_next(self, after: datetime, timezone: str, holiday: DayRange | None) -> datetime | None:
+    def find_next(self, after: datetime, timezone: str, holidays: Breaks) -> datetime | None:
         """Return the first occurrence that takes place strictly after an instant, or None if none is left."""
         while occurrence := self.find_next_by_rule(after, timezone):
             day = self.get_day(occurrence, timezone)
             if self.last_day is not None and day > self.last_day:
                 return None
-            gap = self._find_gap(day, holiday)
+            gap = find_break(self.breaks + holidays, day)
             if gap is None:
                 return occurrence
-            after = self._get_start(gap.last + timedelta(days=1), timezone) - datetime.resolution
+            after = self._get_start(gap.last + _DAY, timezone) - datetime.resolution
         return None
 
-    def includes(self, instant: datetime, timezone: str, holiday: DayRange | None) -> bool:
-        """Return whether an instant's day is between the first and the last, and neither skipped nor paused."""
+    def includes(self, instant: datetime, timezone: str, holidays: Breaks) -> bool:
+        """Return whether an instant's day is between the first and the last, and in no break."""
         day = self.get_day(instant, timezone)
-        return self.first_day <= day <= (self.last_day or date.max) and self._find_gap(day, holiday) is None
+        return self.first_day <= day <= (self.last_day or date.max) and find_break(self.breaks + holidays, day) is None
 
-    def is_omitted(self, instant: datetime, timezone: str, holiday: DayRange | None) -> bool:
-        """Return whether an instant's day is skipped or paused."""
-        return self._find_gap(self.get_day(instant, timezone), holiday) is not None
+    def is_omitted(self, instant: datetime, timezone: str, holidays: Breaks) -> bool:
+        """Return whether an instant's day is in a break."""
+        return find_break(self.breaks + holidays, self.get_day(instant, timezone)) is not None
 
     def has_occurrence_on(self, day: date, timezone: str) -> bool:
-        """Return whether the rule matches a day between the first and the last, even a skipped or paused one."""
+        """Return whether the rule matches a day between the first and the last, even in a break."""
         occurrence = self.find_next_by_rule(self._get_start(day, timezone) - datetime.resolution, timezone)
         return occurrence is not None and self.get_day(occurrence, timezone) == day <= (self.last_day or date.max)
 
@@ -122,7 +195,7 @@ class Series:
         """Describe the series as part of a sentence: "every Monday at 09:00, until Mon 1 Mar".
 
         Args:
-            today: Skipped days and a pause before this day are left out.
+            today: Breaks that end before this day are left out.
             named_timezone: The owner's time zone, if it must be named because the reader has another.
         """
         rule = self.recurrence.parsed_rule
@@ -133,8 +206,8 @@ class Series:
         # An edited rule may no longer match a skipped day. Which days it matches is the same in every time zone.
         if skipped := [format_day(day) for day in upcoming if self.has_occurrence_on(day, "UTC")]:
             text = Text("{recurrence}, except on {days}", recurrence=text, days=join_and(*skipped))
-        if self.pause is not None and self.pause.last >= today:
-            text = Text("{recurrence}, with a pause {period}", recurrence=text, period=self.pause.describe())
+        if pauses := list_remaining_breaks(self.pauses, today):
+            text = Text("{recurrence}, with a pause {period}", recurrence=text, period=describe_breaks(pauses))
         return text
 
     def serialize(self) -> str:
@@ -143,8 +216,7 @@ class Series:
             "rule": self.recurrence.rule,
             "first_day": self.first_day,
             "last_day": self.last_day,
-            "skipped_days": sorted(self.skipped_days),
-            "pause": self.pause.serialize() if self.pause else None,
+            "breaks": [days.serialize() for days in self.breaks],
             "first_hour": self.first_hour,
         }
         return json.dumps(values, default=date.isoformat)
@@ -157,8 +229,7 @@ class Series:
             recurrence=Recurrence(values["rule"]),
             first_day=date.fromisoformat(values["first_day"]),
             last_day=date.fromisoformat(values["last_day"]) if values["last_day"] else None,
-            skipped_days=frozenset(map(date.fromisoformat, values["skipped_days"])),
-            pause=DayRange.deserialize(values["pause"]) if values["pause"] else None,
+            breaks=tuple(map(DayRange.deserialize, values["breaks"])),
             first_hour=values["first_hour"],
         )
 
@@ -167,8 +238,3 @@ class Series:
 
     def _get_start(self, day: date, timezone: str, hour: int = 0) -> datetime:
         return local_to_utc(datetime.combine(day, time(hour)), self._get_timezone(timezone))
-
-    def _find_gap(self, day: date, holiday: DayRange | None) -> DayRange | None:
-        if day in self.skipped_days:
-            return DayRange(day, day)
-        return next((pause for pause in (self.pause, holiday) if pause is not None and day in pause), None)

@@ -35,7 +35,7 @@ class GroupTimezoneChanged(Event):
 
 @frozen
 class GroupHolidayChanged(Event):
-    """The event that `ctx.group.holiday` has changed. Listeners reschedule their series, and may report on them."""
+    """The event that `ctx.group.holidays` have changed. Listeners reschedule their series, and may report on them."""
 
 
 @frozen

@@ -5,7 +5,10 @@ from dataclasses import replace
 from datetime import date
 from typing import Annotated, Final
 
-from bot.dates.series import Series
+from bot.dates.series import (
+    DayRange,
+    Series,
+)
 from bot.dates.series_phrase import SeriesPhrase, parse_series_phrase
 from bot.framework.commands import Command
 from bot.framework.params import Cleared, CustomParam, TextParam, ValueSyntax
@@ -67,8 +70,8 @@ class SeriesEdit(Command):
     unskip: Annotated[
         str,
         TextParam(
-            description=Text("the skipped dates to restore, separated by commas"),
-            label=Text("Skipped dates to restore"),
+            description=Text("the breaks to remove, such as 18 dec or 21 dec to 3 jan"),
+            label=Text("Breaks to remove"),
             bare=True,
             is_keyword_only=True,
         ),
@@ -103,6 +106,16 @@ def add_series_subtitle(form: Form, series: Series, today: date) -> Form:
         form = form.update_field("until", field_type=FieldType.DAY, hint=None, choices=never)
         form = form.update_field("starts", field_type=FieldType.DAY)
     return replace(form, subtitle=subtitle)
+
+
+def format_days_argument(days: DayRange) -> str:
+    """Format a break as the argument of a command."""
+    return str(days.first) if days.is_single_day else f"{days.first} to {days.last}"
+
+
+def format_removal_label(days: DayRange) -> Text:
+    """Label the button that removes a break."""
+    return Text("Remove break {period}", period=days.describe())
 
 
 def format_ended_by_holiday(short_ids: Sequence[str]) -> Text | None:

@@ -132,7 +132,7 @@ def get_send_time(
     times.append((regular, DeliveryReason.NEXT_MESSAGE))
     times.append((working_days.get_next_send_time(after), DeliveryReason.BEFORE_DEADLINE))
     if not is_daytime(schedule, after):
-        all_days = replace(working_days, quiet_weekdays=frozenset(), holiday=None)
+        all_days = replace(working_days, quiet_weekdays=frozenset(), holidays=())
         times.append((all_days.get_next_send_time(after), DeliveryReason.DEADLINE_NEAR))
     in_time = (time for time in times if deadline is None or time[0] <= deadline - MIN_NOTICE_BEFORE_DEADLINE)
     return next(in_time, (after, DeliveryReason.DEADLINE_NEAR))

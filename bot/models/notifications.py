@@ -8,7 +8,11 @@ from enum import StrEnum
 from typing import Final
 
 from bot.blocks import Block, Button, ButtonRow, Heading
-from bot.dates.series import DayRange
+from bot.dates.series import (
+    Breaks,
+    find_break,
+    merge_breaks,
+)
 from bot.dates.timezones import get_weekend_days, local_to_utc, to_local_date
 from bot.frozen import frozen
 from bot.i18n import Text
@@ -69,8 +73,8 @@ class NotificationSchedule:
     hour: int = DEFAULT_NOTIFICATION_HOUR
     quiet_weekdays: frozenset[int] = WEEKEND
     """The weekdays without messages. Monday is 0."""
-    holiday: DayRange | None = None
-    """The holiday of the group that a message is about. Only its first `MAX_HOLIDAY` counts."""
+    holidays: Breaks = ()
+    """The holidays of the group that a message is about. Only the first `MAX_HOLIDAY` of each counts."""
 
     def as_daily(self) -> NotificationSchedule:
         """Return this schedule with a message on every working day."""
@@ -111,8 +115,11 @@ class NotificationSchedule:
         Args:
             day: A date in the person's time zone.
         """
-        if self.holiday is not None and day in self.holiday and day < self.holiday.first + MAX_HOLIDAY:
-            return False
+        if find_break(self.holidays, day):
+            # Holidays less than a week apart count as one, or a chain of them could hold a message back for ever.
+            chain = find_break(merge_breaks(self.holidays, max_gap_days=6), day)
+            if chain and day < chain.first + MAX_HOLIDAY:
+                return False
         return day.weekday() in self._list_working_weekdays()
 
     def has_message(self, day: date) -> bool:

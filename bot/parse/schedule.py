@@ -262,5 +262,5 @@ def _parse_recurring(ctx: CommandContext[T], text: str, timezone: str, current: 
         monthly = Text("{recurrence} on the 1st", recurrence=rule_text)
         example = Code(weekly if rule.freq is Frequency.WEEKLY else monthly)
         raise invalid_argument_error("when", Text("Please specify the day, for example {example}.", example=example))
-    due_at = get_next_occurrence(series, ctx.now, timezone, holiday=None, field="when")
+    due_at = get_next_occurrence(series, ctx.now, timezone, holidays=(), field="when")
     return ParsedSchedule(due_at, has_time=bool(series.recurrence.parsed_rule.hours), text=text, series=series)

@@ -14,7 +14,15 @@ from bot.dates.keywords import WEEKDAYS
 from bot.dates.predicates import is_date, is_unambiguous_date
 from bot.dates.recurrence import Recurrence, fill_in_recurrence_day, find_first_occurrence, parse_recurrence
 from bot.dates.rrule import Frequency, validate_rule
-from bot.dates.series import DayRange, Series, format_day
+from bot.dates.series import (
+    Breaks,
+    DayRange,
+    Series,
+    describe_breaks,
+    format_day,
+    list_remaining_breaks,
+    subtract_days,
+)
 from bot.dates.series_phrase import SeriesPhrase
 from bot.dates.timezones import get_timezone, local_to_utc, to_local_date
 from bot.errors import CommandError, ParseError, invalid_argument_error
@@ -35,8 +43,8 @@ from bot.parse.lists import parse_list
 from bot.parse.values import ArgumentConversionError
 from bot.ports import T
 
-MAX_SKIPPED_DAYS: Final = 20
-"""The most upcoming days that a series can skip. Its description lists them all."""
+MAX_BREAKS: Final = 20
+"""The most breaks that a series or a group can have ahead. Their descriptions list them all."""
 NO_OCCURRENCE_TEXT: Final = Text("This schedule does not match any future date. Please choose a different day.")
 NO_DATE_LEFT_TEXT: Final = Text("This change would leave no future date. To end the series, cancel it instead.")
 _REMOVAL_KEYWORDS: Final = make_keyword_set("never none off no")
@@ -98,14 +106,7 @@ def edit_series(ctx: CommandContext[T], series: Series, edit: SeriesEdit, timezo
             edit.until, series.first_day if edit.starts else None
         )
         series = replace(series, last_day=last_day)
-    if edit.unskip:
-        series = _restore_days(_DayArgument(ctx, "unskip", edit.unskip), series)
-    if edit.skip:
-        series = _skip_days(_DayArgument(ctx, "skip", edit.skip), series, timezone)
-    if edit.pause.casefold() in _REMOVAL_KEYWORDS:
-        series = replace(series, pause=None)
-    elif edit.pause:
-        series = replace(series, pause=parse_pause(ctx, edit.pause, timezone, field="pause"))
+    series = _edit_breaks(ctx, series, edit, timezone)
     _require_occurrence(_DayArgument(ctx, edit.edited_series_fields[0], ""), series, timezone, NO_DATE_LEFT_TEXT)
     return series
 
@@ -185,22 +186,52 @@ def parse_pause(ctx: CommandContext[T], text: str, timezone: str, *, field: str)
     return DayRange(first, last)
 
 
-def get_next_occurrence(
-    series: Series, now: datetime, timezone: str, holiday: DayRange | None, *, field: str
-) -> datetime:
+def add_breaks(series: Series, added: Iterable[DayRange], today: date, *, field: str) -> Series:
+    """Return a series with more breaks, or raise `CommandError` if they would be too many."""
+    series = series.with_breaks(added, today)
+    require_break_limit(series.breaks, field=field)
+    return series
+
+
+def remove_breaks(ctx: CommandContext[T], breaks: Breaks, text: str, timezone: str, *, field: str) -> Breaks:
+    """Return breaks without the days in a text such as "18 dec, 28 dec to 3 jan".
+
+    Days that name a break exactly remove only that one, and leave a skipped date within it.
+
+    Raises:
+        CommandError: A day is invalid or in no break, or splitting the breaks would make them too many.
+    """
+    argument = _DayArgument(ctx, field, text)
+    for days in argument.parse_ranges(timezone):
+        rest = subtract_days(breaks, days)
+        if rest == breaks:
+            raise argument.make_error(Text("There is no break {period}. Choose other days.", period=days.describe()))
+        is_whole_pause = days in breaks and not days.is_single_day
+        breaks = tuple(other for other in breaks if other != days) if is_whole_pause else rest
+    require_break_limit(list_remaining_breaks(breaks, to_local_date(ctx.now, timezone)), field=field)
+    return breaks
+
+
+def require_break_limit(breaks: Breaks, *, field: str) -> None:
+    """Raise `CommandError` if there are more than `MAX_BREAKS`."""
+    if len(breaks) > MAX_BREAKS:
+        text = Text("At most {maximum} breaks can be planned. Remove one first.", maximum=MAX_BREAKS)
+        raise invalid_argument_error(field, text, offers_edit=True)
+
+
+def get_next_occurrence(series: Series, now: datetime, timezone: str, holidays: Breaks, *, field: str) -> datetime:
     """Return the first occurrence of a new or edited series that is not before `now`.
 
     Raises:
         CommandError: None is left, or the group's holiday covers them all.
     """
     after = now - datetime.resolution
-    if occurrence := series.find_next(after, timezone, holiday):
+    if occurrence := series.find_next(after, timezone, holidays):
         return occurrence
     text = NO_OCCURRENCE_TEXT
-    if holiday is not None and series.find_next(after, timezone, holiday=None):
-        text = Text(
-            "The group is paused {period}, which leaves no date. Choose a later last day.", period=holiday.describe()
-        )
+    if series.find_next(after, timezone, holidays=()):
+        period = describe_breaks(list_remaining_breaks(holidays, series.get_day(now, timezone)))
+        text = Text("The group is paused {period}, which leaves no date. Choose a later last day.", period=period)
     raise invalid_argument_error(field, text, offers_edit=True)
 
 
@@ -228,35 +259,40 @@ def _fill_in_day(recurrence: Recurrence, day: date, timezone: str) -> Recurrence
 def _require_occurrence(argument: _DayArgument[T], series: Series, timezone: str, error_text: Text) -> None:
     if series.last_day is not None:
         argument.require_order(series.first_day, series.last_day)
-    if series.find_next(argument.ctx.now - datetime.resolution, timezone, holiday=None) is None:
+    if series.find_next(argument.ctx.now - datetime.resolution, timezone, holidays=()) is None:
         raise argument.make_error(error_text)
+
+
+def _edit_breaks(ctx: CommandContext[T], series: Series, edit: SeriesEdit, timezone: str) -> Series:
+    """Remove breaks, and then add others, so that one edit can replace a break."""
+    today = series.get_day(ctx.now, timezone)
+    if edit.unskip:
+        series = replace(series, breaks=remove_breaks(ctx, series.breaks, edit.unskip, timezone, field="unskip"))
+    if edit.pause.casefold() in _REMOVAL_KEYWORDS:
+        ended = list_remaining_breaks(series.pauses, today) or list_remaining_breaks(series.breaks, today)
+        series = replace(series, breaks=tuple(days for days in series.breaks if days not in ended))
+    elif edit.pause:
+        series = add_breaks(series, [parse_pause(ctx, edit.pause, timezone, field="pause")], today, field="pause")
+    if edit.skip.casefold() in _REMOVAL_KEYWORDS:
+        series = replace(series, breaks=series.pauses)
+    elif edit.skip:
+        series = _skip_days(_DayArgument(ctx, "skip", edit.skip), series, timezone)
+    return series
 
 
 def _skip_days(argument: _DayArgument[T], series: Series, timezone: str) -> Series:
     today = series.get_day(argument.ctx.now, timezone)
-    days = argument.parse_days()
-    for day in days:
-        argument.require_upcoming(day, today)
-        if not series.has_occurrence_on(day, timezone):
+    added = argument.parse_ranges(timezone)
+    for days in added:
+        argument.require_upcoming(days.last, today)
+        if days.is_single_day and not series.has_occurrence_on(days.first, timezone):
             text = Text(
                 "There is nothing to skip on {day}. The series repeats {recurrence}.",
-                day=format_day(day),
+                day=format_day(days.first),
                 recurrence=series.describe(today),
             )
             raise argument.make_error(text)
-    skipped = frozenset(day for day in (*series.skipped_days, *days) if day >= today)
-    if len(skipped) > MAX_SKIPPED_DAYS:
-        text = Text("A series can skip at most {maximum} dates. Use a pause instead.", maximum=MAX_SKIPPED_DAYS)
-        raise argument.make_error(text)
-    return replace(series, skipped_days=skipped)
-
-
-def _restore_days(argument: _DayArgument[T], series: Series) -> Series:
-    days = argument.parse_days()
-    for day in days:
-        if day not in series.skipped_days:
-            raise argument.make_error(Text("{day} is not a skipped date. Please choose another.", day=format_day(day)))
-    return replace(series, skipped_days=series.skipped_days.difference(days))
+    return add_breaks(series, added, today, field=argument.field)
 
 
 @frozen
@@ -283,8 +319,16 @@ class _DayArgument(Generic[T]):
             )
             raise self.make_error(text)
 
-    def parse_days(self) -> list[date]:
-        return [self.parse_day(phrase) for phrase in parse_list(self.text)]
+    def parse_ranges(self, timezone: str) -> list[DayRange]:
+        """Parse a list of single days and ranges."""
+        ranges = []
+        for phrase in parse_list(self.text):
+            if parse_date_range(phrase, periods=True):
+                ranges.append(parse_pause(self.ctx, phrase, timezone, field=self.field))
+            else:
+                day = self.parse_day(phrase)
+                ranges.append(DayRange(day, day))
+        return ranges
 
     def parse_last_day(self, phrase: str, first_day: date | None) -> date:
         """Parse a last day. In "starting monday until friday", it is the Friday after that Monday."""

@@ -135,4 +135,4 @@ def _edit_series(ctx: Context, command: EditActionItem, dates: DueDates) -> DueD
 
 
 def _find_due_time(ctx: Context, series: Series, previous: datetime | None) -> datetime | None:
-    return find_next_due_time(series, previous, ctx.now, ctx.group.timezone, ctx.group.holiday)
+    return find_next_due_time(series, previous, ctx.now, ctx.group.timezone, ctx.group.holidays)

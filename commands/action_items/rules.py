@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.dates.series import DayRange, Series
+from bot.dates.series import Breaks, Series
 
 DAY: Final = timedelta(days=1)
 WEEK: Final = timedelta(days=7)
@@ -18,11 +18,11 @@ MAX_OPEN_OCCURRENCES: Final = 5
 
 
 def find_next_due_time(
-    series: Series, previous: datetime | None, now: datetime, timezone: str, holiday: DayRange | None
+    series: Series, previous: datetime | None, now: datetime, timezone: str, holidays: Breaks
 ) -> datetime | None:
     """Return the first future due time on a day after that of `previous`, or None if the series has ended."""
     after = now if previous is None else max(now, series.get_period_end(previous, timezone))
-    return series.find_next(after, timezone, holiday)
+    return series.find_next(after, timezone, holidays)
 
 
 def get_next_overdue_reminder_time(due_at: datetime, after: datetime) -> datetime:

@@ -151,7 +151,7 @@ def _add_next_occurrence(ctx: Context, item: ActionItem) -> None:
     """Pass an action item's series on to a copy that is due on the next date, if there is one."""
     if item.series is None:
         return
-    due_at = rules.find_next_due_time(item.series, item.occurrence_at, ctx.now, ctx.group.timezone, ctx.group.holiday)
+    due_at = rules.find_next_due_time(item.series, item.occurrence_at, ctx.now, ctx.group.timezone, ctx.group.holidays)
     if due_at is None:
         return
     following = ActionItem(

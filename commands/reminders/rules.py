@@ -4,15 +4,17 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from bot.dates.series import DayRange
+from bot.dates.series import (
+    Breaks,
+)
 from bot.dates.timezones import get_timezone, local_to_utc, to_local_date
 from bot.models.members import GroupProfile
 from storage.reminders import Reminder
 
 
-def find_holiday(reminder: Reminder, group: GroupProfile) -> DayRange | None:
-    """Return the holiday that applies to a reminder. Personal reminders are not the group's to pause."""
-    return None if reminder.is_personal else group.holiday
+def list_holidays(reminder: Reminder, group: GroupProfile) -> Breaks:
+    """List the holidays that apply to a reminder. Personal reminders are not the group's to pause."""
+    return () if reminder.is_personal else group.holidays
 
 
 def find_next_due_time(reminder: Reminder, group: GroupProfile, after: datetime) -> datetime | None:
@@ -24,12 +26,12 @@ def find_next_due_time(reminder: Reminder, group: GroupProfile, after: datetime)
     series = reminder.series
     if series is None:
         return None
-    holiday = find_holiday(reminder, group)
+    holidays = list_holidays(reminder, group)
     if reminder.snoozed_until is not None and reminder.snoozed_until > after:
-        if not series.is_omitted(reminder.snoozed_until, reminder.timezone, holiday):
+        if not series.is_omitted(reminder.snoozed_until, reminder.timezone, holidays):
             return reminder.snoozed_until
         after = reminder.snoozed_until
-    return series.find_next(max(after, reminder.completed_until or after), reminder.timezone, holiday)
+    return series.find_next(max(after, reminder.completed_until or after), reminder.timezone, holidays)
 
 
 def was_sent_recently(reminder: Reminder, now: datetime) -> bool:

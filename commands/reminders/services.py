@@ -6,6 +6,9 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.dates.predicates import is_time_only
+from bot.dates.series import (
+    find_break,
+)
 from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.framework.params import CLEARED
 from bot.framework.undo import undo_conflict_error
@@ -78,7 +81,7 @@ def add_reminder(ctx: Context, command: AddReminder) -> Reminder:
     require_can_remind_audience(ctx, reminder)
     if not reminder.is_personal and schedule.series is not None:
         require_at_most_daily(schedule.series)
-        reminder.due_at = get_next_occurrence(schedule.series, ctx.now, timezone, ctx.group.holiday, field="when")
+        reminder.due_at = get_next_occurrence(schedule.series, ctx.now, timezone, ctx.group.holidays, field="when")
 
     ctx.tx.save(reminder)
     schedule_reminder(ctx, reminder)
@@ -276,10 +279,10 @@ def undo_change(ctx: Context, saved: ReminderChange) -> Reminder:
 
 
 def _is_in_holiday(ctx: Context, reminder: Reminder) -> bool:
-    holiday = rules.find_holiday(reminder, ctx.group)
-    if holiday is None or reminder.series is None or reminder.due_at is None:
+    holidays = rules.list_holidays(reminder, ctx.group)
+    if reminder.series is None or reminder.due_at is None:
         return False
-    return reminder.series.get_day(reminder.due_at, reminder.timezone) in holiday
+    return find_break(holidays, reminder.series.get_day(reminder.due_at, reminder.timezone)) is not None
 
 
 def log_group_reminder(ctx: Context, kind: ReminderAudit, reminder: Reminder) -> int:

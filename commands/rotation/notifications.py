@@ -117,7 +117,7 @@ def _find_holder_item(ctx: Context, turn: Turn, holder: TurnAssignment) -> Inbox
     reminder = replace(
         views.make_turn_reminder(turn), speed=Speed.DAILY if changed_at else Speed.DIGEST, needs_deadline_reminder=True
     )
-    is_soon = ctx.now >= get_working_day_before(turn.starts_at, 1, ctx.locale.timezone, turn.group.holiday)
+    is_soon = ctx.now >= get_working_day_before(turn.starts_at, 1, ctx.locale.timezone, turn.group.holidays)
     is_changed = changed_at is not None and ctx.now < changed_at + DAY
     return reminder if is_soon or is_changed or ctx.is_planning_notifications else None
 

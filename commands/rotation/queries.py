@@ -7,11 +7,15 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 
 from bot.blocks import Button
+from bot.dates.series import (
+    list_remaining_breaks,
+)
 from bot.errors import not_found_error
 from bot.framework.calls import button_for
 from bot.framework.feature import passes_guard
 from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Mutation, Query, list_after_cursor
+from bot.framework.series import format_days_argument, format_removal_label
 from bot.i18n import Text
 from bot.models.schemas import PAGE_SIZE, CursorPage, Filters, PersonRef, make_series_details
 from commands.context import Context
@@ -129,13 +133,10 @@ def _list_rotation_buttons(ctx: Context, rotation: Rotation) -> Iterator[Button]
         yield views.make_opt_out_button(rotation, rejoin=is_opted_out)
     if not rotation.has_ended:
         yield views.make_edit_button(rotation)
-        pause = rotation.series.pause
-        if pause and pause.last >= rotation.series.get_day(ctx.now, ctx.group.timezone):
-            yield button_for(
-                Text("End pause"), partial(commands.EditRotation, rotation=rotation, pause="off"), group_id
-            )
-        else:
-            yield button_for(Text("Pause rotation"), partial(commands.PauseRotation, rotation=rotation), group_id)
+        for days in list_remaining_breaks(rotation.series.breaks, rotation.series.get_day(ctx.now, ctx.group.timezone)):
+            remove = partial(commands.EditRotation, rotation=rotation, unskip=format_days_argument(days))
+            yield button_for(format_removal_label(days), remove, group_id)
+        yield button_for(Text("Pause rotation"), partial(commands.PauseRotation, rotation=rotation), group_id)
         yield views.make_skip_button(rotation)
         yield views.make_end_button(rotation)
 

@@ -5,6 +5,10 @@ from __future__ import annotations
 from collections import Counter
 from datetime import datetime
 
+from bot.dates.series import (
+    describe_breaks,
+    list_remaining_breaks,
+)
 from bot.i18n import LazyText, StakeholderName, Text, TextArg
 from bot.models.members import GroupProfile
 from commands.context import Context
@@ -24,7 +28,7 @@ def load_rotation_state(tx: UnitOfWork, group: GroupProfile, rotation: Rotation,
     """Load a rotation's turns and members. The rotation need not be stored yet."""
     return RotationState(
         rotation,
-        TurnSchedule(rotation.series, group.timezone, group.holiday),
+        TurnSchedule(rotation.series, group.timezone, group.holidays),
         pools.get_pool_members(tx, rotation, now),
         turns.list_for_rotation(tx, rotation.id),
     )
@@ -41,8 +45,8 @@ def describe_schedule(ctx: Context, rotation: Rotation) -> LazyText:
     today = rotation.series.get_day(ctx.now, timezone)
     recurrence = rotation.series.describe(today, named_timezone="" if timezone == ctx.locale.timezone else timezone)
     text = Text("A new turn starts {recurrence}.", recurrence=recurrence)
-    if ctx.group.holiday is not None and ctx.group.holiday.last >= today:
-        return Text("{schedule} The group is paused {period}.", schedule=text, period=ctx.group.holiday.describe())
+    if holidays := list_remaining_breaks(ctx.group.holidays, today):
+        return Text("{schedule} The group is paused {period}.", schedule=text, period=describe_breaks(holidays))
     return text
 
 

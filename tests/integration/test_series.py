@@ -23,6 +23,7 @@ from storage.polls.polls import Poll
 from storage.reminders import Reminder
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, World
+from tests.support.scenarios.breaks import expand_breaks
 from tests.support.scenarios.groups import create_group
 
 CREATE_LINES = {
@@ -113,7 +114,7 @@ async def test_an_invalid_edit_is_refused(world: World, kind: str) -> None:
     ana, edit = await start_series(world, kind)
     for arguments, reason in {
         "skip:thursday": "There is nothing to skip on Thu 3 Dec",
-        "unskip:friday": "Fri 4 Dec is not a skipped date",
+        "unskip:friday": "There is no break on Fri 4 Dec",
         "until:friday skip:friday": "would leave no future date",
         "pause:20 dec to 10 dec": "is before the first day",
         "pause:yes": "Enter the first and last day",
@@ -187,7 +188,7 @@ async def test_a_series_without_a_date_continues_when_the_holiday_ends_early(wor
 async def test_the_end_of_a_holiday_restores_no_series_that_was_stopped(world: World, kind: str, line: str) -> None:
     ana, _ = await start_series(world, kind, "every friday 15:00 until 18 dec")
     await ana.send("/group pause until 20 dec")
-    await ana.send("/group pause until 5 dec")
+    await ana.send("/group resume 6 dec to 20 dec")
     await ana.send(line)
     await ana.send("/group resume")
     assert await read_next_time(world, kind) is None
@@ -245,7 +246,7 @@ async def test_buttons_lead_to_the_editing_of_series(world: World) -> None:
         await ana.send(line)
         assert "Repeats every Friday at 15:00." in (await ana.click("Edit series", expect="prompt")).text
     await ana.send("/group pause next week")
-    assert "no holiday pause" in (await ana.click("End the pause")).text
+    assert "no holiday pause" in (await ana.click("Remove break from Mon 7 Dec to Fri 11 Dec")).text
 
 
 # Random histories
@@ -258,23 +259,17 @@ class Calendar:
     weekday: int
     first_day: date
     last_day: date | None = None
-    skipped_days: frozenset[date] = frozenset()
-    pause: DayRange | None = None
-    holiday: DayRange | None = None
+    days_off: frozenset[date] = frozenset()
+    holidays: frozenset[date] = frozenset()
 
     def get_next_day(self, day: date) -> date:
-        while (
-            day < self.first_day
-            or day.weekday() != self.weekday
-            or day in self.skipped_days
-            or any(days and days.first <= day <= days.last for days in (self.pause, self.holiday))
-        ):
+        while day < self.first_day or day.weekday() != self.weekday or day in self.days_off | self.holidays:
             day += timedelta(days=1)
         return day
 
     def make_series(self) -> Series:
         rule = f"FREQ=WEEKLY;BYDAY={WEEKDAYS[self.weekday][:2].upper()};BYHOUR=15;BYMINUTE=0"
-        return Series(Recurrence(rule), self.first_day, self.last_day, self.skipped_days, self.pause)
+        return Series(Recurrence(rule), self.first_day, self.last_day)
 
 
 def list_edits(random: Random, edit: str, calendar: Calendar, today: date) -> list[tuple[str, Calendar]]:
@@ -284,22 +279,24 @@ def list_edits(random: Random, edit: str, calendar: Calendar, today: date) -> li
     days = DayRange(soon, soon + timedelta(days=random.randrange(15)))
     weekday = random.randrange(7)
     next_day = calendar.get_next_day(today)
-    skipped = calendar.skipped_days
-    return [
+    days_off = calendar.days_off
+    holidays = calendar.holidays
+    added = expand_breaks((days,))
+    edits = [
         (f"{edit} every:{WEEKDAYS[weekday]}", replace(calendar, weekday=weekday)),
         (f"{edit} starts:{soon}", replace(calendar, first_day=soon)),
         (f"{edit} until:{late}", replace(calendar, last_day=late)),
         (f"{edit} until:never", replace(calendar, last_day=None)),
-        (
-            f"{edit} skip:{next_day}",
-            replace(calendar, skipped_days=frozenset(day for day in (*skipped, next_day) if day >= today)),
-        ),
-        *((f"{edit} unskip:{day}", replace(calendar, skipped_days=skipped - {day})) for day in sorted(skipped)),
-        (f"{edit} pause:{days.first} to {days.last}", replace(calendar, pause=days)),
-        (f"{edit} pause:off", replace(calendar, pause=None)),
-        (f"/group pause {days.first} to {days.last}", replace(calendar, holiday=days)),
-        ("/group resume", replace(calendar, holiday=None)),
+        (f"{edit} skip:{next_day}", replace(calendar, days_off=days_off | {next_day})),
+        (f"{edit} pause:{days.first} to {days.last}", replace(calendar, days_off=days_off | added)),
+        (f"/group pause {days.first} to {days.last}", replace(calendar, holidays=holidays | added)),
     ]
+    if soon in days_off:
+        edits.append((f"{edit} unskip:{soon}", replace(calendar, days_off=days_off - {soon})))
+        edits.append((f"{edit} unskip:{today} to {late}", replace(calendar, days_off=frozenset())))
+    if holidays & added:
+        edits.append((f"/group resume {days.first} to {days.last}", replace(calendar, holidays=holidays - added)))
+    return edits
 
 
 @each_kind
@@ -325,6 +322,9 @@ async def test_an_edit_changes_one_field(world: World, kind: str, seed: int) -> 
         await ana.send(line)
 
         starts_at = datetime.combine(calendar.get_next_day(today), time(15), group_zone)
-        assert await find_upcoming(world, kind) == replace(
-            before, series=calendar.make_series(), starts_at=starts_at
-        ), line
+        after = await find_upcoming(world, kind)
+        assert after is not None
+        assert after.series is not None
+        series = replace(calendar.make_series(), breaks=after.series.breaks)
+        assert after == replace(before, series=series, starts_at=starts_at), line
+        assert all(day < today for day in expand_breaks(series.breaks) ^ calendar.days_off), line

@@ -23,7 +23,7 @@ def make_group_calendar(group: GroupProfile, start: datetime) -> WorkingCalendar
     today = to_local_date(start, group.timezone)
     days = (
         holiday.first + timedelta(days=offset)
-        for holiday in filter(None, [group.holiday])
+        for holiday in group.holidays
         for offset in range((holiday.last - holiday.first).days + 1)
     )
     return WorkingCalendar(group.timezone, tuple(islice((day for day in days if day >= today), MAX_HOLIDAY.days)))

@@ -124,7 +124,7 @@ def _find_times(ctx: Context, poll: Poll, series: Series, timezone: str) -> tupl
     after = min(ctx.now, poll.opens_at - datetime.resolution) if poll.state == PollStatus.SCHEDULED else ctx.now
     for previous in poll_series.list_earlier_polls(ctx.tx, poll.id, limit=1):
         after = max(after, series.get_period_end(previous.opens_at, timezone))
-    return find_next_round_times(series, timezone, ctx.group.holiday, poll, after)
+    return find_next_round_times(series, timezone, ctx.group.holidays, poll, after)
 
 
 def _move_round(ctx: Context, poll: Poll, series: Series, opens_at: datetime, closes_at: datetime) -> int:

@@ -7,7 +7,7 @@ from datetime import datetime, time, timedelta
 from enum import Enum
 from typing import Final
 
-from bot.dates.series import DayRange
+from bot.dates.series import Breaks
 from bot.dates.timezones import local_to_utc, to_local_date
 from bot.models.notifications import make_default_schedule
 from storage.rotation.pools import PoolMember
@@ -18,32 +18,30 @@ CONFIRMATION_NOTICE_PERIOD: Final = timedelta(days=7)
 DAY: Final = timedelta(days=1)
 
 
-def get_working_day_before(starts_at: datetime, days: int, timezone: str, holiday: DayRange | None) -> datetime:
+def get_working_day_before(starts_at: datetime, days: int, timezone: str, holidays: Breaks) -> datetime:
     """Return the start of the local day `days` days before a turn, in UTC.
 
     If that day falls on a weekend or in the group's holiday, the last working day before it is used.
     """
-    schedule = replace(make_default_schedule(timezone), holiday=holiday)
+    schedule = replace(make_default_schedule(timezone), holidays=holidays)
     day = to_local_date(starts_at, timezone) - days * DAY
     while not schedule.is_working_day(day):
         day -= DAY
     return local_to_utc(datetime.combine(day, time()), timezone)
 
 
-def get_time_to_ask_backup(
-    starts_at: datetime, asked_at: datetime, timezone: str, holiday: DayRange | None
-) -> datetime:
+def get_time_to_ask_backup(starts_at: datetime, asked_at: datetime, timezone: str, holidays: Breaks) -> datetime:
     """Return when the backup is asked if the holder has not answered.
 
     This is two days before the turn, but at least a day after the holder was asked, and on a working day. A holiday
     that leaves no such time before the turn is ignored, or nobody would be asked.
     """
-    schedule = replace(make_default_schedule(timezone), holiday=holiday)
-    request_at = max(get_working_day_before(starts_at, 2, timezone, holiday), asked_at + DAY)
+    schedule = replace(make_default_schedule(timezone), holidays=holidays)
+    request_at = max(get_working_day_before(starts_at, 2, timezone, holidays), asked_at + DAY)
     while not schedule.is_working_day(to_local_date(request_at, timezone)):
         request_at += DAY
-    if holiday is not None and request_at >= starts_at:
-        return get_time_to_ask_backup(starts_at, asked_at, timezone, None)
+    if holidays and request_at >= starts_at:
+        return get_time_to_ask_backup(starts_at, asked_at, timezone, ())
     return request_at
 
 
@@ -68,7 +66,7 @@ def list_replaceable_holders(turn: Turn, now: datetime) -> list[TurnAssignment]:
         for holder in turn.holders
         if turn.state == TurnStatus.ASSIGNED
         and holder.state == AssigneeStatus.AWAITING_CONFIRMATION
-        and now >= get_time_to_ask_backup(turn.starts_at, holder.changed_at, turn.group.timezone, turn.group.holiday)
+        and now >= get_time_to_ask_backup(turn.starts_at, holder.changed_at, turn.group.timezone, turn.group.holidays)
     ]
     return [*list_unable_holders(turn), *silent]
 
@@ -96,7 +94,7 @@ def find_time_to_tell_coordinators(turn: Turn, now: datetime) -> datetime | None
     if not turn.holders or turn.backup_number is None:
         return now
     if turn.state != TurnStatus.RUNNING:
-        return get_working_day_before(turn.starts_at, 1, turn.group.timezone, turn.group.holiday)
+        return get_working_day_before(turn.starts_at, 1, turn.group.timezone, turn.group.holidays)
     return min((holder.changed_at + DAY for holder in list_replaceable_holders(turn, now)), default=None)
 
 

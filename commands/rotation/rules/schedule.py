@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 from datetime import date, datetime, time, timedelta
 from typing import NamedTuple
 
-from bot.dates.series import DayRange, Series
+from bot.dates.series import Breaks, DayRange, Series
 from bot.dates.timezones import get_timezone, local_to_utc
 from bot.frozen import frozen
 from commands.rotation.rules.confirmation import DAY
@@ -35,7 +35,7 @@ class TurnSchedule:
 
     series: Series
     timezone: str
-    holiday: DayRange | None
+    holidays: Breaks
 
     def get_day(self, instant: datetime) -> date:
         """Return the day of an instant in the series' calendar."""
@@ -43,12 +43,11 @@ class TurnSchedule:
 
     def includes(self, instant: datetime) -> bool:
         """Return whether a turn may start on an instant's day."""
-        return self.series.includes(instant, self.timezone, self.holiday)
+        return self.series.includes(instant, self.timezone, self.holidays)
 
     def is_omitted(self, instant: datetime) -> bool:
         """Return whether an instant's day is skipped or paused."""
-        day = self.get_day(instant)
-        return day in self.series.skipped_days or any(day in pause for pause in self._pauses)
+        return self.series.is_omitted(instant, self.timezone, self.holidays)
 
     def make_period(self, starts_at: datetime) -> TurnPeriod:
         """Build the period from an instant to the rule's next occurrence, even if that one is omitted."""
@@ -56,9 +55,9 @@ class TurnSchedule:
 
     def iterate_periods(self, earliest: datetime) -> Iterator[TurnPeriod]:
         """Yield the periods of the turns that start at or after an instant. There may be no end to them."""
-        delayed = {start for pause in self._pauses if (start := self._find_delayed_start(pause))}
+        delayed = {start for pause in self.series.pauses + self.holidays if (start := self._find_delayed_start(pause))}
         while True:
-            regular = self.series.find_next(earliest - datetime.resolution, self.timezone, self.holiday)
+            regular = self.series.find_next(earliest - datetime.resolution, self.timezone, self.holidays)
             starts = [start for start in (regular, *delayed) if start is not None and start >= earliest]
             if not starts:
                 return
@@ -79,10 +78,6 @@ class TurnSchedule:
         """Return the length of the rule's first turn in whole days."""
         first = self.series.find_first(self.timezone)
         return round((self.make_period(first).ends_at - first) / DAY) if first else 0
-
-    @property
-    def _pauses(self) -> list[DayRange]:
-        return [pause for pause in (self.series.pause, self.holiday) if pause is not None]
 
     def _find_delayed_start(self, pause: DayRange) -> datetime | None:
         """Return when a turn that was due during a pause starts after it, if more than half of it is left.

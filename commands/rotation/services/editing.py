@@ -8,14 +8,17 @@ from datetime import date, datetime, time
 from itertools import chain
 from typing import Final
 
-from bot.dates.series import format_day
+from bot.dates.series import (
+    DayRange,
+    format_day,
+)
 from bot.dates.timezones import local_to_utc, to_local_date
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import Text
 from bot.i18n.input_words import make_keyword_set
 from bot.models.audit_chain import AuditValue
-from bot.parse.series import MAX_SKIPPED_DAYS, edit_series
+from bot.parse.series import add_breaks, edit_series
 from commands.context import Context
 from commands.rotation import views
 from commands.rotation.commands import EditRotation
@@ -51,7 +54,7 @@ def edit_rotation(ctx: Context, command: EditRotation) -> RotationEdit:
     with replanning(ctx):
         edit = _save_settings(ctx, rotation, settings)
         if has_new_start and all(turn.is_upcoming for turn in list_remaining_turns(ctx.tx, rotation)):
-            schedule = TurnSchedule(rotation.series, ctx.group.timezone, ctx.group.holiday)
+            schedule = TurnSchedule(rotation.series, ctx.group.timezone, ctx.group.holidays)
             if period := find_immediate_period(ctx, schedule):
                 add_turn(ctx, rotation, period)
     return edit
@@ -141,7 +144,7 @@ def _save_settings(ctx: Context, rotation: Rotation, settings: RotationSettings,
     rotation.set_platform_role(settings.platform_role)
     rotations.set_pool(ctx.tx, rotation, settings.stakeholder_group_ids, settings.participant_numbers)
 
-    if settings.series.skipped_days < before.series.skipped_days:
+    if set(settings.series.breaks) < set(before.series.breaks):
         _resume_skipped_turn(ctx, rotation, before.series.skipped_days - settings.series.skipped_days)
     if settings.platform_role != before.platform_role:
         platform_role.reserve_platform_role(ctx, rotation)
@@ -168,7 +171,7 @@ def get_period_to_skip(ctx: Context, rotation: Rotation, instant: datetime) -> T
     """
     day = to_local_date(instant, ctx.locale.timezone)
     day_end = local_to_utc(datetime.combine(day, time.max), ctx.locale.timezone)
-    schedule = TurnSchedule(rotation.series, ctx.group.timezone, ctx.group.holiday)
+    schedule = TurnSchedule(rotation.series, ctx.group.timezone, ctx.group.holidays)
     stored = [TurnPeriod(turn.starts_at, turn.ends_at) for turn in list_remaining_turns(ctx.tx, rotation)]
     # Starting near the day keeps a distant date from costing thousands of occurrences.
     lead_time = (2 * schedule.estimate_turn_days() + 7) * DAY
@@ -188,22 +191,17 @@ def skip_period(ctx: Context, rotation: Rotation, period: TurnPeriod, reason: st
     """Add the first day of a turn to its rotation's skipped days.
 
     Raises:
-        CommandError: The rotation has too many skipped days.
+        CommandError: The rotation has too many breaks.
     """
     series = rotation.series
     timezone = ctx.group.timezone
     day = series.get_day(period.starts_at, timezone)
-    kept = {skipped for skipped in series.skipped_days if skipped >= series.get_day(ctx.now, timezone)}
-    if len(kept) >= MAX_SKIPPED_DAYS:
-        raise CommandError(
-            Text("A series can skip at most {maximum} dates. Use a pause instead.", maximum=MAX_SKIPPED_DAYS)
-        )
+    series = add_breaks(series, [DayRange(day, day)], series.get_day(ctx.now, timezone), field="date")
     skipped_turns = [
         turn for turn in list_remaining_turns(ctx.tx, rotation) if series.get_day(turn.starts_at, timezone) == day
     ]
     holder_numbers = {number for turn in skipped_turns for number in turn.holder_numbers}
     with replanning(ctx):
-        series = replace(series, skipped_days=frozenset({*kept, day}))
         edit = _save_settings(ctx, rotation, replace(read_settings(rotation), series=series), reason)
         for turn in skipped_turns:
             audit.log_event(ctx, TurnAudit.SKIPPED, turn, reason=reason)

@@ -52,7 +52,7 @@ def make_rotation(ctx: Context, command: CreateRotation) -> tuple[Rotation, Turn
     if not (command.starts or phrase.starts) and (first := series.find_first(timezone)):
         # A rotation whose first day is today starts at once, which nobody has asked for.
         series = replace(series, first_day=series.get_day(first, timezone))
-    get_next_occurrence(series, ctx.now, timezone, ctx.group.holiday, field="every")
+    get_next_occurrence(series, ctx.now, timezone, ctx.group.holidays, field="every")
     preview_key = command.seed or ctx.request.draft_key
     role = platform_role.resolve_platform_role(ctx, command.platform_role)
     stakeholder_ids, participants = resolve_pool(ctx, command.pool)
@@ -70,7 +70,7 @@ def make_rotation(ctx: Context, command: CreateRotation) -> tuple[Rotation, Turn
     )
     rotation.set_platform_role(role)
     rotations.set_pool(ctx.tx, rotation, stakeholder_ids, participants)
-    schedule = TurnSchedule(series, timezone, ctx.group.holiday)
+    schedule = TurnSchedule(series, timezone, ctx.group.holidays)
     return rotation, find_immediate_period(ctx, schedule) if command.starts or phrase.starts else None
 
 

@@ -127,7 +127,7 @@ def _list_change_times(state: RotationState, turn: Turn, now: datetime) -> Itera
     yield find_time_to_tell_coordinators(turn, now)
     for holder in turn.holders:
         if turn.state == TurnStatus.ASSIGNED and holder.state == AssigneeStatus.AWAITING_CONFIRMATION:
-            yield get_time_to_ask_backup(turn.starts_at, holder.changed_at, turn.group.timezone, turn.group.holiday)
+            yield get_time_to_ask_backup(turn.starts_at, holder.changed_at, turn.group.timezone, turn.group.holidays)
     if turn.state == TurnStatus.RUNNING:
         involved = {turn.backup_number, *turn.holder_numbers}
         for member in state.members_by_number.values():

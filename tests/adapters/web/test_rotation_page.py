@@ -34,7 +34,7 @@ async def test_rotation_is_paused_edited_and_handed_over(ana: WebClient, browser
         await journey.press("Pause rotation")
         await expect(header).to_contain_text("a pause from Mon 21 Dec to Sun 3 Jan")
         await journey.check_page()
-        await journey.press("End pause")
+        await journey.press("Remove break from Mon 21 Dec to Sun 3 Jan")
         await expect(header).not_to_contain_text("a pause")
         await journey.press("Edit rotation")
         await journey.fill("Role", "host")

@@ -1,6 +1,7 @@
 """The model of a series, compared with a walk through the calendar."""
 
 from datetime import UTC, date, datetime, time, timedelta
+from itertools import pairwise
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -8,12 +9,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.dates.recurrence import parse_recurrence
-from bot.dates.series import DayRange, Series
+from bot.dates.series import Breaks, DayRange, Series, merge_breaks, subtract_days
 from bot.dates.series_phrase import SeriesPhrase, parse_series_phrase
 from bot.i18n.input_words import use_input_languages
+from tests.support.scenarios.breaks import expand_breaks
 
 DAYS = st.dates(date(2027, 3, 1), date(2027, 4, 30))  # Both time zones change their clocks in these months.
-PAUSES = st.none() | st.tuples(DAYS, DAYS).map(lambda days: DayRange(*sorted(days)))
+RANGES = st.builds(lambda first, length: DayRange(first, first + timedelta(days=length)), DAYS, st.integers(0, 12))
+BREAKS = st.lists(RANGES, max_size=5).map(tuple)
 
 
 @given(
@@ -22,30 +25,34 @@ PAUSES = st.none() | st.tuples(DAYS, DAYS).map(lambda days: DayRange(*sorted(day
         st.sampled_from(["daily 00:00", "every 3 days 23:00", "every 14 days 09:00"]).map(parse_recurrence),
         DAYS,
         DAYS,
-        st.frozensets(DAYS),
-        PAUSES,
+        BREAKS,
     ),
-    holiday=PAUSES,
+    holidays=BREAKS,
     timezone=st.sampled_from(["Pacific/Auckland", "America/Los_Angeles"]),
 )
-def test_a_series_occurs_on_the_days_that_nothing_omits(
-    series: Series, holiday: DayRange | None, timezone: str
-) -> None:
+def test_a_series_occurs_on_the_days_that_nothing_omits(series: Series, holidays: Breaks, timezone: str) -> None:
     assert series.last_day is not None
     rule = series.recurrence.parsed_rule
     expected = []
     for offset in range(0, (series.last_day - series.first_day).days + 1, rule.interval):
         day = series.first_day + timedelta(days=offset)
-        is_paused = any(pause and pause.first <= day <= pause.last for pause in (series.pause, holiday))
-        if not is_paused and day not in series.skipped_days:
+        if day not in expand_breaks(series.breaks + holidays):
             expected.append(datetime.combine(day, time(rule.hours[0]), ZoneInfo(timezone)))
 
     found = [datetime(2027, 1, 1, tzinfo=UTC)]
-    while occurrence := series.find_next(found[-1], timezone, holiday):
+    while occurrence := series.find_next(found[-1], timezone, holidays):
         found.append(occurrence)
 
     assert found[1:] == expected
     assert Series.deserialize(series.serialize()) == series
+
+
+@given(breaks=BREAKS, others=BREAKS)
+def test_breaks_are_added_and_removed_like_sets_of_days(breaks: Breaks, others: Breaks) -> None:
+    series = Series(parse_recurrence("daily 09:00"), date(2027, 3, 1), breaks=breaks)
+    assert expand_breaks(series.with_breaks(others, series.first_day).breaks) == expand_breaks(breaks + others)
+    assert expand_breaks(subtract_days(breaks, *others)) == expand_breaks(breaks) - expand_breaks(others)
+    assert all((later.first - earlier.last).days > 1 for earlier, later in pairwise(merge_breaks(breaks)))
 
 
 @pytest.mark.parametrize(

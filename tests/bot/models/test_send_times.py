@@ -19,7 +19,7 @@ SCHEDULES = st.builds(
     frequency=st.sampled_from(NotificationFrequency),
     hour=st.sampled_from((7, 8, 9, 10, 12, 18)),
     quiet_weekdays=st.frozensets(st.integers(0, 6)),
-    holiday=st.sampled_from((None, DayRange(date(2027, 1, 4), date(2027, 6, 30)))),
+    holidays=st.sampled_from(((), (DayRange(date(2027, 1, 4), date(2027, 6, 30)),))),
 )
 TIMES = st.integers(0, 365 * 48).map(lambda step: datetime(2027, 1, 1, tzinfo=UTC) + step * timedelta(minutes=30))
 SPANS = st.timedeltas(timedelta(seconds=1), timedelta(days=20))

@@ -212,6 +212,7 @@ def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None
         "glossary add term",
         "webhook add url",
         "group pause days",
+        "group resume days",
         *(
             f"{path} {name}"
             for path in ("reminder edit", "rotation edit", "poll series", "meeting series")

@@ -109,8 +109,14 @@ class History:
             "recurrence": f'edit R-1 every:"every {self.random.choice(("monday", "thursday 17:00", "2 weeks"))}"',
             "first_day": f"edit R-1 starts:{day}",
             "last_day": f"edit R-1 until:{self.random.choice(('never', day + 5 * WEEK))}",
-            "pause": self.random.choice(("edit R-1 pause:off", f'edit R-1 pause:"{day} to {day + WEEK}"')),
-            "skipped_days": f"skip R-1 {day}",
+            "breaks": self.random.choice(
+                (
+                    "edit R-1 pause:off",
+                    f'edit R-1 pause:"{day} to {day + WEEK}"',
+                    f"skip R-1 {day}",
+                    f"edit R-1 unskip:{day}",
+                )
+            ),
             "announces_handovers": f"edit R-1 announce:{self.random.choice(('yes', 'no'))}",
             "turn_sharing": f"edit R-1 share:{self.random.choice(('equal', 'equal', 'members'))}",
         }

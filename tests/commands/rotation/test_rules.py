@@ -354,13 +354,13 @@ def test_backup_is_asked_on_a_working_day_before_the_turn(
 ) -> None:
     """Each pair is a day and an hour in December 2026."""
     begins, asked_at, expected = (datetime(2026, 12, day, hour, tzinfo=UTC) for day, hour in (starts, asked_on, backup))
-    assert get_time_to_ask_backup(begins, asked_at, "UTC", None) == expected
+    assert get_time_to_ask_backup(begins, asked_at, "UTC", ()) == expected
 
 
 def test_backup_is_asked_during_a_holiday_that_leaves_no_working_day() -> None:
     begins, asked_at, expected = (datetime(2026, 12, day, tzinfo=UTC) for day in (14, 7, 11))
-    holiday = DayRange(date(2026, 12, 5), date(2026, 12, 13))
-    assert get_time_to_ask_backup(begins, asked_at, "UTC", holiday) == expected
+    holidays = (DayRange(date(2026, 12, 5), date(2026, 12, 13)),)
+    assert get_time_to_ask_backup(begins, asked_at, "UTC", holidays) == expected
 
 
 # Breaking ties
@@ -451,7 +451,7 @@ def test_holder_is_never_their_own_backup() -> None:
 
 def test_turn_without_a_next_occurrence_lasts_a_day() -> None:
     starts_at = datetime(9999, 6, 1, 9, tzinfo=UTC)
-    schedule = TurnSchedule(Series(parse_recurrence("every 12 months"), starts_at.date()), "UTC", None)
+    schedule = TurnSchedule(Series(parse_recurrence("every 12 months"), starts_at.date()), "UTC", ())
     assert schedule.make_period(starts_at).ends_at == starts_at + timedelta(days=1)
 
 
@@ -468,6 +468,6 @@ def test_group_serves_first_if_its_only_member_is_busy_in_the_next_turn() -> Non
 @pytest.mark.parametrize(("last_paused_day", "first_day"), [(6, 7), (7, 15)])
 def test_turn_starts_after_a_holiday_only_if_more_than_half_is_left(last_paused_day: int, first_day: int) -> None:
     series = Series(parse_recurrence("every other tuesday 14:00"), START.date())
-    holiday = DayRange(START.date(), date(2026, 12, last_paused_day))
-    first = next(TurnSchedule(series, "UTC", holiday).iterate_periods(START))
+    holidays = (DayRange(START.date(), date(2026, 12, last_paused_day)),)
+    first = next(TurnSchedule(series, "UTC", holidays).iterate_periods(START))
     assert first.starts_at == START.replace(day=first_day)

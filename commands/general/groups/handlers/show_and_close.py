@@ -18,7 +18,7 @@ from bot.rendering.phrases import append_facilitators
 from commands.context import Context
 from commands.general.groups import views
 from commands.general.groups.commands import CloseGroup, ListGroups, ShowGroup
-from commands.general.groups.handlers.holiday import find_holiday, format_holiday
+from commands.general.groups.handlers.holiday import format_holidays, list_holidays
 from commands.general.groups.notifications import GROUP_CLOSED_MESSAGE
 from commands.general.groups.permissions import require_can_close_group
 from storage.audit import append_entry
@@ -61,8 +61,8 @@ def show_group(ctx: Context, command: ShowGroup) -> Reply:
         overview += (
             block for render in ctx.registry.get_hooks(hooks.group_overview_hook) for block in render(ctx, group)
         )
-    if holiday := find_holiday(ctx):
-        lines.append(format_holiday(holiday))
+    if holidays := list_holidays(ctx):
+        lines.append(format_holidays(holidays))
     return views.render_group(group, description, lines, overview, can_join=ctx.membership_or_none is None)
 
 

@@ -9,7 +9,10 @@ from typing import Any, Final
 
 from bot.addresses import ChannelRef
 from bot.blocks import Block, Button, Paragraph
-from bot.dates.series import Series
+from bot.dates.series import (
+    DayRange,
+    Series,
+)
 from bot.dates.timezones import get_timezone
 from bot.errors import CommandError, FormRequired, invalid_argument_error, require_change
 from bot.framework.buttons import undo_expired_error
@@ -130,7 +133,7 @@ def schedule_meeting(ctx: Context, command: ScheduleMeeting) -> Reply:
 def _avoid_holiday(ctx: Context, schedule: ParsedSchedule) -> ParsedSchedule:
     if schedule.series is None:
         return schedule
-    due_at = get_next_occurrence(schedule.series, ctx.now, ctx.group.timezone, ctx.group.holiday, field="when")
+    due_at = get_next_occurrence(schedule.series, ctx.now, ctx.group.timezone, ctx.group.holidays, field="when")
     return replace(schedule, due_at=due_at)
 
 
@@ -274,15 +277,15 @@ def _continue_series(ctx: Context, meeting: Meeting, series: Series, after: date
     """Schedule a series' first future meeting after an instant, or record that only the holiday prevents that."""
     group = people.get_group(ctx.tx, meeting.group_id)
     after = max(after, ctx.now)
-    starts_at = series.find_next(after, group.timezone, group.holiday)
-    is_interrupted = starts_at is None and series.find_next(after, group.timezone, holiday=None) is not None
+    starts_at = series.find_next(after, group.timezone, group.holidays)
+    is_interrupted = starts_at is None and series.find_next(after, group.timezone, holidays=()) is not None
     meeting.resumes_after = after if is_interrupted else None
     if starts_at is None:
         return None
     day = series.get_day(meeting.occurrence_at, group.timezone)
     if ctx.now < meeting.occurrence_at <= after and day != series.get_day(starts_at, group.timezone):
         # It was cancelled or held early. A later edit of the series must not bring its date back.
-        series = replace(series, skipped_days=series.skipped_days | {day})
+        series = series.with_breaks([DayRange(day, day)], series.get_day(ctx.now, group.timezone))
     for existing in meetings.list_upcoming(ctx.tx, meeting.group_id, MAX_PLANNED_MEETINGS):
         if (existing.starts_at, existing.title) == (starts_at, meeting.title):
             return existing  # The previous meeting was adjourned before, and then resumed.

@@ -24,16 +24,16 @@ def find_next_series_start(meeting: Meeting, group: GroupProfile, after: datetim
     if meeting.series is None:
         return None
     after = max(after, meeting.series.get_period_end(meeting.occurrence_at, group.timezone))
-    return meeting.series.find_next(after, group.timezone, group.holiday)
+    return meeting.series.find_next(after, group.timezone, group.holidays)
 
 
 def find_occurrence(meeting: Meeting, series: Series, group: GroupProfile, now: datetime) -> datetime | None:
     """Return the occurrence that a planned meeting stands for after its series or the group's holiday has changed."""
     since = min(now, meeting.occurrence_at - datetime.resolution)
-    if series.find_next(since, group.timezone, group.holiday) != meeting.occurrence_at:
-        return series.find_next(now, group.timezone, group.holiday)
-    if series.is_omitted(meeting.starts_at, group.timezone, group.holiday):  # It was moved to a day that is now off.
-        return series.find_next(max(now, meeting.occurrence_at), group.timezone, group.holiday)
+    if series.find_next(since, group.timezone, group.holidays) != meeting.occurrence_at:
+        return series.find_next(now, group.timezone, group.holidays)
+    if series.is_omitted(meeting.starts_at, group.timezone, group.holidays):  # It was moved to a day that is now off.
+        return series.find_next(max(now, meeting.occurrence_at), group.timezone, group.holidays)
     return meeting.occurrence_at
 
 

@@ -339,7 +339,7 @@ async def test_series_is_created_with_its_days_and_edited(
     created = await client.post(path, {**body, field: schedule})
     assert schedule.items() <= created["series"].items()
     edited = await client.post(f"{path}/{operation}", {"skip": "2026-12-18"})
-    assert edited["series"] == {**created["series"], "skipped_days": ["2026-12-18"]}
+    assert edited["series"] == {**created["series"], "breaks": [{"first_day": "2026-12-18", "last_day": "2026-12-18"}]}
 
 
 async def test_choice_limit_and_option_changes(client: ApiClient) -> None:
