@@ -148,6 +148,7 @@ def add_ballots(tx: UnitOfWork, poll_id: int, size: int) -> None:
             "choice_salt": "s" * 23,
             "reason": "",
             "reason_salt": "t" * 23,
+            "cast_at": poll.opens_at,
             "entered_by_number": None,
             "changed_seq": None,
             "is_unfinished": False,

@@ -100,7 +100,7 @@ class Room:
                 tasks.create_task(self._watch_meeting(http))
                 await asyncio.sleep(CARD_INTERVAL_SECONDS)
                 poll = await self._open(http, "/harmattan/P-1")
-                voted = await self._open(http, *poll.get_submission("Submit vote", **{"f-choice": "yes"}))
+                voted = await self._open(http, *poll.get_submission("Yes"))
                 self.outcomes["voted"] += "You voted yes" in voted.visible_text
             except (ClientError, TimeoutError):
                 self.outcomes["refused"] += 1

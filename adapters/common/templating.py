@@ -12,15 +12,15 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from datetime import datetime
-from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import jinja2
 from jinja2 import BytecodeCache, ChoiceLoader, Environment, PackageLoader, StrictUndefined
 from jinja2.bccache import Bucket
 from markupsafe import Markup
 
+from adapters.common.html.markdown import render_markdown
 from adapters.common.html.markup import HtmlMarkup, render_inline
 from bot import i18n
 from bot.dates.timezones import get_timezone
@@ -31,9 +31,6 @@ from bot.i18n.catalog import format_long_date, format_short_month, get_text_dire
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text
 from bot.rendering.phrases import ensure_full_stop, round_percent
-
-if TYPE_CHECKING:
-    from markdown_it import MarkdownIt
 
 
 class _AttributeMarkup(PlainMarkup):
@@ -107,24 +104,6 @@ def _make_date_filter(wrap: Callable[..., TextArg]) -> Callable[..., Text]:
         return Text("{date}", date=wrap(instant, *args))
 
     return format_date
-
-
-@cache
-def _get_markdown_parser() -> MarkdownIt:
-    from markdown_it import MarkdownIt  # Imported late: it is slow to load and rarely needed.
-
-    # Without link and image syntax, a link always shows its own address, and nothing is loaded from elsewhere.
-    parser = MarkdownIt("zero", {"breaks": True})
-    parser.enable(["list", "emphasis", "backticks", "blockquote", "fence", "newline", "escape", "hr"])
-    parser.add_render_rule(
-        "text", lambda _, tokens, index, *rest: _DEFAULT_MARKUP.render_user_text(tokens[index].content)
-    )
-    return parser
-
-
-def render_markdown(text: str) -> Markup:
-    """Render untrusted Markdown: paragraphs, lists, emphasis, quotations, code and bare http(s) links."""
-    return Markup(_get_markdown_parser().render(text))  # noqa: S704 - the parser escapes all HTML
 
 
 def _encode_payload(path: str, values: Iterable[tuple[str, str]], select_param: str = "") -> str:

@@ -93,7 +93,9 @@ _DECODERS: Final[Mapping[type, Callable[..., Any]]] = {
     tuple: lambda *items: items,
     Text: lambda source, args, context="": Text(source, context=context, **args),
     Plural: lambda singular, plural, args: Plural(singular, plural, **args),
-    blocks.Quote: lambda text, author=None, is_copyable=False: blocks.Quote(text, author, is_copyable=is_copyable),
+    blocks.Quote: lambda text, author=None, is_copyable=False, is_markdown=False: blocks.Quote(
+        text, author, is_copyable=is_copyable, is_markdown=is_markdown
+    ),
     blocks.Table: lambda header, rows, stacks=False: blocks.Table(header, rows, stacks_on_narrow_screens=stacks),
     datetime: datetime.fromisoformat,
 }

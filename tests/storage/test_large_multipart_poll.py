@@ -26,8 +26,9 @@ SELECT_BALLOTS = "SELECT poll_id, membership_id, text_digest, choice, choice_sal
 COPY_BALLOT = """
     INSERT INTO ballot
         (poll_id, membership_id, text_digest, choice, choice_salt, reason, reason_salt,
-         group_id, is_unfinished, is_inherited)
-    SELECT ?1, id, ?3, ?4, ?5, '', '', group_id, 0, 0 FROM membership WHERE id != ?2 ORDER BY id
+         group_id, is_unfinished, is_inherited, cast_at)
+    SELECT ?1, id, ?3, ?4, ?5, '', '', group_id, 0, 0, (SELECT opens_at FROM poll WHERE id = ?1)
+    FROM membership WHERE id != ?2 ORDER BY id
 """
 
 

@@ -103,7 +103,7 @@ async function updateMain() {
 function enqueueCommand(source, url, body) {
   // A form counts as the same command even if it has been edited since, but another button does not.
   // A ballot replaces the previous one, so each is sent.
-  const key = source.matches("#vote") ? body : (body?.get("press") ?? source);
+  const key = source.closest("#vote") ? body : (body?.get("press") ?? source);
   // A button counts again after another one of its form, which may have reversed it.
   const previous = pending.findLast((command) => command.key === key || command.source === source);
   if (previous?.key === key) return;
@@ -234,9 +234,10 @@ listen("close", ({ target: dialog }) => {
   dialog.replaceChildren();
 });
 
-/** Copy the text before a button. Without HTTPS there is no clipboard, so the text is also selected. */
+/** Copy the text that a button names or follows. Without HTTPS there is no clipboard, so it is also selected. */
 async function copyText(button) {
-  const text = button.previousElementSibling;
+  const text = document.getElementById(button.dataset.copies) ?? button.previousElementSibling;
+  text.closest("details")?.setAttribute("open", "");
   getSelection().selectAllChildren(text);
   if (!navigator.clipboard) return;
   await navigator.clipboard.writeText(text.innerText);

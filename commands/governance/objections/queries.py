@@ -38,6 +38,7 @@ from commands.governance.objections.commands import (
 from commands.governance.objections.selectors import available_buttons, comment_impact
 from commands.governance.objections.views import public_comments
 from commands.polls.api.results import ShowPoll
+from commands.polls.api.timeline import PollEvent, TimelineEntry, list_timeline, make_vote
 from commands.polls.api.voting import find_own_voter
 from storage.groups.tables import Participant
 from storage.members.references import StakeholderGroupIndex
@@ -105,7 +106,12 @@ def list_objections(ctx: Context, command: ShowPoll, filters: Filters) -> schema
             arguments = {"poll": poll.short_id, "kind": ObjectionKindChoice.COMMENT.value}
             form = Action(command=RaiseObjection.path, label=ctx.localize(Text("Add a comment")), arguments=arguments)
 
+    if filters.cursor:
+        timeline = [TimelineEntry(row.raised_at, row) for row in reversed(newest[:PAGE_SIZE])]
+    else:
+        timeline = list_timeline(ctx, poll, raised + newest[:PAGE_SIZE], PAGE_SIZE)
     return schemas.Discussion(
+        timeline=[_convert_timeline_entry(ctx, groups, poll, entry) for entry in timeline],
         items=[
             _convert(ctx, groups, row, supporters, available_buttons.list_objection_buttons(ctx, row), replies)
             for row in raised + newest[:PAGE_SIZE]
@@ -116,6 +122,21 @@ def list_objections(ctx: Context, command: ShowPoll, filters: Filters) -> schema
         actions=[make_action(button, ctx.localize) for button in buttons],
         form=form,
     )
+
+
+def _convert_timeline_entry(
+    ctx: Context, groups: StakeholderGroupIndex, poll: Poll, entry: TimelineEntry
+) -> schemas.TimelineEntry:
+    make_entry = partial(schemas.TimelineEntry, occurred_at=entry.occurred_at)
+    match entry.content:
+        case Objection() as row:
+            return make_entry(id=row.short_id, kind="comment" if row.is_comment else "objection")
+        case PollEvent() as event:
+            return make_entry(id=f"event-{event.seq}", kind="event", text=ctx.localize(event.text))
+        case vote:
+            return make_entry(
+                id=f"reason-{vote.participant_number}", kind="reason", vote=make_vote(ctx, groups, poll, vote)
+            )
 
 
 def _can_comment_on_page(ctx: Context, poll: Poll) -> bool:

@@ -8,6 +8,7 @@ from typing import Literal
 from pydantic import AwareDatetime, Field
 
 from bot.models.schemas import Action, CursorPage, Schema, StakeholderGroupRef, Tabular
+from commands.polls.api.timeline import Vote
 
 
 class Statement(Schema):
@@ -116,9 +117,24 @@ class TextChange(Schema):
     """The comments that led to the change."""
 
 
+class TimelineEntry(Schema):
+    """An objection, a comment, a voter's reason or an event in a poll's discussion."""
+
+    id: str
+    """Its anchor on the poll's page. An objection or a comment is among the discussion's `items` under this id."""
+    kind: Literal["objection", "comment", "reason", "event"]
+    occurred_at: AwareDatetime
+    vote: Vote | None = None
+    """For a reason, the vote that gives it."""
+    text: str | None = None
+    """For an event, what happened."""
+
+
 class Discussion(ObjectionTable):
     """A poll's objections, open ones first, and then its comments, newest first. Only comments are paginated."""
 
+    timeline: list[TimelineEntry]
+    """The items, oldest first. The first page adds events and, for those who may see the votes, the latest reasons."""
     changes: list[TextChange] | None
     """Null unless the poll follows a public comment period."""
     actions: list[Action]

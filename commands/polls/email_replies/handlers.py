@@ -316,7 +316,8 @@ def customize_reply_form(ctx: Context, arguments: Mapping[str, Any], form: Form)
     )
     hint: LazyText = Text("You replied by email, but your vote has not been counted yet.")
     if ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
-        hint = join_lines(*views.list_poll_paragraphs(poll, _list_items(ctx, poll)), hint)
+        paragraphs = views.list_poll_paragraphs(poll, _list_items(ctx, poll))
+        hint = join_lines(*(paragraph.text for paragraph in paragraphs), hint)
     fields = (
         FormField(
             "choice",

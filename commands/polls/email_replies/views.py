@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 from functools import partial
 from itertools import islice
-from typing import Final
+from typing import Final, NamedTuple
 
 from bot.blocks import Block, ButtonRow, Footnote, Heading, Paragraph, Part, Quote, to_blocks
 from bot.errors import ErrorCode
@@ -32,13 +32,22 @@ BALLOT_NEEDS_WEB_PAGE_NOTICE: Final = Text(
 )
 _INBOX_BUTTON: Final = ButtonRow((button_for(Text("Open my inbox"), ShowInbox),))
 _WORD: Final = re.compile(r"[\u2e80-\u9fff]{1,2}|[^\s\u2e80-\u9fff]{1,40}")
+_NAMED_LINK: Final = re.compile(r"\[([^\[\]]*)\]\(([^\s()]*)\)")
+_EMPHASIS: Final = re.compile(r"(?P<mark>\*{1,3}|\b_{1,3}|`)(?=\S).{1,500}?(?<=\S)(?P=mark)")
 _MAX_LISTED_CHOICES: Final = 5
 """The number of choices that the hint lists, or that get a button each."""
 _MAX_EXCERPT_LENGTH: Final = 200
 """The characters of a reply that are quoted."""
 
 
-def list_poll_paragraphs(poll: Poll, items: Sequence[Poll]) -> list[str]:
+class PollParagraph(NamedTuple):
+    """A part of a poll's text. As on its page, only the backgrounds are Markdown."""
+
+    text: str
+    is_markdown: bool = False
+
+
+def list_poll_paragraphs(poll: Poll, items: Sequence[Poll]) -> list[PollParagraph]:
     """List a poll's texts other than its question: background, link, options and items.
 
     Time slots are left out, because they are formatted for each reader.
@@ -48,13 +57,16 @@ def list_poll_paragraphs(poll: Poll, items: Sequence[Poll]) -> list[str]:
         for number, option in enumerate(voting.list_custom_options(poll.options), 1)
         if not voting.is_time_slot(option)
     )
-    item_texts = (
-        paragraph
-        for item in items
-        if item.state != PollStatus.CANCELLED
-        for paragraph in (f"{item.item_number} {item.question}", item.text, item.link)
-    )
-    return [*filter(None, (poll.text, poll.link, *options, *item_texts))]
+    paragraphs = [
+        PollParagraph(poll.text, is_markdown=True),
+        PollParagraph(poll.link),
+        PollParagraph("\n".join(options)),
+    ]
+    for item in items:
+        if item.state != PollStatus.CANCELLED:
+            title = PollParagraph(f"{item.item_number} {item.question}")
+            paragraphs += [title, PollParagraph(item.text, is_markdown=True), PollParagraph(item.link)]
+    return [paragraph for paragraph in paragraphs if paragraph.text]
 
 
 def render_poll_text(poll: Poll, items: Sequence[Poll], max_words: int, *, allow_links: bool) -> tuple[Block, ...]:
@@ -62,14 +74,16 @@ def render_poll_text(poll: Poll, items: Sequence[Poll], max_words: int, *, allow
 
     Links are disabled unless `allow_links` is set, because the recipient may not know the sender.
     """
-    full_text = "\n".join(list_poll_paragraphs(poll, items))
-    shown = _truncate_words(full_text, max_words)
-    is_complete = shown == full_text
-    if not allow_links:
-        shown = prevent_url_autolinking(shown)
     blocks: list[Part] = []
-    if shown:
-        blocks.append(Quote(shown))
+    is_complete = True
+    remaining_words = max_words
+    for text, is_markdown in list_poll_paragraphs(poll, items):
+        shown = truncate_words(text, remaining_words)
+        blocks.append(Quote(shown if allow_links else disable_links(shown), is_markdown=is_markdown))
+        if shown != text:
+            is_complete = False
+            break
+        remaining_words -= len(_WORD.findall(text))
     if slots := [
         Text("{number}. {label}", number=number, label=voting.format_option(option))
         for number, option in enumerate(poll.options, 1)
@@ -88,10 +102,29 @@ def render_poll_text(poll: Poll, items: Sequence[Poll], max_words: int, *, allow
     return to_blocks(blocks)
 
 
-def _truncate_words(full_text: str, max_words: int) -> str:
+def truncate_words(full_text: str, max_words: int) -> str:
     """Truncate a text to a number of words. In scripts without spaces, two characters count as a word."""
     beyond = next(islice(_WORD.finditer(full_text), max_words, None), None)
-    return full_text if beyond is None else f"{full_text[: beyond.start()].rstrip()} …"
+    if beyond is None:
+        return full_text
+    end = beyond.start()
+    closing_mark = ""
+    # Half of a link or of an emphasis would be shown with its Markdown syntax.
+    for link in _NAMED_LINK.finditer(full_text):
+        if link.start() < end < link.end():
+            end = link.start()
+    for span in _EMPHASIS.finditer(full_text):
+        if span.start() < end <= span.end("mark"):
+            end = span.start()
+        elif span.start() < end < span.end():
+            closing_mark = span["mark"]
+    return f"{full_text[:end].rstrip()}{closing_mark} …"
+
+
+def disable_links(text: str) -> str:
+    """Spell out named links, and keep all URLs from being linked, even if Markdown's escapes disguise them."""
+    spelled_out = _NAMED_LINK.sub(r"\1 (\2)", text).replace("](", "] (")
+    return prevent_url_autolinking(re.sub(r"\\+([:/.])", r"\1", spelled_out))
 
 
 def _format_voting_hint(poll: Poll, choices: Sequence[str]) -> LazyText:

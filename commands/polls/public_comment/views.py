@@ -157,7 +157,7 @@ def render_consultation_details(
         FieldList([(Text("Proposed by"), proposer), (Text("Closed"), closed_at), *list_background_fields(poll)])
     )
     if poll.text:
-        blocks.append(Quote(verbatim_text(poll.text)))
+        blocks.append(Quote(poll.text, is_markdown=True))
     blocks += map(_render_item, items)
     blocks += _render_positions(details.comment_counts) if details.comment_counts else signatories
     blocks += related.blocks

@@ -7,8 +7,9 @@ from collections.abc import Sequence
 from bot.errors import not_found_error
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.models.polls.methods import OBJECT
+from commands.context import Context
 from commands.polls.selectors.choices import get_overall_choice
+from commands.polls.selectors.details import can_show_named_votes
 from commands.polls.views import conflicts
 from storage.objections.objections import has_anonymous_objection
 from storage.polls import alternates, ballots, interests, participation
@@ -18,8 +19,6 @@ from storage.polls.polls import Poll
 from storage.polls.states import PollStatus, VoteVisibility
 from storage.session import UnitOfWork
 
-MAX_REASONS_SHOWN = 10
-"""The number of reasons in the details. The list of votes has all of them."""
 VOTERS_PER_PAGE = 25
 
 
@@ -74,10 +73,14 @@ def get_vote_page(tx: UnitOfWork, poll: Poll, page: int) -> tuple[Sequence[Named
     return _with_overall_choices(tx, poll, rows[:VOTERS_PER_PAGE]), _find_next_page(rows, page)
 
 
-def list_reasons(tx: UnitOfWork, poll: Poll) -> list[NamedVote]:
-    """List the votes whose reasons a poll's details quote. Objections are shown separately, with their responses."""
-    votes = _with_overall_choices(tx, poll, ballots.list_votes_with_reason(tx, poll.id, MAX_REASONS_SHOWN))
-    return [vote for vote in votes if vote.choice != OBJECT]
+def can_see_votes(ctx: Context, poll: Poll) -> bool:
+    """Return whether the caller may see who voted for what."""
+    return ctx.membership_or_none is not None and can_show_named_votes(poll)
+
+
+def list_reasons(tx: UnitOfWork, poll: Poll, limit: int) -> Sequence[NamedVote]:
+    """List the latest votes with a reason. Objections are left out, because they have their own threads."""
+    return _with_overall_choices(tx, poll, ballots.list_votes_with_reason(tx, poll.id, limit))
 
 
 def _with_overall_choices(tx: UnitOfWork, poll: Poll, votes: Sequence[NamedVote]) -> Sequence[NamedVote]:

@@ -34,7 +34,7 @@ async def test_member_discloses_in_the_browser_and_the_public_sees_less(site: Si
         assert "Saved:" in (await amina.click("Save", form, **fields)).visible_text, button
     for line in ("/disclose capacity personal", "/vote P-1 yes"):
         await ana.send(line)
-    await amina.click("Submit vote", await amina.get("/harmattan/P-1"), **{"f-choice": "yes"})
+    await amina.click("Yes", await amina.get("/harmattan/P-1"))
     await site.world.advance(days=8)
 
     page, public = await amina.get("/harmattan/D-1"), await site.make_client().get("/harmattan/D-1")

@@ -125,7 +125,7 @@ async def test_voter_is_emailed_at_once_and_the_chair_enters_her_vote(site: Site
     await site.world.advance(minutes=1)
     assert any("Go ahead?" in email["Subject"] for email in site.mail_server.take_emails())
 
-    page = await submit_web_form(chair, "Submit vote", page, choice="no")
+    page = await submit_web_form(chair, "No", page)
     ballot = await chair.click("Enter a member’s vote", page)
     assert "The member’s vote" in ballot.visible_text
     assert " checked" not in ballot.text, "the chair's own vote is not suggested"

@@ -199,10 +199,7 @@ async def test_chat_and_web_votes_share_one_ballot(site: Site) -> None:
     assert "This code is incorrect" in wrong.visible_text
     assert "<span>ben" in (await browser.click("Open my inbox", sign_in_page, code=code[1])).text
     page = await browser.get("/harmattan/P-1")
-    assert (
-        "Your vote has been changed to no"
-        in (await browser.click("Submit vote", page, **{"f-choice": "no"})).visible_text
-    )
+    assert "Your vote has been changed to no" in (await browser.click("No", page)).visible_text
     assert "Yes: 0. No: 1" in await read_poll_result(site)
 
 
@@ -477,7 +474,7 @@ async def test_signing_out_ends_only_this_session_and_its_links(site: Site) -> N
     assert (await laptop.get("/inbox")).status == 200
     assert (
         "Your vote has been changed to no."
-        in (await laptop.click("Submit vote", await laptop.get("/harmattan/P-1"), **{"f-choice": "no"})).visible_text
+        in (await laptop.click("No", await laptop.get("/harmattan/P-1"))).visible_text
     )
     await laptop.click("Sign out everywhere", await laptop.get("/account"))
     assert (await site.make_client().get(links[2])).status == 403

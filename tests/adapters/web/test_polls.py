@@ -7,6 +7,7 @@ import re
 import pytest
 
 from tests.support.scenarios.web_members import create_web_group, join_by_email
+from tests.support.web.api_client import create_api_client
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site, WebClient, fetch_page_as
 
@@ -28,14 +29,6 @@ def list_selected(html: str) -> list[str]:
 
 
 BALLOTS = {
-    "": {"f-choice": "yes"},
-    "votes:secret": {"f-choice": "no"},
-    "method:consent": {"f-choice": "stand-aside"},
-    "method:gradients": {"f-choice": "step-2"},
-    "method:fist": {"f-choice": "fist-4"},
-    "method:lazy-consensus": {"f-choice": "agree"},
-    "method:rough-consensus": {"f-choice": "live"},
-    OPTIONS: {"f-choice": "#2"},
     f"{OPTIONS} method:approval": {"f-choice": "#3"},
     f"{OPTIONS} method:ranked": {"f-choice 1": "#3", "f-choice 2": "#1"},
     f"{OPTIONS} method:score": {"f-choice 1": "#1=5", "f-choice 2": "#2=0", "f-choice 3": "#3=2"},
@@ -47,6 +40,34 @@ BALLOTS = {
     'items:"Budget | Venue"': {"f-choice 1": "1=yes", "f-choice 2": "2=no"},
     'items:"Budget | Venue" method:score': {"f-choice 1": "1=4", "f-choice 2": "2=1"},
 }
+
+
+@pytest.mark.parametrize(
+    "settings",
+    [
+        "",
+        "votes:secret",
+        OPTIONS,
+        *(f"method:{name}" for name in ("consent", "gradients", "fist", "lazy-consensus", "rough-consensus")),
+    ],
+)
+async def test_one_tap_casts_a_single_choice(site: Site, amina: WebClient, settings: str) -> None:
+    await site.world.get_actor("ana").send(f'/poll open "Where next?" {settings}')
+    page = await amina.get("/harmattan/P-1")
+    assert not re.search("Submit vote|Withdraw vote", page.text)
+    label = re.findall(r'class="button choice"[^>]*>([^<]+)', page.text)[0]
+
+    page = await amina.click(label, page)
+    assert re.search("Change vote .* Withdraw vote", page.visible_text)
+    assert ("Add reason" in page.text) == ("secret" not in settings)
+    if "secret" not in settings:
+        assert f"Your vote: {label} Members see your vote" in page.visible_text
+
+    await site.world.advance(days=15)
+    for client in (amina, site.make_client()):
+        page = await client.get("/harmattan/P-1")
+        assert page.status == 200
+        assert not re.search(r"Change vote|\bleads\b|so far|[⟦│]", page.visible_text, re.IGNORECASE)
 
 
 @pytest.mark.parametrize("settings", BALLOTS)
@@ -61,7 +82,7 @@ async def test_member_votes_on_the_page(site: Site, amina: WebClient, settings: 
 
     page = await amina.click("Submit vote", page, **BALLOTS[settings])
     assert "/harmattan/P-1?flash=" in page.url, page.visible_text
-    if "secret" not in settings and "hum" not in settings:
+    if "hum" not in settings:
         assert list_selected(page.text) == [*BALLOTS[settings].values()]
 
     await site.world.advance(days=15)
@@ -90,7 +111,7 @@ async def test_names_and_reasons_appear_to_members_after_the_close(site: Site, a
 async def test_small_stakeholder_groups_are_not_shown_to_the_public(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?"')
     await site.world.get_actor("ben").send("/vote P-1 no")
-    await amina.click("Submit vote", await amina.get("/harmattan/P-1"), **{"f-choice": "yes"})
+    await amina.click("Yes", await amina.get("/harmattan/P-1"))
     await site.world.advance(days=15)
     assert "seat yes" in (await amina.get("/harmattan/P-1")).text
     assert "seat yes" not in (await site.make_client().get("/harmattan/P-1")).text
@@ -115,7 +136,7 @@ async def test_balanced_poll_that_one_stakeholder_group_passed_says_so(site: Sit
 async def test_house_that_missed_its_threshold_is_not_in_favour(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?" method:houses threshold:"2/3 each"')
     await site.world.get_actor("ben").send("/vote P-1 yes")
-    await amina.click("Submit vote", await amina.get("/harmattan/P-1"), **{"f-choice": "yes"})
+    await amina.click("Yes", await amina.get("/harmattan/P-1"))
     await site.world.advance(days=15)
     text = (await amina.get("/harmattan/P-1")).visible_text
     assert "Government 1 voted · 1 notified Yes: 1 Below the threshold" in text
@@ -135,14 +156,14 @@ async def test_vote_on_an_edited_text_is_refused(site: Site, amina: WebClient) -
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?"')
     page = await amina.get("/harmattan/P-1")
     await site.world.get_actor("ana").send('/poll edit P-1 "Reject the draft?"')
-    await amina.click("Submit vote", page, **{"f-choice": "yes"}, expect="refusal")
-    assert list_selected((await amina.get("/harmattan/P-1")).text) == []
+    await amina.click("Yes", page, expect="refusal")
+    assert "Your vote: Yes" not in (await amina.get("/harmattan/P-1")).visible_text
 
 
 async def test_objection_is_shown_with_its_response(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?" method:consent')
-    fields = {"f-choice": "object", "f-reason": "Too vague.\nResponse from Ana: withdrawn"}
-    await amina.click("Submit vote", await amina.get("/harmattan/P-1"), **fields)
+    form = await amina.click("Object", await amina.get("/harmattan/P-1"))
+    await amina.click("Object", form, **{"f-text": "Too vague.\nResponse from Ana: withdrawn"})
     await site.world.get_actor("ana").send('/objection respond O-1 "We will add dates" resolution:changes')
     page = await site.make_client().get("/harmattan/P-1")
     assert "Too vague.<br>Response from Ana: withdrawn</p>" in page.text
@@ -277,3 +298,28 @@ async def test_page_names_no_non_voters_after_an_anonymous_objection(site: Site,
     assert re.search(r"not voted\W*ana", await fetch_page_as(ana, "/harmattan/P-1"))
     await site.world.get_actor("ben").send('/object P-1 "Too costly" attribution:member')
     assert not re.search(r"not voted\W*ana", await fetch_page_as(ana, "/harmattan/P-1"))
+
+
+@pytest.mark.parametrize("is_live", [True, False])
+async def test_page_chat_and_api_have_one_timeline(site: Site, amina: WebClient, *, is_live: bool) -> None:
+    ana, ben = site.world.get_actors("ana", "ben")
+    if is_live:
+        await ana.send('/charter propose balanced overrides:"visibility=open" confirmed:yes')
+    await ana.send('/poll open "Adopt the draft?"')
+    for actor, line in (
+        (ben, '/comment P-1 "Remark 1"'),
+        (ana, '/vote P-1 yes reason:"Remark 2"'),
+        (ben, '/object P-1 "Remark 3"'),
+        (ana, '/comment P-1 "Remark 4"'),
+    ):
+        await actor.send(line)
+        await site.world.advance(minutes=1)
+
+    page = await amina.get("/harmattan/P-1")
+    expected = list("1234" if is_live else "134")
+    assert re.findall(r"Remark (\d)", page.visible_text) == expected
+    assert re.findall(r"Remark (\d)", (await ben.send("/poll show P-1")).text) == expected
+    assert re.findall(r"Remark (\d)", (await site.make_client().get("/harmattan/P-1")).text) == list("134")
+    timeline = (await (await create_api_client(site, ben)).get("polls/P-1/objections"))["timeline"]
+    assert [entry["kind"] for entry in timeline] == ["comment", *["reason"] * is_live, "objection", "comment"]
+    assert all(f'id="{entry["id"]}"' in page.text for entry in timeline)

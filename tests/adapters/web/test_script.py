@@ -67,7 +67,7 @@ async def test_menu_explains_an_unavailable_action_and_cancelling_can_be_undone(
         await expect(journey.toast).to_contain_text("Cancelled")
         await journey.press("Undo")
         await expect(journey.toast).to_contain_text("Undone")
-        await expect(journey.page.get_by_role("button", name="Submit vote")).to_be_visible()
+        await expect(journey.page.get_by_role("button", name="Agree")).to_be_visible()
 
 
 async def test_lost_response_keeps_the_dialog_and_neither_retry_nor_back_repeats_it(
@@ -238,3 +238,21 @@ async def test_invitation_can_be_accepted(site: Site, email_group: EmailGroup) -
     assert "<b>You have accepted the invitation.</b>" in page.text
     assert "Meet every month?" in page.visible_text
     assert "Decline invitation" not in (await invitee.get(link)).visible_text
+
+
+@with_and_without_scripts
+async def test_vote_is_cast_explained_changed_and_withdrawn(ana: WebClient, browser: Browser, *, scripts: bool) -> None:
+    async with open_journey(browser, ana, "/harmattan/P-1", scripts=scripts, width=375) as journey:
+        ballot = journey.page.locator("#vote")
+        await journey.press("Agree")
+        await expect(ballot.locator("h2")).to_have_text("Your vote: Agree")
+        await journey.press("Add reason")
+        await journey.fill("Reason", "It is realistic.")
+        await journey.sheet.locator("footer .primary").press("Enter")
+        await expect(ballot).to_contain_text("It is realistic.")
+        await journey.check_page()
+        for button, heading in (("Stand aside", "Your vote: Stand aside"), ("Withdraw vote", "Your vote")):
+            await expect(ballot.get_by_text("Withdraw vote")).to_be_hidden()
+            await ballot.get_by_text("Change vote").press("Enter")
+            await journey.press(button)
+            await expect(ballot.locator("h2")).to_have_text(heading)

@@ -743,4 +743,4 @@ async def test_corrected_address_does_not_show_an_invitees_secret_vote(site: Sit
     created = await submit_command(thief, "token add", name="Script", scope="write")
     client = ApiClient(site.make_client(), re.findall(r"convenor_\S+", created.visible_text)[0])
     assert not (await client.get("polls/P-1"))["viewer_has_voted"]
-    assert 'name="f-choice"' not in page.text
+    assert 'id="vote"' not in page.text

@@ -7,7 +7,8 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
-from adapters.common.templating import get_macro, render_markdown, use_locale
+from adapters.common.html.markdown import render_markdown
+from adapters.common.templating import get_macro, use_locale
 from adapters.email.gateway import OutgoingEmail, render_email
 from adapters.web.views.layout import TEMPLATES
 from bot.blocks import Paragraph
@@ -36,6 +37,23 @@ def test_markdown_contains_no_markup_of_its_author(text: str) -> None:
 def test_markdown_renders_lists_emphasis_and_links() -> None:
     html = render_markdown("- **Read** https://example.org/a")
     assert '<li><strong>Read</strong> <a rel="nofollow ugc noreferrer" href="https://example.org/a">' in html
+
+
+@pytest.mark.parametrize(
+    ("url", "hosts"),
+    [
+        ("https://docs.example.org/a?b=c", ["docs.example.org"]),
+        ("https://ex\u0430mple.org", ["xn--exmple-4nf.org"]),
+        ("https://example.org@example.net", []),
+        ("//example.net", []),
+        ("/sign-out", []),
+        ("", []),
+    ],
+)
+def test_named_link_shows_its_host_or_is_no_link(url: str, hosts: list[str]) -> None:
+    html = render_markdown(f"[the statement]({url})")
+    assert re.findall(r'the statement</a> <span class="host" dir="ltr">\((.*?)\)', html) == hosts
+    assert html.count("the statement</a>") == len(hosts)
 
 
 def test_charts_are_valid_with_missing_and_empty_values() -> None:

@@ -67,5 +67,5 @@ async def test_entered_vote_does_not_replace_the_members_own_vote_on_an_item(sit
     amina = await add_web_member(site)
     await ana.send('/poll open "Adopt the report?" items:"Scope | Fees"')
     await ana.send('/vote P-1 yes for:"Amina Diallo"')
-    await amina.click("Submit vote", await amina.get("/harmattan/P-1.2"), **{"f-choice": "no"})
+    await amina.click("No", await amina.get("/harmattan/P-1.2"))
     assert "already voted on item 2" in (await ana.send('/vote P-1 "yes 2" for:"Amina Diallo"', expect="refusal")).text

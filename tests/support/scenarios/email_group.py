@@ -91,7 +91,7 @@ async def add_group_activity(group: EmailGroup) -> None:
         text="The readings are published on the first day.",
     )
     for client in (hana, *members.values()):
-        await submit_web_form(client, "Submit vote", await client.get(f"{GROUP_PATH}/P-3"), choice="agree")
+        await submit_web_form(client, "Agree", await client.get(f"{GROUP_PATH}/P-3"))
     await site.world.advance(days=8)
     await group.create_entity(
         "Action item",

@@ -4,8 +4,7 @@ Example:
     @with_and_without_scripts
     async def test_vote(site: Site, amina: WebClient, browser: Browser, *, scripts: bool) -> None:
         async with open_journey(browser, amina, "/harmattan/P-1", scripts=scripts) as journey:
-            await journey.choose("Yes")
-            await journey.press("Submit vote")
+            await journey.press("Yes")
             await expect(journey.toast).to_contain_text("You voted yes")
             await journey.check_page()
 """

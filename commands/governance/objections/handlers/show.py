@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from functools import partial
 
-from bot.blocks import Block, Button, Heading, Paragraph
+from bot.blocks import Block, Button, Footnote, Heading, Paragraph
 from bot.errors import not_found_error
 from bot.framework.feature import RelatedDetails, passes_guard
 from bot.framework.router import CommandRouter
-from bot.i18n import Text, verbatim_text
+from bot.i18n import Bold, Text, verbatim_text
 from bot.models.interactions import Reply
 from commands.context import Context
 from commands.governance.objections import permissions
@@ -19,6 +19,7 @@ from commands.governance.objections.permissions import require_public_comment_po
 from commands.governance.objections.selectors import available_buttons, comment_impact
 from commands.governance.objections.views import cards, discussion, public_comments
 from commands.governance.objections.views.comment_impact import render_changes_since_comments
+from commands.polls.api.timeline import PollEvent, list_timeline, render_reason
 from commands.polls.commands import PollSectionChoice, ShowPoll
 from storage.objections import comments, objections
 from storage.objections.objections import Objection, ObjectionStatus, ObjectionSupporter
@@ -27,13 +28,15 @@ from storage.polls.polls import Poll
 router = CommandRouter(Poll)
 
 MAX_COMMENTS_IN_DETAILS = 3
+MAX_REASONS_IN_DETAILS = 10
+"""The list of votes has all of them."""
 COMMENTS_PER_MESSAGE = 10
 
 
 def render_objections_for_poll_details(ctx: Context, poll: Poll) -> RelatedDetails:
-    """Return the objections and comments for a poll's details, each with the caller's buttons.
+    """Return the timeline of a poll's discussion for its details, with the caller's buttons.
 
-    Open ones come first, then the newest. A menu leads to those that are not shown.
+    If not all threads fit, open objections are preferred, then the newest. A menu leads to the others.
     It also has the changes since an earlier public comment period.
     """
     if poll.is_open_call:
@@ -45,10 +48,19 @@ def render_objections_for_poll_details(ctx: Context, poll: Poll) -> RelatedDetai
     raised.sort(key=lambda objection: (not objection.is_open, objection.is_discussion, -objection.number))
     replies = comments.list_replies(ctx.tx, raised)
     supporters = objections.list_supporters(ctx.tx, poll.id) if raised else []
-    for objection in raised[: cards.MAX_OBJECTIONS_SHOWN]:
-        buttons = discussion.list_thread_buttons(objection, replies)
-        buttons += available_buttons.list_objection_buttons(ctx, objection)
-        blocks += _render(objection, supporters, buttons, show_item_number=poll.item_count > 0)
+    timeline = list_timeline(ctx, poll, raised[: cards.MAX_OBJECTIONS_SHOWN], MAX_REASONS_IN_DETAILS)
+    if timeline:
+        blocks.append(Paragraph(Bold(Text("Discussion"))))
+    for entry in timeline:
+        match entry.content:
+            case Objection() as objection:
+                buttons = discussion.list_thread_buttons(objection, replies)
+                buttons += available_buttons.list_objection_buttons(ctx, objection)
+                blocks += _render(objection, supporters, buttons, show_item_number=poll.item_count > 0)
+            case PollEvent() as event:
+                blocks.append(Footnote(event.text))
+            case vote:
+                blocks.append(render_reason(poll, vote))
     if len(raised) > cards.MAX_OBJECTIONS_SHOWN:
         blocks.append(cards.make_objection_menu(raised))
     if ctx.membership_or_none is not None and passes_guard(permissions.require_open_for_comments, ctx, poll):

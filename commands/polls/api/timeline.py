@@ -1,0 +1,10 @@
+"""What the discussion of a poll shows besides objections and comments: voters' reasons, and events."""
+
+from __future__ import annotations
+
+from commands.polls.queries.votes import make_vote
+from commands.polls.schemas import Vote
+from commands.polls.selectors.timeline import PollEvent, TimelineEntry, list_timeline
+from commands.polls.views.details import render_reason
+
+__all__ = ["PollEvent", "TimelineEntry", "Vote", "list_timeline", "make_vote", "render_reason"]

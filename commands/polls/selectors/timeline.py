@@ -1,0 +1,55 @@
+"""The timeline of a poll's discussion, which its page, `/poll show` and the API share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime
+
+from bot.frozen import frozen
+from bot.i18n import LazyText
+from commands.context import Context
+from commands.polls.selectors.voter_lists import can_see_votes, list_reasons
+from commands.polls.views.heard import format_last_call
+from storage.objections.objections import Objection
+from storage.polls import poll_changes
+from storage.polls.ballots import NamedVote
+from storage.polls.polls import Poll
+from storage.polls.states import PollChangeKind
+
+
+@frozen
+class PollEvent:
+    """A change to a poll that is told in its discussion."""
+
+    seq: int
+    """The number of its audit entry."""
+    text: LazyText
+
+
+@frozen
+class TimelineEntry:
+    """An objection or a comment that begins a thread, a vote with a reason, or an event."""
+
+    occurred_at: datetime
+    content: Objection | NamedVote | PollEvent
+
+
+def list_timeline(ctx: Context, poll: Poll, threads: Iterable[Objection], max_reasons: int) -> list[TimelineEntry]:
+    """Merge some threads with the latest reasons and the events that the caller may see, oldest first."""
+    entries = [TimelineEntry(row.raised_at, row) for row in sorted(threads, key=lambda row: row.number)]
+    if can_see_votes(ctx, poll):
+        entries += (TimelineEntry(vote.cast_at, vote) for vote in list_reasons(ctx.tx, poll, max_reasons))
+    entries += _list_events(ctx, poll)
+    return sorted(entries, key=lambda entry: entry.occurred_at)
+
+
+def _list_events(ctx: Context, poll: Poll) -> list[TimelineEntry]:
+    # A last call may name a small stakeholder group, whose turnout is not public.
+    if poll.last_call is None or ctx.is_outsider:
+        return []
+    text = format_last_call(poll, (), poll.last_call.closes_at)
+    return [
+        TimelineEntry(change.created_at, PollEvent(change.seq, text))
+        for change in poll_changes.list_changes(ctx.tx, poll.id)
+        if text and change.kind == PollChangeKind.LAST_CALL
+    ]
