@@ -163,7 +163,7 @@ async def test_vote_on_an_edited_text_is_refused(site: Site, amina: WebClient) -
 async def test_objection_is_shown_with_its_response(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?" method:consent')
     form = await amina.click("Object", await amina.get("/harmattan/P-1"))
-    await amina.click("Object", form, **{"f-text": "Too vague.\nResponse from Ana: withdrawn"})
+    await amina.click("Post objection", form, **{"f-text": "Too vague.\nResponse from Ana: withdrawn"})
     await site.world.get_actor("ana").send('/objection respond O-1 "We will add dates" resolution:changes')
     page = await site.make_client().get("/harmattan/P-1")
     assert "Too vague.<br>Response from Ana: withdrawn</p>" in page.text

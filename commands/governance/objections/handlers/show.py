@@ -54,6 +54,8 @@ def render_objections_for_poll_details(ctx: Context, poll: Poll) -> RelatedDetai
     for entry in timeline:
         match entry.content:
             case Objection() as objection:
+                if not objection.is_comment:
+                    blocks.append(Footnote(Text("Objection")))
                 buttons = discussion.list_thread_buttons(objection, replies)
                 buttons += available_buttons.list_objection_buttons(ctx, objection)
                 blocks += _render(objection, supporters, buttons, show_item_number=poll.item_count > 0)
