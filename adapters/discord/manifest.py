@@ -106,6 +106,7 @@ _ROWS: Final = (
     _Row("member add", required=("who",), optional=("stakeholder", "role")),
     _Row("group show"),
     _Row("inbox"),
+    _Row("search", required=("text",)),
     _Row("new"),
     _Row("settings"),
     _Row("manage"),

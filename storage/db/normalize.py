@@ -39,15 +39,21 @@ are stored, so a change here needs a migration.
 
 def normalize_name(name: str) -> str:
     """Return a name in lower case, without accents, invisible characters or extra spaces."""
-    if name.isascii():  # The common case.
-        return " ".join(name.casefold().split())
-    decomposed = unicodedata.normalize("NFKD", name.casefold())
-    visible = (
-        character
-        for character in decomposed
-        if not unicodedata.combining(character) and unicodedata.category(character) != "Cf"
-    )
-    return " ".join("".join(visible).translate(_ASCII_FALLBACKS).split())
+    return " ".join(fold_text(name).split())
+
+
+def fold_text(text: str) -> str:
+    """Return a text in lower case, without accents or invisible characters."""
+    if text.isascii():  # The common case.
+        return text.lower()
+    return "".join(map(_fold_character, text))
+
+
+@lru_cache(maxsize=8192)
+def _fold_character(character: str) -> str:
+    parts = unicodedata.normalize("NFKD", character.casefold())
+    visible = (part for part in parts if not unicodedata.combining(part) and unicodedata.category(part) != "Cf")
+    return "".join(visible).translate(_ASCII_FALLBACKS)
 
 
 def contains_words(text: str, words: str) -> bool:

@@ -59,6 +59,13 @@ async def measure_by_age(folder: Path) -> tuple[StepCounts, StepCounts]:
     For pages, the baseline is a group that is a year old, so that its lists are already full.
     """
     young, grown, old = folder / "young.db", folder / "grown.db", folder / "old.db"
+    now = await build_aged_groups(young, {grown: ONE_YEAR_WEEKS, old: FIVE_YEARS_WEEKS})
+    early, late = await _measure_pages(grown, now), await _measure_pages(old, now)
+    return early | await _measure_daily_commands(young, now), late | await _measure_daily_commands(old, now)
+
+
+async def build_aged_groups(young: Path, weeks_by_path: dict[Path, int]) -> datetime:
+    """Build a group with one busy week, and copies in which that week has recurred. Return their current time."""
     world = World(f"sqlite:///{young}", make_deterministic_app)
     world.simulation.checks_limits = False
     await world.simulation.open()
@@ -77,11 +84,10 @@ async def measure_by_age(folder: Path) -> tuple[StepCounts, StepCounts]:
     await cleo.send('/object P-8 "It leaves out the islands"')
     await cleo.send('/remind "Agenda" tomorrow')
     await world.simulation.close()
-    for path, weeks in ((grown, ONE_YEAR_WEEKS), (old, FIVE_YEARS_WEEKS)):
+    for path, weeks in weeks_by_path.items():
         _copy_database(young, path)
         long_history.copy_into_past_weeks(path, before, after, weeks)
-    early, late = await _measure_pages(grown, world.now), await _measure_pages(old, world.now)
-    return early | await _measure_daily_commands(young, world.now), late | await _measure_daily_commands(old, world.now)
+    return world.now
 
 
 async def _measure_pages(path: Path, now: datetime) -> StepCounts:

@@ -1,0 +1,22 @@
+"""The declaration of the search command."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+from bot.framework.commands import Command, Page, Permission
+from bot.framework.params import TextParam
+from bot.i18n import Text
+
+
+class Search(Command):
+    path = "search"
+    aliases = ("find",)
+    title = Text("Search")
+    description = Text("Search polls, decisions, action items and their discussions")
+    permission = Permission.ANYONE
+    read_only = True
+    example = "/search community networks"
+    entry_points = (Page("search"),)
+
+    text: Annotated[str, TextParam(description=Text("the words to search for"), max_length=200)] = ""

@@ -1,0 +1,113 @@
+"""The search that serves the page, the API and the command."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from bot.framework.resources import Query, list_after_cursor
+from bot.i18n import Text, verbatim_text
+from bot.models.schemas import PersonRef
+from bot.rendering.phrases import format_name_or_placeholder
+from commands.context import Context
+from commands.general.search import matching
+from commands.general.search.commands import Search
+from commands.general.search.schemas import SearchFilters, SearchPage, SearchResult, SearchSnippet, TextSpan
+from commands.polls.api.results import OutcomeTone, summarize_polls
+from storage import search
+from storage.action_items import ActionItemStatus
+from storage.db.base import format_short_id
+from storage.members.references import get_person_refs
+from storage.search import Passage, PassageKind, Record, RecordKind
+
+RESULTS_PER_PAGE: Final = 20
+_ACTION_STATES: Final = {
+    ActionItemStatus.OPEN: (Text("Open", context="action"), None),
+    ActionItemStatus.DONE: (Text("Done", context="action"), OutcomeTone.POSITIVE),
+    ActionItemStatus.CANCELLED: (Text("Cancelled", context="action"), OutcomeTone.NEUTRAL),
+}
+
+
+def search_group(ctx: Context, command: Search, filters: SearchFilters) -> SearchPage:
+    """Search the group's polls, decisions and action items, with their objections, comments and notes."""
+    words = matching.parse_words(filters.q)
+    found = find_records(ctx, words)
+    counts = Counter(record.kind for record in found)
+    selected = [record for record in found if filters.kind in (None, record.kind)]
+    following = list_after_cursor(selected, filters.cursor, lambda record: record.short_id)
+    return SearchPage(
+        items=make_results(ctx, following[:RESULTS_PER_PAGE], words),
+        next_cursor=following[RESULTS_PER_PAGE - 1].short_id if following[RESULTS_PER_PAGE:] else None,
+        counts={kind: counts[kind] for kind in RecordKind},
+    )
+
+
+def find_records(ctx: Context, words: Sequence[str]) -> list[Record]:
+    """List the records that match, best first. Texts that the caller may not see are never read."""
+    if not words:
+        return []
+    records = search.list_poll_records(ctx.tx, ctx.group.id, ctx.visible_since)
+    records += search.list_action_records(
+        ctx.tx, ctx.group.id, ctx.visible_since, with_notes=not ctx.sees_only_public_content
+    )
+    return matching.rank_records(records, words)
+
+
+def make_results(ctx: Context, records: Sequence[Record], words: Sequence[str]) -> list[SearchResult]:
+    """Give each record its status and its best passages, without a statement for each."""
+    passages = [matching.choose_passages(record, words) for record in records]
+    authors = get_person_refs(
+        ctx, [passage.author_number for chosen in passages for passage in chosen if passage.author_number]
+    )
+    return [
+        SearchResult(
+            id=record.short_id,
+            kind=record.kind,
+            title=_mark_matches(ctx, record.title, words),
+            dated_at=record.dated_at,
+            state_label=state_label,
+            tone=tone,
+            snippets=[_make_snippet(ctx, record, passage, authors, words) for passage in chosen],
+        )
+        for record, chosen, (state_label, tone) in zip(records, passages, _list_states(ctx, records), strict=True)
+    ]
+
+
+def _list_states(ctx: Context, records: Sequence[Record]) -> list[tuple[str, OutcomeTone | None]]:
+    polls = search.list_polls(ctx.tx, records)
+    summaries = {row.id: summary for row, summary in zip(polls, summarize_polls(ctx, polls), strict=True)}
+    states = []
+    for record in records:
+        if record.action_state:
+            label, tone = _ACTION_STATES[record.action_state]
+            states.append((ctx.localize(label), tone))
+        elif record.poll_id:
+            poll = summaries[record.poll_id]
+            states.append((poll.outcome.label, poll.outcome.tone) if poll.outcome else (poll.state_label, None))
+    return states
+
+
+def _make_snippet(
+    ctx: Context, record: Record, passage: Passage, authors: Mapping[int, PersonRef], words: Sequence[str]
+) -> SearchSnippet:
+    spans = _mark_matches(ctx, matching.make_excerpt(passage.text, words), words)
+    if passage.number is None or passage.author_number is None:
+        return SearchSnippet(spans=spans, source_label=None, page=record.short_id)
+    name = format_name_or_placeholder(authors[passage.author_number].name or "")
+    label = {
+        PassageKind.OBJECTION: Text("Objection by {name}", name=name),
+        PassageKind.COMMENT: Text("Comment by {name}", name=name),
+        PassageKind.RESPONSE: Text("Response by {name}", name=name),
+        PassageKind.NOTE: Text("Note by {name}", name=name),
+    }[passage.kind]
+    is_note = passage.kind is PassageKind.NOTE
+    page = f"{record.short_id}#note-{passage.number}" if is_note else format_short_id("O", passage.number)
+    return SearchSnippet(spans=spans, source_label=ctx.localize(label), page=page)
+
+
+def _mark_matches(ctx: Context, text: str, words: Sequence[str]) -> list[TextSpan]:
+    return matching.mark_matches(ctx.localize(verbatim_text(text)), words)
+
+
+RESOURCES = (Query("search", Search, search_group, SearchFilters),)

@@ -1,0 +1,159 @@
+"""The texts that a search reads.
+
+There is no index. It would be a second copy of each text, which erasing and hiding would have to follow, and the two
+databases do not compare accents and non-Latin letters alike. One group's texts are few enough to read.
+"""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from datetime import datetime
+from enum import Enum, StrEnum, auto
+from typing import NamedTuple
+
+import sqlalchemy as sa
+from sqlmodel import col, select
+
+from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
+from storage.db.base import format_short_id
+from storage.db.session import Session
+from storage.decisions.decisions import Decision
+from storage.objections.objections import IS_REMOVED_CONDITION, Objection, ObjectionKind, ObjectionStatus
+from storage.polls.polls import Poll
+
+
+class RecordKind(StrEnum):
+    """What a search can find. A poll that has led to a decision counts as that decision."""
+
+    POLL = "poll"
+    DECISION = "decision"
+    ACTION_ITEM = "action"
+
+
+class PassageKind(Enum):
+    """Where a text appears in its record."""
+
+    BODY = auto()
+    OBJECTION = auto()
+    COMMENT = auto()
+    RESPONSE = auto()
+    NOTE = auto()
+
+
+class Passage(NamedTuple):
+    """One text of a record. `number` is that of its objection, comment or note."""
+
+    text: str
+    kind: PassageKind = PassageKind.BODY
+    number: int | None = None
+    author_number: int | None = None
+
+
+@dataclass(slots=True)
+class Record:
+    """A poll, a decision or an action item, with its texts."""
+
+    kind: RecordKind
+    short_id: str
+    title: str
+    dated_at: datetime
+    passages: list[Passage]
+    poll_id: int | None = None
+    action_state: ActionItemStatus | None = None
+
+
+def list_poll_records(session: Session, group_id: int, since: datetime) -> list[Record]:
+    """List the polls that opened at or after `since`. The items of a multipart poll are passages of that poll."""
+    is_visible = (col(Poll.group_id) == group_id) & (col(Poll.opens_at) >= since)
+    polls = sa.select(
+        col(Poll.number), col(Poll.id), col(Poll.question), col(Poll.text), col(Poll.options), col(Poll.opens_at)
+    )
+    records: dict[int, Record] = {}
+    # A multipart poll is stored before its items, which share its number.
+    for number, poll_id, question, text, options, opens_at in session.exec(
+        polls.where(is_visible).order_by(col(Poll.id))
+    ):
+        passages = [Passage(text), Passage(" · ".join(options))]
+        if number in records:
+            records[number].passages += [Passage(question), *passages]
+        else:
+            records[number] = Record(
+                RecordKind.POLL, format_short_id("P", number), question, opens_at, passages, poll_id
+            )
+
+    decisions = sa.select(col(Poll.number), col(Decision.number), col(Decision.decided_at), col(Decision.rationale))
+    for poll_number, number, decided_at, rationale in session.exec(
+        decisions.join_from(Poll, Decision).where(is_visible)
+    ):
+        record = records[poll_number]
+        record.kind = RecordKind.DECISION
+        record.short_id = format_short_id("D", number)
+        record.dated_at = decided_at
+        record.passages.append(Passage(rationale))
+
+    for poll_number, passage in _list_discussions(session, is_visible):
+        records[poll_number].passages.append(passage)
+    return list(records.values())
+
+
+def list_polls(session: Session, records: Iterable[Record]) -> list[Poll]:
+    """Load the polls behind some records."""
+    ids = [record.poll_id for record in records if record.poll_id]
+    return list(session.exec(select(Poll).where(col(Poll.id).in_(ids))))
+
+
+def _list_discussions(session: Session, polls: sa.ColumnElement[bool]) -> Iterator[tuple[int, Passage]]:
+    """Yield the published objections, comments and responses on some polls, with each poll's number."""
+    query = (
+        sa.select(
+            col(Poll.number).label("poll_number"),
+            col(Objection.number),
+            col(Objection.kind),
+            col(Objection.state),
+            col(Objection.author_number),
+            col(Objection.responder_number),
+            (col(Objection.text) + "\n" + col(Objection.remedy)).label("text"),
+            col(Objection.response).label("response"),
+        )
+        .join_from(Poll, Objection, col(Objection.poll_id) == Poll.id)
+        .where(polls, ~IS_REMOVED_CONDITION)
+        .order_by(col(Objection.number))
+    )
+    for row in session.exec(query):
+        kind = PassageKind.OBJECTION if row.kind is ObjectionKind.OBJECTION else PassageKind.COMMENT
+        yield row.poll_number, Passage(row.text, kind, row.number, row.author_number)
+        if row.response and row.state is not ObjectionStatus.RESPONSE_WITHHELD:
+            yield row.poll_number, Passage(row.response, PassageKind.RESPONSE, row.number, row.responder_number)
+
+
+def list_action_records(session: Session, group_id: int, since: datetime, *, with_notes: bool) -> list[Record]:
+    """List the action items that were created at or after `since`, optionally with their notes and results."""
+    is_visible = (col(ActionItem.group_id) == group_id) & (col(ActionItem.created_at) >= since)
+    items = sa.select(
+        col(ActionItem.number),
+        col(ActionItem.text),
+        col(ActionItem.result),
+        col(ActionItem.created_at),
+        col(ActionItem.state),
+    )
+    records = {}
+    for number, text, result, created_at, state in session.exec(items.where(is_visible)):
+        record = Record(RecordKind.ACTION_ITEM, format_short_id("A", number), text, created_at, [], action_state=state)
+        if with_notes:
+            record.passages.append(Passage(result))
+        records[number] = record
+
+    if with_notes:
+        notes = (
+            sa.select(
+                col(ActionItem.number),
+                col(ProgressNote.text),
+                col(ProgressNote.number),
+                col(ProgressNote.author_number),
+            )
+            .join_from(ActionItem, ProgressNote)
+            .where(is_visible, ~col(ProgressNote.is_deleted), col(ProgressNote.hiding_seq).is_(None))
+            .order_by(col(ProgressNote.number))
+        )
+        for item_number, text, number, author_number in session.exec(notes):
+            records[item_number].passages.append(Passage(text, PassageKind.NOTE, number, author_number))
+    return list(records.values())

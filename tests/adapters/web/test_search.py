@@ -1,0 +1,105 @@
+"""One search through a group's records, on its page and in chat."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from commands.general.search.matching import EXCERPT_LENGTH, make_excerpt, mark_matches, parse_words
+from tests.support.harness import World
+from tests.support.scenarios.groups import create_group, publish_group
+from tests.support.web.site import Site
+
+
+async def search_as_visitor(site: Site, words: str) -> list[str]:
+    results = json.loads((await site.make_client().get(f"/tea/search.json?q={words}")).text)["results"]
+    assert sum(results["counts"].values()) == len(results["items"])
+    return [result["id"] for result in results["items"]]
+
+
+async def test_page_lists_titles_first_and_links_to_comments(site: Site) -> None:
+    members = ana, ben, *_ = await create_group(site.world)
+    await publish_group(ana)
+    await ana.send('/poll open "Fund community networks?" closes:"in 2 days"')
+    for member in members:
+        await member.send("/vote P-1 yes")
+    await site.world.advance(days=3)
+    await ana.send('/poll open "Share towers?"')
+    await ben.send('/object P-2 "It leaves out <b>community</b> networks"')
+    await site.world.advance(hours=1)
+    await ana.send('/poll open "Both?" items:"Community halls\nMesh networks"')
+    await ana.send('/action add "Thank the community"')
+
+    assert await search_as_visitor(site, "networks+COMMUNITY") == ["D-1", "P-3", "P-2"]
+    page = await site.make_client().get("/tea/search?q=community&kind=poll")
+    assert "All 4 Polls 2 Decisions 1 Action items 1" in page.visible_text
+    assert '<a class="match" href="/tea/O-1"><small>Objection by ben' in page.text
+    assert "&lt;b&gt;<mark>community</mark>" in page.text
+    assert "Thank" not in page.text
+
+
+async def test_visitors_find_only_what_is_public(site: Site) -> None:
+    ana, ben, *_ = await create_group(site.world)
+    await ana.send('/poll open "Buy oolong?"')
+    await ana.send('/action add "Taste oolong"')
+    await site.world.advance(hours=1)
+    await publish_group(ana)
+    await ben.send('/comment P-1 "I like oolong"')
+    await ana.send('/action add "Order it" who:@ben')
+    await ben.send('/action note A-2 "Sold out of oolong"')
+
+    assert await search_as_visitor(site, "oolong") == []
+    assert await search_as_visitor(site, "order") == ["A-2"]
+    assert "Note by ben" in (await ana.send("/search oolong")).text
+
+
+@pytest.mark.postgres
+async def test_removed_and_withheld_texts_are_not_found(world: World) -> None:
+    ana, ben, cleo, dan = await create_group(world)
+    await publish_group(ana)
+    await ana.send('/poll open "Tea?"')
+    await ana.send('/action add "Order it" who:@ben')
+    for writing, remover, removal in (
+        ("/comment P-1", ana, '/comment hide O-1 "It is rude"'),
+        ("/comment P-1", ben, "/comment delete O-2"),
+        ("/comment P-1", ben, '/comment edit O-3 "Never mind"'),
+        ("/action note A-1", ana, '/note hide A-1 1 "It is rude"'),
+        ("/action note A-1", ben, "/note delete A-1 2"),
+        ("/object P-1", ben, "/privacy erase confirmed:yes"),
+    ):
+        await ben.send(f'{writing} "It tastes of dishwater"')
+        assert "It tastes of dishwater" in (await cleo.send("/search dishwater")).text
+        await remover.send(removal)
+        assert "Nothing matches" in (await cleo.send("/search dishwater")).text, removal
+
+    await ana.send('/call "Our text" asks:comments responses:together closes:"in 7 days"')
+    await cleo.send('/comment P-2 "Too long"')
+    await dan.send('/comment P-2 "Too short"')
+    await ana.send('/objection respond O-5 "We will abridge it" unchanged')
+    assert "Nothing matches" in (await cleo.send("/search abridge")).text
+
+
+async def test_chat_shows_five_results_privately(world: World) -> None:
+    ana, *_ = await create_group(world)
+    for number in range(7):
+        await ana.send(f'/action add "Wash cup {number}"')
+    result = await ana.send("/search cup wash")
+    assert result.text.count("Wash cup") == 5
+    assert "There are 2 more results." in result.text
+    assert not result.posts
+
+
+@pytest.mark.parametrize(
+    ("text", "words", "marked"),
+    [
+        ("Große Cafés", "“cafe grosse”", ["Große", "Café"]),
+        ("Общие СЕТИ", "сети", ["СЕТИ"]),
+        ("社区网络", "网络", ["网络"]),
+        ("100% (a+)", "(a+)", ["(a+)"]),
+    ],
+)
+def test_matches_are_marked_in_a_short_excerpt(text: str, words: str, marked: list[str]) -> None:
+    excerpt = make_excerpt("before " * 100 + text + " after" * 100, parse_words(words))
+    assert len(excerpt) <= EXCERPT_LENGTH + 1
+    assert [span.text for span in mark_matches(excerpt, parse_words(words)) if span.is_match] == marked
