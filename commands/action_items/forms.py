@@ -62,6 +62,9 @@ def customize_action_item_form(ctx: Context, arguments: Mapping[str, Any], form:
             case _:
                 return field
 
+    assignees = arguments.get("who", arguments["action"].assignees if "action" in arguments else ())
+    if form.is_full and len(assignees) < 2:  # A full form is drawn again when they change.
+        form = form.remove_fields("each")
     if form.path == AddActionItem.path and (poll := arguments.get("poll")):
         form = _add_follow_up_fields(form, poll)
     return warn_of_unreached_members(ctx, form.map_fields(customize_field), "who", InviteeTopic.ACTION_ITEM)
@@ -84,7 +87,7 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
         form = form.update_field("decision", field_type=FieldType.TEXT)  # A menu may not reach back to it.
     if not form.get_value("due"):
         form = form.update_field("due", value=format_due_field(ctx, item), initial_datetime=item.due_at)
-    form = form.update_field("each", required=True).with_initial_values(values)
+    form = form.update_field("text", required=True).update_field("each", required=True).with_initial_values(values)
     return replace(form, subtitle=format_recurrence(item.series, ctx.now) or form.subtitle)
 
 

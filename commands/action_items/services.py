@@ -237,7 +237,8 @@ def edit_item(ctx: Context, command: EditActionItem) -> None:
         done_times=before.done_times if is_for_each else {},
     )
     require_change(before, after, views.format_item_summary(item))
-    if after.poll_id != before.poll_id or (item.has_parts and not is_for_each):
+    released = set(before.assignees) - {*assignees, ctx.membership.participant_number}
+    if after.poll_id != before.poll_id or (item.has_parts and (released or not is_for_each)):
         require_can_manage(ctx, item)
     _apply_snapshot(ctx, item, after)
     _end_if_all_done(ctx, item)

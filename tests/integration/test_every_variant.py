@@ -144,6 +144,8 @@ HISTORIES: dict[str, list[str]] = {
         'ben: /action done A-1 "Bought" -> A-1',
         "ana: /action reopen A-1",
         "ana: /action cancel A-1 -> A-1",
+        'ana: /action add "Report" @ana @ben every friday -> A-2',
+        'ben: /action done A-2 "Sent" -> A-2',
     ],
     "objection": [
         'ben: /poll open "A new pot?" method:consent',

@@ -47,7 +47,7 @@ def add_progress_note(ctx: Context, command: AddProgressNote) -> Reply:
     item = command.action
     note = services.add_note(ctx, item, command.text)
     undo = undo_buttons_for(partial(DeleteProgressNote, action=item, note=note.number), item.group_id)
-    reply = views.render_confirmation(Text("Updated:"), views.format_quoted_text(item), undo, note=note.text)
+    reply = views.render_confirmation(Text("Note added:"), views.format_quoted_text(item), undo, note=note.text)
     return reply.followed_by(render_change_warnings(ctx, item, services.list_note_recipients(item, note)))
 
 

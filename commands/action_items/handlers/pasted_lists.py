@@ -174,8 +174,11 @@ def _bind_line(ctx: Context, line: str) -> dict[str, str]:
         text = f"{text} {arguments['who']}"
     if (unread := _UNREAD_DATE.search(text)) and resembles_date_word(unread[1]):
         arguments.setdefault("due", unread[1])  # The error then says what is wrong with it.
-    mentions = ", ".join(filter(is_mention, text.split()))
-    return arguments | {"text": capitalize_first(text), "who": names or arguments.get("who") or mentions or NOBODY}
+    names = names or arguments.get("who", "")
+    if not names and any(map(is_mention, text.split())):
+        example = Text("Ben to draft the summary by Friday")
+        raise CommandError(Text("The assignee or the due date is unclear. Try “{example}”.", example=example))
+    return arguments | {"text": capitalize_first(text), "who": names or NOBODY}
 
 
 def _is_assignee_list(ctx: Context, text: str) -> bool:

@@ -181,11 +181,12 @@ async def test_coordinator_can_reschedule_or_disable_the_digest(world: World) ->
     assert response.text.splitlines() == [
         "Updated: the digest will be sent every Thursday at 09:00.",
         "The schedule follows the time in UTC. The next digest is due Thu 3 Dec, 09:00.",
+        "[1] Undo",
     ]
     assert len(list_digests(await world.advance(days=2))) == 1
     await open_weekly_poll(ana, "Coffee?", "in 10 days")
     assert len(list_digests(await world.advance(days=7))) == 1
-    assert (await ana.send("/digest schedule never")).text == "Updated: the digest has been turned off."
+    assert (await ana.send("/digest schedule never")).text.startswith("Updated: the digest has been turned off.")
     assert not list_digests(await world.advance(days=7))
     assert (await ben.send("/digest schedule never", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     assert [fact["every"] for fact in await list_audit_facts(world, "digest.scheduled")][-1] == "never"

@@ -387,3 +387,11 @@ async def test_each_change_returns_its_resource(site: Site, client: ApiClient) -
     for path, body, resource in steps:
         response = await client.post(path, body)
         assert response.text == (await client.get(resource)).text, path
+
+
+async def test_null_clears_an_optional_value_and_an_omitted_one_stays(client: ApiClient) -> None:
+    created = await client.post("actions", {"text": "Report", "workstream": "Plan", "every": "FREQ=WEEKLY;BYDAY=FR"})
+    assert created["due_at"] == "2026-12-04T23:59:00Z"
+    edited = await client.post("actions/A-1/edit", {"due": None})
+    assert (edited["due_at"], edited["recurrence"], edited["label"]) == (None, None, "Plan")
+    assert (await client.post("actions/import", {"items": "Ben to draft it\nPrint it"}))["open"] == 3

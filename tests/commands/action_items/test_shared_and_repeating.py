@@ -1,0 +1,104 @@
+"""Action items for each of several people, repeating ones, and pasted lists."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.harness import World
+from tests.support.scenarios.groups import create_group
+
+
+async def test_only_the_rest_are_reminded_and_the_last_part_completes_it(world: World) -> None:
+    ana, ben, cleo, _ = await create_group(world)
+    await ana.send('/action "Biography" @ben @cleo friday')
+    assert "1 of 2 done\nTo do: cleo" in (await ben.send("/action done A-1")).text
+    await ben.send("/action done A-1", expect="refusal")
+    await ben.send("/action done A-1 everyone:yes", expect="refusal")
+    await ben.send("/action assign A-1 @ben", expect="refusal")
+    await ana.send("/action remind A-1 @ben", expect="refusal")
+    assert "Biography" not in (await ben.send("/action list mine")).text
+    later = await world.advance(days=2)
+    assert later.list_dms("cleo")
+    assert not later.list_dms("ben") + later.list_dms("ana")
+    await cleo.send("/action done A-1")
+    assert (await world.advance(days=1)).list_dms("ana")[0].startswith("Biography\ncleo marked this as done.\nTea")
+
+
+async def test_one_assignee_can_be_enough(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/action "Book" @ben @cleo each:no')
+    assert (await ben.send("/action done A-1")).text.startswith("Completed:")
+
+
+async def test_item_is_done_when_the_last_pending_assignee_declines(world: World) -> None:
+    ana, ben, cleo, _ = await create_group(world)
+    await ana.send('/action "Biography" @ben @cleo')
+    await ben.send("/action done A-1")
+    assert "was completed" in (await cleo.send("/action decline A-1")).text
+    await cleo.click("Undo")
+    assert "1 of 2 done" in (await ana.send("/action show A-1")).text
+
+
+async def test_any_members_note_reaches_the_creator_and_the_assignee(world: World) -> None:
+    ana, _, cleo, _ = await create_group(world)
+    await ana.send('/action "Draft" @ben')
+    await cleo.send('/action note A-1 "Use the template"')
+    later = await world.advance(days=1)
+    for name in ("ana", "ben"):
+        assert "cleo: Use the template" in "".join(later.list_dms(name))
+
+
+@pytest.mark.postgres
+async def test_extension_does_not_move_the_next_date(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/action "Report" @ben every friday')
+    await ben.send('/action edit A-1 due:"14 dec"')
+    await world.advance(days=4)
+    assert "A-2, is due Fri 11 Dec" in (await ben.send("/action done A-1")).text
+    assert "A-3, is due Fri 18 Dec" in (await ben.send("/action done A-2")).text
+    assert "no longer repeats" in (await ana.send("/action cancel A-3")).text
+
+
+async def test_neglected_series_waits_until_one_is_done(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/action "Water" due:daily')
+    await world.advance(days=6)
+    await ana.send("/action show A-6", expect="refusal")
+    assert "A-6, is due Mon 7 Dec" in (await ana.send("/action done A-5")).text
+
+
+async def test_repeated_time_is_read_in_the_zone_in_which_it_is_shown(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send("/settings zone:Europe/Zurich")
+    assert "Thu 3 Dec, 10:00" in (await ana.send('/action "Call" @ben due:"every thursday 10:00"')).text
+    await ana.send("/action edit A-1 every:hourly", expect="refusal")
+
+
+async def test_pasted_list_is_saved_once_after_its_preview(world: World) -> None:
+    ana, *_ = await create_group(world)
+    lines = "- Ben to draft it by Friday.\n\n2. Write to the regulator\nBook a room @cleo @dan 10 dec"
+    preview = await ana.submit_form(await ana.open_form("/action import"), items=lines)
+    assert "“Draft it” is assigned to ben and due Fri 4 Dec" in preview.text
+    assert "“Write to the regulator” is unassigned" in preview.text
+    await ana.send("/action show A-1", expect="refusal")
+    assert "A-3 Book a room" in (await ana.click("Add 3 action items")).text
+    await ana.click("Add 3 action items", expect="refusal")
+
+
+async def test_pasted_list_with_bad_lines_names_them_and_saves_nothing(world: World) -> None:
+    ana, *_ = await create_group(world)
+    bad = ["@zed to sing", "Zed: dance", "Ben to run by 30 feb", "Ben to run by frday", "@ben", "Jump @ben someday"]
+    reply = await ana.send("/action import confirmed:yes Ben to draft it\n" + "\n".join(bad), expect="refusal")
+    for number, line in enumerate(bad, 2):
+        assert f"Line {number}, “{line}”" in reply.text
+    assert "Line 1" not in reply.text
+    await ana.send("/action show A-1", expect="refusal")
+
+
+async def test_form_keeps_an_untouched_due_date_and_removes_an_emptied_one(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/action "Draft" today 15:00')
+    await world.advance(days=1)
+    form = await ana.open_form("/action edit A-1")
+    assert "Tue 1 Dec, 15:00" in (await ana.submit_form(form, text="Write", due=form.get_value("due"))).text
+    assert "no due date" in (await ana.submit_form(await ana.open_form("/action edit A-1"), due="")).text
