@@ -24,6 +24,7 @@ from adapters.discord.limits import (
 from adapters.discord.markup import PLATFORM, DiscordMarkup
 from adapters.discord.terminology import PLAIN_MARKUP
 from bot.blocks import disambiguate_labels
+from bot.dates.timezones import to_local_date
 from bot.engine.suggestions import SUGGESTED_DATES
 from bot.i18n import LazyText, ShortDateTime, ShortDay, Text
 from bot.models.arguments import join_list, split_list
@@ -183,6 +184,8 @@ def _render_input(field: FormField, locale: UserLocale) -> ui.Item[Any]:
 def _format_date_value(field: FormField, locale: UserLocale) -> str:
     """Format a date field's value as text, because Discord has no date picker."""
     assert field.initial_datetime is not None
+    if field.value == str(to_local_date(field.initial_datetime, locale.timezone)):
+        return field.value  # A stored day must come back unchanged. Without its year, a past one would not.
     is_day = field.field_type is FieldType.DAY or field.value in dict(SUGGESTED_DATES)
     return format_short_date(
         ShortDay(field.initial_datetime) if is_day else ShortDateTime(field.initial_datetime), locale
