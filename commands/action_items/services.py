@@ -526,6 +526,27 @@ def record_change(
         if assignment.participant_number in after and assignment.participant_number not in before:
             assignment.was_declined = kind == ActionItemAudit.DECLINED
             _notify_of_gain(ctx, item, assignment, assigner or ctx.membership.participant_number)
+    is_withdrawn = is_automatic and kind == ActionItemAudit.CANCELLED
+    _notify_of_loss(ctx, item, kind, before, audit_seq, is_correction=ctx.is_undo or is_withdrawn)
+    if kind == ActionItemAudit.EDITED:
+        _notify_of_edit(ctx, item, audit_seq)
+    if kind in _STATUS_AUDIT_KINDS and item.poll_id is not None:
+        assert item.poll_short_id is not None
+        ctx.emit_event(ActionItemChanged(item.group_id, item.poll_short_id))
+    reschedule_reminders_and_refresh_card(ctx, item)
+
+
+def _notify_of_loss(
+    ctx: Context,
+    item: ActionItem,
+    kind: ActionItemAudit,
+    before: Collection[int],
+    audit_seq: int,
+    *,
+    is_correction: bool,
+) -> None:
+    """Tell those who no longer have to do an action item, and its creator if it has ended or was declined."""
+    after = _list_responsible(item)
     to_notify = set(before) - set(after)
     # A creator to whom a declined item returns hears of that from the item itself.
     if (
@@ -536,14 +557,7 @@ def record_change(
         to_notify.add(item.creator_number)
     # Nobody should hurry to finish an item that is no longer theirs.
     deadline = item.due_at if kind in (ActionItemAudit.ASSIGNED, ActionItemAudit.CANCELLED) else None
-    is_withdrawn = is_automatic and kind == ActionItemAudit.CANCELLED
-    notify_participants(ctx, item, to_notify, audit_seq, deadline, is_correction=ctx.is_undo or is_withdrawn)
-    if kind == ActionItemAudit.EDITED:
-        _notify_of_edit(ctx, item, audit_seq)
-    if kind in _STATUS_AUDIT_KINDS and item.poll_id is not None:
-        assert item.poll_short_id is not None
-        ctx.emit_event(ActionItemChanged(item.group_id, item.poll_short_id))
-    reschedule_reminders_and_refresh_card(ctx, item)
+    notify_participants(ctx, item, to_notify, audit_seq, deadline, is_correction=is_correction)
 
 
 def _list_responsible(item: ActionItem) -> list[int]:

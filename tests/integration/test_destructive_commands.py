@@ -94,7 +94,7 @@ async def test_extension_is_added_to_the_current_deadline(world: World) -> None:
     await ana.send('/poll "Adopt?" friday')
     assert (await ana.send('/poll P-1 extend 2 days "Holidays"')).text.startswith("New deadline: Sun 6 Dec")
     await ana.send('/action "Write the report" friday')
-    assert "is now due Fri 11 Dec." in (await ana.send("/action postpone A-1 1 week")).text
+    assert "is now due Fri 11 Dec" in (await ana.send("/action postpone A-1 1 week")).text
 
 
 async def test_scottish_stv_asks_the_voter_to_resolve_equal_ranks(world: World) -> None:

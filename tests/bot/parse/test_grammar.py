@@ -203,6 +203,7 @@ def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None
         "group allow code",
         "account link code",
         "member import list",
+        *("action import items", "action edit skip", "action edit unskip", "action edit pause"),
         "member reinvite address",
         "poll vote choice",
         "email reply choice",

@@ -40,5 +40,5 @@ def test_time_of_completion_never_shifts_a_series(rule: str, timezone: str, hour
         assert due_at is not None
         now = due_at + timedelta(hours=hours)
         expected = series.find_next_by_rule(max(now, due_at), timezone)
-        due_at = find_next_due_time(series, due_at, now, timezone, None)
+        due_at = find_next_due_time(series, due_at, now, timezone, ())
         assert due_at == expected

@@ -162,9 +162,9 @@ async def test_relative_dates_count_from_the_existing_date(world: World) -> None
     await ana.send('/poll open "Adopt?" opens:friday closes:thursday')
     assert "10 December 2026" in (await ana.send("/poll P-1")).text
     await ana.send('/action add "Draft the summary" 10 december')
-    assert "is now due Sat 12 Dec." in (await ana.send("/action edit A-1 by 2 days")).text
-    assert "is now due Sat 19 Dec." in (await ana.send("/action edit A-1 another week")).text
-    assert "is now due Fri 4 Dec." in (await ana.send("/action edit A-1 friday")).text
+    assert "is now due Sat 12 Dec" in (await ana.send("/action edit A-1 by 2 days")).text
+    assert "is now due Sat 19 Dec" in (await ana.send("/action edit A-1 another week")).text
+    assert "is now due Fri 4 Dec" in (await ana.send("/action edit A-1 friday")).text
 
 
 async def test_poll_can_be_extended_once_with_a_reason(world: World) -> None:
