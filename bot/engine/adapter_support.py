@@ -16,7 +16,7 @@ from bot.engine.suggestions import list_allowed_suggestions
 from bot.errors import CommandError
 from bot.framework import drafts
 from bot.framework.buttons import CONTINUE_DRAFT_PATH
-from bot.framework.params import PersonParam
+from bot.framework.params import CLEARED, PersonParam
 from bot.framework.permissions import require_permission
 from bot.models.interactions import Request, RequestSource, Suggestions, fields_to_arguments
 from bot.parse.parser import PreparedCommand
@@ -97,7 +97,7 @@ async def _parse_request(engine: Engine[T], request: Request) -> PreparedCommand
 def _list_possible_user_groups(prepared: PreparedCommand[T]) -> tuple[str, ...]:
     names: list[str] = []
     for param in prepared.signature.params:
-        if param.takes_user_group:
+        if param.takes_user_group and prepared.converted_values.get(param.attribute_name) is not CLEARED:
             value = prepared.converted_values.get(param.attribute_name, ())
             words = (value,) if isinstance(value, str) else value
             is_single_name = isinstance(param.type, PersonParam) and len(words) == 1

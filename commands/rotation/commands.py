@@ -22,6 +22,7 @@ from bot.framework.commands import (
 from bot.framework.params import (
     BoolParam,
     ChoiceParam,
+    Cleared,
     CustomParam,
     DateTimeParam,
     EntityParam,
@@ -166,19 +167,22 @@ class EditRotation(SeriesEdit, RotationCommand):
     )
 
     pool: Annotated[
-        tuple[str, ...],
+        tuple[str, ...] | Cleared,
         replace(
             _POOL_PARAM,
             hint=Text(
                 "Enter all stakeholder groups or people who take part, or {everyone}.", everyone=Code("everyone")
             ),
             is_keyword_only=True,
+            is_clearable=True,
         ),
     ] = ()
     role: Annotated[str, replace(_ROLE_PARAM, is_keyword_only=True)] = ""
     share: Annotated[TurnSharingRule | None, replace(_SHARE_PARAM, is_keyword_only=True)] = None
     holders: Annotated[int | None, replace(_HOLDERS_PARAM, is_keyword_only=True)] = None
-    platform_role: Annotated[tuple[str, ...], replace(_PLATFORM_ROLE_PARAM, is_keyword_only=True)] = ()
+    platform_role: Annotated[
+        tuple[str, ...] | Cleared, replace(_PLATFORM_ROLE_PARAM, is_keyword_only=True, is_clearable=True)
+    ] = ()
     announce: Annotated[bool | None, _ANNOUNCE_PARAM] = None
 
 

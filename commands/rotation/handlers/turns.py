@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from bot.blocks import ButtonRow
 from bot.framework.router import CommandRouter
+from bot.framework.undo import make_undo_buttons
+from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.invitations import InviteeTopic
 from commands.context import Context
@@ -103,7 +106,16 @@ def swap_turn(ctx: Context, command: SwapTurn) -> Reply:
     )
 
 
-@router.command(guards={"turn": require_unfinished_turn}, customize_form=customize_override_form)
+def undo_override(ctx: Context, saved: participation.TurnOverride) -> Reply:
+    """Give a turn back to those who had it."""
+    turn = participation.undo_override(ctx, saved)
+    return Reply.from_parts(
+        views.format_override_confirmation(turn) if turn.holders else Text("The turn is vacant again."),
+        render_holder_warnings(ctx, {saved.new_number, *turn.holder_numbers}),
+    )
+
+
+@router.command(guards={"turn": require_unfinished_turn}, customize_form=customize_override_form, undo=undo_override)
 def override_turn(ctx: Context, command: OverrideTurn) -> Reply:
     """Assign a turn to a member of the coordinator's choice, or skip it if no member is named."""
     turn = command.turn
@@ -111,7 +123,9 @@ def override_turn(ctx: Context, command: OverrideTurn) -> Reply:
         skipped = editing.skip_period(ctx, turn.rotation, TurnPeriod(turn.starts_at, turn.ends_at), command.reason)
         return confirm_skip(ctx, skipped, command.reason)
     previous = turn.holder_numbers
-    participation.override_turn(ctx, turn, command.who, command.replaces, command.reason)
+    override = participation.override_turn(ctx, turn, command.who, command.replaces, command.reason)
     return Reply.from_parts(
-        views.format_override_confirmation(turn), render_holder_warnings(ctx, {*previous, *turn.holder_numbers})
+        views.format_override_confirmation(turn),
+        ButtonRow(make_undo_buttons(ctx, OverrideTurn, override)),
+        render_holder_warnings(ctx, {*previous, *turn.holder_numbers}),
     )

@@ -6,7 +6,6 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from datetime import date, datetime, time
 from itertools import chain
-from typing import Final
 
 from bot.dates.series import (
     DayRange,
@@ -14,9 +13,9 @@ from bot.dates.series import (
 )
 from bot.dates.timezones import local_to_utc, to_local_date
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
+from bot.framework.params import CLEARED
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import Text
-from bot.i18n.input_words import make_keyword_set
 from bot.models.audit_chain import AuditValue
 from bot.parse.series import add_breaks, edit_series
 from commands.context import Context
@@ -38,8 +37,6 @@ from storage.rotation import pools, rotations, turns
 from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import TurnStatus
-
-_NO_ROLE_KEYWORDS: Final = make_keyword_set("none off")
 
 
 def edit_rotation(ctx: Context, command: EditRotation) -> RotationEdit:
@@ -74,11 +71,12 @@ def _parse_settings(ctx: Context, command: EditRotation) -> RotationSettings:
     if command.announce is not None:
         settings = replace(settings, announces_handovers=command.announce)
     if command.pool:
-        stakeholder_ids, numbers = resolve_pool(ctx, command.pool)
+        stakeholder_ids, numbers = resolve_pool(ctx, () if command.pool is CLEARED else command.pool)
         settings = replace(settings, stakeholder_group_ids=stakeholder_ids, participant_numbers=numbers)
-    if command.platform_role:
-        is_removed = command.platform_role[0].casefold() in _NO_ROLE_KEYWORDS
-        role = None if is_removed else platform_role.resolve_platform_role(ctx, command.platform_role)
+    if command.platform_role is CLEARED:
+        settings = replace(settings, platform_role=None)
+    elif command.platform_role:
+        role = platform_role.resolve_platform_role(ctx, command.platform_role)
         settings = replace(settings, platform_role=role)
     return settings
 

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from bot.errors import CommandError
 from bot.framework.params import PersonRef
+from bot.framework.undo import undo_conflict_error
+from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
 from commands.context import Context
 from commands.rotation import views
-from commands.rotation.lookup import get_member_available_for_turn
+from commands.rotation.lookup import get_member_available_for_turn, get_pool_member
 from commands.rotation.models import OptOutChange
-from commands.rotation.permissions import require_not_assigned
+from commands.rotation.permissions import require_can_serve, require_not_assigned, require_unfinished_turn
 from commands.rotation.rules.confirmation import list_replaceable_holders
 from commands.rotation.services.planning import mark_planned_turn_as_assigned, replanning
 from storage import audit
@@ -23,7 +25,18 @@ from storage.rotation.rotations import Rotation
 from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnStatus
 
 
-def override_turn(ctx: Context, turn: Turn, who: PersonRef, replaces: PersonRef | None, reason: str) -> None:
+@frozen
+class TurnOverride:
+    """What Undo needs to reverse a coordinator's choice of holder."""
+
+    turn_id: int
+    was_planned: bool
+    new_number: int
+    former_states: dict[int, AssigneeStatus]
+    """The statuses that the replaced holders had, by participant number."""
+
+
+def override_turn(ctx: Context, turn: Turn, who: PersonRef, replaces: PersonRef | None, reason: str) -> TurnOverride:
     """Offer a turn to a member, in a vacancy or in place of a holder.
 
     Raises:
@@ -37,11 +50,52 @@ def override_turn(ctx: Context, turn: Turn, who: PersonRef, replaces: PersonRef 
         "new": member.participant_number,
     }
     audit.log_event(ctx, TurnAudit.OVERRIDDEN, turn, facts, reason=reason)
+    override = TurnOverride(
+        turn.id,
+        was_planned=turn.state == TurnStatus.PLANNED,
+        new_number=member.participant_number,
+        former_states={holder.participant_number: holder.state for holder in former},
+    )
     with replanning(ctx):
         mark_planned_turn_as_assigned(ctx, turn)
         for holder in former:
             turns.release_assignee(ctx.tx, turn, holder, AssigneeStatus.OVERRIDDEN, ctx.now)
         turn.add_assignment(member.as_turn_holder, AssigneeStatus.AWAITING_CONFIRMATION, ctx.now)
+    return override
+
+
+def undo_override(ctx: Context, saved: TurnOverride) -> Turn:
+    """Give a turn back to its former holders. The audit log keeps both changes.
+
+    Raises:
+        CommandError: The turn is over, the new holder has answered, or a former one can no longer serve.
+    """
+    turn = ctx.tx.get_one(Turn, saved.turn_id)
+    require_unfinished_turn(ctx, turn)
+    holder = turn.find_holder(saved.new_number)
+    if holder is None or holder.state != AssigneeStatus.AWAITING_CONFIRMATION:
+        raise undo_conflict_error()
+    person_id = notifications.find_participant_person_id(ctx.tx, turn.group_id, saved.new_number)
+    has_heard = person_id is not None and any(
+        item.entity_key == turn.key for item in notifications.list_notified_items(ctx.tx, person_id)
+    )
+    facts: dict[str, AuditValue] = {"previous": [saved.new_number]}
+    with replanning(ctx):
+        for number, state in saved.former_states.items():
+            member = get_pool_member(ctx, turn.rotation, number)
+            require_can_serve(ctx, turn, member)
+            former = turn.find_assignment(number)
+            if former is None or former.state != AssigneeStatus.OVERRIDDEN or member.is_opted_out:
+                raise undo_conflict_error()
+            former.set_state(state, ctx.now)
+            facts["new"] = number
+        audit.log_event(ctx, TurnAudit.OVERRIDDEN, turn, facts)
+        turns.release_assignee(ctx.tx, turn, holder, AssigneeStatus.OVERRIDDEN, ctx.now)
+        if not has_heard:  # A mistake that was corrected in time concerns nobody.
+            turn.assignments.remove(holder)
+            if saved.was_planned and turn.is_upcoming:
+                turn.state = TurnStatus.PLANNED
+    return turn
 
 
 def _list_replaced_holders(ctx: Context, turn: Turn, person: PersonRef | None) -> list[TurnAssignment]:

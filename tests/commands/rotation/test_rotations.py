@@ -258,7 +258,7 @@ async def test_only_the_asked_member_can_respond_to_a_swap(world: World) -> None
 async def test_coordinator_can_assign_a_turn_with_a_reason(world: World) -> None:
     people, (first, _, third, _) = await start_rotation(world)
     response = await people["zed"].send(f'/rotation assign T-1 @{third.name} "Somebody is ill"')
-    assert response.text == f"Updated: {third.name} serves as facilitator from Tue 8 Dec."
+    assert response.text == f"Updated: {third.name} serves as facilitator from Tue 8 Dec.\n[1] Undo"
     assert (
         f"A coordinator assigned this turn to {third.name}. Reason: Somebody is ill"
         in (await first.send("/rotation show T-1 section:order")).text
