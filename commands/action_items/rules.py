@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from bot.dates.series import Breaks, Series
+from bot.dates.timezones import to_local_date
 
 DAY: Final = timedelta(days=1)
 WEEK: Final = timedelta(days=7)
@@ -30,3 +31,8 @@ def get_next_overdue_reminder_time(due_at: datetime, after: datetime) -> datetim
     if after < due_at:
         return due_at
     return due_at + ((after - due_at) // WEEK + 1) * WEEK
+
+
+def count_days_overdue(due_at: datetime, now: datetime, timezone: str) -> int:
+    """Count the calendar days since a due date in the reader's zone, as relative dates do."""
+    return (to_local_date(now, timezone) - to_local_date(due_at, timezone)).days
