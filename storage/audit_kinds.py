@@ -225,6 +225,8 @@ class PollAudit(AuditKind):
     REASSIGNED = "poll.reassigned"
     CANCELLED = "poll.cancelled"
     ITEM_CANCELLED = "poll.item_cancelled"
+    RESULT_WITHDRAWN = "poll.result_withdrawn"
+    TIME_CHANGED = "poll.time_changed"
     TIME_WITHDRAWN = "poll.time_withdrawn"
     COUNTED = "poll.counted"
     REOPENED = "poll.reopened"

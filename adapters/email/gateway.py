@@ -460,7 +460,8 @@ class EmailGateway(Generic[T]):
             from bot.rendering.icalendar import render_calendar
 
             calendar = render_calendar(email.calendar_events, "Convenor", email.locale)
-            message.add_attachment(calendar, maintype="text", subtype="calendar", filename="meeting.ics")
+            name = f"{email.calendar_events[0].short_id}.ics"
+            message.add_attachment(calendar, maintype="text", subtype="calendar", filename=name)
         # A null reverse-path prevents bounces and automatic replies.
         await self._submit(email.recipient_address, message, "" if email.in_reply_to else self.sender_address)
 

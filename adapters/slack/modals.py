@@ -49,6 +49,7 @@ from bot.models.interactions import (
     list_param_names_of_field,
 )
 from bot.rendering.formatter import format_text
+from bot.rendering.phrases import join_sentences
 from bot.rendering.truncation import truncate_text
 
 FORM_MODAL_CALLBACK_ID = "form"
@@ -130,6 +131,8 @@ def render_form_modal(form: Form, origin: ModalOrigin, *, users_as_text: bool = 
     fields += [field for field in form.fields if field.is_advanced and origin.is_expanded]
     if form.is_full:
         fields = [*map(convert_choices_to_menu, fields)]
+    if form.is_full and not origin.is_expanded:
+        fields = [*map(_hide_advanced_choices, fields)]
     for field in fields:
         if field.field_type is FieldType.ROLES and not field.choices:
             continue  # The workspace has no user groups, or they could not be listed.
@@ -140,6 +143,14 @@ def render_form_modal(form: Form, origin: ModalOrigin, *, users_as_text: bool = 
         )
     blocks += _render_form_footer(form, can_expand=len(fields) < len(form.fields))
     return _make_form_view(form, origin, blocks)
+
+
+def _hide_advanced_choices(field: FormField) -> FormField:
+    choices = tuple(choice for choice in field.choices if not choice.is_advanced or choice.value == field.value)
+    if choices == field.choices:
+        return field
+    hint = join_sentences(field.hint, Text("Select “More options” for further choices."))
+    return replace(field, choices=choices, hint=hint)
 
 
 def _render_form_footer(form: Form, *, can_expand: bool) -> Iterator[Json]:

@@ -25,6 +25,8 @@ class CalendarEvent:
     """The id of the entity whose page it links to, or empty."""
     ends_at: datetime | None = None
     """None for a point in time, such as a deadline."""
+    is_all_day: bool = False
+    """Whether it lasts from the day of `starts_at` to that of `ends_at`, both in UTC and included."""
     description: LazyText | None = None
     """The event's longer text, or None if it has only a title."""
     is_canceled: bool = False

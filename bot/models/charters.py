@@ -55,6 +55,8 @@ class PollPolicy:
     """The voting methods that a binding poll may use. The first is the default."""
     binding: bool | None = None
     """Whether a poll decides. Otherwise it informs the facilitator, who declares the outcome."""
+    quick_polls: bool | None = None
+    """Whether a poll with the proposer's own options is a quick poll, unless the proposer asks for a decision."""
     default_duration: timedelta | None = None
     """How long a poll is open by default."""
     min_duration: timedelta | None = None

@@ -8,7 +8,7 @@ CANCELLED, so that calendars that already have it remove it.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import UTC
+from datetime import UTC, timedelta
 from typing import Final
 
 from icalendar import Calendar, Event, vText
@@ -47,9 +47,13 @@ def _make_component(event: CalendarEvent, locale: UserLocale, group_url: str) ->
     component.add("sequence", event.sequence)
     component.add("dtstamp", event.updated_at.astimezone(UTC))
     component.add("last-modified", event.updated_at.astimezone(UTC))
-    component.add("dtstart", event.starts_at.astimezone(UTC))
-    if event.ends_at is not None:
-        component.add("dtend", event.ends_at.astimezone(UTC))
+    if event.is_all_day:
+        component.add("dtstart", event.starts_at.astimezone(UTC).date())
+        component.add("dtend", (event.ends_at or event.starts_at).astimezone(UTC).date() + timedelta(days=1))
+    else:
+        component.add("dtstart", event.starts_at.astimezone(UTC))
+        if event.ends_at is not None:
+            component.add("dtend", event.ends_at.astimezone(UTC))
     component.add("summary", format_plain_text(event.title, locale))
     lines = [
         format_plain_text(message, locale)

@@ -92,6 +92,8 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
         lambda n: Plural("{n} poll item cancelled", "{n} poll items cancelled", n=n),
         visibility=AuditVisibility.PUBLIC,
     ),
+    PollAudit.RESULT_WITHDRAWN: OrdinaryAct(Text("Closed poll reopened"), visibility=AuditVisibility.PUBLIC),
+    PollAudit.TIME_CHANGED: OrdinaryAct(Text("Chosen time changed"), visibility=AuditVisibility.PUBLIC),
     PollAudit.TIME_WITHDRAWN: OrdinaryAct(
         Text("Chosen time withdrawn, and poll reopened"), visibility=AuditVisibility.PUBLIC
     ),

@@ -236,6 +236,7 @@ class ChosenTime:
 
     poll_key: str
     meeting_short_id: str | None
+    event_revision: int
 
 
 @frozen
@@ -246,7 +247,10 @@ class TimeChosen:
     meeting: ListItem | None
     """The meeting that this has scheduled."""
     undo_state: ChosenTime | None
-    """None if closing has started a procedure, which cannot be undone."""
+    """None for a change, or if closing has started a procedure, which cannot be undone."""
+    forecast: Forecast | None
+    """When the members hear of the event, or None if a meeting takes its place."""
+    is_change: bool = False
 
 
 @frozen

@@ -224,7 +224,7 @@ class _LoggedRows:
         self._drawn_short_ids = set[str]()
         """The polls whose tie the current transaction has broken."""
         self._withdrawn_short_ids = set[str]()
-        """The polls whose chosen time the current transaction has withdrawn."""
+        """The polls whose result the current transaction has withdrawn or replaced."""
         self.late_changes: list[_LateChange] = []
 
     def find(self, audited: AuditedTable, key: RowKey) -> _Values | None:
@@ -236,16 +236,16 @@ class _LoggedRows:
 
     def apply_entry(self, seq: int, body: Mapping[str, Any], changes: Sequence[RowChange]) -> None:
         self._track_tie(body)
-        if body.get("kind") == PollAudit.TIME_WITHDRAWN:
+        if body.get("kind") in (PollAudit.RESULT_WITHDRAWN, PollAudit.TIME_WITHDRAWN, PollAudit.TIME_CHANGED):
             self._withdrawn_short_ids.add(str(body.get("subject")))
         for change in changes:
             audited = AUDITED_TABLES.get(change.table_name)
             if audited is None:  # The plugin that declared it has been removed.
                 continue
-            if self._is_reopened_scheduling_poll(audited, change):
+            if self._is_reopened_informal_poll(audited, change):
                 self._closed_poll_ids.discard(change.key[0])
             is_final = change.table_name in _FINAL_TABLE_NAMES and change.key[0] in self._closed_poll_ids
-            if is_final and not self._is_allowed_after_close(audited, change):
+            if is_final and not (self._is_allowed_after_close(audited, change) or self._is_new_time(audited, change)):
                 self.late_changes.append(_LateChange(seq, audited, change.key))
             self._apply(audited, change)
         # A transaction's changes are logged together, so those that accompany the close are not late.
@@ -258,14 +258,25 @@ class _LoggedRows:
             self._drawn_short_ids.clear()
             self._withdrawn_short_ids.clear()
 
-    def _is_reopened_scheduling_poll(self, audited: AuditedTable, change: RowChange) -> bool:
-        """Return whether a change openly undoes the choice of a meeting time, on which no decision rests."""
-        if audited.table is not _POLL_TABLE or change.values.get("state") != PollStatus.OPEN:
+    def _find_withdrawn_poll(self, audited: AuditedTable, change: RowChange) -> _Values | None:
+        """Return the changed poll if it is non-binding and the transaction has openly withdrawn its result."""
+        poll = self.find(audited, change.key) if audited.table is _POLL_TABLE else None
+        if poll is None or poll["is_binding"] or _format_poll_id(poll) not in self._withdrawn_short_ids:
+            return None
+        return poll
+
+    def _is_reopened_informal_poll(self, audited: AuditedTable, change: RowChange) -> bool:
+        poll = self._find_withdrawn_poll(audited, change)
+        if poll is None or change.values.get("state") != PollStatus.OPEN or "is_binding" in change.values:
             return False
-        poll = self.find(audited, change.key)
-        if poll is None or _format_poll_id(poll) not in self._withdrawn_short_ids:
-            return False
-        return poll["method"] == "availability" and not poll["is_binding"]
+        # A facilitator can determine a decision from a non-binding poll.
+        decisions = AUDITED_TABLES["decision"]
+        rows = (self.find(decisions, key) for key in self.list_keys(decisions))
+        return poll["visibility"] != "secret" and not any(row and row["poll_id"] == change.key[0] for row in rows)
+
+    def _is_new_time(self, audited: AuditedTable, change: RowChange) -> bool:
+        poll = self._find_withdrawn_poll(audited, change)
+        return poll is not None and poll["method"] == "availability" and change.values.keys() == {"result"}
 
     def _track_tie(self, body: Mapping[str, Any]) -> None:
         """Accept one draw for a poll whose first logged result is a tie. Any other entry may have been appended."""

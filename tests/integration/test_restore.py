@@ -82,7 +82,7 @@ async def test_restore_discards_votes_in_open_polls(world: World) -> None:
         world, members=dict.fromkeys(("ana", "ben", "cleo", "dan", "eve"), CIVIL)
     )
     await ana.send('/poll "Green tea?" closes:"in 9 days"')
-    await ana.send('/poll "Who leads?" Ada, Bob votes:secret closes:"in 9 days"')
+    await ana.send('/poll "Who leads?" Ada, Bob votes:secret binding:yes closes:"in 9 days"')
     for actor in (ana, ben, cleo, dan, eve):
         await actor.send("/vote P-1 yes")
         await actor.send("/vote P-2 Ada")

@@ -74,7 +74,7 @@ async def test_time_slots_in_an_email_are_readable(site: Site) -> None:
 
 async def test_closed_non_binding_poll_says_that_it_is_not_a_decision(world: World) -> None:
     ana, *_ = await create_group(world)
-    await ana.send('/poll open "Where?" options:"Lima | Oslo" binding:no')
+    await ana.send('/poll open "Where?" options:"Lima | Oslo" binding:yes binding:no')
     await ana.send("/vote P-1 Lima")
     assert (
         (await world.advance(days=7)).get_post()
@@ -107,7 +107,7 @@ async def test_debian_rules_name_one_quorum(world: World) -> None:
 
 async def test_tie_says_who_can_break_it(world: World) -> None:
     people = await create_group(world)
-    await people[0].send('/poll open "Where?" options:"Lima | Oslo"')
+    await people[0].send('/poll open "Where?" options:"Lima | Oslo" binding:yes')
     for person, choice in zip(people, "1212", strict=True):
         await person.send(f"/vote P-1 {choice}")
     assert "A facilitator can break the tie." in (await world.advance(days=7)).get_poll_outcome()

@@ -87,7 +87,7 @@ async def test_open_secret_poll_continues_in_the_copy(empty_database_url: str, t
     world = World(f"sqlite:///{tmp_path}/source.db")
     await world.simulation.open()
     ana, ben, cleo, dan = await create_group(world)
-    await ana.send('/poll "Where?" Nairobi, Geneva votes:secret closes:"in 3 days"')
+    await ana.send('/poll "Where?" Nairobi, Geneva votes:secret binding:yes closes:"in 3 days"')
     for member in (ana, ben, cleo):
         await member.send("/vote P-1 Geneva")
     running = run_convenor("copy-database", world.url, empty_database_url, folder=tmp_path)

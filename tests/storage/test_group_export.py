@@ -204,7 +204,7 @@ async def test_export_is_refused_while_a_secret_ballot_is_open(database_url: str
     world, file = World(database_url), tmp_path / "group.db"
     await world.simulation.open()
     ana, *_ = await create_group(world)
-    await ana.send('/poll "Where?" Nairobi, Geneva votes:secret closes:"in 3 days"')
+    await ana.send('/poll "Where?" Nairobi, Geneva votes:secret binding:yes closes:"in 3 days"')
     with pytest.raises(StorageError, match=r"while a secret ballot is open.*P-1"):
         await export_group(world, "Tea", file)
     assert not file.exists()
@@ -224,7 +224,7 @@ async def test_export_is_refused_while_a_cancelled_secret_ballot_keeps_its_votes
     world, file = World(database_url), tmp_path / "group.db"
     await world.simulation.open()
     ana, ben, *_ = await create_group(world)
-    await ana.send('/poll "Where?" Nairobi, Geneva votes:secret closes:"in 3 days"')
+    await ana.send('/poll "Where?" Nairobi, Geneva votes:secret binding:yes closes:"in 3 days"')
     await ben.send("/vote P-1 Geneva")
     await ana.send('/poll cancel P-1 reason:"Too early" confirmed:yes')
     with pytest.raises(StorageError, match=r"P-1\. A cancelled ballot ends"):

@@ -43,7 +43,7 @@ async def test_group_works_behind_a_pooler(databases: DatabasePool, caplog: pyte
         try:
             members = await create_group(world)
             await members[0].send('/poll open "Adopt?"')
-            await members[0].send('/poll "Where?" Nairobi, Geneva votes:secret closes:"in 3 days"')
+            await members[0].send('/poll "Where?" Nairobi, Geneva votes:secret binding:yes closes:"in 3 days"')
             for line in ("/vote P-1 yes", "/vote P-2 Geneva"):
                 await asyncio.gather(
                     *(world.dispatch(member.make_request(line), expect="success") for member in members)

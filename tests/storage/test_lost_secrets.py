@@ -24,7 +24,7 @@ def simulate_crash(url: str) -> None:
 async def set_up_secret_poll(world: World) -> list[Actor]:
     await world.simulation.open()
     people = await create_group(world, members=dict.fromkeys(("ana", "ben", "cleo", "dan", "eve"), CIVIL))
-    await people[0].send('/poll "Where?" Nairobi, Geneva votes:secret closes:"in 3 days"')
+    await people[0].send('/poll "Where?" Nairobi, Geneva votes:secret binding:yes closes:"in 3 days"')
     for actor in people[:4]:
         await actor.send("/vote P-1 Geneva")
     return people

@@ -139,6 +139,17 @@ class CalendarClaims(UserClaims):
 
 
 @frozen
+class EventClaims(Claims):
+    """The download of one calendar event, for a member who may have no web account."""
+
+    purpose = "event"
+    lifetime = timedelta(days=1)
+
+    group_id: int
+    uid: str
+
+
+@frozen
 class FlashClaims(Claims):
     """A stored reply, which the page after a redirect shows as a toast to the session that caused it."""
 

@@ -15,7 +15,7 @@ from itsdangerous import BadData, TimestampSigner, URLSafeTimedSerializer
 from itsdangerous.encoding import base64_decode, base64_encode
 from pydantic import TypeAdapter
 
-from adapters.common.links.claims import Claims, LinkClaims, PageClaims, RevertEmailClaims
+from adapters.common.links.claims import Claims, EventClaims, LinkClaims, PageClaims, RevertEmailClaims
 from adapters.common.rate_limits import JoinRequestTracker
 from bot.addresses import AccountRef
 from bot.i18n import LazyText
@@ -30,6 +30,7 @@ from bot.ports import (
 )
 from bot.system import generate_key
 
+EVENT_URL_PATH: Final = "/convenor/event.ics"
 REVERT_EMAIL_URL_PREFIX: Final = "/in/revert/"
 
 
@@ -189,6 +190,10 @@ class LinkSigner:
         """Return the email address that a change replaced, or None."""
         assert self.vault is not None, "the vault is set at start-up"
         return self.vault.get_in_transaction(tx, _make_previous_namespace(key, until), str(account))
+
+    def make_event_url(self, group_id: int, uid: str) -> str:
+        """Return the URL that downloads one of a group's calendar events."""
+        return f"{self.url}{EVENT_URL_PATH}?for={self.sign(EventClaims(group_id, uid))}"
 
     def make_revert_email_change_url(self, key: str) -> str:
         """Return the URL that reverses a change of email address."""

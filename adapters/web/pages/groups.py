@@ -15,6 +15,7 @@ PAGES = (
             "rules": "rules",
             "turns": "rotations/current",
             "polls": "polls/open",
+            "chosen_times": "polls/times",
             "action_items": "actions",
             "decisions": "decisions/recent",
         },

@@ -40,6 +40,7 @@ def customize_objection_form(ctx: Context, arguments: Mapping[str, Any], form: F
     if rules.is_comment_requested(poll, arguments.get("kind")):
         return _make_comment_form(ctx, poll, form)
 
+    permissions.require_not_quick_poll(poll)
     permissions.require_open_for_objections(ctx, poll)
     earlier = raising.find_objection_to_reword(ctx, poll, permissions.require_eligible_objector(ctx, poll))
     if earlier is not None:

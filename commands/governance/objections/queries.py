@@ -39,7 +39,7 @@ from commands.governance.objections.selectors import available_buttons, comment_
 from commands.governance.objections.views import public_comments
 from commands.polls.api.results import ShowPoll
 from commands.polls.api.timeline import PollEvent, TimelineEntry, list_timeline, make_vote
-from commands.polls.api.voting import find_own_voter
+from commands.polls.api.voting import find_own_voter, is_quick_poll
 from storage.groups.tables import Participant
 from storage.members.references import StakeholderGroupIndex
 from storage.objections import comments, objections
@@ -97,7 +97,8 @@ def list_objections(ctx: Context, command: ShowPoll, filters: Filters) -> schema
 
     buttons = []
     form = None
-    if find_own_voter(ctx, poll) is not None and ctx.membership_or_none is not None and poll.state == PollStatus.OPEN:
+    takes_objections = poll.state == PollStatus.OPEN and not is_quick_poll(poll)
+    if takes_objections and find_own_voter(ctx, poll) is not None and ctx.membership_or_none is not None:
         label = Text("Object to an item") if poll.item_count else Text("Raise an objection")
         buttons.append(button_for(label, partial(RaiseObjection, poll=poll), poll.group_id))
     if _can_comment_on_page(ctx, poll):

@@ -15,6 +15,7 @@ from bot.models.polls.choices import format_option_key
 from bot.models.polls.extra_texts import get_extra_texts
 from bot.models.polls.methods import VotingMethod
 from commands.context import Context
+from commands.polls.models import is_quick_poll
 from commands.polls.permissions import require_can_edit_series
 from commands.polls.selectors import text_version
 from commands.polls.selectors.added_options import list_hideable_options
@@ -38,6 +39,8 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
         form = form.map_fields(lambda field: limit if field.name == "spelling" else field)
     if poll.method != VotingMethod.APPROVAL and not form.get_value("max"):
         form = form.remove_fields("max")
+    if is_quick_poll(poll) and not form.get_value("quorum"):
+        form = form.remove_fields("quorum")
     if not poll.options or poll.is_scored:
         form = replace(form, fields=tuple(field for field in form.fields if field.name != "options"))
     options: Iterable[str] = poll.options
@@ -99,6 +102,8 @@ def customize_time_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     poll: Poll | None = arguments.get("poll")
     if poll is None:
         return form
+    if poll.has_event:
+        form = replace(form, title=Text("Change time"), submit_label=Text("Change time"))
     choices = tuple(Suggestion(option, labels.format_option(option)) for option in poll.options)
     return form.update_field("time", field_type=FieldType.SELECT, choices=choices)
 

@@ -7,9 +7,10 @@ from bot.models.interactions import Reply
 from commands.context import Context
 from commands.polls.commands import CancelPoll, ReopenPoll
 from commands.polls.permissions import require_can_cancel, require_can_reopen
-from commands.polls.services.closing import cancelling
+from commands.polls.services.closing import cancelling, reopening
 from commands.polls.views import closing
 from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
 
 router = CommandRouter(Poll)
 
@@ -23,6 +24,9 @@ def cancel_poll(ctx: Context, command: CancelPoll) -> Reply:
 
 @router.command(guards={"poll": require_can_reopen})
 def reopen_poll(ctx: Context, command: ReopenPoll) -> Reply:
-    """Undo the cancellation of a poll or item."""
+    """Reopen a closed informal poll, or undo the cancellation of a poll or item."""
+    if command.poll.state == PollStatus.CLOSED:
+        reopening.reopen_closed_poll(ctx, command.poll)
+        return closing.render_voting_resumed(command.poll)
     cancelling.reopen_poll(ctx, command.poll)
     return closing.render_poll_reopened(command.poll)

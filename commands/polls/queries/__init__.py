@@ -5,13 +5,14 @@ from __future__ import annotations
 from bot.framework.resources import Mutation, Query
 from bot.models.schemas import Filters
 from commands.polls import commands
-from commands.polls.queries import detail, results, summaries, votes
+from commands.polls.queries import chosen_time, detail, results, summaries, votes
 from commands.polls.queries.vote_request import VoteRequest
 from commands.polls.schemas import PollFilters
 
 RESOURCES = (
     Query("polls", commands.ListPolls, summaries.list_polls, PollFilters),
     Query("polls/open", commands.ListPolls, summaries.list_open_polls),
+    Query("polls/times", commands.ListPolls, chosen_time.list_chosen_times),
     Query("polls/summary", commands.ListPolls, summaries.count_polls),
     Query("polls/{poll}", commands.ShowPoll, detail.get_poll),
     Query("polls/{poll}/summary", commands.ShowPoll, summaries.get_poll_summary),

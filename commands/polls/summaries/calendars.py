@@ -1,15 +1,19 @@
-"""The events that polls contribute to calendar feeds."""
+"""The events that polls contribute to calendar feeds, digests and overviews."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 from datetime import datetime
 
+from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Code, Text
 from bot.models.calendar_event import CalendarEvent
-from storage.polls import reporting
+from commands.polls.views import chosen_time
+from storage.polls import chosen_times, reporting
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
+
+MAX_LISTED_TIMES = 3
 
 
 def list_deadline_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
@@ -26,3 +30,18 @@ def list_deadline_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
             created_at=poll.opens_at,
             is_canceled=poll.state == PollStatus.CANCELLED,
         )
+
+
+def list_chosen_time_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
+    """Yield a calendar event for each time that a scheduling poll has chosen."""
+    return map(chosen_time.make_calendar_event, chosen_times.list_starting_after(tx, group_id, since))
+
+
+def list_upcoming_chosen_times(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+    """Yield a line for each of the next chosen times."""
+    found = chosen_times.list_starting_after(context.tx, context.group.id, context.now)
+    visible = [poll for poll in found if poll.has_event and poll.opens_at >= context.visible_since]
+    for poll in visible[:MAX_LISTED_TIMES]:
+        event = chosen_time.make_calendar_event(poll)
+        time = chosen_time.format_chosen_time(poll)
+        yield SummaryItem(event.starts_at, time, label=event.title, short_id=poll.short_id, opened_at=event.updated_at)

@@ -21,6 +21,8 @@ SUMMARY_HOOKS: Final = (
             SummarySection.STATUS: digests.summarize_public_comments,
             SummarySection.AGENDA_ITEMS: digests.list_agenda_suggestions,
             SummarySection.UPCOMING: digests.list_scheduled_polls,
+            SummarySection.KEY_DATES: calendars.list_upcoming_chosen_times,
+            SummarySection.OVERVIEW_FACTS: calendars.list_upcoming_chosen_times,
             SummarySection.LOW_TURNOUT: participation.list_low_turnout_warnings,
         }
     ),
@@ -28,5 +30,6 @@ SUMMARY_HOOKS: Final = (
         {PollAudit.OPENED: minutes.make_opened_minutes_line, PollAudit.CLOSED: minutes.make_closed_minutes_line}
     ),
     hooks.calendar_events_hook(calendars.list_deadline_events),
+    hooks.calendar_events_hook(calendars.list_chosen_time_events),
     hooks.email_updates_hook(email_updates.list_result_updates),
 )

@@ -8,7 +8,7 @@ from functools import partial
 from bot.blocks import Block, Button, ButtonRow, Paragraph, Part, StatusLine
 from bot.errors import CommandError
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
-from bot.i18n import Code, Plural, RelativeTime, Text
+from bot.i18n import Code, Plural, RelativeTime, ShortDateTime, Text
 from bot.models.interactions import Reply
 from bot.rendering.phrases import join_sentences
 from commands.polls.changes import (
@@ -49,11 +49,14 @@ def render_execution_failure(error: CommandError) -> Reply:
 
 def render_time_chosen(chosen: TimeChosen) -> Reply:
     """Confirm the time of a scheduling poll, and name any meeting that was scheduled."""
+    audience = chosen.forecast.render() if chosen.forecast else None
+    if chosen.is_change:
+        return Reply.from_parts(StatusLine(Text("New time:"), labels.format_option(chosen.option)), audience)
     title = Text("A time has been chosen.")
     if chosen.meeting:
         title = Text("Meeting {meeting} has been scheduled.", meeting=Code(chosen.meeting.short_id))
     time = Text("It is on {time}. The poll is now closed.", time=labels.format_option(chosen.option))
-    return Reply.from_parts(title, time, list_item=chosen.meeting)
+    return Reply.from_parts(title, time, audience, list_item=chosen.meeting)
 
 
 def render_time_withdrawn(poll: Poll) -> Reply:
@@ -64,6 +67,12 @@ def render_time_withdrawn(poll: Poll) -> Reply:
 def render_poll_reopened(poll: Poll) -> Reply:
     """Confirm that a poll or item is open again."""
     return Reply.from_parts(StatusLine(Text("Reopened:", context="done"), poll.question))
+
+
+def render_voting_resumed(poll: Poll) -> Reply:
+    """Confirm that a closed poll is open again, and say until when."""
+    text = Text("All votes were kept. Voting is open until {closes}.", closes=ShortDateTime(poll.closes_at))
+    return render_poll_reopened(poll).followed_by(text)
 
 
 def render_cancellation(cancellation: Cancellation, reason: str) -> Reply:

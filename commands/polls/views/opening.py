@@ -17,7 +17,7 @@ from bot.rendering.phrases import join_lines, join_sentences
 from commands.delivery.forecast import Forecast
 from commands.polls.changes import CallPosted, NotEmailed, PollPosted
 from commands.polls.commands import CancelPoll, EditPoll, ExtendPoll
-from commands.polls.models import QuorumReduction
+from commands.polls.models import QuorumReduction, is_quick_poll
 from commands.polls.views import card, labels, lists
 from commands.polls.views.card import CHECK_IN_DECIDES_NOTHING_NOTICE, format_slot_before_deadline_warning
 from storage.objections.comments import PollWithUnansweredComments
@@ -70,9 +70,22 @@ def render_audience(audience: Forecast | NotEmailed) -> tuple[Block, ...]:
     return (Paragraph(text),)
 
 
+def format_poll_kind(poll: Poll) -> LazyText | None:
+    """Say whether a new poll is a quick poll or a proposal, or return None if its rule says what it is."""
+    if is_quick_poll(poll):
+        return Text("This is a quick poll. The result is non-binding.")
+    if poll.is_binding:
+        return Text("This is a proposal. The result is binding.")
+    if poll.method is VotingMethod.AVAILABILITY:
+        return Text("If you do not choose a time by the deadline, Convenor chooses the best one.")
+    return labels.format_non_binding_notice(poll)
+
+
 def _describe_vote(posted: PollPosted) -> LazyText:
     poll = posted.poll
     lines: list[LazyText] = []
+    if kind := format_poll_kind(poll):
+        lines.append(kind)
     if poll.options:
         lines.append(_format_options(poll))
     if not poll.is_check_in:

@@ -39,13 +39,16 @@ def as_message(view: Json) -> FakeMessage:
 async def test_form_follows_the_method_and_keeps_hidden_values(rig: SlackRig, ana: SlackUser) -> None:
     view = await ana.open_modal("poll")
     assert [*get_inputs(view)] == ["question", "method", "passes", "closes", "votes"]
-    assert "2 members can vote. The poll is posted in #tea. The result is binding." in as_message(view).block_text
-    ranked = await ana.change_form(view, {"question": "Where?", "method": "ranked"})
-    assert [*get_inputs(ranked)] == ["question", "method", "options", "closes", "votes"]
+    assert "2 members can vote. The poll is posted in #tea. This is a proposal." in as_message(view).block_text
+    offered = [option["text"]["text"] for option in get_inputs(view)["method"]["options"]]
+    assert offered == ["Quick poll", "Proposal", "Find a time"]
+    quick = await ana.change_form(view, {"question": "Where?", "method": "choice"})
+    assert [*get_inputs(quick)] == ["question", "method", "options", "closes", "votes"]
     assert rig.slack.list_calls("views.update")[-1]["hash"] == view["hash"]
-    view = await ana.change_form(ranked, {"options": "Accra\nLima"}, "More options")
+    view = await ana.change_form(quick, {"options": "Accra\nLima"}, "More options")
+    view = await ana.change_form(view, {"method": "ranked"})
     assert {"seats", "text", "link", "binding", "quorum", "opens", "every"} <= get_inputs(view).keys()
-    view = await ana.change_form(view, {"method": "consent"})
+    view = await ana.change_form(view, {"method": "call-for-consensus"})
     assert get_inputs(view).keys() & {"options", "seats", "items"} == {"items"}
     view = await ana.change_form(view, {"method": "choice"})
     assert get_inputs(view)["options"]["initial_value"] == "Accra\nLima"
@@ -86,7 +89,7 @@ async def test_typed_option_expands_the_form(ana: SlackUser) -> None:
 
 async def test_later_opening_clears_the_default_deadline(ana: SlackUser) -> None:
     before = await ana.change_form(await ana.open_modal("poll"), {"question": "Later?"}, "More options")
-    after = await ana.change_form(before, {"opens": make_picker_value(20), "method": "consent"})
+    after = await ana.change_form(before, {"opens": make_picker_value(20), "method": "call-for-consensus"})
     assert "initial_date_time" not in get_inputs(after)["closes"]
     assert get_inputs(after)["closes"]["action_id"] != get_inputs(before)["closes"]["action_id"]
     assert await ana.submit_for_ack(after, {}) == {}
@@ -132,9 +135,11 @@ async def test_slow_vote_opens_no_modal(rig: SlackRig, ana: SlackUser) -> None:
 
 
 async def test_every_method_can_be_posted_with_its_defaults(ana: SlackUser) -> None:
-    for option in get_inputs(await ana.open_modal("poll"))["method"]["options"]:
+    expanded = await ana.change_form(await ana.open_modal("poll"), {}, "More options")
+    for option in get_inputs(expanded)["method"]["options"]:
         method = option["value"]
-        view = await ana.change_form(await ana.open_modal("poll"), {"question": f"<!here> {method}?", "method": method})
+        view = await ana.open_modal(f"poll open method:{method}")
+        view = await ana.change_form(view, {"question": f"<!here> {method}?", "method": method})
         assert len(get_inputs(view)) <= 5, method
         options = "20 december 10:00\n21 december 10:00" if method == "availability" else "Accra\nLima"
         preview = await ana.change_form(view, {"options": options} if "options" in get_inputs(view) else {}, "Preview")

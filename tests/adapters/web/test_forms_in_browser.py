@@ -42,16 +42,16 @@ async def test_options_survive_another_method_and_an_error(
     async with open_journey(browser, chair, NEW_POLL_PATH, scripts=scripts, width=375, dark=True) as journey:
         page = journey.page
         await journey.fill("Question", "Where should we meet?")
-        await journey.choose("Single choice")
+        await journey.choose("Quick poll")
         await refresh_form(journey)
         await page.get_by_role("textbox", name="Options: 1").focus()
         for option in ("Paris, France", "Lima", "lima"):
             await page.keyboard.insert_text(option)
             await page.keyboard.press("Tab")
-        await journey.choose("Consent")
+        await journey.choose("Proposal")
         await refresh_form(journey)
         await expect(page.get_by_role("textbox", name="Options: 1")).to_be_hidden()
-        await journey.choose("Single choice")
+        await journey.choose("Quick poll")
         await refresh_form(journey)
         await expect(page.get_by_role("textbox", name="Options: 1")).to_have_value("Paris, France")
 
@@ -90,7 +90,7 @@ async def test_times_from_two_weeks_lead_to_a_meeting(
 ) -> None:
     async with open_journey(browser, chair, NEW_POLL_PATH, scripts=scripts) as journey:
         page = journey.page
-        await journey.choose("Meeting time")
+        await journey.choose("Find a time")
         await refresh_form(journey)
         await journey.fill("Title", "December plenary")
         await journey.choose("Wed 9 Dec, 09:00")

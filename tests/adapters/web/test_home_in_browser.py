@@ -85,7 +85,7 @@ async def test_common_tasks_take_at_most_three_clicks(site: Site, email_group: E
             ("Meeting", {"Date and time": "2027-01-12T15:00"}, "Schedule meeting", "Scheduled"),
             ("Public comment", {"Question": "Which harbours?"}, "Open for comments", "Anyone can comment"),
             (
-                "Poll",
+                "Proposal",
                 {"Question": "Buy buoys?", "Background": "They cost 900."},
                 "Post poll",
                 "Posted",

@@ -190,7 +190,7 @@ async def test_list_is_filtered_by_status_and_words(site: Site, amina: WebClient
 
 async def test_members_see_the_rounds_of_a_transferable_vote(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send(
-        f'/poll open "Where next?" {OPTIONS} method:ranked rule:scottish-stv seats:2'
+        f'/poll open "Where next?" {OPTIONS} method:ranked rule:scottish-stv seats:2 binding:yes'
     )
     await site.world.get_actor("ana").send('/vote P-1 "Accra > Lima"')
     await site.world.get_actor("ben").send('/vote P-1 "Accra > Lima"')
@@ -215,7 +215,7 @@ async def test_markdown_works_in_a_right_to_left_page(site: Site) -> None:
 async def test_draw_is_shown_when_announced_and_can_be_verified_when_made(site: Site) -> None:
     await create_web_group(site)
     await site.world.get_actor("ben").send("/member join government")
-    await site.world.get_actor("ana").send(f'/poll "Where?" {OPTIONS} closes:"in 2 days"')
+    await site.world.get_actor("ana").send(f'/poll "Where?" {OPTIONS} binding:yes closes:"in 2 days"')
     await site.world.get_actor("ana").send("/vote P-1 Accra")
     await site.world.get_actor("ben").send("/vote P-1 Lima")
     await site.world.advance(days=3)
@@ -280,7 +280,9 @@ async def test_disposition_is_paginated_but_its_csv_file_is_complete(
 
 
 async def test_voter_adds_an_option_and_is_held_to_the_limit(site: Site, amina: WebClient) -> None:
-    await site.world.get_actor("ana").send(f'/poll "Where?" {OPTIONS} max:2 binding:no votes:live add_options:yes')
+    await site.world.get_actor("ana").send(
+        f'/poll "Where?" {OPTIONS} binding:yes max:2 binding:no votes:live add_options:yes'
+    )
     form = await amina.click("Add option", await amina.get("/harmattan/P-1"))
     await amina.click("Add option", form, **{"f-option": "<b>Suva"})
     page = await amina.get("/harmattan/P-1")

@@ -106,7 +106,7 @@ async def test_digest_warns_of_a_stakeholder_group_that_does_not_vote(world: Wor
 async def test_tie_is_listed_as_not_decided(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     for options in ("Nairobi | Geneva", "Tea | Coffee"):
-        await ana.send(f'/poll "{options}?" options:"{options}" closes:"in 2 days"')
+        await ana.send(f'/poll "{options}?" options:"{options}" binding:yes closes:"in 2 days"')
     for line in ("P-1 Nairobi", "P-2 Tea"):
         await ana.send(f"/vote {line}")
     for line in ("P-1 Geneva", "P-2 Tea"):

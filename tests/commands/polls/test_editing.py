@@ -79,7 +79,7 @@ async def test_editing_the_question_requires_new_votes(world: World) -> None:
 
 async def test_editing_the_options_requires_new_votes(world: World) -> None:
     ana, ben, *_ = await create_group(world)
-    await ana.send('/poll "Where?" "Geneva, Nairobi" friday')
+    await ana.send('/poll "Where?" "Geneva, Nairobi" friday binding:yes')
     await ben.send("/vote P-1 Nairobi")
     prompt = await ana.send('/poll P-1 edit options:"Nairobi, Lima"', expect="refusal")
     assert prompt.text.startswith("Change the options? Anyone who has already voted will be asked to vote again.")
@@ -233,7 +233,7 @@ async def test_reopened_poll_keeps_its_votes(world: World) -> None:
     reopened = await ana.click("Undo")
     assert reopened.text == "Undone: Adopt?"
     assert any("1 of" in post and "Cancelled" not in post for post in reopened.posts)
-    assert (await ana.send("/poll P-1 reopen", expect="refusal")).text.startswith("This poll has not been cancelled.")
+    assert (await ana.send("/poll P-1 reopen", expect="refusal")).text.startswith("This poll is already open.")
     assert "Yes: 0. No: 1" in (await world.advance(days=8)).get_poll_outcome()
 
 

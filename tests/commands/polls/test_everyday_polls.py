@@ -50,8 +50,8 @@ async def test_other_polls_keep_their_safeguards(world: World, settings: str) ->
 async def test_invalid_settings_are_explained(world: World) -> None:
     ana, _, _ = await open_poll(world, "")
     for settings, explanation in {
-        "votes:live": "A non-binding poll allows it",
-        "add_options:yes": "A non-binding poll allows it",
+        "binding:yes votes:live": "A non-binding poll allows it",
+        "binding:yes add_options:yes": "A non-binding poll allows it",
         "method:hum votes:live": "determines when votes are shown",
         "max:4": "cannot choose 4 of only 3",
         "max:2 method:ranked": "Only a multiple-choice poll",

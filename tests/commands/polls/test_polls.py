@@ -254,7 +254,7 @@ async def test_facilitator_can_enter_a_vote_for_an_offline_member(world: World) 
     assert "Turnout: 1 of 5" in response.get_post()
     assert (await list_audit_kinds(world, "P-1"))[-1] == "ballot.entered"
     await ana.send("/vote P-1 no for:Amina")  # A slip can be mended.
-    await ana.send('/poll "Who chairs?" Ben, Cleo votes:secret')
+    await ana.send('/poll "Who chairs?" Ben, Cleo votes:secret binding:yes')
     for line, expected in (
         (
             "/vote P-1 yes for:@ben",
@@ -268,7 +268,7 @@ async def test_facilitator_can_enter_a_vote_for_an_offline_member(world: World) 
 async def test_ineligible_voter_gets_an_error_instead_of_a_form(world: World) -> None:
     ana, *_, dan = await create_group(world)
     await ana.send("/member role @dan observer")
-    await ana.send('/poll "Where?" Geneva, Lima method:ranked')
+    await ana.send('/poll "Where?" Geneva, Lima method:ranked binding:yes')
     assert (await dan.click("Rank options", on="P-1", expect="refusal")).text.startswith(
         "Observers cannot vote, but you"
     )

@@ -19,7 +19,7 @@ from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kind
 from tests.support.snapshot import cached_setup
 
 OPTIONS = "A | B | C | D | E | F | G | H | I | J | Zanzibar | Quito"
-OPEN_SECRET_POLL = f'/poll open "Where?" options:"{OPTIONS}" votes:secret closes:"in 3 days"'
+OPEN_SECRET_POLL = f'/poll open "Where?" options:"{OPTIONS}" votes:secret binding:yes closes:"in 3 days"'
 VOTES = {
     "ana": "zanzibar",
     "ben": "quito",

@@ -44,7 +44,7 @@ async def test_voter_is_told_what_changed_and_when_their_version_is_restored(wor
 
 async def test_ballot_form_is_rejected_after_the_options_change(world: World) -> None:
     ana, ben, *_ = await create_group(world)
-    await ana.send('/poll "Where?" Geneva, Nairobi, Lima method:ranked')
+    await ana.send('/poll "Where?" Geneva, Nairobi, Lima method:ranked binding:yes')
     await ben.send('/vote P-1 "Geneva > Lima"')
     stale_form = await ben.open_form("/vote P-1")
     await ana.send('/poll P-1 edit options:"Lima, Nairobi, Geneva"', expect="refusal")

@@ -17,8 +17,8 @@ from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_gr
 from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds, send_batch
 from tests.support.snapshot import cached_setup
 
-ELECTION = '/poll open "Who speaks for us?" method:ranked options:"Amina | Boris | Chen"'
-CHOICE = '/poll open "Where do we meet?" options:"Geneva | Nairobi | Montevideo"'
+ELECTION = '/poll open "Who speaks for us?" method:ranked options:"Amina | Boris | Chen" binding:yes'
+CHOICE = '/poll open "Where do we meet?" options:"Geneva | Nairobi | Montevideo" binding:yes'
 ANNOUNCE = '/poll tiebreak P-1 "EuroMillions of friday | DAX of friday"'
 VALUES = ("3 7 21 30", "9319.5")
 ENTER_NUMBERS = f'/poll tiebreak P-1 "{VALUES[0]} | {VALUES[1]}"'

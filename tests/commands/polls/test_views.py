@@ -55,7 +55,7 @@ async def test_balanced_card_names_the_missing_stakeholder_groups(world: World, 
 
 async def test_single_choice_card_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
     people = twelve_members
-    await people[0].send(f'/poll "Where do we meet?" options:"{VENUES}"')
+    await people[0].send(f'/poll "Where do we meet?" options:"{VENUES}" binding:yes')
     await click_vote_buttons(people, "Nairobi", "Nairobi", "Lima")
     assert_matches_view("poll-one", world.get_message("P-1"), n=3, **OPEN_PLACEHOLDERS)
 
@@ -87,7 +87,7 @@ async def test_availability_card_matches_expected_view(world: World, twelve_memb
 
 async def test_secret_card_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
     people = twelve_members
-    await people[0].send('/poll "Who facilitates until summer?" options:"Ben, Fay" votes:secret')
+    await people[0].send('/poll "Who facilitates until summer?" options:"Ben, Fay" votes:secret binding:yes')
     assert_matches_view("poll-secret", world.get_message("P-1"), n=0, replacements=QUORUM_NOTICE, **OPEN_PLACEHOLDERS)
 
 
@@ -148,7 +148,7 @@ async def test_failed_result_post_matches_expected_view(world: World, twelve_mem
 
 async def test_tie_offers_a_tiebreak_or_a_new_poll(world: World, twelve_members: list[Actor]) -> None:
     people = twelve_members
-    await people[0].send('/poll "Where do we meet?" Nairobi, Geneva')
+    await people[0].send('/poll "Where do we meet?" Nairobi, Geneva binding:yes')
     await click_vote_buttons(people, *["Nairobi"] * 5, *["Geneva"] * 5)
     await world.advance(days=7)
     assert_matches_view("result-reply-tie", world.get_message("Tie."), question="Where do we meet?")

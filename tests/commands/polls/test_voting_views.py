@@ -40,7 +40,7 @@ async def test_reason_is_saved_with_the_vote_and_shown_after_closing(world: Worl
 
 async def test_secret_vote_is_confirmed_and_takes_no_reason(world: World, twelve_members: list[Actor]) -> None:
     ana, ben, *_ = twelve_members
-    await ana.send('/poll "Who facilitates until summer?" options:"Ben, Fay" votes:secret')
+    await ana.send('/poll "Who facilitates until summer?" options:"Ben, Fay" votes:secret binding:yes')
     await ben.click("Ben", on="P-1")
     assert render_notation(world.last_response) == ["Your secret vote has been recorded: **Ben**."]
     rejected = await ben.send('/vote P-1 Ben reason:"I know him."', expect="refusal")
@@ -49,7 +49,7 @@ async def test_secret_vote_is_confirmed_and_takes_no_reason(world: World, twelve
 
 async def test_approval_form_saves_and_prefills_several_options(world: World, twelve_members: list[Actor]) -> None:
     ana, ben, *_ = twelve_members
-    await ana.send('/poll "Which days suit you?" options:"Monday, Tuesday, Thursday" method:approval')
+    await ana.send('/poll "Which days suit you?" options:"Monday, Tuesday, Thursday" method:approval binding:yes')
     await ben.click("Choose options", on="P-1", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
@@ -69,7 +69,7 @@ async def test_approval_form_saves_and_prefills_several_options(world: World, tw
 
 async def test_ranking_form_saves_the_order_and_drops_duplicates(world: World, twelve_members: list[Actor]) -> None:
     ana, ben, *_ = twelve_members
-    await ana.send(f'/poll "Where do we meet?" options:"{VENUES}, Online" method:ranked')
+    await ana.send(f'/poll "Where do we meet?" options:"{VENUES}, Online" method:ranked binding:yes')
     await ben.click("Rank options", on="P-1", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
@@ -86,7 +86,7 @@ async def test_ranking_form_saves_the_order_and_drops_duplicates(world: World, t
 
 async def test_long_ranking_continues_in_a_second_form(world: World, twelve_members: list[Actor]) -> None:
     ana, ben, *_ = twelve_members
-    await ana.send('/poll "Which first?" options:"A1, B2, C3, D4, E5, F6, G7" method:ranked')
+    await ana.send('/poll "Which first?" options:"A1, B2, C3, D4, E5, F6, G7" method:ranked binding:yes')
     await ben.send("/vote P-1 B2, A1, C3, D4, E5")
     await ben.click("Rank more options", expect="prompt")
     form = world.last_response
@@ -100,7 +100,7 @@ async def test_long_ranking_continues_in_a_second_form(world: World, twelve_memb
 async def test_score_form_saves_points(world: World, twelve_members: list[Actor]) -> None:
     ana, ben, *_ = twelve_members
     question = "Which topic comes first?"
-    await ana.send(f'/poll "{question}" options:"Rural access, Prices, Spectrum" method:score')
+    await ana.send(f'/poll "{question}" options:"Rural access, Prices, Spectrum" method:score binding:yes')
     await ben.click("Enter scores", on="P-1", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
@@ -112,7 +112,7 @@ async def test_score_form_saves_points(world: World, twelve_members: list[Actor]
 async def test_score_form_with_many_options_is_paginated(world: World, twelve_members: list[Actor]) -> None:
     ana, ben, *_ = twelve_members
     topics = "Rural access, Prices, Spectrum, Schools, Health, Content, Youth"
-    await ana.send(f'/poll "Which topic comes first?" options:"{topics}" method:score')
+    await ana.send(f'/poll "Which topic comes first?" options:"{topics}" method:score binding:yes')
     await ben.click("Enter scores", on="P-1", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)

@@ -118,7 +118,7 @@ async def _simulate_week(world: World) -> None:
     await ana.send(f'/poll "Tea?" {soon}')
     await ana.send(f'/poll "Milk?" method:consent {soon}')
     await ana.send(f'/call "Sugar" {soon}')
-    await ana.send(f'/poll "Where?" Lima, Quito {soon}')
+    await ana.send(f'/poll "Where?" Lima, Quito {soon} binding:yes')
     await ana.send(f'/poll "All?" items:"Cups\nSpoons" {soon}')
     await ana.send('/action add "Buy it" who:@ben due:tomorrow')
     await ana.send('/meet "in 2 days"')

@@ -65,6 +65,8 @@ def render_first_message_footer(group_name: str | None) -> tuple[Block, ...]:
 def render_email_message(items: Sequence[InboxItem], now: datetime) -> tuple[Block, ...]:
     """Render the daily message for an email. A single item is the email's title."""
     if len(items) == 1:
+        if items[0].calendar_event and items[0].card:
+            return items[0].card
         row = items[0].to_email_row(now)
         if not row.buttons:
             return (Paragraph(items[0].text),)

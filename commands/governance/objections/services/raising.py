@@ -46,6 +46,7 @@ def submit(ctx: Context, command: RaiseObjection) -> SubmissionReceipt:
         return _submit_comment(ctx, command)
 
     poll = command.poll
+    permissions.require_not_quick_poll(poll)
     if poll.item_count:
         items.require_poll_item_specified(ctx, command)
         poll = items.get_poll_item_by_number_or_title(ctx, poll, command.item)

@@ -8,6 +8,7 @@ from bot.framework.events import PollEnded, PollEndReason
 from bot.frozen import frozen
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus
+from bot.models.polls.methods import VotingMethod
 from bot.models.polls.results import PollResult
 from commands.context import Context
 from commands.polls.changes import CountPending
@@ -20,6 +21,7 @@ from commands.polls.selectors.details import build_poll_details, compute_final_r
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing import binding_polls
 from commands.polls.services.closing.announcing import announce_result
+from commands.polls.services.closing.calendar_events import publish_chosen_time
 from commands.polls.services.closing.items import stop_voting, tally_next_item_batch
 from commands.polls.services.closing.tie_breaking import store_tie_if_any
 from commands.polls.services.closing_jobs import cancel_closing_jobs
@@ -64,6 +66,8 @@ def close_poll(ctx: Context, poll: Poll, actor: int | None, *, chosen_slot_key: 
         announce_result(tx, poll, ctx.now)
     end_reason = PollEndReason.PASSED if count.result.has_passed else PollEndReason.FAILED
     end_poll(ctx, poll, PollStatus.CLOSED, count.result, end_reason)
+    if poll.method is VotingMethod.AVAILABILITY:
+        publish_chosen_time(ctx, poll)
 
 
 def close_on_request(ctx: Context, poll: Poll) -> PollDetails | CountPending:

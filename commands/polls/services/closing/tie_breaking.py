@@ -18,7 +18,7 @@ from bot.parse.draw_sources import are_numbers_of_announced_sources, parse_sourc
 from commands.context import Context
 from commands.polls.changes import DrawAnnounced
 from commands.polls.commands import BreakTie
-from commands.polls.models import BREAK_TIE_JOB, DRAW_MESSAGE_KIND, PollDetails
+from commands.polls.models import BREAK_TIE_JOB, DRAW_MESSAGE_KIND, PollDetails, is_quick_poll
 from commands.polls.permissions import get_unbroken_tie
 from commands.polls.rules.draws import apply_draw, list_draw_option_keys
 from commands.polls.rules.totals import count_rankings
@@ -44,7 +44,7 @@ def store_tie_if_any(tx: UnitOfWork, poll: Poll, result: PollResult) -> None:
     """Store what a draw needs if a poll has just ended in a tie. An election also gets a deadline for the draw."""
     rules = poll.rules
     pool = list_draw_option_keys(rules, poll.options, result)
-    if pool:
+    if pool and not is_quick_poll(poll):
         is_ranked = rules.method is VotingMethod.RANKED
         ties.add_tie(tx, poll, pool, count_rankings(rules, iter_ballot_counts(tx, poll, rules)) if is_ranked else ())
         if poll.participant_numbers:

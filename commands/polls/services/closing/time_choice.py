@@ -5,24 +5,22 @@ from __future__ import annotations
 from bot.errors import invalid_argument_error
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import Text
-from bot.models.delivery_log import Speed
 from bot.models.polls.choices import format_option_key
 from commands.context import Context
 from commands.polls.changes import ChosenTime, TimeChosen
 from commands.polls.commands import ChoosePollTime
 from commands.polls.events import TimeChoiceUndone, scheduled_meeting_hook
-from commands.polls.models import POLL_CARD_KIND, RESULT_EMAIL_KEY_PREFIX
 from commands.polls.permissions import require_can_manage
-from commands.polls.rules.time_slots import parse_time_slot_option
+from commands.polls.rules.time_slots import find_selected_slot, parse_time_slot_option, select_time_slot
+from commands.polls.selectors.chosen_times import forecast_chosen_time
 from commands.polls.services.audit_log import log_poll_event
+from commands.polls.services.closing.announcing import announce_changed_outcome
+from commands.polls.services.closing.calendar_events import mark_event_changed, publish_chosen_time
 from commands.polls.services.closing.close import close_poll
-from commands.polls.services.closing_jobs import schedule_closing_jobs
+from commands.polls.services.closing.reopening import withdraw_result
 from commands.polls.services.opening.time_options import match_time_options
 from commands.polls.views import labels
-from storage.account import change_notices, delivery_log, notifications
 from storage.audit_kinds import PollAudit
-from storage.engine import outbox
-from storage.groups import groups
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
@@ -31,11 +29,17 @@ _MAX_TIME_BUTTONS = 4
 
 
 def choose_time(ctx: Context, command: ChoosePollTime) -> TimeChosen:
-    """Close a scheduling poll with one of its times as the result, which may schedule a meeting."""
+    """Close a scheduling poll with one of its times as the result, which may schedule a meeting.
+
+    If the poll already has an event, move that instead.
+    """
     poll = command.poll
     index = _get_option_number(ctx, poll, command.time) - 1
     if parse_time_slot_option(poll.options[index]) <= ctx.now:
         raise invalid_argument_error("time", Text("That time has already passed. Choose a later one."))
+    if poll.has_event:
+        _change_time(ctx, poll, index)
+        return TimeChosen(poll.options[index], None, None, forecast_chosen_time(ctx, poll), is_change=True)
     find_meeting = ctx.registry.find_hook(scheduled_meeting_hook)
     earlier_meeting = find_meeting(ctx.tx, poll) if find_meeting else None
     close_poll(ctx, poll, ctx.membership.participant_number, chosen_slot_key=format_option_key(index))
@@ -44,8 +48,19 @@ def choose_time(ctx: Context, command: ChoosePollTime) -> TimeChosen:
         meeting = None
     undo_state = None
     if not poll.rules.is_determined_by_facilitator:
-        undo_state = ChosenTime(poll.key, meeting.short_id if meeting else None)
-    return TimeChosen(poll.options[index], meeting, undo_state)
+        undo_state = ChosenTime(poll.key, meeting.short_id if meeting else None, poll.event_revision)
+    forecast = forecast_chosen_time(ctx, poll) if poll.has_event else None
+    return TimeChosen(poll.options[index], meeting, undo_state, forecast)
+
+
+def _change_time(ctx: Context, poll: Poll, index: int) -> None:
+    if find_selected_slot(poll.options, poll.get_result()) == poll.options[index]:
+        raise invalid_argument_error("time", Text("That time has already been chosen. Choose another one."))
+    key = format_option_key(index)
+    log_poll_event(ctx, poll, PollAudit.TIME_CHANGED, ctx.membership.participant_number, {"chosen": key})
+    poll.result = select_time_slot(poll.get_result(), key)
+    publish_chosen_time(ctx, poll)
+    announce_changed_outcome(ctx, poll)
 
 
 def undo_time_choice(ctx: Context, saved: ChosenTime) -> Poll:
@@ -58,22 +73,12 @@ def undo_time_choice(ctx: Context, saved: ChosenTime) -> Poll:
     if poll is None or poll.state != PollStatus.CLOSED or poll.closes_at <= ctx.now:
         raise undo_conflict_error()
     require_can_manage(ctx, poll)
-    seq = log_poll_event(ctx, poll, PollAudit.TIME_WITHDRAWN, ctx.membership.participant_number)
-    poll.state = PollStatus.OPEN
-    poll.ended_at = None
-    poll.result = None
-    poll.posting.result_message_subject = None
-    schedule_closing_jobs(ctx, poll, poll.closes_at)
+    if poll.event_revision != saved.event_revision:
+        raise undo_conflict_error()
+    withdraw_result(ctx, poll, PollAudit.TIME_WITHDRAWN)
+    mark_event_changed(ctx, poll)
     if saved.meeting_short_id:
         ctx.emit_event(TimeChoiceUndone(saved.meeting_short_id))
-    for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
-        # The result may have been announced, so the open poll must be the last word.
-        outbox.repost_card(ctx.tx, POLL_CARD_KIND, poll.key, channel, ctx.now)
-    result_key = RESULT_EMAIL_KEY_PREFIX + poll.key
-    emailed = notifications.list_notified_person_ids(ctx.tx, poll.group_id, result_key, poll.opens_at)
-    change_notices.add_change_notice(ctx, seq, poll.question, emailed, speed=Speed.AT_ONCE)
-    # The next result must be sent even if it is the same time.
-    delivery_log.schedule_bulk_notification_planning(ctx.tx, emailed, ctx.now, repeat=result_key)
     return poll
 
 

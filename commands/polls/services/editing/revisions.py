@@ -17,6 +17,7 @@ from bot.models.polls.thresholds import Threshold
 from bot.parse.urls import format_invalid_url, is_http_url
 from commands.context import Context
 from commands.polls.commands import EditPoll
+from commands.polls.models import is_quick_poll
 from commands.polls.rules.spelling import find_option_corrections, find_spelling_corrections
 from commands.polls.services import vote_invalidation
 from commands.polls.services.editing.option_changes import check_options
@@ -154,6 +155,8 @@ def _apply_choice_limit(tx: UnitOfWork, command: EditPoll) -> PollRules:
 
 def _raise_quorum(poll: Poll, quorum: Fraction | int | Threshold) -> PollRules:
     """Return a poll's rules with the given quorum, unless the current one is higher."""
+    if is_quick_poll(poll):
+        raise invalid_argument_error("quorum", Text("A quick poll has no quorum. To set one, post a proposal."))
     if poll.parent_id is not None:
         parent_code = Code(format_short_id("P", poll.number))
         raise invalid_argument_error(

@@ -223,7 +223,7 @@ async def test_minutes_list_passed_and_rejected_proposals_as_decisions(world: Wo
 async def test_non_binding_polls_elections_and_scored_polls_have_their_own_wording(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await ana.send(f'/poll open "Advise us" {PARTS} binding:no')
-    await ana.send('/poll open "Who speaks?" Ann, Bob, Cy method:ranked rule:scottish-stv seats:2')
+    await ana.send('/poll open "Who speaks?" Ann, Bob, Cy method:ranked rule:scottish-stv seats:2 binding:yes')
     await ana.send('/poll open "Grade them" items:"Cables | Radio" method:score')
     await ana.send('/poll open "Adopt both" items:"One | Two"')
     for actor, order in ((ben, "Ann, Bob"), (cleo, "Bob, Ann"), (dan, "Ann, Bob")):

@@ -154,7 +154,7 @@ async def test_attendance_is_declared_and_never_inferred_from_votes(world: World
     ana, ben, cleo, dan = await create_group(world)
     await ana.send("/meet thursday 14:00")
     await world.advance_to(THURSDAY)
-    await ana.send('/poll "Who leads?" Ada, Bob votes:secret')
+    await ana.send('/poll "Who leads?" Ada, Bob votes:secret binding:yes')
     await cleo.send("/vote P-1 Ada")
     await ben.click("Mark me present", on="M-1")
     assert "Mary is listed as present in the minutes." in (await ben.send('/meeting rsvp present "Mary"')).text

@@ -1,0 +1,164 @@
+"""The chosen time of a scheduling poll: its card, its notification and its calendar event."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+from typing import Final
+
+from bot.blocks import (
+    Block,
+    Button,
+    ButtonRow,
+    ButtonStyle,
+    FieldList,
+    Footnote,
+    Heading,
+    ListItem,
+    Paragraph,
+    Part,
+    Quote,
+    StatusLine,
+    Tone,
+)
+from bot.framework.inbox import InboxItem
+from bot.i18n import Bold, LazyText, Link, Text, TextArg, to_text, verbatim_text
+from bot.models.calendar_event import CalendarEvent
+from bot.models.interactions import Attachment, Reply
+from bot.models.members import GroupProfile
+from bot.rendering.phrases import format_participant, join_lines, join_sentences, with_group_name
+from commands.polls.commands import PollSectionChoice
+from commands.polls.models import RESULT_EMAIL_KEY_PREFIX
+from commands.polls.rules.time_slots import find_selected_slot, find_time_slot_end, is_all_day_slot
+from commands.polls.views import labels
+from storage.groups.tables import Participant
+from storage.polls.polls import Poll
+
+DEFAULT_EVENT_DURATION: Final = timedelta(hours=1)
+"""The length of an event whose option has a time of day but no end."""
+
+
+def get_chosen_slot(poll: Poll) -> str:
+    """Return the stored time slot of a poll that has an event."""
+    slot = find_selected_slot(poll.options, poll.get_result())
+    assert slot is not None, "the poll has an event"
+    return slot
+
+
+def format_chosen_time(poll: Poll) -> LazyText:
+    """Format the time of a poll's event, in the reader's time zone."""
+    return labels.format_option(get_chosen_slot(poll))
+
+
+def make_calendar_event(poll: Poll) -> CalendarEvent:
+    """Build the event at a poll's chosen time, which is cancelled if the time has been withdrawn."""
+    assert poll.event_starts_at is not None
+    assert poll.event_updated_at is not None
+    event = CalendarEvent(
+        uid=f"{poll.key}-time",
+        short_id=poll.short_id,
+        sequence=poll.event_revision - 1,
+        title=verbatim_text(poll.question),
+        starts_at=poll.event_starts_at,
+        updated_at=poll.event_updated_at,
+        created_at=poll.opens_at,
+        location=poll.link,
+        is_busy=True,
+    )
+    if not poll.has_event:
+        return replace(event, is_canceled=True)
+    slot = get_chosen_slot(poll)
+    if is_all_day_slot(slot):
+        return replace(event, is_all_day=True, ends_at=find_time_slot_end(slot))
+    return replace(event, ends_at=find_time_slot_end(slot) or event.starts_at + DEFAULT_EVENT_DURATION)
+
+
+def render_card_body(poll: Poll, chooser: Participant | None) -> list[Part]:
+    """Render the card of a poll that has an event, below its title."""
+    return [
+        StatusLine(None, to_text(Bold(format_chosen_time(poll))), Tone.SUCCESS),
+        poll.link,
+        ButtonRow([_make_calendar_button(poll), labels.make_details_button(poll)]),
+        Footnote(_format_attendance_and_chooser(poll, chooser), poll.short_id),
+    ]
+
+
+def make_inbox_item(poll: Poll, chooser: Participant | None, other_group: str) -> InboxItem:
+    """Build the notification of a chosen time, which is also its reminder."""
+    event = make_calendar_event(poll)
+    time = format_chosen_time(poll)
+    if poll.event_revision > 1:
+        time = Text("{time} (new time)", time=time)
+    headline = Text("{label}: {title}", label=time, title=poll.question)
+    facts = join_lines(
+        Text("Join: {link}", link=poll.link) if poll.link else None, _format_attendance_and_chooser(poll, chooser)
+    )
+    summary = with_group_name(other_group, join_lines(Bold(time), facts))
+    return InboxItem(
+        join_lines(Bold(poll.question), summary),
+        (_make_calendar_button(poll),),
+        due_at=event.starts_at,
+        card=_render_notification(poll, chooser, time, other_group),
+        public_line=headline,
+        is_informational=True,
+        push_notification_text=headline,
+        sender_number=chooser.number if chooser else None,
+        needs_deadline_reminder=True,
+        change_fingerprint=get_chosen_slot(poll),
+        entity_key_override=RESULT_EMAIL_KEY_PREFIX + poll.key,
+        calendar_event=event,
+        web_link_target=ListItem(poll.short_id, event.title, summary, event.starts_at),
+    )
+
+
+def _render_notification(
+    poll: Poll, chooser: Participant | None, time: LazyText, other_group: str
+) -> tuple[Block, ...]:
+    attendance = Text(
+        "{voted} of {seats}", voted=_count_available(poll), seats=poll.get_result().overall_row.eligible_count
+    )
+    return (
+        Footnote(Text("{name} has chosen a time.", name=_format_chooser(chooser))),
+        Heading(with_group_name(other_group, verbatim_text(poll.question))),
+        StatusLine(None, to_text(Bold(time)), Tone.SUCCESS),
+        FieldList([(Text("Meeting link"), poll.link or None), (Text("Can attend"), attendance)]),
+        ButtonRow([_make_calendar_button(poll)]),
+    )
+
+
+def render_calendar_file(poll: Poll, group: GroupProfile, url: str | None) -> Reply:
+    """Offer a poll's event as a file. A chat without uploads gets its `url` or, failing that, its text."""
+    # Imported late: it is slow to load and rarely needed.
+    from bot.rendering.icalendar import render_calendar
+
+    name = f"{poll.short_id}.ics"
+    content = render_calendar([make_calendar_event(poll)], group.name, group.locale).decode()
+    advice = Text("Open the file to add {time} to your calendar.", time=format_chosen_time(poll))
+    download: Part = [Text("Save this text as {file}:", file=name), Quote(verbatim_text(content), is_copyable=True)]
+    if url:
+        download = Paragraph(Link(Text("Download {file}", file=name), url, fallback=verbatim_text(url)))
+    reply = Reply.from_parts(
+        Heading(poll.question), download, advice, attachment=Attachment(name, content, (Paragraph(advice),))
+    )
+    return replace(reply, modal_title=Text("Add to calendar"))
+
+
+def _make_calendar_button(poll: Poll) -> Button:
+    return replace(labels.make_section_button(poll, PollSectionChoice.CALENDAR), style=ButtonStyle.PRIMARY)
+
+
+def _format_attendance_and_chooser(poll: Poll, chooser: Participant | None) -> LazyText:
+    result = poll.get_result()
+    return join_sentences(
+        Text("{n} of {seats} can attend.", n=_count_available(poll), seats=result.overall_row.eligible_count),
+        Text("Chosen by {name}.", name=_format_chooser(chooser)),
+    )
+
+
+def _count_available(poll: Poll) -> int:
+    ((_, available),) = poll.get_result().verdict.option_totals
+    return available or 0
+
+
+def _format_chooser(chooser: Participant | None) -> TextArg:
+    return format_participant(chooser) if chooser else Text("Convenor")

@@ -1,0 +1,70 @@
+"""A chosen time reaches calendars without the meetings module."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.database.verification import assert_verified
+from tests.support.scenarios.web_members import add_web_member, create_web_group
+from tests.support.web.site import Site, get_email_text
+
+pytestmark = pytest.mark.small
+
+PLENARY = '/poll "Plenary" options:"17 dec 13:00 | 21-22 dec" method:availability link:https://example.org/call'
+
+
+async def test_time_is_emailed_downloaded_changed_and_has_a_reminder(site: Site) -> None:
+    world = site.world
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await ana.send(PLENARY)
+    await ana.send("/vote P-1 1")
+    await world.advance(days=4)
+    site.mail_server.take_emails()
+    chosen = await ana.send("/poll choose P-1 1")
+    assert "Amina Diallo will be notified" in chosen.text
+    await world.advance(minutes=1)
+    page = await amina.get("/harmattan/P-1")
+    assert "1 person will be notified" in page.visible_text
+    assert "DTEND:20261217T140000Z" in (await amina.click("Add to calendar", page)).text
+    assert "Next meeting Plenary" in (await amina.get("/harmattan")).visible_text
+    public = await site.make_client().get("/harmattan/P-1")
+    assert "Time chosen" in public.text
+    assert "event.ics" not in public.text
+
+    await world.advance(days=1)
+    (email,) = site.mail_server.take_emails()
+    assert "Add to calendar" in get_email_text(email)
+    assert [part.get_filename() for part in email.iter_attachments()] == ["P-1.ics"]
+
+    await ana.send("/poll choose P-1 1", expect="refusal")
+    await ana.send("/poll choose P-1 2")
+    await world.advance(minutes=5)
+    (email,) = site.mail_server.take_emails()
+    assert "new time" in email["Subject"]
+    feed = (await amina.get("/harmattan.ics")).text
+    (event,) = (part for part in feed.split("BEGIN:VEVENT") if "SUMMARY:Plenary" in part)
+    assert "DTEND;VALUE=DATE:20261223" in event
+    assert "SEQUENCE:1" in event
+
+    await world.advance(days=9)
+    site.mail_server.take_emails()
+    await world.advance(days=1)
+    assert any("Plenary" in email["Subject"] for email in site.mail_server.take_emails())
+    await assert_verified(world)
+
+
+async def test_convenor_chooses_at_the_deadline_after_a_withdrawn_choice(site: Site) -> None:
+    ana = await create_web_group(site)
+    visitor = site.make_client()
+    amina = await add_web_member(site)
+    await ana.send(PLENARY)
+    await ana.send("/vote P-1 1")
+    await ana.send("/poll choose P-1 2")
+    await ana.click("Undo")
+    assert "STATUS:CANCELLED" in (await amina.get("/harmattan.ics")).text
+    await site.world.advance(days=8)
+    assert "By Convenor" in (await visitor.get("/harmattan/P-1")).visible_text
+    feed = (await visitor.get("/harmattan.ics")).text
+    assert "DTSTART:20261217T130000Z" in feed
+    assert "example.org/call" not in feed

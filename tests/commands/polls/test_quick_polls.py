@@ -1,0 +1,83 @@
+"""Quick polls: which polls they are, what they lack, and reopening them."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.models.interactions import Form
+from tests.support.database.verification import assert_verified
+from tests.support.harness import World
+from tests.support.scenarios.groups import create_group
+
+LUNCH = '/poll "Lunch?" Noodles, Tapas'
+
+
+async def test_confirmation_says_which_kind_it_is(world: World) -> None:
+    ana, *_ = await create_group(world)
+    for settings, kind in {
+        "": "quick poll",
+        "method:ranked": "quick poll",
+        "binding:yes": "proposal",
+        "threshold:2/3": "proposal",
+        "quorum:3": "proposal",
+    }.items():
+        assert f"This is a {kind}." in (await ana.send(f'/poll "Lunch {settings}?" Noodles, Tapas {settings}')).text
+
+
+async def test_balanced_rules_allow_options_only_in_a_quick_poll(world: World) -> None:
+    ana = world.get_actor("ana")
+    await ana.send("/group create Tea rules:balanced")
+    await ana.send(f"{LUNCH} binding:yes", expect="refusal")
+    assert "has no quorum" in (await ana.send(f"{LUNCH} quorum:1", expect="refusal")).text
+    assert "This is a quick poll." in (await ana.send(f"{LUNCH} threshold:2/3")).text
+
+
+async def test_tied_quick_poll_is_reopened_and_not_drawn(world: World) -> None:
+    ana, ben, cleo, _ = await create_group(world)
+    await ana.send(LUNCH)
+    assert "has no quorum" in (await ana.send("/poll edit P-1 quorum:3", expect="refusal")).text
+    assert "no objections" in (await ben.send('/objection raise P-1 "Too far"', expect="refusal")).text
+    await ana.send("/vote P-1 Noodles")
+    await ben.send("/vote P-1 Tapas")
+    assert "break the tie" not in (await world.advance(days=8)).get_poll_outcome()
+    assert "no tie-break" in (await ana.send('/poll tiebreak P-1 "Lottery"', expect="refusal")).text
+    await ben.send("/poll reopen P-1", expect="refusal")
+    await ana.send("/poll reopen P-1")
+    await cleo.send("/vote P-1 Tapas")
+    assert "Tapas has the most votes" in (await world.advance(days=2)).get_poll_outcome()
+    await assert_verified(world)
+
+
+async def test_secret_and_binding_results_are_final(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send(f"{LUNCH} votes:secret")
+    await ana.send('/poll "Venue?" Lima, Accra binding:yes')
+    await world.advance(days=8)
+    assert "secret ballot" in (await ana.send("/poll reopen P-1", expect="refusal")).text
+    assert "is final" in (await ana.send("/poll reopen P-2", expect="refusal")).text
+
+
+@pytest.mark.optional
+async def test_quick_poll_is_no_agenda_item(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send(LUNCH)
+    await ana.send('/poll "Adopt the plan?"')
+    await ana.send("/meet tomorrow 14:00")
+    agenda = (await ana.send("/meeting show M-1")).text
+    assert "Adopt the plan?" in agenda
+    assert "Lunch?" not in agenda
+
+
+async def test_starting_points_keep_their_meaning_under_published_rules(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send("/charter propose roberts-majority confirmed:yes")
+    assert "This is a proposal." in (await ana.send(LUNCH)).text
+    for label, options, confirmation in (
+        ("Quick poll", "Lima\nAccra", "This is a quick poll."),
+        ("Find a time", "3 dec 10:00\n4 dec 10:00", "Convenor chooses"),
+    ):
+        await ana.send("/new")
+        await ana.click(label, expect="prompt")
+        form = world.last_response
+        assert isinstance(form, Form)
+        assert confirmation in (await ana.submit_form(form, question=label, options=options)).text
