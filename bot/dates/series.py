@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from datetime import UTC, date, datetime, time, timedelta
 from typing import Final, TypeAlias
@@ -176,6 +176,17 @@ class Series:
                 return occurrence
             after = self._get_start(gap.last + _DAY, timezone) - datetime.resolution
         return None
+
+    def iterate_days(self, periods: Breaks, after: datetime, timezone: str) -> Iterator[date]:
+        """Yield the days in some periods on which the series occurs after an instant, whatever the holidays."""
+        for period in periods:
+            after = max(after, self._get_start(period.first, timezone) - datetime.resolution)
+            while occurrence := self.find_next(after, timezone, holidays=()):
+                day = self.get_day(occurrence, timezone)
+                if day not in period:
+                    break
+                yield day
+                after = self._get_start(day + _DAY, timezone) - datetime.resolution
 
     def includes(self, instant: datetime, timezone: str, holidays: Breaks) -> bool:
         """Return whether an instant's day is between the first and the last, and in no break."""

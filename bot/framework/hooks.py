@@ -22,6 +22,7 @@ from bot.framework.inbox import InboxItem
 from bot.framework.summaries import (
     CountsByStakeholderGroup,
     DecisionSummary,
+    GroupSeries,
     MinutesLine,
     SummaryContext,
     SummaryItem,
@@ -119,6 +120,9 @@ permission_grant_hook: Final = ExtensionPoint[Callable[[CommandContext[Any], str
 
 help_topics_hook: Final = ExtensionPoint[Mapping[str, str]]()
 """Terms of the field that `/help` understands, each with the topic or command that it stands for."""
+
+group_series_hook: Final = ExtensionPoint[Callable[[Any, GroupProfile], Iterable[GroupSeries]]]()
+"""`(tx, group)`: the series that a holiday pauses, including those for which it has left no date."""
 
 held_meeting_count_hook: Final = ExtensionPoint[Callable[[SummaryContext[Any]], int]]()
 """The number of meetings that took place in the context's period, for reports."""

@@ -25,6 +25,19 @@ RECURRENCE_PARAM: Final = CustomParam(
     syntax=ValueSyntax.RECURRENCE,
     is_keyword_only=True,
 )
+BREAK_PARAM: Final = TextParam(
+    description=Text("the first and last day, such as 21 dec to 3 jan"),
+    label=Text("First and last day"),
+    hint=Text("For example, 21 dec to 3 jan."),
+    max_length=100,
+    bare=True,
+)
+REMOVED_BREAK_PARAM: Final = TextParam(
+    description=Text("the days to restore; by default, the current or next break"),
+    label=Text("Breaks to remove"),
+    max_length=100,
+    bare=True,
+)
 
 
 class SeriesEdit(Command):

@@ -11,6 +11,9 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Final, Generic
 
 from bot.blocks import Breakdown, Button, Chart, ListItem, Tone
+from bot.dates.series import (
+    Series,
+)
 from bot.frozen import frozen
 from bot.i18n import LazyText
 from bot.models.members import GroupProfile
@@ -194,3 +197,16 @@ class DecisionSummary:
     is_done: bool
     implementation_statuses_by_item: Mapping[str, str]
     """The implementation status of each adopted item of a multipart poll, by item number."""
+
+
+@frozen(kw_only=True)
+class GroupSeries:
+    """A series that all members of a group can see, for the announcement of a holiday."""
+
+    label: LazyText
+    """What it is, such as "Reminder N-1". Notices store this, so it contains no text that can be erased."""
+    title: str = ""
+    series: Series
+    timezone: str
+    settled_until: datetime | None = None
+    """A holiday does not affect its occurrences up to this instant."""

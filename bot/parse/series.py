@@ -32,7 +32,7 @@ from bot.framework.series import SeriesEdit
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text
 from bot.i18n.input_words import make_keyword_set
-from bot.parse.date_ranges import parse_date_range
+from bot.parse.date_ranges import names_last_day, parse_date_range
 from bot.parse.dates import (
     has_time_of_day,
     list_date_candidates,
@@ -186,6 +186,19 @@ def parse_pause(ctx: CommandContext[T], text: str, timezone: str, *, field: str)
     return DayRange(first, last)
 
 
+def parse_breaks(ctx: CommandContext[T], text: str, timezone: str, *, field: str) -> list[DayRange]:
+    """Parse new breaks: "25 dec", "until friday" or "21 dec to 3 jan, 26 march to 5 april".
+
+    Raises:
+        CommandError: A day is invalid, or a break is over.
+    """
+    argument = _DayArgument(ctx, field, text)
+    breaks = argument.parse_ranges(timezone)
+    for days in breaks:
+        argument.require_upcoming(days.last, to_local_date(ctx.now, timezone))
+    return breaks
+
+
 def add_breaks(series: Series, added: Iterable[DayRange], today: date, *, field: str) -> Series:
     """Return a series with more breaks, or raise `CommandError` if they would be too many."""
     series = series.with_breaks(added, today)
@@ -196,19 +209,21 @@ def add_breaks(series: Series, added: Iterable[DayRange], today: date, *, field:
 def remove_breaks(ctx: CommandContext[T], breaks: Breaks, text: str, timezone: str, *, field: str) -> Breaks:
     """Return breaks without the days in a text such as "18 dec, 28 dec to 3 jan".
 
-    Days that name a break exactly remove only that one, and leave a skipped date within it.
+    Days that name a break exactly remove only that one, and leave a skipped date within it. An empty text
+    stands for the current or next break.
 
     Raises:
         CommandError: A day is invalid or in no break, or splitting the breaks would make them too many.
     """
     argument = _DayArgument(ctx, field, text)
-    for days in argument.parse_ranges(timezone):
+    today = to_local_date(ctx.now, timezone)
+    for days in argument.parse_ranges(timezone) if text else list_remaining_breaks(breaks, today)[:1]:
         rest = subtract_days(breaks, days)
         if rest == breaks:
             raise argument.make_error(Text("There is no break {period}. Choose other days.", period=days.describe()))
         is_whole_pause = days in breaks and not days.is_single_day
         breaks = tuple(other for other in breaks if other != days) if is_whole_pause else rest
-    require_break_limit(list_remaining_breaks(breaks, to_local_date(ctx.now, timezone)), field=field)
+    require_break_limit(list_remaining_breaks(breaks, today), field=field)
     return breaks
 
 
@@ -282,9 +297,8 @@ def _edit_breaks(ctx: CommandContext[T], series: Series, edit: SeriesEdit, timez
 
 def _skip_days(argument: _DayArgument[T], series: Series, timezone: str) -> Series:
     today = series.get_day(argument.ctx.now, timezone)
-    added = argument.parse_ranges(timezone)
+    added = parse_breaks(argument.ctx, argument.text, timezone, field=argument.field)
     for days in added:
-        argument.require_upcoming(days.last, today)
         if days.is_single_day and not series.has_occurrence_on(days.first, timezone):
             text = Text(
                 "There is nothing to skip on {day}. The series repeats {recurrence}.",
@@ -322,8 +336,9 @@ class _DayArgument(Generic[T]):
     def parse_ranges(self, timezone: str) -> list[DayRange]:
         """Parse a list of single days and ranges."""
         ranges = []
-        for phrase in parse_list(self.text):
-            if parse_date_range(phrase, periods=True):
+        is_one_break = is_date(self.text) or all(parse_date_range(self.text) or [""])  # As in "Dec 21, 2026".
+        for phrase in [self.text] if is_one_break else parse_list(self.text):
+            if parse_date_range(phrase, periods=True) or names_last_day(phrase):
                 ranges.append(parse_pause(self.ctx, phrase, timezone, field=self.field))
             else:
                 day = self.parse_day(phrase)

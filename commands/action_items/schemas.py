@@ -9,6 +9,7 @@ from pydantic import AwareDatetime, Field
 
 from bot.models.schemas import (
     Action,
+    Break,
     CsvCell,
     FeedEntry,
     FilterNumber,
@@ -51,6 +52,7 @@ class ActionItem(Listable):
     """Calendar days since the due date, in the viewer's time zone. Null unless it is overdue."""
     recurrence: str | None
     """How it repeats, as an RFC 5545 rule. Only the newest action item of a series has one."""
+    breaks: list[Break]
     recurrence_label: str | None
     created_by: PersonRef
     label: str | None

@@ -137,6 +137,29 @@ def continue_series(ctx: Context, item: ActionItem) -> None:
         _add_next_occurrence(replace(ctx, group_or_none=group), item)
 
 
+def follow_holidays(ctx: Context, item: ActionItem) -> None:
+    """Move the newest action item of a series to its first free date, or continue a series that had none.
+
+    An item keeps its due date if that has passed or was set by hand, or if no other date is left.
+    """
+    series = item.series
+    group = ctx.group
+    if series is None or item.occurrence_at is None:
+        return
+    if item.ended_at is not None:
+        _add_next_occurrence(ctx, item)
+    elif item.occurrence_at <= ctx.now:
+        REPEAT_JOB.cancel(ctx.tx, item)
+        REPEAT_JOB.schedule(ctx.tx, item, ctx.now)
+    elif item.due_at == item.occurrence_at:
+        previous = ctx.tx.get_one(ActionItem, item.previous_id).occurrence_at if item.previous_id else None
+        due_at = rules.find_next_due_time(series, previous, ctx.now, group.timezone, group.holidays)
+        is_omitted = series.is_omitted(item.occurrence_at, group.timezone, group.holidays)
+        if due_at and (is_omitted or series.get_period_end(due_at, group.timezone) < item.occurrence_at):
+            item.occurrence_at = due_at
+            _set_due_date(ctx, item, due_at)
+
+
 def _has_backlog(ctx: Context, item: ActionItem) -> bool:
     for _ in range(rules.MAX_OPEN_OCCURRENCES - 1):
         if item.previous_id is None:

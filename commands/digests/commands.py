@@ -8,6 +8,7 @@ from bot.dates.rrule import Frequency
 from bot.errors import ParseError
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, NewMenuItem, Permission
 from bot.framework.params import ChoiceParam, Cleared, CustomParam, IntParam, ValueSyntax
+from bot.framework.series import BREAK_PARAM, REMOVED_BREAK_PARAM
 from bot.i18n import Code, Text, join_or
 
 
@@ -36,6 +37,18 @@ def parse_digest_schedule(text: str) -> Recurrence:
     return recurrence
 
 
+_AUDIENCE_PARAM = ChoiceParam(
+    description=Text("the recipients: coordinators or channel"),
+    label=Text("Recipients"),
+    choices=DigestAudience,
+    labels=(
+        (DigestAudience.CHANNEL, Text("Group channel")),
+        (DigestAudience.COORDINATORS, Text("Coordinators")),
+    ),
+    aliases=((DigestAudience.CHANNEL, "home, group"), (DigestAudience.COORDINATORS, "me")),
+)
+
+
 class ScheduleDigest(Command):
     path = "digest schedule"
     description = Text("Change how often the digest is sent")
@@ -57,19 +70,29 @@ class ScheduleDigest(Command):
             is_clearable=True,
         ),
     ]
-    to: Annotated[
-        DigestAudience,
-        ChoiceParam(
-            description=Text("the recipients: coordinators or channel"),
-            label=Text("Recipients"),
-            choices=DigestAudience,
-            labels=(
-                (DigestAudience.CHANNEL, Text("Group channel")),
-                (DigestAudience.COORDINATORS, Text("Coordinators")),
-            ),
-            aliases=((DigestAudience.CHANNEL, "home, group"), (DigestAudience.COORDINATORS, "me")),
-        ),
-    ] = DigestAudience.COORDINATORS
+    to: Annotated[DigestAudience, _AUDIENCE_PARAM] = DigestAudience.COORDINATORS
+
+
+class PauseDigest(Command):
+    path = "digest pause"
+    description = Text("Add a break in which no digest is sent")
+    title = Text("Pause digest")
+    permission = Permission.COORDINATOR
+    example = Text("/digest pause 21 dec to 3 jan")
+    form = FormSpec(Text("Save"), ("days", "to"))
+
+    days: Annotated[str, BREAK_PARAM]
+    to: Annotated[DigestAudience, _AUDIENCE_PARAM] = DigestAudience.COORDINATORS
+
+
+class ResumeDigest(Command):
+    path = "digest resume"
+    description = Text("Remove one of the digest’s breaks")
+    permission = Permission.COORDINATOR
+    example = "/digest resume"
+
+    days: Annotated[str, REMOVED_BREAK_PARAM] = ""
+    to: Annotated[DigestAudience, _AUDIENCE_PARAM] = DigestAudience.COORDINATORS
 
 
 class ShowDigest(Command):

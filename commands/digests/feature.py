@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct
-from bot.framework.events import GroupCreated, GroupTimezoneChanged
+from bot.framework.events import GroupCreated, GroupHolidayChanged, GroupTimezoneChanged
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
@@ -41,10 +41,12 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(outbox.DELETION_MESSAGE_KIND, lambda context: None),
     ),
     listeners=(
+        listen_for(GroupHolidayChanged, listeners.reschedule_for_holiday),
         listen_for(GroupCreated, listeners.schedule_default_digests),
         listen_for(GroupTimezoneChanged, listeners.reschedule_digests_for_timezone),
     ),
     hooks=(
+        hooks.group_series_hook(listeners.list_group_series),
         hooks.make_inbox_hook(personal.list_issue_items, precheck=(subscriptions.ISSUES_INBOX_QUERY,)),
         hooks.make_inbox_hook(personal.list_weekly_items, precheck=(subscriptions.WEEKLY_INBOX_QUERY,)),
         hooks.group_overview_hook(overview.render_overview),

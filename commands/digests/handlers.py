@@ -2,22 +2,32 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from bot.blocks import render_button_row
-from bot.framework.params import get_edited_value
+from bot.dates.series import (
+    Series,
+)
+from bot.errors import invalid_argument_error
+from bot.framework.params import CLEARED
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
+from bot.i18n import Text
 from bot.models.interactions import Reply
+from bot.parse.series import add_breaks, parse_breaks, remove_breaks
 from bot.rendering.button_limit import fit_buttons
 from commands.context import Context
 from commands.digests import services, views
 from commands.digests.commands import (
+    DigestAudience,
+    PauseDigest,
+    ResumeDigest,
     ScheduleDigest,
     ShowDigest,
     SubscribeToDigest,
     UnsubscribeFromDigest,
 )
 from commands.digests.lookup import (
-    find_schedule,
     get_personal_schedule,
     list_unreached_names,
 )
@@ -39,21 +49,54 @@ def undo_schedule(ctx: Context, saved: services.ScheduleChange) -> Reply:
 def schedule_digest(ctx: Context, command: ScheduleDigest) -> Reply:
     """Change when a digest is sent, or turn it off. The reply names the recipients who cannot be reached."""
     audience = ScheduleAudience(command.to)
-    current = find_schedule(ctx.tx, ctx.group.id, audience)
-    old_recurrence = current.recurrence if current else None
-    old_starts_at = current.starts_at if current else None
-    schedule = services.set_recurrence(ctx, audience, get_edited_value(command.every, old_recurrence))
-    change = services.ScheduleChange(audience, old_recurrence, old_starts_at, schedule.recurrence)
-    return _confirm_schedule(ctx, schedule).followed_by(
-        render_button_row(make_undo_buttons(ctx, ScheduleDigest, change))
-    )
+    if command.every is CLEARED:
+        return _change_series(ctx, audience, None)
+    series = services.change_recurrence(ctx, services.find_series(ctx, audience), command.every)
+    return _change_series(ctx, audience, series)
+
+
+@router.command()
+def pause_digest(ctx: Context, command: PauseDigest) -> Reply:
+    """Add breaks to a digest. The first issue after a break covers it."""
+    audience = ScheduleAudience(command.to)
+    series = _get_series(ctx, audience)
+    timezone = ctx.group.timezone
+    added = parse_breaks(ctx, command.days, timezone, field="days")
+    return _change_series(ctx, audience, add_breaks(series, added, series.get_day(ctx.now, timezone), field="days"))
+
+
+@router.command()
+def resume_digest(ctx: Context, command: ResumeDigest) -> Reply:
+    """Take days out of a digest's breaks, or else remove the current or next one."""
+    audience = ScheduleAudience(command.to)
+    series = _get_series(ctx, audience)
+    breaks = remove_breaks(ctx, series.breaks, command.days, ctx.group.timezone, field="days")
+    return _change_series(ctx, audience, replace(series, breaks=breaks))
+
+
+def _get_series(ctx: Context, audience: ScheduleAudience) -> Series:
+    series = services.find_series(ctx, audience)
+    if series is None:
+        raise invalid_argument_error("to", Text("This digest is turned off. Give it a schedule first."))
+    return series
+
+
+def _change_series(ctx: Context, audience: ScheduleAudience, series: Series | None) -> Reply:
+    change = services.ScheduleChange(audience, services.find_series(ctx, audience), series)
+    schedule = services.set_series(ctx, audience, series)
+    buttons = list(make_undo_buttons(ctx, ScheduleDigest, change))
+    if series is not None:
+        buttons += views.make_break_buttons(ctx.group, DigestAudience(audience), series, ctx.now)
+    return _confirm_schedule(ctx, schedule).followed_by(render_button_row(buttons))
 
 
 def _confirm_schedule(ctx: Context, schedule: DigestSchedule) -> Reply:
+    recurrence = views.describe_series(schedule.series, ctx.group, ctx.now)
     if schedule.audience is ScheduleAudience.CHANNEL:
-        return Reply.from_text(views.format_channel_confirmation(schedule.recurrence, schedule.due_at))
+        return Reply.from_text(views.format_channel_confirmation(recurrence, schedule.due_at))
+    timezone = schedule.recurrence.parsed_rule.timezone if schedule.recurrence else ""
     return views.render_schedule_confirmation(
-        schedule.recurrence, ctx.group.timezone, schedule.due_at, list_unreached_names(ctx)
+        recurrence, timezone or ctx.group.timezone, schedule.due_at, list_unreached_names(ctx)
     )
 
 

@@ -41,7 +41,7 @@ def send_digest(ctx: Context, schedule: DigestSchedule) -> None:
         send_at=schedule.due_at,
         reason=DeliveryReason.SCHEDULED,
     )
-    services.advance_schedule(ctx, schedule, group.timezone)
+    services.advance_schedule(ctx, schedule, group)
     issue = services.close_period(ctx, schedule, group)
 
     match schedule.audience:

@@ -2,20 +2,31 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from dataclasses import replace
+
 from bot.dates.recurrence import find_first_occurrence
-from bot.framework.events import GroupCreated, GroupTimezoneChanged
+from bot.dates.series import (
+    Series,
+)
+from bot.dates.timezones import to_local_date
+from bot.framework.events import GroupCreated, GroupHolidayChanged, GroupTimezoneChanged
+from bot.framework.summaries import GroupSeries
+from bot.i18n import Text
+from bot.models.members import GroupProfile
 from commands.context import Context
 from commands.digests import services
 from commands.digests.rules import DEFAULT_RECURRENCE
 from storage.digests import schedules
 from storage.digests.schedules import ScheduleAudience
+from storage.session import UnitOfWork
 
 
 def schedule_default_digests(ctx: Context, event: GroupCreated) -> None:
     """Schedule both digests of a new group for Monday mornings."""
     for audience in (ScheduleAudience.WEEKLY, ScheduleAudience.COORDINATORS):
         schedule = schedules.add_schedule(ctx.tx, ctx.generate_key(), event.group_id, audience, ctx.now)
-        schedule.recurrence = DEFAULT_RECURRENCE
+        schedule.series = Series(DEFAULT_RECURRENCE, to_local_date(ctx.now, event.timezone))
         services.set_due_time(ctx.tx, schedule, find_first_occurrence(DEFAULT_RECURRENCE, event.timezone, ctx.now))
 
 
@@ -23,4 +34,18 @@ def reschedule_digests_for_timezone(ctx: Context, event: GroupTimezoneChanged) -
     """Move the next digests to their usual hour in the group's new time zone."""
     for schedule in schedules.list_schedules(ctx.tx, ctx.group.id):
         if schedule.due_at is not None:
-            services.advance_schedule(ctx, schedule, event.timezone)
+            services.advance_schedule(ctx, schedule, replace(ctx.group, timezone=event.timezone))
+
+
+def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:
+    """Yield the digest that members get: that of the channel, or else the weekly one."""
+    by_audience = {schedule.audience: schedule.series for schedule in schedules.list_schedules(tx, group.id)}
+    if series := by_audience.get(ScheduleAudience.CHANNEL) or by_audience.get(ScheduleAudience.WEEKLY):
+        yield GroupSeries(label=Text("Digest"), series=series, timezone=group.timezone)
+
+
+def reschedule_for_holiday(ctx: Context, event: GroupHolidayChanged) -> None:
+    """Move the next digests out of the group's holidays, or back. One that is due already is still sent."""
+    for schedule in schedules.list_schedules(ctx.tx, ctx.group.id):
+        if schedule.due_at is None or schedule.due_at > ctx.now:
+            services.advance_schedule(ctx, schedule, ctx.group)

@@ -13,7 +13,7 @@ from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Query
 from bot.framework.summaries import SummaryItem
 from bot.i18n import Text
-from bot.models.schemas import PAGE_SIZE
+from bot.models.schemas import PAGE_SIZE, make_breaks
 from commands.context import Context
 from commands.digests import schemas, views
 from commands.digests.commands import DigestAudience, ScheduleDigest, ShowDigest
@@ -128,20 +128,22 @@ def list_digest_schedules(ctx: Context, command: ShowDigest) -> schemas.DigestSc
 
 def _make_schedule(ctx: Context, audience: DigestAudience) -> schemas.DigestSchedule:
     schedule = find_schedule(ctx.tx, ctx.group.id, ScheduleAudience(audience))
-    recurrence = schedule.recurrence if schedule else None
-    label = Text("Change") if recurrence else Text("Turn on")
+    series = schedule.series if schedule else None
+    label = Text("Change") if series else Text("Turn on")
     buttons = [button_for(label, partial(ScheduleDigest, to=audience), ctx.group.id)]
-    if recurrence:
+    if series:
         turn_off = partial(ScheduleDigest, every=unparsed("never"), to=audience)
         buttons.append(button_for(Text("Turn off"), turn_off, ctx.group.id))
+        buttons += views.make_break_buttons(ctx.group, audience, series, ctx.now)
     if audience is DigestAudience.COORDINATORS and not ctx.is_coordinator:
         is_subscribed = subscriptions.is_subscribed(ctx.tx, ctx.group.id, ctx.person_id)
         buttons.append(views.make_subscription_button(ctx.group.id, is_subscribed=is_subscribed))
     return schemas.DigestSchedule(
         audience=audience,
         audience_label=ctx.localize(_AUDIENCE_LABELS[audience]),
-        recurrence=recurrence.rule if recurrence else None,
-        recurrence_label=ctx.localize(recurrence.describe() if recurrence else Text("Turned off")),
+        recurrence=series.recurrence.rule if series else None,
+        recurrence_label=ctx.localize(views.describe_series(series, ctx.group, ctx.now) or Text("Turned off")),
+        breaks=make_breaks(series.breaks if series else ()),
         next_at=schedule.due_at if schedule else None,
         actions=list_allowed_actions(ctx, buttons),
     )

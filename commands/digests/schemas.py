@@ -5,7 +5,7 @@ from __future__ import annotations
 from pydantic import AwareDatetime
 
 from bot.blocks import Tone
-from bot.models.schemas import Action, FilterNumber, Schema, SinglePage
+from bot.models.schemas import Action, Break, FilterNumber, Schema, SinglePage
 from commands.digests.commands import DigestAudience
 
 
@@ -17,6 +17,7 @@ class DigestSchedule(Schema):
     recurrence: str | None
     """An RFC 5545 rule, or null if the digest is turned off."""
     recurrence_label: str
+    breaks: list[Break]
     next_at: AwareDatetime | None
     actions: list[Action]
 

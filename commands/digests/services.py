@@ -3,15 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from dataclasses import replace
 from datetime import datetime, timedelta
 
-from bot.dates.recurrence import Recurrence, fill_in_recurrence_day, find_first_occurrence, find_next_occurrence
+from bot.dates.recurrence import Recurrence
+from bot.dates.series import (
+    Series,
+)
+from bot.dates.series_phrase import SeriesPhrase
 from bot.errors import invalid_argument_error, require_change
 from bot.framework.summaries import SummaryContext
 from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.members import GroupProfile
+from bot.parse.series import get_next_occurrence, make_series
 from bot.ports import QueuePriority
 from commands.context import Context
 from commands.digests.lookup import find_schedule, get_personal_schedule, list_chat_channels
@@ -31,9 +37,14 @@ class ScheduleChange:
     """What Undo needs to restore a digest's schedule."""
 
     audience: ScheduleAudience
-    old_recurrence: Recurrence | None
-    old_starts_at: datetime | None
-    new_recurrence: Recurrence | None
+    before: Series | None
+    after: Series | None
+
+
+def find_series(ctx: Context, audience: ScheduleAudience) -> Series | None:
+    """Return when an audience gets the digest, or None if it is turned off."""
+    schedule = find_schedule(ctx.tx, ctx.group.id, audience)
+    return schedule.series if schedule else None
 
 
 def undo_schedule_change(ctx: Context, change: ScheduleChange) -> DigestSchedule:
@@ -42,59 +53,60 @@ def undo_schedule_change(ctx: Context, change: ScheduleChange) -> DigestSchedule
     Raises:
         CommandError: It has changed again, or the group no longer has a channel.
     """
-    schedule = find_schedule(ctx.tx, ctx.group.id, change.audience)
-    if schedule is None or schedule.recurrence != change.new_recurrence:
+    if find_series(ctx, change.audience) != change.after:
         raise undo_conflict_error()
-    return set_recurrence(ctx, change.audience, change.old_recurrence, change.old_starts_at)
+    return set_series(ctx, change.audience, change.before)
 
 
-def set_recurrence(
-    ctx: Context, audience: ScheduleAudience, recurrence: Recurrence | None, starts_at: datetime | None = None
-) -> DigestSchedule:
-    """Change when an audience gets the digest. None turns it off. Intervals count from `starts_at`, or from now.
+def change_recurrence(ctx: Context, current: Series | None, recurrence: Recurrence) -> Series:
+    """Return a series with the current breaks, whose intervals count from now.
 
     Raises:
-        CommandError: The group has no channel to post in, the recurrence has no future date, or nothing would change.
+        CommandError: The recurrence has no future date, or nothing would change.
+    """
+    timezone = ctx.group.timezone
+    series = make_series(ctx, SeriesPhrase(recurrence), timezone, field="every")
+    if current is None:
+        return series
+    require_change(
+        (current.recurrence, current.find_next_by_rule(ctx.now, timezone)),
+        (series.recurrence, series.find_next_by_rule(ctx.now, timezone)),
+    )
+    return replace(series, breaks=current.breaks)
+
+
+def set_series(ctx: Context, audience: ScheduleAudience, series: Series | None) -> DigestSchedule:
+    """Change when an audience gets the digest. None turns it off.
+
+    Raises:
+        CommandError: The group has no channel to post in, the series has no future date, or nothing would change.
     """
     tx = ctx.tx
     group = ctx.group
-    due_at = None
-    if recurrence is not None:
-        if audience is ScheduleAudience.CHANNEL and not list_chat_channels(tx, group.id):
-            raise invalid_argument_error(
-                "to", Text("This group has no chat channel. Add one first, in the group’s settings.")
-            )
-        due_at = find_first_occurrence(recurrence, group.timezone, starts_at or ctx.now)
-        if starts_at and due_at and due_at <= ctx.now:
-            due_at = find_next_occurrence(recurrence, group.timezone, ctx.now, starts_at)
-        if due_at is None:
-            raise invalid_argument_error("every", Text("This schedule does not match any future date."))
-        recurrence = fill_in_recurrence_day(recurrence, group.timezone, due_at)
-
+    if series and audience is ScheduleAudience.CHANNEL and not list_chat_channels(tx, group.id):
+        raise invalid_argument_error(
+            "to", Text("This group has no chat channel. Add one first, in the group’s settings.")
+        )
     schedule = find_schedule(tx, group.id, audience)
-    current = (schedule.recurrence, schedule.due_at) if schedule else (None, None)
-    require_change(current, (recurrence, due_at))
+    require_change(schedule.series if schedule else None, series)
     if schedule is None:
         schedule = schedules.add_schedule(tx, ctx.generate_key(), group.id, audience, ctx.now)
         schedule.period_end = get_personal_schedule(tx, group.id).period_end
-    schedule.recurrence = recurrence
-    schedule.starts_at = starts_at or ctx.now
+    schedule.series = series
+    due_at = get_next_occurrence(series, ctx.now, group.timezone, group.holidays, field="every") if series else None
     set_due_time(tx, schedule, due_at)
-    audit.append_entry(
-        tx,
-        group.id,
-        DigestAudit.SCHEDULED,
-        ctx.now,
-        actor=ctx.membership.participant_number,
-        facts={"to": audience.value, "every": recurrence.rule if recurrence else "never"},
-    )
+    facts = {"to": audience.value, "every": series.recurrence.rule if series else "never"}
+    if series and series.breaks:
+        facts["series"] = series.serialize()
+    actor = ctx.membership.participant_number
+    audit.append_entry(tx, group.id, DigestAudit.SCHEDULED, ctx.now, actor=actor, facts=facts)
     return schedule
 
 
-def advance_schedule(ctx: Context, schedule: DigestSchedule, timezone: str) -> None:
-    """Make a digest due at its next occurrence in a time zone, unless it is turned off."""
-    if schedule.recurrence is not None:
-        set_due_time(ctx.tx, schedule, find_next_occurrence(schedule.recurrence, timezone, ctx.now, schedule.starts_at))
+def advance_schedule(ctx: Context, schedule: DigestSchedule, group: GroupProfile) -> None:
+    """Make a digest due at its next occurrence, unless it is turned off."""
+    if schedule.series is not None:
+        set_due_time(ctx.tx, schedule, schedule.series.find_next(ctx.now, group.timezone, group.holidays))
 
 
 def set_due_time(tx: UnitOfWork, schedule: DigestSchedule, due_at: datetime | None) -> None:

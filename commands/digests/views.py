@@ -5,12 +5,18 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
+from functools import partial
 
 from bot.blocks import Block, Breakdown, Button, ButtonRow, Heading, ListItem, Paragraph, StatusLine, Tone
 from bot.dates.recurrence import Recurrence
+from bot.dates.series import (
+    Series,
+    list_remaining_breaks,
+)
 from bot.framework.calls import button_for, undo_buttons_for
 from bot.framework.email_updates import link_title_to_entity_page
 from bot.framework.inbox import InboxItem
+from bot.framework.series import format_days_argument, format_removal_label
 from bot.framework.summaries import SummaryItem
 from bot.i18n import Bold, LazyText, Plural, ShortDateTime, ShortDay, Text, TimezoneCity, join_and, verbatim_text
 from bot.models.interactions import Reply
@@ -18,7 +24,14 @@ from bot.models.members import GroupProfile
 from bot.models.notifications import DAY
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
 from bot.rendering.phrases import join_lines, join_with_overflow_count
-from commands.digests.commands import ScheduleDigest, SubscribeToDigest, UnsubscribeFromDigest
+from commands.digests.commands import (
+    DigestAudience,
+    PauseDigest,
+    ResumeDigest,
+    ScheduleDigest,
+    SubscribeToDigest,
+    UnsubscribeFromDigest,
+)
 from commands.digests.models import DigestContent, DigestItem
 from commands.digests.rules import MAX_LINES_PER_SECTION, WEEK
 
@@ -189,29 +202,43 @@ def format_schedule(recurrence: Recurrence | None) -> LazyText:
     return Text("This digest is sent {recurrence}, if there is news.", recurrence=recurrence.describe())
 
 
-def format_channel_confirmation(recurrence: Recurrence | None, due_at: datetime | None) -> LazyText:
+def describe_series(series: Series | None, group: GroupProfile, now: datetime) -> LazyText | None:
+    """Describe a digest's schedule with its breaks, unless it is turned off."""
+    return series.describe(series.get_day(now, group.timezone)) if series else None
+
+
+def make_break_buttons(group: GroupProfile, audience: DigestAudience, series: Series, now: datetime) -> list[Button]:
+    """Make the buttons that add a break to a digest, and remove each of its breaks."""
+    buttons = [button_for(Text("Pause digest"), partial(PauseDigest, to=audience), group.id)]
+    for days in list_remaining_breaks(series.breaks, series.get_day(now, group.timezone)):
+        remove = partial(ResumeDigest, days=format_days_argument(days), to=audience)
+        buttons.append(button_for(format_removal_label(days), remove, group.id))
+    return buttons
+
+
+def format_channel_confirmation(recurrence: LazyText | None, due_at: datetime | None) -> LazyText:
     """Confirm the new schedule of the channel's digest."""
     if recurrence is None or due_at is None:
         return Text("The digest will no longer be posted in the channel.")
     return Text(
         "The digest will be posted in the channel {recurrence}, if there is news. The next one is due {time}.",
-        recurrence=recurrence.describe(),
+        recurrence=recurrence,
         time=ShortDateTime(due_at),
     )
 
 
 def render_schedule_confirmation(
-    recurrence: Recurrence | None, timezone: str, due_at: datetime | None, unreached: Sequence[str]
+    recurrence: LazyText | None, timezone: str, due_at: datetime | None, unreached: Sequence[str]
 ) -> Reply:
     """Render the confirmation of a new schedule, naming the recipients whom the digest cannot reach."""
     changed = Bold(Text("Updated:"))
     if recurrence is None or due_at is None:
         return Reply.from_text(Text("{changed} the digest has been turned off.", changed=changed))
     texts = [
-        Text("{changed} the digest will be sent {recurrence}.", changed=changed, recurrence=recurrence.describe()),
+        Text("{changed} the digest will be sent {recurrence}.", changed=changed, recurrence=recurrence),
         Text(
             "The schedule follows the time in {zone}. The next digest is due {time}.",
-            zone=TimezoneCity(recurrence.parsed_rule.timezone or timezone),
+            zone=TimezoneCity(timezone),
             time=ShortDateTime(due_at),
         ),
     ]

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from bot.framework.events import GroupHolidayChanged, GroupTimezoneChanged, MembersRemoved
 from bot.framework.member_events import PersonTimezoneChanged
-from bot.models.members import resolve_locale
+from bot.framework.summaries import GroupSeries
+from bot.i18n import Text
+from bot.models.members import GroupProfile, resolve_locale
 from commands.context import Context
 from commands.reminders import rules
 from commands.reminders.jobs import schedule_reminder
@@ -14,6 +18,7 @@ from storage.account import notifications
 from storage.audit_kinds import ReminderAudit
 from storage.members import people
 from storage.reminders import Reminder
+from storage.session import UnitOfWork
 
 
 def reschedule_for_holiday(ctx: Context, event: GroupHolidayChanged) -> None:
@@ -63,3 +68,16 @@ def cancel_removed_members_reminders(ctx: Context, event: MembersRemoved) -> Non
             rules.mark_cancelled(reminder)
             schedule_reminder(ctx, reminder)
             log_group_reminder(ctx, ReminderAudit.CANCELLED, reminder)
+
+
+def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:
+    """Yield the repeating reminders in the group's channels. Those between members are private."""
+    for reminder in reminders.list_series(tx, group.id):
+        if reminder.series and reminder.is_for_group:
+            yield GroupSeries(
+                label=Text("Reminder {id}", id=reminder.short_id),
+                title=reminder.text,
+                series=reminder.series,
+                timezone=reminder.timezone,
+                settled_until=reminder.completed_until,
+            )

@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from bot.framework.events import MemberLeft, MembersChanged
-from bot.i18n import LazyText
+from bot.framework.summaries import GroupSeries
+from bot.i18n import LazyText, Text
+from bot.models.members import GroupProfile
 from bot.rendering.phrases import join_lines
 from commands.context import Context
 from commands.rotation import views
 from commands.rotation.notifications import make_cover_forecast
 from commands.rotation.rules.roster import make_roster
 from commands.rotation.services.planning import replan_turns
-from storage.rotation import turns
+from storage.rotation import rotations, turns
 from storage.rotation.turns import AssigneeStatus, TurnStatus
+from storage.session import UnitOfWork
 
 
 def replan_turns_for_changed_members(ctx: Context, event: MembersChanged | MemberLeft) -> LazyText | None:
@@ -31,3 +36,11 @@ def replan_turns_for_changed_members(ctx: Context, event: MembersChanged | Membe
             takeover = views.format_turn_takeover(turn, ctx.now, is_own=is_own)
             return join_lines(takeover, *make_cover_forecast(ctx, turn).format_lines())
     return None
+
+
+def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:
+    """Yield the rotations that have dates of their own."""
+    for rotation in rotations.list_active(tx, group.id):
+        if rotation.series:
+            label = Text("Rotation {id}", id=rotation.short_id)
+            yield GroupSeries(label=label, title=rotation.role, series=rotation.series, timezone=group.timezone)

@@ -8,7 +8,16 @@ import sqlalchemy as sa
 from sqlmodel import Field, Relationship, col, delete, select
 
 from bot.dates.recurrence import Recurrence
-from storage.db.base import Model, RetainedStrings, RetainedText, datetime_column, enum_column, json_column
+from bot.dates.series import Series
+from storage.db.base import (
+    Model,
+    RetainedStrings,
+    RetainedText,
+    datetime_column,
+    enum_column,
+    json_column,
+    series_column,
+)
 from storage.db.session import Session
 from storage.engine.outbox import JobType
 
@@ -37,14 +46,18 @@ class DigestSchedule(Model, table=True):
     key: RetainedText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     audience: ScheduleAudience = enum_column(ScheduleAudience)
-    recurrence: Recurrence | None = json_column(Recurrence, default=None)
-    """When it is sent, counted from `starts_at`. This and `due_at` are None if it is turned off."""
-    starts_at: datetime = datetime_column()
+    series: Series | None = series_column(default=None, nullable=True)
+    """When it is sent. This and `due_at` are None if it is turned off."""
     due_at: datetime | None = datetime_column(default=None, nullable=True)
     period_end: datetime = datetime_column()
     """Where the next issue begins."""
     issue_count: int = 0
     """The number of issues so far."""
+
+    @property
+    def recurrence(self) -> Recurrence | None:
+        """The rule of its series."""
+        return self.series.recurrence if self.series else None
 
 
 class DigestIssue(Model, table=True):
@@ -67,9 +80,7 @@ def add_schedule(
 ) -> DigestSchedule:
     """Add a schedule that is turned off. Its first issue covers the time from `now`, inclusive."""
     return session.save(
-        DigestSchedule(
-            key=key, group_id=group_id, audience=audience, starts_at=now, period_end=now - datetime.resolution
-        )
+        DigestSchedule(key=key, group_id=group_id, audience=audience, period_end=now - datetime.resolution)
     )
 
 

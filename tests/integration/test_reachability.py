@@ -34,6 +34,7 @@ SUBGROUP_COMMANDS = {"subgroup approve", "subgroup extend", "subgroup remove"}
 TESTED_ELSEWHERE = {
     "charter quorum",  # Not offered under presets that define their own quorum.
     "group resend",
+    *("digest pause", "digest resume"),  # Offered beside a schedule. See a-digest-takes-breaks.play.
     *("group resume", "meeting series", "poll series"),  # See test_series.py.
     *("poll choose", "poll reschedule"),  # See polls/test_scheduling.py.
     "library",  # Offered once a resource has been shared.

@@ -12,6 +12,10 @@ from functools import partial
 
 from bot.addresses import ChannelRef
 from bot.blocks import ButtonRow, ButtonStyle, Divider, Footnote, Heading, to_blocks
+from bot.dates.series import (
+    find_break,
+)
+from bot.dates.timezones import to_local_date
 from bot.framework.calls import button_for
 from bot.framework.inbox import DueDigest, InboxItem, RenderedDigest
 from bot.framework.summaries import SummaryContext
@@ -67,6 +71,8 @@ def list_weekly_items(ctx: Context) -> Iterator[InboxItem]:
         if start is None:
             continue
         reader = _make_reader(ctx, membership.group_id, start, end + WEEK)
+        if find_break(reader.group.holidays, to_local_date(end, reader.group.timezone)):
+            continue
         if collect_digest(reader, end).has_news:
             digest = DueDigest(issued_at=end, follows_personal_schedule=True, render=partial(_render_week, reader, end))
             yield _make_item(ctx, membership.group_id, _make_key(membership.group_id, end), digest)

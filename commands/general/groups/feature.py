@@ -7,7 +7,7 @@ from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAc
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType
 from bot.framework.router import collect_handlers
 from bot.i18n import Plural, Text
-from commands.general.groups import commands, lookup, notifications, permissions, queries
+from commands.general.groups import commands, holidays, lookup, notifications, permissions, queries
 from commands.general.groups.handlers import (
     channels,
     create,
@@ -47,6 +47,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     message_types=(
+        OutboxMessageType(holidays.HOLIDAYS_CHANGED_MESSAGE, holidays.render_announcement),
         OutboxMessageType(
             notifications.CHANNEL_REMOVED_BY_ADMIN_MESSAGE_KIND, notifications.render_channel_removed_by_admin
         ),
@@ -60,6 +61,7 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(notifications.GROUP_CLOSED_MESSAGE, notifications.render_group_closed),
     ),
     hooks=(
+        hooks.group_page_section_hook(holidays.list_page_sections),
         hooks.make_inbox_hook(
             notifications.list_platform_outage_inbox_items,
             notifications.list_delivery_failure_inbox_items,

@@ -12,11 +12,14 @@ from bot.framework.permissions import list_allowed_actions, list_allowed_create_
 from bot.framework.resources import Mutation, Query
 from bot.i18n import Text, verbatim_text
 from bot.models.members import GroupStatus
-from bot.models.schemas import Filters, SinglePage
+from bot.models.schemas import Filters, SinglePage, make_breaks
 from commands.context import Context
 from commands.general.groups import commands, schemas, views
 from commands.general.groups.handlers import modules
 from commands.general.groups.handlers.seat_limits import format_seat_limits
+from commands.general.groups.holidays import (
+    list_holidays,
+)
 from commands.general.groups.lookup import list_group_channels
 from storage.groups import groups
 from storage.members.references import get_stakeholder_group_refs
@@ -58,6 +61,7 @@ def get_group(ctx: Context, command: commands.ShowGroup) -> schemas.Group:
         voter_count=voters.total(),
         represented_stakeholder_group_count=sum(1 for name in voters if name),
         facilitator_names=activity.list_facilitator_names(ctx.tx, group.id),
+        holidays=make_breaks(list_holidays(ctx)),
         closed_at=group.last_audit_entry_at if group.status is GroupStatus.CLOSED else None,
     )
 

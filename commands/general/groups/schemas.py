@@ -5,7 +5,15 @@ from __future__ import annotations
 from pydantic import AwareDatetime
 
 from bot.models.members import JoinPolicy
-from bot.models.schemas import Action, CursorPage, GroupRef, OverviewSection, Schema, StakeholderGroupRef
+from bot.models.schemas import (
+    Action,
+    Break,
+    CursorPage,
+    GroupRef,
+    OverviewSection,
+    Schema,
+    StakeholderGroupRef,
+)
 
 
 class Group(GroupRef):
@@ -20,6 +28,8 @@ class Group(GroupRef):
     """The stakeholder groups that have a voting member."""
     facilitator_names: list[str]
     """Who has the current turn or, if no one has, the permanent facilitators."""
+    holidays: list[Break]
+    """The current and future breaks of all its series."""
     closed_at: AwareDatetime | None
 
 

@@ -61,7 +61,8 @@ def get_meeting(ctx: Context, command: commands.ShowMeeting) -> schemas.Meeting:
         MeetingStatus.PLANNED,
         MeetingStatus.RUNNING,
     )
-    reason = "" if meeting.began_at else agenda_items.get_meeting_change_reason(ctx.tx, meeting)
+    is_held = meeting.state in (MeetingStatus.RUNNING, MeetingStatus.ENDED)
+    reason = "" if is_held else agenda_items.get_meeting_change_reason(ctx.tx, meeting)
     base = schemas.Meeting(
         **dict(_make_list_item(ctx, meeting)),
         location=ctx.localize_optional(meeting.link) if has_location else None,

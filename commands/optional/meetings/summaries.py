@@ -14,7 +14,6 @@ from commands.optional.meetings.views import cards
 from storage.members import people
 from storage.optional.meetings import meetings, speakers
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
-from storage.optional.meetings.minutes import list_begun_meetings
 from storage.session import UnitOfWork
 
 _MEETING_LOOKBACK = timedelta(days=7)
@@ -60,7 +59,7 @@ def summarize_for_digest(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
 def list_minutes_digest_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a digest line for the minutes of each meeting that ended in the period."""
     for meeting in meetings.list_starting_after(context.tx, context.group.id, context.since - _MEETING_LOOKBACK):
-        if meeting.ended_at is not None and meeting.ended_at > context.since:
+        if meeting.state == MeetingStatus.ENDED and meeting.ended_at and meeting.ended_at > context.since:
             minutes = compile_minutes(context.registry, context.tx, meeting)
             if not minutes.is_empty:
                 label = Text("Minutes of {day}", day=ShortDay(meeting.starts_at))
@@ -86,14 +85,5 @@ def list_speech_counts_by_stakeholder(
 
 
 def count_held_meetings(context: SummaryContext[UnitOfWork]) -> int:
-    """Count the period's meetings that took place.
-
-    A meeting begins and ends by the clock, so only its minutes tell. Empty ones are not stored when they are approved.
-    """
-    since = max(context.since, context.visible_since)
-    count = 0
-    for meeting, took_place in list_begun_meetings(context.tx, context.group.id, since, context.until):
-        if meeting.approved_at is None:
-            took_place = not compile_minutes(context.registry, context.tx, meeting).is_empty
-        count += took_place
-    return count
+    """Count the period's meetings that have begun and were not cancelled."""
+    return meetings.count_held(context.tx, context.group.id, max(context.since, context.visible_since), context.until)

@@ -112,3 +112,9 @@ def test_a_reminder_takes_the_first_time_that_applies(
     schedule = NotificationSchedule("UTC", frequency)
     time = rules.find_reminder_time(schedule, make_december_time(*now), make_december_time(*deadline), None)
     assert time == (make_december_time(*expected), reason)
+
+
+def test_a_chain_of_holidays_holds_a_message_no_longer_than_one() -> None:
+    weeks = tuple(DayRange(date(2027, 3, monday), date(2027, 3, monday + 4)) for monday in (1, 8, 15, 22))
+    schedule = NotificationSchedule("UTC", holidays=weeks)
+    assert schedule.get_next_send_time(datetime(2027, 3, 1, tzinfo=UTC)).date() == date(2027, 3, 15)

@@ -212,6 +212,8 @@ def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None
         "agenda next item",
         "glossary add term",
         "webhook add url",
+        "digest pause days",
+        "digest resume days",
         "group pause days",
         "group resume days",
         *(

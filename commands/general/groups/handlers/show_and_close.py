@@ -18,7 +18,7 @@ from bot.rendering.phrases import append_facilitators
 from commands.context import Context
 from commands.general.groups import views
 from commands.general.groups.commands import CloseGroup, ListGroups, ShowGroup
-from commands.general.groups.handlers.holiday import format_holidays, list_holidays
+from commands.general.groups.holidays import format_holidays, list_holidays
 from commands.general.groups.notifications import GROUP_CLOSED_MESSAGE
 from commands.general.groups.permissions import require_can_close_group
 from storage.audit import append_entry

@@ -93,6 +93,16 @@ def compile_visible_minutes(ctx: Context, meeting: Meeting) -> MinutesView:
     )
 
 
+def has_proceedings(tx: UnitOfWork, minutes: MinutesView) -> bool:
+    """Return whether cancelling a meeting would hide approved minutes, a note, or what its attendees did."""
+    if minutes.is_empty:
+        return False
+    if minutes.meeting.approved_at is not None or list_meeting_notes(tx, minutes.meeting):
+        return True
+    elsewhere = minutes_text.POSITION_FOR_ENTRIES_WITHOUT_AGENDA_ITEM
+    return bool(minutes.attendees) and any(entry.agenda_position != elsewhere for entry in minutes.entries)
+
+
 def _iter_audit_entries(tx: UnitOfWork, meeting: Meeting) -> Iterator[audit.AuditEntry]:
     assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
     after = meeting.began_seq

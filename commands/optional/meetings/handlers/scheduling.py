@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final
@@ -22,6 +22,7 @@ from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.router import CommandRouter
 from bot.framework.series import add_series_subtitle, format_ended_by_holiday
 from bot.framework.signature import NEEDS_REVIEW_FLAG
+from bot.framework.summaries import GroupSeries
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Code, ShortDateTime, Text
@@ -29,6 +30,7 @@ from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME, Speed
 from bot.models.interactions import Form, Reply
+from bot.models.members import GroupProfile
 from bot.parse.schedule import ParsedSchedule
 from bot.parse.series import NO_DATE_LEFT_TEXT, edit_series, get_next_occurrence
 from bot.rendering.reply_json import serialize_text
@@ -41,6 +43,7 @@ from commands.optional.meetings.commands import (
     EditMeetingSeries,
     ScheduleMeeting,
 )
+from commands.optional.meetings.handlers.minutes import compile_minutes, has_proceedings
 from commands.optional.meetings.handlers.show import show_next_meeting
 from commands.optional.meetings.handlers.time_poll import (
     get_meeting_details,
@@ -61,7 +64,7 @@ from commands.optional.meetings.notifications import (
     schedule_reminders,
 )
 from commands.optional.meetings.permissions import (
-    require_can_change_planned_meeting,
+    require_can_cancel,
     require_can_edit,
     require_can_edit_series,
 )
@@ -71,6 +74,7 @@ from commands.optional.meetings.rules.timing import (
     find_occurrence,
 )
 from commands.optional.meetings.views import cards
+from commands.optional.meetings.views.minutes_text import make_read_minutes_button
 from commands.polls.events import TimeChoiceUndone
 from storage import audit
 from storage.account import change_notices, notifications
@@ -79,8 +83,9 @@ from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
 from storage.optional.audit_kinds import MeetingAudit
-from storage.optional.meetings import meetings
+from storage.optional.meetings import agenda_items, meetings
 from storage.optional.meetings.meetings import Meeting, MeetingSnapshot, MeetingStatus, RsvpResponse
+from storage.session import UnitOfWork
 
 router = CommandRouter(Meeting)
 
@@ -342,7 +347,9 @@ def undo_meeting_change(ctx: Context, saved: MeetingChange) -> Reply:
         next_meeting.is_agenda_posted = False
         meetings.mark_changed(tx, next_meeting, ctx.now)
         schedule_meeting_jobs(ctx, next_meeting)
-    meeting.sqlmodel_update(original)
+    meeting.sqlmodel_update(dict(original))
+    for item in agenda_items.list_for_meeting(tx, meeting.id):
+        item.taken_up_at = item.taken_up_at or saved.taken_up_times.get(item.id)
     meetings.mark_changed(tx, meeting, ctx.now)
     seq = audit.log_event(ctx, MeetingAudit.SCHEDULE_RESTORED, meeting, _make_audit_facts(meeting))
     if saved.cleared_rsvps is not None:
@@ -510,6 +517,8 @@ class MeetingChange:
     cleared_rsvps: Sequence[tuple[int, RsvpResponse | None]] | None
     next_meeting_key: str
     """The meeting that the change scheduled, or ""."""
+    taken_up_times: dict[int, datetime]
+    """When each agenda item had been taken up, by id."""
 
 
 def _make_undo_buttons(
@@ -524,6 +533,7 @@ def _make_undo_buttons(
 
     `rsvps` are the responses that the change cleared, and `next_meeting` is the one that it scheduled.
     """
+    items = agenda_items.list_for_meeting(ctx.tx, meeting.id) if meeting.began_at else []
     is_new = next_meeting is not None and next_meeting.planned_at == ctx.now
     return make_undo_buttons(
         ctx,
@@ -535,6 +545,7 @@ def _make_undo_buttons(
             changed_at=ctx.now,
             cleared_rsvps=rsvps,
             next_meeting_key=next_meeting.key if next_meeting and is_new else "",
+            taken_up_times={item.id: item.taken_up_at for item in items if item.taken_up_at},
         ),
     )
 
@@ -544,12 +555,13 @@ def customize_cancel_form(ctx: Context, arguments: Mapping[str, Any], form: Form
     meeting: Meeting | None = arguments.get("meeting")
     if meeting is None:
         return form
-    fields = tuple(field for field in form.fields if meeting.series or field.name == "reason")
+    has_later = meeting.series is not None and meeting.state != MeetingStatus.ENDED
+    fields = tuple(field for field in form.fields if has_later or field.name == "reason")
     return replace(form, fields=fields, subtitle=cards.format_cancel_question(meeting, ctx.group.name))
 
 
 @router.command(
-    guards={"meeting": require_can_change_planned_meeting},
+    guards={"meeting": require_can_cancel},
     customize_form=customize_cancel_form,
     undo=undo_meeting_change,
 )
@@ -561,6 +573,8 @@ def cancel_meeting(ctx: Context, command: CancelMeeting) -> Reply:
     if ctx.is_typed_command and not (command.reason or command.series or command.confirmed):
         raise FormRequired(CancelMeeting.path, {NEEDS_REVIEW_FLAG: "yes"})
     meeting = command.meeting
+    if meeting.state != MeetingStatus.PLANNED:
+        return _cancel_afterwards(ctx, command)
     before = MeetingSnapshot.model_validate(meeting)
     rsvps = meetings.list_rsvps(ctx.tx, meeting.id)
     if ctx.is_undo:
@@ -574,9 +588,33 @@ def cancel_meeting(ctx: Context, command: CancelMeeting) -> Reply:
     return Reply.from_parts(*blocks, *_render_change_forecast(ctx, meeting, meeting.starts_at))
 
 
+def _cancel_afterwards(ctx: Context, command: CancelMeeting) -> Reply:
+    """Record that a meeting whose time has come was not held. Its card changes, and nobody is notified.
+
+    Raises:
+        CommandError: Its minutes show that it was held, or its series is to be cancelled but has moved on.
+    """
+    meeting = command.meeting
+    if has_proceedings(ctx.tx, compile_minutes(ctx.registry, ctx.tx, meeting)):
+        text = Text("This meeting cannot be cancelled, because its minutes are approved or record what was done in it.")
+        raise CommandError(text, buttons=(make_read_minutes_button(meeting),))
+    has_ended = meeting.state == MeetingStatus.ENDED
+    if has_ended and command.series and meeting.series:
+        text = Text("This meeting has ended. To cancel the whole series, choose its next meeting.")
+        raise CommandError(text, buttons=(cards.make_meeting_list_button(meeting),))
+    before = MeetingSnapshot.model_validate(meeting)
+    _save_cancellation(ctx, meeting, command.reason)
+    upcoming = None if has_ended or command.series else schedule_next_in_series(ctx, meeting)
+    undo = _make_undo_buttons(ctx, CancelMeeting, before, meeting, None, upcoming)
+    for item in agenda_items.list_for_meeting(ctx.tx, meeting.id):
+        item.taken_up_at = None
+    return Reply(cards.render_cancellation_confirmation(meeting, ctx.group.name, upcoming, command.reason, undo))
+
+
 def _save_cancellation(ctx: Context, meeting: Meeting, reason: str = "") -> None:
+    if meeting.state != MeetingStatus.ENDED:
+        meeting.resumes_after = None
     meeting.state = MeetingStatus.CANCELLED
-    meeting.resumes_after = None
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
     audit.log_event(ctx, MeetingAudit.CANCELLED, meeting, reason=reason)
     schedule_meeting_jobs(ctx, meeting)
@@ -587,3 +625,11 @@ def post_cards_to_new_channel(ctx: Context, event: ChannelAdded) -> None:
     for meeting in meetings.list_upcoming(ctx.tx, ctx.group.id, MAX_PLANNED_MEETINGS):
         if meeting.is_agenda_posted:
             outbox.enqueue_card(ctx.tx, meetings.MEETING_CARD_KIND, meeting.key, event.channel_address, ctx.now)
+
+
+def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:
+    """Yield the recurring meetings."""
+    for meeting in meetings.list_upcoming(tx, group.id, MAX_PLANNED_MEETINGS) + meetings.list_interrupted(tx, group.id):
+        if meeting.series:
+            label = Text("Meeting {id}", id=meeting.short_id)
+            yield GroupSeries(label=label, title=meeting.title, series=meeting.series, timezone=group.timezone)

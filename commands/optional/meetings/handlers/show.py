@@ -28,6 +28,7 @@ from commands.optional.meetings.handlers.in_session import load_running_meeting_
 from commands.optional.meetings.handlers.minutes import (
     compile_visible_minutes,
     get_strike_entries_by_note_seq,
+    has_proceedings,
     list_meeting_notes,
 )
 from commands.optional.meetings.handlers.notes import get_notes_caller_can_strike
@@ -73,16 +74,19 @@ def show_meeting(ctx: Context, command: ShowMeeting) -> Reply:
 
 
 def list_correction_buttons(ctx: Context, minutes: minutes_text.MinutesView) -> Sequence[Button]:
-    """List the caller's buttons for correcting minutes that have not been approved."""
+    """List the caller's buttons for correcting unapproved minutes, and for saying that the meeting was not held."""
     meeting = minutes.meeting
+    can_cancel = can_manage_meeting(ctx, meeting) and not has_proceedings(ctx.tx, minutes)
+    cancel = (cards.make_cancel_button(meeting),) if can_cancel else ()
     if ctx.membership_or_none is None or meeting.approved_at is not None:
-        return ()
+        return cancel
     was_present = any(
         attendee.participant_number == ctx.membership.participant_number for attendee in minutes.attendees
     )
-    return minutes_text.make_correction_buttons(
+    corrections = minutes_text.make_correction_buttons(
         meeting, was_present=was_present, can_strike=bool(get_notes_caller_can_strike(ctx, meeting))
     )
+    return corrections + cancel
 
 
 def can_change_agenda_items(ctx: Context, meeting: Meeting, entries: Sequence[agenda.AgendaEntry]) -> bool:

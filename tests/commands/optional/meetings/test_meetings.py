@@ -107,7 +107,7 @@ async def test_recurring_meeting_runs_without_interaction_and_survives_a_restart
     assert "The next meeting in the series is on Thu 17 Dec, 14:00." in response.text
     assert "The garden. Added by ben" in (await ben.send("/meet")).text
     empty = await world.advance_to(datetime(2026, 12, 17, 15, 0, tzinfo=UTC))
-    assert any("The meeting did not take place." in post for post in empty.posts)
+    assert any("No attendance or notes were recorded." in post for post in empty.posts)
     assert not any("members attended" in post for post in empty.posts), "there is nothing to tell the channel"
     assert "The garden. Added by ben" in (await ben.send("/meet")).text, "it still waits"
     await ana.send("/meeting cancel M-4 series:yes")

@@ -109,7 +109,7 @@ async def test_members_have_the_last_word_on_their_own_attendance(world: World) 
     )
     await dan.send("/meeting rsvp M-1 apologies")
     minutes = (await ana.send("/minutes")).text
-    assert "\n1 of 4 members attended.\nGovernment: ben.\n" in minutes
+    assert "\nAt least 1 of 4 members attended.\nGovernment: ben.\n" in minutes
     assert not [name for name in ("ana", "cleo", "dan") if name in minutes]
 
 
