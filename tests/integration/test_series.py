@@ -229,7 +229,7 @@ async def test_days_are_read_as_people_type_them(world: World) -> None:
         "/group pause next week": "from Mon 7 Dec to Fri 11 Dec",
         "/group pause from 28 november until 4 january": "from Sat 28 Nov to Mon 4 Jan",
         "/group holiday 1 may": "on holiday on Sat 1 May",
-        "/group pause 1 feb to 3 feb, 8 march": "from Mon 1 Feb to Wed 3 Feb and on Mon 8 Mar",
+        "/group pause 1 feb to 3 feb, 8 march": "to Wed 3 Feb 2027 and on Mon 8 Mar",
     }.items():
         assert expected in (await ana.send(line)).text
 

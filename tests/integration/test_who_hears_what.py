@@ -148,12 +148,14 @@ async def test_a_member_and_their_alternate_hear_if_the_other_leaves(
 
 
 async def test_a_holiday_is_announced_without_private_reminders(tea: ChatAndEmailWorld) -> None:
+    await tea.publish_page("ana", "harmattan")
+    await tea.invite("ana", "eun")
     await tea.send("ana", '/remind "Updates" "every friday 10:00" to:group')
     await tea.send("ana", '/remind @cleo "every friday 10:00" "Slides"')
     await tea.send("ana", "/group pause until 13 december")
     await advance_to(tea, 2)
-    assert len(tea.list_times("ben", "Fri 4 Dec and Fri 11 Dec")) == 1
-    assert not tea.list_times("ben", "N-2")
+    assert len(tea.list_times("eun", "Fri 4 Dec and Fri 11 Dec")) == 1
+    assert not tea.list_times("eun", "N-2")
 
 
 async def test_a_holiday_delays_a_reminder_but_not_a_nomination(tea: ChatAndEmailWorld) -> None:

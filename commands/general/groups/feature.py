@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAct
-from bot.framework.feature import EntityLookup, Feature, OutboxMessageType
+from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job
 from bot.framework.router import collect_handlers
 from bot.i18n import Plural, Text
 from commands.general.groups import commands, holidays, lookup, notifications, permissions, queries
@@ -46,7 +46,9 @@ feature = Feature[UnitOfWork](
             lookup.format_channel_argument,
         ),
     ),
+    jobs=(handle_job(holidays.HOLIDAY_REMINDER_JOB, holidays.send_reminder),),
     message_types=(
+        OutboxMessageType(holidays.HOLIDAY_REMINDER_MESSAGE, holidays.render_reminder),
         OutboxMessageType(holidays.HOLIDAYS_CHANGED_MESSAGE, holidays.render_announcement),
         OutboxMessageType(
             notifications.CHANNEL_REMOVED_BY_ADMIN_MESSAGE_KIND, notifications.render_channel_removed_by_admin

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from datetime import datetime
 from functools import partial
 from itertools import islice
 from typing import Final
@@ -17,18 +18,27 @@ from bot.framework.permissions import list_allowed_actions
 from bot.framework.series import format_days_argument, format_removal_label
 from bot.i18n import LazyText, Plural, Text, join_and
 from bot.models.interactions import MessageContent
-from bot.models.members import GroupProfile
+from bot.models.members import GroupProfile, GroupStatus
+from bot.models.notifications import DAY, make_default_schedule
 from bot.models.schemas import OverviewEntry, OverviewSection
 from bot.rendering.phrases import join_lines
 from bot.rendering.truncation import truncate_text
 from commands.context import Context
 from commands.general.groups.commands import ResumeGroup
 from storage import audit
+from storage.engine import outbox
+from storage.engine.outbox import JobType, format_id_subject
+from storage.groups import groups
 from storage.members import people
 from storage.session import UnitOfWork
 
 HOLIDAYS_CHANGED_MESSAGE: Final = "holidays changed"
 """The announcement of a change of holidays. Its subject is "group id/audit entry number"."""
+HOLIDAY_REMINDER_MESSAGE: Final = "holiday reminder"
+"""The reminder on the last working day before a holiday. Its subject is "group id/first day/last day"."""
+HOLIDAY_REMINDER_JOB: Final = JobType[GroupProfile](
+    "holiday reminder", "channels", format_subject=format_id_subject, subject_table="group"
+)
 MAX_LISTED_SERIES: Final = 12
 MAX_LISTED_DATES: Final = 5
 MAX_TITLE_LENGTH: Final = 60
@@ -111,5 +121,43 @@ def render_announcement(context: MessageContext[UnitOfWork]) -> MessageContent:
     group = people.get_group(context.tx, group_id)
     facts = audit.get_facts(context.tx, group_id, seq)
     days = tuple(map(DayRange.deserialize, facts["days"]))
-    texts = format_change(context, group, days, is_added=facts["value"] == "added", has_titles=True)
+    return _render_message(context, group, days, is_added=facts["value"] == "added")
+
+
+def render_reminder(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the reminder of a holiday, unless it has changed since."""
+    group_id, _, period = context.subject.partition("/")
+    group = people.get_group(context.tx, int(group_id))
+    days = DayRange.deserialize(period)
+    return _render_message(context, group, (days,), is_added=True) if days in group.holidays else None
+
+
+def _render_message(
+    context: MessageContext[UnitOfWork], group: GroupProfile, days: Breaks, *, is_added: bool
+) -> MessageContent:
+    texts = format_change(context, group, days, is_added=is_added, has_titles=True)
     return MessageContent(tuple(map(Paragraph, texts)), group.locale, notification_text=texts[0])
+
+
+def schedule_reminder(ctx: Context, group: GroupProfile) -> None:
+    """Replace the job that reminds a group of its next holiday, which may have been announced months before."""
+    HOLIDAY_REMINDER_JOB.cancel(ctx.tx, group)
+    times = (_get_reminder_time(group, days) for days in group.holidays)
+    if due_at := next((time for time in times if time > ctx.now), None):
+        HOLIDAY_REMINDER_JOB.schedule(ctx.tx, group, due_at)
+
+
+def send_reminder(ctx: Context, group: GroupProfile) -> None:
+    """Remind the channels of the holidays that are about to begin."""
+    if group.status is GroupStatus.CLOSED:
+        return
+    for days in group.holidays:
+        if _get_reminder_time(group, days) <= ctx.now and to_local_date(ctx.now, group.timezone) < days.first:
+            subject = f"{group.id}/{days.serialize()}"
+            for channel in groups.list_channel_addresses(ctx.tx, group.id):
+                outbox.enqueue_message(ctx.tx, HOLIDAY_REMINDER_MESSAGE, subject, channel, ctx.now)
+    schedule_reminder(ctx, group)
+
+
+def _get_reminder_time(group: GroupProfile, days: DayRange) -> datetime:
+    return make_default_schedule(group.timezone).get_last_send_time_on_or_before(days.first - DAY)

@@ -54,3 +54,10 @@ async def test_pause_that_ends_before_it_starts_returns_to_its_form(site: Site, 
     assert 'id="f-until-error"' in refused.text
     assert 'value="2027-01-03"' in refused.text
     assert "Pause rotation" not in await fetch_page_as(site.world.get_actor("ben"), PATH)
+
+
+async def test_one_of_two_holidays_is_removed_on_the_overview(site: Site, ana: WebClient, browser: Browser) -> None:
+    await site.world.get_actor("ana").send("/group pause 21 dec to 3 jan, 6 jan")
+    async with open_journey(browser, ana, "/harmattan", scripts=False, width=375) as journey:
+        await journey.press("Remove break from Mon 21 Dec to Sun 3 Jan")
+        await expect(journey.page.locator("main")).to_contain_text("is paused on Wed 6 Jan")

@@ -34,6 +34,7 @@ from commands.general.groups.holidays import (
     format_holidays,
     list_holidays,
     make_removal_buttons,
+    schedule_reminder,
 )
 from storage.account import change_notices
 from storage.audit import append_entry
@@ -103,6 +104,7 @@ def _set_holidays(ctx: Context, holidays: Breaks) -> Reply:
     seq = append_entry(ctx.tx, ctx.group.id, GroupAudit.SETTING_CHANGED, ctx.now, actor=actor, facts=facts)
     ctx = replace(ctx, group_or_none=replace(ctx.group, holidays=holidays))
     reports = ctx.emit_event(GroupHolidayChanged())
+    schedule_reminder(ctx, ctx.group)
 
     lines = [*format_change(ctx, ctx.group, days, is_added=bool(added), has_titles=True), *reports]
     if added:
