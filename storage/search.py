@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum, StrEnum, auto
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 from sqlmodel import col, select
@@ -103,7 +103,7 @@ def list_polls(session: Session, records: Iterable[Record]) -> list[Poll]:
 
 def _list_discussions(session: Session, polls: sa.ColumnElement[bool]) -> Iterator[tuple[int, Passage]]:
     """Yield the published objections, comments and responses on some polls, with each poll's number."""
-    query = (
+    query: sa.Select[*tuple[Any, ...]] = (
         sa.select(
             col(Poll.number).label("poll_number"),
             col(Objection.number),

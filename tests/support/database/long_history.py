@@ -58,7 +58,9 @@ def _list_changing_columns(table: sa.Table, row: sqlite3.Row, added: PrimaryKeys
     """Return the columns that differ between copies: times, ids of copied rows, and unique values."""
     changed = {get_table(OutboxEntry).c.subject, get_table(AuditEntry).c.subject}
     for column in table.c:
-        targets = [key.column.table for key in column.foreign_keys] or [table] * (column.name == "id")
+        # The `group_id` of a composite key is not the id of the row to which that key refers.
+        targets = [key.column.table for key in column.foreign_keys if key.column.name != "group_id"]
+        targets = targets or [table] * (column.name == "id")
         if isinstance(column.type, UtcDateTime) or any((row[column.name],) in added[target] for target in targets):
             changed.add(column)
     constraints: list[Any] = [index for index in table.indexes if index.unique]

@@ -194,7 +194,7 @@ async def test_backup_chairs_while_the_facilitator_is_absent(world: World) -> No
 
 def test_announced_next_speaker_is_not_overtaken() -> None:
     def make_speech(number: int, group: str, *, turn: int | None = None, is_next: bool = False) -> Speech:
-        stakeholder = StakeholderGroup(name=group, normalized_name=group, position=1)
+        stakeholder = StakeholderGroup(group_id=1, name=group, normalized_name=group, position=1)
         return Speech(
             id=number,
             meeting_id=1,
@@ -203,7 +203,9 @@ def test_announced_next_speaker_is_not_overtaken() -> None:
             agenda_position=1,
             is_next_speaker=is_next,
             speaking_order=turn,
-            speaker=Participant(latest_membership=Membership(number=number, stakeholder=stakeholder)),
+            speaker=Participant(
+                group_id=1, latest_membership=Membership(group_id=1, number=number, stakeholder=stakeholder)
+            ),
         )
 
     speeches = [make_speech(1, "a", turn=1), make_speech(2, "a", is_next=True), make_speech(3, "b")]
