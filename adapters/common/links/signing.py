@@ -35,7 +35,7 @@ REVERT_EMAIL_URL_PREFIX: Final = "/in/revert/"
 
 
 ClaimsT = TypeVar("ClaimsT", bound=Claims)
-_get_type_adapter: Callable[[type[Claims]], TypeAdapter[Any]] = cache(TypeAdapter)
+_get_type_adapter: Callable[..., TypeAdapter[Any]] = cache(TypeAdapter)
 
 
 class BadSignatureError(Exception):

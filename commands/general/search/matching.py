@@ -16,6 +16,7 @@ MAX_PASSAGES: Final = 2
 """The number of passages that are shown for one result."""
 EXCERPT_LENGTH: Final = 200
 """In characters. At most a third of them precede the first match."""
+_MARKERS: Final = re.compile(r"\*\*|`|^(?:#{1,6}|[>*-]) ", re.MULTILINE)
 
 
 def parse_words(text: str) -> list[str]:
@@ -53,8 +54,8 @@ def _count_words(text: str, words: Sequence[str]) -> int:
 
 
 def make_excerpt(text: str, words: Sequence[str]) -> str:
-    """Return one line of a text around its first match."""
-    text = " ".join(text.split())
+    """Return one line of a text around its first match, without Markdown's markers."""
+    text = " ".join(_MARKERS.sub("", text).split())
     if len(text) <= EXCERPT_LENGTH:
         return text
     first_match = min(_find_matches(text, words), default=0)

@@ -26,7 +26,7 @@ async def test_page_lists_titles_first_and_links_to_comments(site: Site) -> None
         await member.send("/vote P-1 yes")
     await site.world.advance(days=3)
     await ana.send('/poll open "Share towers?"')
-    await ben.send('/object P-2 "It leaves out <b>community</b> networks"')
+    await ben.send('/object P-2 "It leaves out <b>**community**</b> networks"')
     await site.world.advance(hours=1)
     await ana.send('/poll open "Both?" items:"Community halls\nMesh networks"')
     await ana.send('/action add "Thank the community"')

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Callable
 from dataclasses import replace
 from fractions import Fraction
 from random import Random  # noqa: TID251 - a seed reproduces the polls
@@ -40,7 +41,7 @@ def read_conditions(card: str, result: PollResult) -> list[bool]:
     overall, traits = result.overall_row, result.method.traits
     yes, no = overall.sum_votes(traits.choices_in_favor), overall.sum_votes(traits.choices_against)
     groups = [(row.sum_votes(traits.choices_in_favor), row.count(NO)) for row in result.stakeholder_rows]
-    conditions = {
+    conditions: dict[str, Callable[[str], bool]] = {
         r"at least (\d+) members? (?:vote|respond|must respond)": lambda n: overall.voted_count >= int(n),
         r"The quorum is (\d+)": lambda n: overall.voted_count >= int(n),
         r"At least (\d+) stakeholder": lambda n: sum(row.voted_count > 0 for row in result.stakeholder_rows) >= int(n),
