@@ -28,7 +28,7 @@ async def test_vote_from_an_email_takes_two_presses_and_reasons_appear_after_the
         await page.get_by_role("link", name="Yes").click()
         await page.get_by_role("button", name="Confirm: Yes").click()
         main = page.locator("main")
-        await expect(main).to_contain_text("You voted yes")
+        await expect(main).to_contain_text("Your vote: Yes")
         await expect(main).not_to_contain_text("holiday")
 
         await site.world.advance(days=5)

@@ -40,13 +40,13 @@ async def test_concurrent_votes_count_and_history_is_private_after_sign_out(site
             assert await page.locator("h1").inner_text() == "Shall we meet on Monday?"
         await asyncio.gather(*(_click_button(page, "Yes") for page in (first, second)))
         for page in (first, second):
-            assert "You voted yes" in await page.locator("main").inner_text()
+            assert "Your vote: Yes" in await page.locator("main").inner_text()
         assert await first.locator("h1").inner_text() == "Shall we meet on Monday?"
         assert await first.get_by_role("radio", name="No").count() == 1
         await first.reload()  # This sends the form again.
-        assert "You voted yes" in await first.locator("main").inner_text()
+        assert "Your vote: Yes" in await first.locator("main").inner_text()
         stranger = await site.make_client().get(first.url)
-        assert "You voted" not in stranger.visible_text, "only the session that sent it"
+        assert "Your vote:" not in stranger.visible_text, "only the session that sent it"
         await site.run_pending()
         assert all("If this was not you" in get_email_text(email) for email in site.mail_server.take_emails())
 

@@ -116,10 +116,8 @@ async def test_action_during_a_slow_request_is_not_lost(ana: WebClient, browser:
 async def test_vote_changed_during_a_slow_request_counts(site: Site, ana: WebClient, browser: Browser) -> None:
     await site.world.get_actor("ana").send('/poll open "Which drink?" options:"Tea | Coffee"')
     async with open_journey(browser, ana, "/harmattan/P-2") as journey:
-        choices = journey.page.get_by_role("radio", name=re.compile("Tea|Coffee"))
-        await choices.evaluate_all(
-            "all => all.forEach(choice => { choice.click(); choice.form.querySelector('.primary').click(); })"
-        )
+        choices = journey.page.get_by_role("button", name=re.compile("Tea|Coffee"))
+        await choices.evaluate_all("all => all.forEach(choice => choice.click())")
         await expect(journey.toast).to_contain_text("Coffee")
 
 

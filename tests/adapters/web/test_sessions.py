@@ -86,7 +86,7 @@ async def make_link_for_kofi(ana: Actor) -> tuple[str, str]:
 async def read_poll(browser: WebClient) -> str:
     """Return the poll's page, after checking that its form preselects nothing that the page does not say."""
     text = (await submit_command(browser, "poll show", poll="P-1")).visible_text
-    assert ("You voted" in (await browser.get("/harmattan/P-1")).visible_text) == ("You voted" in text)
+    assert ("Your vote:" in (await browser.get("/harmattan/P-1")).visible_text) == ("You voted" in text)
     form = await browser.get("/ask/poll.vote?poll=P-1")
     assert "You voted" in text or " checked" not in form.text
     return text
@@ -310,7 +310,9 @@ async def test_coordinator_cannot_read_named_vote_before_poll_closes(site: Site,
     pages += [await submit_command(spy, "poll show", poll=poll) for poll in polls]
     pages.append(await spy.get("/inbox"))
     for page in pages:
-        assert not re.search('Zebras|You voted| checked|value="[^"]*no" selected', page.text), page.visible_text
+        assert not re.search(
+            'Zebras|You voted|Your vote:|aria-current="true"| checked|value="[^"]*no" selected', page.text
+        ), page.visible_text
     assert not re.search('Zebras|"choice"', await read_export(spy))
 
     await site.world.advance(days=10)
@@ -334,7 +336,7 @@ async def test_a_withheld_vote_counts_until_it_is_replaced(site: Site, method: s
     holder = await take_over(site, ana, method)
     replaced = (await submit_command(holder, "poll vote", poll="P-3", choice="yes")).visible_text
     assert not re.search(r"Zebras|(?<!Yes/)\bno\b", replaced)
-    assert ("You voted yes." in (await holder.get("/harmattan/P-3")).visible_text) is (method == "address")
+    assert ("Your vote: Yes" in (await holder.get("/harmattan/P-3")).visible_text) is (method == "address")
     await site.world.advance(days=10)
     assert "Kofi no: “Zebras”" in await read_reply(ana, "/poll show P-2 section:votes")
     assert "Kofi yes" in await read_reply(ana, "/poll show P-3 section:votes")
@@ -346,7 +348,7 @@ async def test_delegated_link_shows_vote_that_is_visible_to_all_members(site: Si
     await ana.send('/poll open "Publish?"')
     kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
     await submit_command(kofi, "poll vote", poll="P-2", choice="no")
-    assert "You voted no." in (await (await take_over(site, ana, "link")).get("/harmattan/P-2")).visible_text
+    assert "Your vote: No" in (await (await take_over(site, ana, "link")).get("/harmattan/P-2")).visible_text
 
 
 async def test_delegated_session_has_no_coordinator_permissions(site: Site) -> None:
@@ -384,11 +386,11 @@ async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> No
     group, kaja = await make_group(site), site.make_client()
     await kaja.click("No", await kaja.get(group.invitation))
     assert "You voted no." in await read_poll(kaja)
-    assert "You voted no." in (await kaja.get(group.invitation)).visible_text
+    assert "Your vote: No" in (await kaja.get(group.invitation)).visible_text
 
     forwarded = site.make_client()
     page = await forwarded.get(group.invitation)
-    assert ("Your secret vote has been recorded." in page.visible_text, "You voted" in page.visible_text) == (
+    assert ("Your secret vote has been recorded." in page.visible_text, "Your vote:" in page.visible_text) == (
         True,
         False,
     )
@@ -397,7 +399,11 @@ async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> No
     for path in ("poll show", "poll vote"):
         payload = encode_payload(path, (("group", "1"), ("poll", values["poll"])))
         response = await forwarded.post(action, {**form_data, "press": payload})
-        assert (response.status, "You voted" in response.visible_text, " checked" in response.text) == (
+        assert (
+            response.status,
+            bool(re.search("You voted|Your vote:", response.visible_text)),
+            " checked" in response.text,
+        ) == (
             200,
             False,
             False,
@@ -416,7 +422,7 @@ async def test_a_forwarded_unused_link_shows_no_secret_vote_before_the_member_is
     await submit_command(kaja, "poll vote", poll="P-1", choice="no")
     await submit_command(kaja, "reminder add", text="A draft that only she may read")
     await collect_emails(site)
-    assert "You voted" not in (await site.make_client().get(group.invitation)).visible_text
+    assert not re.search("You voted|Your vote:", (await site.make_client().get(group.invitation)).visible_text)
     thief = await sign_in(site, group.invitation)
     await thief.click("Use this address", await thief.get("/account"), mail=THIEF)
     for browser in (thief, await sign_in(site, get_email_link(site.mail_server.take_emails()[-1]))):
@@ -738,7 +744,7 @@ async def test_corrected_address_does_not_show_an_invitees_secret_vote(site: Sit
     thief = await sign_in(site, await request_link(site, THIEF))
     page = await submit_command(thief, "poll show", poll="P-1")
     assert "Dismiss the editor?" in page.visible_text
-    assert not re.search("You voted|Your secret vote", page.visible_text)
+    assert not re.search("You voted|Your vote:|Your secret vote", page.visible_text)
     assert "secret ballots in which you voted" not in (await submit_command(thief, "privacy")).visible_text.lower()
     created = await submit_command(thief, "token add", name="Script", scope="write")
     client = ApiClient(site.make_client(), re.findall(r"convenor_\S+", created.visible_text)[0])
