@@ -131,7 +131,7 @@ class LiveCheck:
             raise GatewayError("the message still exists, so delete it by hand")
 
     def _skip_step(self, step: LiveStep, reason: str) -> None:
-        self._results.append(CheckResult(self._subject, f"did not try to {step}. {reason}", is_inconclusive=True))
+        self._results.append(CheckResult(self._subject, f"did not try to {step}. {reason}", is_warning=True))
 
     @property
     def _subject(self) -> str:

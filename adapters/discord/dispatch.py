@@ -12,7 +12,7 @@ from typing import Any, Final, Generic
 import discord
 from discord import app_commands
 
-from adapters.discord import previews, responses
+from adapters.discord import messages, previews, responses
 from adapters.discord.command_mentions import CommandMentions
 from adapters.discord.directory import DiscordDirectory
 from adapters.discord.interaction import InteractionInfo, parse_interaction
@@ -126,6 +126,22 @@ class InteractionDispatcher(Generic[T]):
         self._member_events.retry_channel_if_permitted(info)
         await self._execute_and_respond(interaction, parse_context_menu(info, spec, message), self._engine.open_form)
 
+    async def handle_message(self, message: discord.Message, bot_id: int) -> None:
+        """Answer a direct message or a mention, in the same conversation."""
+        request = await messages.parse_message(self._engine, message, bot_id)
+        handler: RequestHandler = self._engine.handle
+        if not request.channel.is_private:
+            handler = partial(messages.answer_in_public, self._engine, message.id)
+        response, view = await self._execute({}, request, handler)
+        await responses.send_message_response(message, response, view)
+
+    async def _run_mentioned_command(self, interaction: discord.Interaction, click: Request) -> None:
+        if request := await messages.fetch_clicked_request(self._engine, interaction, click):
+            await self._execute_and_respond(interaction, request, self._engine.handle)
+        else:
+            notice = Paragraph(messages.UNREADABLE_MESSAGE_NOTICE)
+            await responses.send_error_notice(interaction, notice, self._command_mentions)
+
     async def handle_component_or_modal(self, interaction: discord.Interaction) -> None:
         """Handle a button click, a menu choice or a submitted modal, and respond."""
         info = parse_interaction(interaction)
@@ -134,7 +150,10 @@ class InteractionDispatcher(Generic[T]):
                 case discord.InteractionType.component:
                     is_ephemeral = interaction.message is not None and interaction.message.flags.ephemeral
                     request = parse_component_interaction(info, is_ephemeral=is_ephemeral)
-                    await self._execute_and_respond(interaction, request, self._handle_click)
+                    if request.path == messages.RUN_MESSAGE_PATH:
+                        await self._run_mentioned_command(interaction, request)
+                    else:
+                        await self._execute_and_respond(interaction, request, self._handle_click)
                     # Retrying held messages earlier would leave nothing for the **Post again** button to do.
                     self._member_events.retry_channel_if_permitted(info)
                 case discord.InteractionType.modal_submit:
@@ -170,7 +189,7 @@ class InteractionDispatcher(Generic[T]):
             lambda: deferred.append(loop.create_task(responses.defer_response(interaction))),
         )
         try:
-            response, view = await self._execute(interaction, request, handler)
+            response, view = await self._execute(interaction.data or {}, request, handler)
         finally:
             defer_timer.cancel()
         if deferred:
@@ -180,10 +199,9 @@ class InteractionDispatcher(Generic[T]):
             await responses.send_initial_response(interaction, response, view, self._command_mentions)
 
     async def _execute(
-        self, interaction: discord.Interaction, request: Request, handler: RequestHandler
+        self, data: Mapping[str, Any], request: Request, handler: RequestHandler
     ) -> tuple[Response, discord.ui.LayoutView]:
         """Execute a request and return the response with its rendered view. Long replies are paginated."""
-        data: Mapping[str, Any] = interaction.data or {}
         request = await self.directory.resolve_mentions(request, data.get("resolved"))
         role_names = await list_mentioned_user_groups(self._engine, request)
         if role_names or (request.source is RequestSource.FORM and request.platform_info.user_groups):

@@ -89,6 +89,7 @@ def parse_interaction(interaction: discord.Interaction) -> InteractionInfo:
             () if is_unrestricted else list_missing_optional_permissions(bot_permissions, is_forum=is_in_forum)
         ),
         is_forum=isinstance(channel, discord.ForumChannel),
+        permalink=channel.jump_url if isinstance(channel, discord.Thread) else "",
     )
     return InteractionInfo(interaction.id, interaction.data or {}, account, channel_ref, platform_info)
 

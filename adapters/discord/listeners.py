@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import logging
 import sys
+from collections import Counter
 from typing import Any, Final
 
 import discord
@@ -24,6 +25,7 @@ from adapters.discord.errors import ALREADY_ACKNOWLEDGED_ERROR_CODE, CONNECTION_
 from adapters.discord.manifest import CommandManifest
 from adapters.discord.member_events import DiscordMemberEvents
 from adapters.discord.member_sync import is_members_intent_allowed
+from adapters.discord.messages import is_addressed_to_bot
 from adapters.discord.rate_limit import MAX_RATELIMIT_TIMEOUT_SECONDS, DiscordRateLimiter
 from bot.ports import Clock
 
@@ -31,6 +33,8 @@ log = logging.getLogger(__name__)
 
 SHUTDOWN_TIMEOUT_SECONDS: Final = 10.0
 """How long to wait for responses in progress during shutdown."""
+_MAX_UNANSWERED_MESSAGES: Final = 5
+"""The limit for one author. Answers share a channel's rate limit with cards, so a flood is ignored."""
 _COMMAND_INTERACTION_TYPES: Final = (
     discord.InteractionType.application_command,
     discord.InteractionType.autocomplete,
@@ -47,7 +51,7 @@ class DiscordClient(discord.AutoShardedClient):
         """Create the client. If `clock` is given, it is told the time in Discord's Date headers."""
         trace = DiscordRateLimiter().trace_config
         super().__init__(
-            intents=discord.Intents(guilds=True),
+            intents=discord.Intents(guilds=True, guild_messages=True, dm_messages=True),
             allowed_mentions=discord.AllowedMentions.none(),
             chunk_guilds_at_startup=False,
             max_messages=None,
@@ -101,6 +105,7 @@ class EventListeningClient(DiscordClient):
         self._dispatcher = dispatcher
         self._member_events = member_events
         self._interaction_tasks: set[asyncio.Task[Any]] = set()
+        self._unanswered_by_author: Counter[int] = Counter()
         self.tree = ListeningCommandTree(self, manifest, dispatcher)
 
     async def setup_hook(self) -> None:
@@ -117,6 +122,19 @@ class EventListeningClient(DiscordClient):
         if interaction.type not in _COMMAND_INTERACTION_TYPES:
             self.track_current_task()
             await self._dispatcher.handle_component_or_modal(interaction)
+
+    async def on_message(self, message: discord.Message) -> None:
+        """Answer a mention or a direct message."""
+        if self.user is None or not is_addressed_to_bot(message, self.user.id):
+            return
+        if self._unanswered_by_author[message.author.id] >= _MAX_UNANSWERED_MESSAGES:
+            return
+        self.track_current_task()
+        self._unanswered_by_author[message.author.id] += 1
+        try:
+            await self._dispatcher.handle_message(message, self.user.id)
+        finally:
+            self._unanswered_by_author -= Counter([message.author.id])  # This also drops a count of zero.
 
     def track_current_task(self) -> None:
         """Make shutdown wait for the current task, which is handling an interaction."""
@@ -146,7 +164,8 @@ class EventListeningClient(DiscordClient):
         self._member_events.retry_blocked_channels(guild.id)
 
     async def on_guild_join(self, guild: discord.Guild) -> None:
-        """Retry blocked channels when the bot joins a guild."""
+        """Greet a guild that the bot joins, and retry its blocked channels."""
+        self._member_events.report_invitation(guild)
         self._member_events.retry_blocked_channels(guild.id)
 
     async def on_guild_role_update(self, before: discord.Role, after: discord.Role) -> None:

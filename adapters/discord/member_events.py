@@ -46,6 +46,13 @@ class DiscordMemberEvents(Generic[T]):
         for channel in [blocked for blocked in self._blocked_channels if blocked.workspace == str(guild_id)]:
             self._unblock_channel(channel)
 
+    def report_invitation(self, guild: discord.Guild) -> None:
+        """Have a new guild greeted in its system channel, or else in the first one in which the bot may post."""
+        for channel in sorted(guild.text_channels, key=lambda channel: channel != guild.system_channel):
+            if channel.permissions_for(guild.me or guild.default_role).send_messages and not channel.is_news():
+                self._submit_request("workspace invited", ChannelRef(PLATFORM, str(guild.id), str(channel.id)), {})
+                return
+
     def report_role_deleted(self, guild_id: int, role_id: int) -> None:
         """Tell the engine that a role has been deleted."""
         self._submit_request("workspace deleted", ChannelRef(PLATFORM, str(guild_id), ""), {"roles": str(role_id)})

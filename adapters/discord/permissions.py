@@ -123,7 +123,7 @@ async def _check_channel(
         CheckResult(
             subject,
             f"{permission.name} is not allowed. {format_text(permission.consequence, UserLocale(), PLAIN_MARKUP)}",
-            is_inconclusive=True,
+            is_warning=True,
         )
         for permission in list_missing_optional_permissions(granted, is_forum=is_forum)
     ]

@@ -25,7 +25,7 @@ from adapters.discord.rendering import make_action_row, render_blocks, render_re
 from bot.blocks import ButtonRow, Paragraph
 from bot.framework.buttons import make_edit_draft_button
 from bot.framework.pagination import make_pagination_buttons
-from bot.i18n import Text
+from bot.i18n import Code, Text
 from bot.models.interactions import Attachment, Form, Reply, Response, Suggestions, UserLocale
 from bot.rendering.truncation import format_one_line
 
@@ -74,6 +74,19 @@ async def defer_response(interaction: discord.Interaction) -> None:
 async def send_deferred_response(interaction: discord.Interaction, response: Response, view: ui.LayoutView) -> None:
     """Replace a deferred response's loading state with the rendered response."""
     await _call_with_retry(lambda: interaction.edit_original_response(view=view, attachments=_make_files(response)))
+
+
+async def send_message_response(message: discord.Message, response: Response, view: ui.LayoutView) -> None:
+    """Answer a message in its conversation. If the bot may not post there, tell the author so."""
+    try:
+        await _call_with_retry(
+            lambda: message.channel.send(view=view, files=_make_files(response), nonce=str(message.id))
+        )
+    except discord.Forbidden:
+        text = Text("Convenor may not post where you mentioned it. Use {command} there.", command=Code("/convenor"))
+        await message.author.send(
+            view=render_blocks((Paragraph(text),), response.locale, NO_COMMAND_MENTIONS).make_view()
+        )
 
 
 async def send_error_notice(

@@ -523,7 +523,7 @@ class EmailGateway(Generic[T]):
         spam_advice = f"ask your email provider whether SPF and DKIM are set for {domain}"
         return [
             CheckResult("email", f"{host} accepts email {'with' if encrypted else 'without'} encryption", remedy),
-            CheckResult("spam filters", spam_advice, is_inconclusive=True),
+            CheckResult("spam filters", spam_advice, is_warning=True),
         ]
 
 

@@ -48,7 +48,8 @@ class RequestInstallationResolver:
             await self._merge_workspace(team, enterprise_id)
             team = enterprise_id
         message = get_nested_object(body, "message")
-        if message_team := str(message.get("team") or ""):
+        # A shortcut can be used on a partner's message, whose workspace has not installed the app.
+        if body.get("type") != "message_action" and (message_team := str(message.get("team") or "")):
             return await find(message_team) or await find(str(message.get("user") or ""))
         return await find(_get_modal_team(get_nested_object(body, "view")) or team or enterprise_id)
 

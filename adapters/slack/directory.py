@@ -8,6 +8,7 @@ import re
 import time
 from collections import OrderedDict
 from collections.abc import AsyncIterator, Callable, Collection, Container, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -42,6 +43,7 @@ _MAX_SEARCH_PAGES = 5
 _PAGE_SIZE = 1000
 _MAX_RETRY_AFTER_SECONDS = 60.0
 _CHANNEL_ID = re.compile(r"[CG][A-Z0-9]{2,20}")
+_UNNAMED_CHANNEL = re.compile(rf"<#({_CHANNEL_ID.pattern})\|?>")
 _MENTION = re.compile(r"<@([A-Z0-9]{2,20})(?:\|([^<>]*))?>")
 
 
@@ -150,6 +152,26 @@ class UserDirectory:
         except (NotInstalledError, UnavailableError, *API_EXCEPTION_TYPES) as error:
             log.info("channel lookup failed: %s", get_error_code(error), extra={"action": "channel_lookup_failed"})
         return False
+
+    async def add_channel_names(self, team: str, user: str, text: str) -> str:
+        """Add the names that Slack omits from channel mentions, as far as it tells them within a second.
+
+        A private channel is named only if `user` can post in it, because anybody can type an id.
+        """
+        names: dict[str, str] = {}
+
+        async def load_name(channel_id: str) -> None:
+            with suppress(TimeoutError, NotInstalledError, UnavailableError, *API_EXCEPTION_TYPES):
+                async with asyncio.timeout(_LOOKUP_TIMEOUT_SECONDS):
+                    client = await self._workspaces.get_client(team)
+                    details = (await client.conversations_info(channel=channel_id))["channel"]
+                    channel = ChannelRef(PLATFORM, team, channel_id)
+                    if not details.get("is_private") or await self.can_post_in_channel(user, channel):
+                        names[channel_id] = str(details.get("name") or "")
+
+        channel_ids = list(dict.fromkeys(_UNNAMED_CHANNEL.findall(text)))
+        await asyncio.gather(*map(load_name, channel_ids[:_MAX_CONCURRENT_LOOKUPS]))
+        return _UNNAMED_CHANNEL.sub(lambda match: f"<#{match[1]}|{names.get(match[1], '')}>", text)
 
     def invalidate_profile(self, team: str, user: str) -> None:
         """Remove a user's profile from the cache."""

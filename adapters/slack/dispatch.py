@@ -43,6 +43,7 @@ from adapters.slack.user_groups import UserGroupResolver, replace_user_group_men
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Paragraph
 from bot.engine.adapter_support import find_picked_channel, list_mentioned_user_groups, save_paged_request
+from bot.engine.addressed_messages import read_addressed_message
 from bot.engine.dispatcher import Engine
 from bot.errors import ErrorCode, FieldError
 from bot.framework.pagination import get_requested_page
@@ -62,7 +63,7 @@ _SHARE_OF_ACK_TIMEOUT_BEFORE_MODAL = 0.75
 _MENTION_PATTERN = re.compile(r"<[@!][^<>]*>")
 HOME_COMMAND_PATH = "inbox"
 """The command whose reply fills the Home tab."""
-_STALE_BUTTON = Text("This button has expired. To view your pending items, use {inbox}", inbox=Code("/wg"))
+_STALE_BUTTON = Text("This button has expired. To view your pending items, use {inbox}", inbox=Code("/inbox"))
 _SELECTION_CLEARED = Text("Your selection has been cleared. Nothing was changed.")
 
 
@@ -97,25 +98,31 @@ class InteractionDispatcher:
 
     async def handle_slash_command(self, interaction: SlackInteraction, body: Payload) -> None:
         """Run a slash command, such as `/wg poll open …`, and show the response."""
-        text = normalize_user_input(body.get("text"))
-        await self._run_command_line(interaction, f"{body.get('command')} {text}", RequestSource.SLASH)
+        raw = f"{body.get('command')} {normalize_user_input(body.get('text'))}"
+        line = unescape_entities(convert_slack_links_to_text(_MENTION_PATTERN.sub("@someone", raw)))
+        unresolved = await self._make_request(interaction, RequestSource.SLASH, line=line, platform_info=PlatformInfo())
+        timing = choose_modal_timing(self._engine, unresolved)
+        await self._execute_and_show(interaction, timing, self._execute_line(interaction, raw, RequestSource.SLASH))
 
     async def handle_message(self, interaction: SlackInteraction, body: Payload, bot_user_id: str) -> None:
         """Run the command in a direct message to the app, or in a mention such as `@convenor help`.
 
-        Unlike slash commands, mentions also work in threads.
+        Unlike slash commands, mentions also work in threads. Bots get no answer.
         """
+        if (await self._directory.fetch_profile(interaction.team_id, interaction.user_id)).is_bot:
+            return
         text = strip_formatting(normalize_user_input(get_nested_object(body, "event").get("text")))
-        line = re.sub(rf"<@{re.escape(bot_user_id)}(\|[^<>]*)?>", "", text, count=1)
-        await self._run_command_line(interaction, line.strip() or "/wg", RequestSource.LINE)
+        mention = rf"<@{re.escape(bot_user_id)}(?:\|[^<>]*)?>"
+        addressed = await asyncio.to_thread(read_addressed_message, self._engine.parser, text, mention)
+        execution = self._execute_line(
+            interaction, addressed.line, RequestSource.LINE, needs_review=addressed.needs_review
+        )
+        await self._execute_and_show(interaction, ModalTiming.NEVER, execution)
 
-    async def _run_command_line(self, interaction: SlackInteraction, raw: str, source: RequestSource) -> None:
-        line = unescape_entities(convert_slack_links_to_text(_MENTION_PATTERN.sub("@someone", raw)))
-        unresolved = await self._make_request(interaction, source, line=line, platform_info=PlatformInfo())
-        timing = choose_modal_timing(self._engine, unresolved)
-        await self._execute_and_show(interaction, timing, self._execute_line(interaction, raw, source))
-
-    async def _execute_line(self, interaction: SlackInteraction, raw: str, source: RequestSource) -> ExecutionResult:
+    async def _execute_line(
+        self, interaction: SlackInteraction, raw: str, source: RequestSource, *, needs_review: bool = False
+    ) -> ExecutionResult:
+        raw = await self._directory.add_channel_names(interaction.team_id, interaction.user_id, raw)
         groups = replace_user_group_mentions(
             await self._user_groups.add_missing_handles_to_mentions(interaction.team_id, interaction.workspace_id, raw)
         )
@@ -124,8 +131,14 @@ class InteractionDispatcher:
         )
         line = unescape_entities(resolved.text).strip()
         info = resolved.add_mentions_to_platform_info(await self._fetch_platform_info(interaction))
+        if interaction.thread_ts:
+            parent = replace(interaction, message_ts=interaction.thread_ts)
+            info = replace(info, permalink=await self._responder.fetch_permalink(parent))
         request = await self._make_request(interaction, source, line=line, platform_info=info)
-        return await self._execute(await self._add_user_groups(interaction, request, groups.user_group_ids_by_handle))
+        request = replace(request, needs_review=needs_review)
+        return await self._execute(
+            interaction, await self._add_user_groups(interaction, request, groups.user_group_ids_by_handle)
+        )
 
     # Block actions, shortcuts and the Home tab
 
@@ -144,7 +157,7 @@ class InteractionDispatcher:
             # Selecting the current option again clears the selection.
             is_cleared = action.get("type") != "button" and action.get("selected_option") is None
             notice = Paragraph(_SELECTION_CLEARED if is_cleared else _STALE_BUTTON)
-            locale = _negotiate_locale(await self._fetch_platform_info(interaction))
+            locale = self._adapt_locale(interaction, _negotiate_locale(await self._fetch_platform_info(interaction)))
             await self._responder.send_reply(interaction, (notice,), locale)
             return
         request = await self._make_request(
@@ -152,7 +165,9 @@ class InteractionDispatcher:
         )
 
         async def execute() -> ExecutionResult:
-            return await self._execute(replace(request, platform_info=await self._fetch_platform_info(interaction)))
+            return await self._execute(
+                interaction, replace(request, platform_info=await self._fetch_platform_info(interaction))
+            )
 
         # The Home tab has no channel, so every response is shown in a modal.
         timing = ModalTiming.AT_ONCE if interaction.is_from_home_tab else choose_modal_timing(self._engine, request)
@@ -175,6 +190,7 @@ class InteractionDispatcher:
         info = await self._fetch_platform_info(interaction)
         arguments: dict[str, str] = {}
         if param:
+            text = await self._directory.add_channel_names(interaction.team_id, interaction.user_id, text)
             labeled = await self._user_groups.add_missing_handles_to_mentions(
                 interaction.team_id, interaction.workspace_id, normalize_user_input(text)
             )
@@ -269,7 +285,7 @@ class InteractionDispatcher:
     async def _submit_form(
         self, interaction: SlackInteraction, origin: ModalOrigin, arguments: Mapping[str, str]
     ) -> Response:
-        response, _ = await self._execute(await self._make_form_request(interaction, origin, arguments))
+        response, _ = await self._execute(interaction, await self._make_form_request(interaction, origin, arguments))
         return response
 
     async def _make_form_request(
@@ -328,7 +344,7 @@ class InteractionDispatcher:
         interaction.transaction_finished_event.set()
         await self._show_response(interaction, response, rendered)
 
-    async def _execute(self, request: Request) -> ExecutionResult:
+    async def _execute(self, interaction: SlackInteraction, request: Request) -> ExecutionResult:
         """Execute a request, and return the response with its rendered message (None for a form).
 
         A reply that is too long for one message is reduced to the requested page.
@@ -337,6 +353,7 @@ class InteractionDispatcher:
             can_post = await self._directory.can_post_in_channel(request.actor.user, channel)
             request = replace(request, platform_info=replace(request.platform_info, can_use_picked_channel=can_post))
         response = await self._engine.handle(request)
+        response = replace(response, locale=self._adapt_locale(interaction, response.locale))
         if isinstance(response, Form):
             return response, None
         rendered = render_message(response.blocks, response.locale)
@@ -358,6 +375,11 @@ class InteractionDispatcher:
                     interaction.team_id, interaction.workspace_id, response
                 )
                 await self._responder.open_form(interaction, form)
+
+    def _adapt_locale(self, interaction: SlackInteraction, locale: UserLocale) -> UserLocale:
+        """Make hints show a mention to a partner in Slack Connect, who cannot use the host's slash command."""
+        profile = self._directory.get_cached_profile(interaction.team_id, interaction.user_id)
+        return replace(locale, has_slash_commands=False) if profile.is_external else locale
 
     def get_cached_user_locale(self, interaction: SlackInteraction) -> UserLocale:
         """Return the user's locale from the profile cache, without calling Slack or the engine."""

@@ -30,6 +30,7 @@ from bot.blocks import Paragraph
 from bot.delivery_failures import DeliveryFailure
 from bot.errors import GatewayError
 from bot.models.interactions import MessageContent
+from bot.parse.command_finder import ROOT_COMMAND
 from bot.ports import MessageSearchUnsupportedError, UnavailableError
 
 NO_AUTO_PARSING_KWARGS: Final[dict[str, Any]] = {"parse": "none", "link_names": False}
@@ -68,7 +69,7 @@ class SlackGateway:
         parent_ts = (
             PageIds.parse(content.reply_to.message).first_message_ts if content.reply_to and not channel.thread else ""
         )
-        pages = render_post_pages(content, 1 if parent_ts else MAX_MESSAGE_PAGES)
+        pages = await self._render_pages(channel, content, 1 if parent_ts else MAX_MESSAGE_PAGES)
         if content.notified_role_ids:
             pages[0] = add_user_group_mentions(pages[0], content.notified_role_ids)
         if content.channel_alert:
@@ -94,6 +95,27 @@ class SlackGateway:
             with suppress(GatewayError):  # Pinning is optional, and a user can do it by hand.
                 await self.pin(message)
         return message
+
+    async def _render_pages(
+        self, channel: ChannelRef, content: MessageContent, max_pages: int
+    ) -> list[RenderedMessage]:
+        """Render a post with hints that all its readers can follow. Few posts have one, and need the lookup."""
+        pages = render_post_pages(content, max_pages)
+        if any(f"`/{ROOT_COMMAND} " in str(page.blocks) for page in pages) and await self._has_partners(channel):
+            locale = replace(content.locale, has_slash_commands=False)
+            return render_post_pages(replace(content, locale=locale), max_pages)
+        return pages
+
+    async def _has_partners(self, channel: ChannelRef) -> bool:
+        """Return whether Slack confirms that people from another organisation read a conversation."""
+        try:
+            client = await self._workspaces.get_client(channel.workspace)
+            if channel.is_private:
+                response = await client.users_info(user=channel.channel.removeprefix(PRIVATE_CHANNEL_PREFIX))
+                return parse_profile(response["user"], channel.workspace).is_external
+            return bool((await client.conversations_info(channel=channel.channel))["channel"].get("is_ext_shared"))
+        except (NotInstalledError, UnavailableError, *API_EXCEPTION_TYPES):
+            return False
 
     async def pin(self, message: MessageRef) -> None:
         """Pin a message to its channel."""
@@ -136,7 +158,9 @@ class SlackGateway:
         if message.channel.is_platform_role:
             return await self._update_user_group(message.channel, content.accounts_to_hold_role, message)
         ids = PageIds.parse(message.message)
-        pages = render_post_pages(content, 1 if ids.is_limited_to_one_page else MAX_MESSAGE_PAGES)
+        pages = await self._render_pages(
+            message.channel, content, 1 if ids.is_limited_to_one_page else MAX_MESSAGE_PAGES
+        )
         await self._update_page(message.channel, ids, ids.first_message_ts, pages[0])
         with mark_errors_as_partial_delivery():
             try:
@@ -191,7 +215,7 @@ class SlackGateway:
 
     async def _collapse_pages(self, channel: ChannelRef, ids: PageIds, content: MessageContent) -> PageIds:
         """Reduce a post permanently to one message, truncated if necessary, and blank its other pages."""
-        await self._update_page(channel, ids, ids.first_message_ts, render_post_pages(content, 1)[0])
+        await self._update_page(channel, ids, ids.first_message_ts, (await self._render_pages(channel, content, 1))[0])
         for ts in ids.overflow_message_timestamps:
             try:
                 await self._update_page(channel, ids, ts, _render_blank_page(content))

@@ -19,7 +19,8 @@ from bot.settings import Settings
 REQUIRED_OAUTH_SCOPES = ("app_mentions:read", "chat:write", "commands", "groups:read", "users:read")
 OPTIONAL_OAUTH_SCOPE_CONSEQUENCES = {
     "channels:read": (
-        "queued messages are posted with a delay after Convenor is invited to a channel,"
+        "a public channel is not greeted, mentioned channels may be saved without their names,"
+        " queued messages are posted with a delay after Convenor is invited to a channel,"
         " and a group cannot be created in a public channel from the Home tab"
     ),
     "usergroups:read": "user groups cannot vote",

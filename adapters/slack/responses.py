@@ -26,9 +26,11 @@ from adapters.slack.errors import (
     get_error_code,
 )
 from adapters.slack.interaction import SlackInteraction
+from adapters.slack.markup import PLATFORM, format_message_url
 from adapters.slack.modals import ModalOrigin, render_form_modal, render_loading_modal, render_reply_modal
 from adapters.slack.rendering import Json, RenderedMessage, render_blocks, render_message
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
+from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block, ButtonRow, Paragraph
 from bot.framework.buttons import make_edit_draft_button
 from bot.framework.error_replies import render_internal_error
@@ -269,14 +271,15 @@ class PrivateResponder:
             await _call_and_log(client.views_publish, user_id=interaction.user_id, view=render_home_view(reply))
 
     async def fetch_permalink(self, interaction: SlackInteraction) -> str:
-        """Return the permalink of the interaction's message, or "" if Slack does not provide it."""
+        """Return the permalink of the interaction's message, or a constructed link if Slack refuses."""
         client = await self._find_client(interaction)
         if client is None:
             return ""
         try:
             link = await client.chat_getPermalink(channel=interaction.channel_id, message_ts=interaction.message_ts)
-        except API_EXCEPTION_TYPES:
-            return ""
+        except API_EXCEPTION_TYPES:  # The bot may not be in the conversation.
+            channel = ChannelRef(PLATFORM, interaction.team_id, interaction.channel_id, interaction.thread_ts)
+            return format_message_url(MessageRef(channel, interaction.message_ts))
         return str(link.get("permalink") or "")
 
     async def _find_client(self, interaction: SlackInteraction) -> AsyncWebClient | None:

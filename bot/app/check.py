@@ -105,10 +105,12 @@ def check_clock_and_timezones(now: datetime) -> Iterator[CheckResult]:
     try:
         summer = datetime(2026, 7, 1, 12, tzinfo=ZoneInfo("Europe/Paris"))
     except ZoneInfoNotFoundError:
-        yield CheckResult("time zones", "the time zone database is missing", "Run: make setup")
+        yield CheckResult("time zones", "the time zone database is missing", "Reinstall this version.")
         return
     if summer.utcoffset() == datetime(2026, 1, 1, 12, tzinfo=summer.tzinfo).utcoffset():
-        yield CheckResult("time zones", "the time zone database has no daylight saving rules", "Run: make setup")
+        yield CheckResult(
+            "time zones", "the time zone database has no daylight saving rules", "Reinstall this version."
+        )
     else:
         yield CheckResult("time zones", "installed, with daylight saving rules")
 
@@ -140,7 +142,7 @@ def format_results_as_json(results: Iterable[CheckResult]) -> tuple[str, bool]:
 def _get_status(result: CheckResult) -> str:
     if result.remedy:
         return "error"
-    return "warn" if result.is_inconclusive else "ok"
+    return "warn" if result.is_warning else "ok"
 
 
 def format_results(results: Iterable[CheckResult]) -> Iterator[tuple[str, bool]]:

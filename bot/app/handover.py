@@ -36,7 +36,7 @@ def _collect_facts(
 ) -> Mapping[str, str]:
     """Return the values for the guide's table, keyed by the first cell of their row."""
     problems = [f"{result.subject}: {result.finding}. {result.remedy}" for result in results if result.remedy]
-    warnings = [f"{result.subject}: {result.finding}" for result in results if result.is_inconclusive]
+    warnings = [f"{result.subject}: {result.finding}" for result in results if result.is_warning]
     chat_platforms = [name for name in settings.configured_platforms if name != "email"]
     coordinators = health.list_coordinator_counts(database)
     single_coordinator_groups = [name for name, number in coordinators if number < 2]

@@ -109,7 +109,7 @@ class Engine(Generic[T]):
                 response: Response
                 try:
                     if request.path == CANCEL_CONFIRMATION_PATH:
-                        locale = await self._get_locale(request)
+                        locale = await self.get_locale(request)
                         response = Reply((Paragraph(Text("Nothing was changed.")),), locale=locale)
                     else:
                         prepared = await self.parse_request(request)
@@ -173,7 +173,7 @@ class Engine(Generic[T]):
         if path in DRAFT_BUTTON_PATHS or request.draft_key:
             request = await drafts.restore_request_from_draft(self.store, request, self._clock.now())
         if request.source is not RequestSource.CLICK and not self.parser.language_cache.is_cached(request):
-            await self._get_locale(request)  # This teaches the parser the caller's languages.
+            await self.get_locale(request)  # This teaches the parser the caller's languages.
         try:
             if len(request.line) < LONG_LINE_LENGTH:
                 prepared = self.parser.parse(request)
@@ -182,6 +182,8 @@ class Engine(Generic[T]):
         except UnknownNameError as error:
             unlisted_paths = await self.load_unlisted_paths(request)
             raise self.parser.finder.make_error(error.tokens, unlisted_paths) from None
+        if request.needs_review and not prepared.signature.command.read_only:
+            prepared = replace(prepared, is_unambiguous=False)
         if path == SHOW_MORE_PATH and not prepared.signature.command.read_only:
             raise drafts.draft_expired_error(path)
         return replace(prepared, is_form_requested=True) if path == EDIT_DRAFT_PATH else prepared
@@ -387,7 +389,7 @@ class Engine(Generic[T]):
                 lambda tx: prompts.offer_to_switch_on(self.make_context(tx, request, arguments), prepared, error),
                 lane=get_lane(prepared),
             )
-        reply = error_replies.render_command_error(error, await self._get_locale(request))
+        reply = error_replies.render_command_error(error, await self.get_locale(request))
         try:
             if request.source is RequestSource.CLICK and is_missing_arguments_error(
                 prepared.signature, arguments, error
@@ -413,7 +415,7 @@ class Engine(Generic[T]):
     async def _report_error(self, error: Exception, request: Request, path: str) -> Reply:
         """Turn an exception into a reply. A bug is logged under a reference that the user can quote."""
         if isinstance(error, CommandError):
-            return error_replies.render_command_error(error, await self._get_locale(request))
+            return error_replies.render_command_error(error, await self.get_locale(request))
         if isinstance(error, UnavailableError):
             log.error("store unavailable: %s", error, extra={"action": "store_unavailable"})
             locale = UserLocale(find_supported_language(request.platform_info.locale) or "en")
@@ -424,7 +426,7 @@ class Engine(Generic[T]):
             return error_replies.render_database_unavailable(locale, error)
         reference = error_replies.make_error_reference(self._make_key())
         log.error("internal error in %s, reference %s", path, reference, exc_info=error, extra={"action": "fault"})
-        return error_replies.render_internal_error(reference, await self._get_locale(request))
+        return error_replies.render_internal_error(reference, await self.get_locale(request))
 
     # Contexts
 
@@ -471,7 +473,7 @@ class Engine(Generic[T]):
         """Return the paths of the commands that are not suggested in a request's group."""
         return await self.store.read(lambda tx: get_unlisted_paths(self.make_context(tx, request, {})))
 
-    async def _get_locale(self, request: Request) -> UserLocale:
+    async def get_locale(self, request: Request) -> UserLocale:
         """Return the caller's locale, or English if the database cannot be read."""
         try:
             return await self.store.read(lambda tx: self.make_context(tx, request, {}).locale)

@@ -17,6 +17,7 @@ from bot.framework.commands import (
     NewMenuItem,
     Permission,
     SentenceSyntax,
+    Shortcut,
     SlashCommand,
 )
 from bot.framework.params import BoolParam, ChoiceParam, DateTimeParam, EntityParam, TextParam, ValueSyntax
@@ -87,6 +88,11 @@ class AddReminder(Command):
     form = FormSpec(Text("Set reminder"), ("text", "when", "to"))
     entry_points = (
         SlashCommand("remind"),
+        Shortcut(
+            name=Text("Remind me about this"),
+            description=Text("Set a reminder that links to this message"),
+            message_param="text",
+        ),
         NewMenuItem(Text("Reminder"), Text("Remind yourself or others at a set time."), order=3),
         SentenceSyntax("to:me {when} to {text}"),
         SentenceSyntax("to:me to {text} {when}"),

@@ -9,8 +9,9 @@ from typing import Any
 from bot.dates.timezones import get_timezone
 from bot.framework.series import SERIES_FIELDS, add_series_subtitle
 from bot.i18n import Text
-from bot.models.interactions import FieldType, Form, FormField, Suggestion
+from bot.models.interactions import FieldType, Form, FormField, RequestSource, Suggestion
 from bot.models.invitations import InviteeTopic
+from bot.rendering.truncation import truncate_text
 from commands.context import Context
 from commands.delivery.forecast import warn_of_unreached_members
 from commands.reminders.commands import AudienceKeyword
@@ -18,9 +19,13 @@ from storage.reminders import Reminder
 
 
 def customize_add_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Add a date picker to a short form. A full one has a control that can also repeat."""
+    """Fit a message into the subject, and add a date picker to a short form. A full one has its own."""
 
     def customize_field(field: FormField) -> FormField:
+        if field.name == "text" and ctx.request.platform_info.permalink and not field.value:
+            return replace(field, value=ctx.localize(Text("Follow up on this message")))
+        if field.name == "text" and ctx.request.source is RequestSource.SHORTCUT:
+            return replace(field, value=truncate_text(" ".join(field.value.split()), field.max_length))
         if field.name == "when" and not field.value and not form.is_full:
             return replace(field, field_type=FieldType.DATETIME)
         return field

@@ -103,6 +103,7 @@ def _to_schema(ctx: Context, row: reminders.Reminder) -> schemas.Reminder:
     return schemas.Reminder(
         id=row.short_id,
         text=row.text,
+        message_url=row.message_url,
         is_for_group=row.is_for_group,
         recipients=ctx.localize(audiences.describe_recipients(row)) if row.is_for_others else None,
         series=make_series_details(row.series) if row.series else None,

@@ -14,6 +14,8 @@ class Reminder(Schema):
 
     id: str
     text: str
+    message_url: str | None
+    """The chat message or thread that it is about."""
     is_for_group: bool
     recipients: str | None
     """The members, stakeholder group or rotation that it is addressed to, in words. Otherwise null."""

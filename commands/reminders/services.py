@@ -71,6 +71,7 @@ def add_reminder(ctx: Context, command: AddReminder) -> Reminder:
         number=allocate_number(ctx.tx, ctx.group.id, "reminder"),
         author_number=ctx.membership.participant_number,
         text=command.text,
+        message_url=ctx.request.platform_info.permalink or None,
         series=schedule.series,
         timezone=timezone,
         due_at=schedule.due_at,

@@ -22,7 +22,7 @@ from bot.blocks import (
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
-from bot.i18n import LazyText, RelativeTime, ShortDateTime, Text, verbatim_text
+from bot.i18n import LazyText, Link, RelativeTime, ShortDateTime, Text, verbatim_text
 from bot.models.delivery_log import Speed
 from bot.models.interactions import Reply
 from bot.models.invitations import InviteeTopic
@@ -106,6 +106,14 @@ def _render_next_occurrence(reminder: Reminder) -> Footnote | None:
     return Footnote(Text("The next reminder is due {due}.", due=RelativeTime(reminder.due_at)))
 
 
+def _format_message_link(url: str) -> LazyText:
+    return Text("{link}", link=Link(Text("Original message"), url, fallback=verbatim_text(url)))
+
+
+def _render_message_link(reminder: Reminder) -> Footnote | None:
+    return Footnote(_format_message_link(reminder.message_url)) if reminder.message_url else None
+
+
 def render_added(reminder: Reminder, viewer_timezone: str, now: datetime) -> Reply:
     """Render the confirmation of a new reminder, whose Undo button cancels it."""
     undo = undo_buttons_for(partial(CancelReminder, reminder=reminder), reminder.group_id)
@@ -128,6 +136,7 @@ def render_edited(
 def _render_schedule(reminder: Reminder, viewer_timezone: str, now: datetime, undo: Sequence[Button]) -> list[Part]:
     return [
         _render_confirmation(reminder, format_schedule(reminder, viewer_timezone, now)),
+        _render_message_link(reminder),
         _render_next_occurrence(reminder),
         ButtonRow([*undo, make_edit_button(reminder)]),
     ]
@@ -164,6 +173,8 @@ def render_due_reminders(reminders: Sequence[Reminder], now: datetime) -> tuple[
         if reminder.is_for_group and reminder.author.membership is not None:
             label = Text("Reminder from {name}:", name=reminder.author.name)
         blocks.append(StatusLine(label, reminder.text))
+        if link := _render_message_link(reminder):
+            blocks.append(link)
         if reminder.fired_at is not None and now - reminder.fired_at > LATE_DELIVERY_THRESHOLD:
             blocks.append(Footnote(Text("This reminder was due {due}.", due=ShortDateTime(reminder.fired_at))))
         if not reminder.is_for_group:  # A group reminder is not one person's to complete or snooze.
@@ -173,7 +184,9 @@ def render_due_reminders(reminders: Sequence[Reminder], now: datetime) -> tuple[
 
 def make_inbox_item(reminder: Reminder, lifetime: timedelta) -> InboxItem:
     """Build the inbox item for a reminder that could not be delivered."""
-    text = with_label(Text("Reminder:"), reminder.text)
+    text: LazyText = with_label(Text("Reminder:"), reminder.text)
+    if reminder.message_url:
+        text = join_lines(text, _format_message_link(reminder.message_url))
     details = button_for(Text("Details"), ListReminders, reminder.group_id)
     return InboxItem(
         text,
@@ -192,6 +205,8 @@ def make_received_inbox_item(reminder: Reminder, group_name: str, now: datetime)
     text: LazyText = Text(
         "{name} asked Convenor to remind you: “{text}”", name=reminder.author.name, text=reminder.text
     )
+    if reminder.message_url:
+        text = join_lines(text, _format_message_link(reminder.message_url))
     if now - reminder.fired_at > LATE_DELIVERY_THRESHOLD:
         text = join_lines(text, Text("This reminder was due {due}.", due=ShortDateTime(reminder.fired_at)))
     return InboxItem(
@@ -236,6 +251,7 @@ def _render_list_entry(entry: ListEntry, viewer_timezone: str, now: datetime) ->
     reminder = entry.reminder
     schedule = format_schedule(reminder, viewer_timezone, now)
     yield Paragraph(Text("“{text}” is due {due}.", text=reminder.text, due=schedule))
+    yield _render_message_link(reminder)
     yield _render_next_occurrence(reminder)
     if entry.parties is not None:
         yield Footnote(entry.parties)

@@ -166,7 +166,7 @@ class PublicUrlMonitor:
             with suppress(ClientError, TimeoutError, OSError):
                 if await _fetch_probe_page(get_listening_url(self._settings)) == f"{self._installation_id} {_VERIFIED}":
                     message = f"it has worked from outside, but {problem.finding}. Try it on a phone"
-                    return CheckResult("address", message, is_inconclusive=True)
+                    return CheckResult("address", message, is_warning=True)
         if problem is not None:
             return CheckResult("address", problem.finding, problem.remedy)
         if self._links.url.startswith("http:"):

@@ -110,7 +110,7 @@ async def check_provider(provider: OidcProvider) -> CheckResult:
         return CheckResult(_CHECK_SUBJECT, f"the provider names another issuer, {metadata.issuer}", remedy)
     if metadata.claims_supported and "email_verified" not in metadata.claims_supported and not provider.trusted_domains:
         finding = "the provider does not list email_verified. If sign-in fails, see CONVENOR_OIDC_TRUSTED_DOMAINS"
-        return CheckResult(_CHECK_SUBJECT, finding, is_inconclusive=True)
+        return CheckResult(_CHECK_SUBJECT, finding, is_warning=True)
     return CheckResult(_CHECK_SUBJECT, f"the discovery document of {provider.host} is valid")
 
 

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAct
-from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job
+from bot.framework.events import ChannelAdded, GroupCreated
+from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Plural, Text
 from commands.general.groups import commands, holidays, lookup, notifications, permissions, queries
 from commands.general.groups.handlers import (
     channels,
     create,
+    greeting,
     holiday,
     mailing_lists,
     manage,
@@ -37,6 +39,7 @@ feature = Feature[UnitOfWork](
         modules.router,
         mailing_lists.router,
         holiday.router,
+        greeting.router,
     ),
     entity_lookups=(
         EntityLookup(
@@ -47,7 +50,12 @@ feature = Feature[UnitOfWork](
         ),
     ),
     jobs=(handle_job(holidays.HOLIDAY_REMINDER_JOB, holidays.send_reminder),),
+    listeners=(
+        listen_for(GroupCreated, greeting.refresh_greeting),
+        listen_for(ChannelAdded, greeting.refresh_greeting),
+    ),
     message_types=(
+        OutboxMessageType(greeting.GREETING_CARD, greeting.render_greeting_card),
         OutboxMessageType(holidays.HOLIDAY_REMINDER_MESSAGE, holidays.render_reminder),
         OutboxMessageType(holidays.HOLIDAYS_CHANGED_MESSAGE, holidays.render_announcement),
         OutboxMessageType(

@@ -70,6 +70,7 @@ class GatewayConnection:
     session_id: str
     shard: int = 0
     has_members_intent: bool = False
+    intents: int = 0
 
     async def send(self, message: dict[str, Any]) -> None:
         """Send a compressed gateway message."""
@@ -303,6 +304,8 @@ class FakeDiscord:
                 user = str(body["recipient_id"])
                 channel = self.dm_channels.setdefault(user, payloads.make_snowflake())
                 return payloads.make_dm_channel(channel, user), 200
+            case "GET", ["channels", _, "messages", entity_id] if entity_id in self.messages:
+                return self.messages[entity_id], 200
             case "POST", ["channels", channel, "messages"]:
                 return self._create_message(channel, body)
             case "GET", ["channels", channel, "messages"]:
@@ -453,7 +456,8 @@ class FakeDiscord:
     async def _identify(self, connection: GatewayConnection, identify: dict[str, Any]) -> None:
         connection.shard, shards = identify["d"].get("shard", (0, 1))
         code = 4004 if identify["d"]["token"] != self.token else 4011 if shards < self.shard_count else self.reject_code
-        connection.has_members_intent = bool(identify["d"]["intents"] & 1 << 1)
+        connection.intents = identify["d"]["intents"]
+        connection.has_members_intent = bool(connection.intents & 1 << 1)
         if connection.has_members_intent and not self.application["flags"]:
             code = 4014
         if code:

@@ -73,8 +73,7 @@ async def test_check_reports_unregistered_commands(discord: FakeDiscord) -> None
     report = await run_checks(discord)
     assert "the token belongs to convenor" in report
     assert f"client_id={payloads.APPLICATION_ID}" in report
-    assert "not registered: Create action item, action, away" in report
-    assert "convenor run" in report
+    assert "convenor run registers them when it first starts" in report
 
 
 async def test_check_says_how_to_switch_on_the_members_intent(discord: FakeDiscord) -> None:

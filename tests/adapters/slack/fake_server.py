@@ -110,6 +110,8 @@ class FakeSlack:
         """Pairs of a channel and a user who is not in it."""
         self.private_channels: set[str] = set()
         """The private channels, whose names are omitted from payloads."""
+        self.channel_details: dict[str, Json] = {}
+        """Further fields of `conversations.info`, by channel."""
         self.pinned: list[str] = []
         self.rejected_block_types: set[str] = set()
         """The block types that the workspace does not accept in messages."""
@@ -330,6 +332,7 @@ class FakeSlack:
         if is_private and self.bot_channels is not None and params["channel"] not in self.bot_channels:
             raise _ApiError("channel_not_found")
         channel = {"id": params["channel"], "is_private": is_private, "context_team_id": TEAM}
+        channel |= self.channel_details.get(params["channel"], {})
         return {"channel": channel | {"creator": next(iter(self.users), "")}}
 
     def _conversations_members(self, params: Json) -> Json:

@@ -14,6 +14,7 @@ from adapters.slack.dispatch import InteractionDispatcher
 from adapters.slack.gateway import SlackGateway
 from adapters.slack.http_mode import EVENTS_PATH, HttpModeHandler
 from adapters.slack.listeners import SlackListeners
+from adapters.slack.manifest import collect_shortcuts
 from adapters.slack.member_events import SlackMemberEvents
 from adapters.slack.rate_limit import RateLimiter
 from adapters.slack.responses import PrivateResponder
@@ -33,7 +34,7 @@ SHORTCUT = Shortcut(name=Text("Ask about it"), description=Text("Ask"), message_
 
 @dataclass(slots=True)
 class SlackRig:
-    """The in-process Slack adapter, with one message shortcut.
+    """The in-process Slack adapter, with an additional message shortcut.
 
     Its acknowledgement timeout is much longer than Slack's. Tests of slow requests set their own.
     """
@@ -84,7 +85,7 @@ async def attach_rig(slack: FakeSlack, workspaces: WorkspaceRegistry, app: App) 
         workspaces,
         dispatcher,
         responder,
-        {"poll open": SHORTCUT},
+        collect_shortcuts(app.engine.signatures) | {"poll open": SHORTCUT},
         None,
         SlackMemberEvents(app.engine, directory, workspaces),
     )

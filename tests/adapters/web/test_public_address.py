@@ -110,7 +110,7 @@ async def test_check_warns_about_unresponsive_public_url(
     async with open_site(pooled_database_url, CONVENOR_WEB_URL=url) as site:
         site.platform.links.unreachable_reason = None
         (finding,) = (result for result in await site.email.check(()) if result.subject == "address")
-        assert finding.is_inconclusive
+        assert finding.is_warning
         assert "cannot be reached from this machine" in finding.finding
 
 
