@@ -132,7 +132,7 @@ class InteractionDispatcher(Generic[T]):
         handler: RequestHandler = self._engine.handle
         if not request.channel.is_private:
             handler = partial(messages.answer_in_public, self._engine, message.id)
-        response, view = await self._execute({}, request, handler)
+        response, view = await self._execute(None, request, handler)
         await responses.send_message_response(message, response, view)
 
     async def _run_mentioned_command(self, interaction: discord.Interaction, click: Request) -> None:
@@ -189,7 +189,7 @@ class InteractionDispatcher(Generic[T]):
             lambda: deferred.append(loop.create_task(responses.defer_response(interaction))),
         )
         try:
-            response, view = await self._execute(interaction.data or {}, request, handler)
+            response, view = await self._execute(interaction, request, handler)
         finally:
             defer_timer.cancel()
         if deferred:
@@ -199,9 +199,10 @@ class InteractionDispatcher(Generic[T]):
             await responses.send_initial_response(interaction, response, view, self._command_mentions)
 
     async def _execute(
-        self, data: Mapping[str, Any], request: Request, handler: RequestHandler
+        self, interaction: discord.Interaction | None, request: Request, handler: RequestHandler
     ) -> tuple[Response, discord.ui.LayoutView]:
         """Execute a request and return the response with its rendered view. Long replies are paginated."""
+        data: Mapping[str, Any] = interaction.data if interaction and interaction.data else {}
         request = await self.directory.resolve_mentions(request, data.get("resolved"))
         role_names = await list_mentioned_user_groups(self._engine, request)
         if role_names or (request.source is RequestSource.FORM and request.platform_info.user_groups):

@@ -153,10 +153,10 @@ class UserDirectory:
             log.info("channel lookup failed: %s", get_error_code(error), extra={"action": "channel_lookup_failed"})
         return False
 
-    async def add_channel_names(self, team: str, user: str, text: str) -> str:
+    async def add_channel_names(self, team: str, text: str) -> str:
         """Add the names that Slack omits from channel mentions, as far as it tells them within a second.
 
-        A private channel is named only if `user` can post in it, because anybody can type an id.
+        A private channel keeps its id, because people outside it may read the saved text.
         """
         names: dict[str, str] = {}
 
@@ -165,8 +165,7 @@ class UserDirectory:
                 async with asyncio.timeout(_LOOKUP_TIMEOUT_SECONDS):
                     client = await self._workspaces.get_client(team)
                     details = (await client.conversations_info(channel=channel_id))["channel"]
-                    channel = ChannelRef(PLATFORM, team, channel_id)
-                    if not details.get("is_private") or await self.can_post_in_channel(user, channel):
+                    if not details.get("is_private"):
                         names[channel_id] = str(details.get("name") or "")
 
         channel_ids = list(dict.fromkeys(_UNNAMED_CHANNEL.findall(text)))

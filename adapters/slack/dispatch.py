@@ -122,7 +122,7 @@ class InteractionDispatcher:
     async def _execute_line(
         self, interaction: SlackInteraction, raw: str, source: RequestSource, *, needs_review: bool = False
     ) -> ExecutionResult:
-        raw = await self._directory.add_channel_names(interaction.team_id, interaction.user_id, raw)
+        raw = await self._directory.add_channel_names(interaction.team_id, raw)
         groups = replace_user_group_mentions(
             await self._user_groups.add_missing_handles_to_mentions(interaction.team_id, interaction.workspace_id, raw)
         )
@@ -190,7 +190,7 @@ class InteractionDispatcher:
         info = await self._fetch_platform_info(interaction)
         arguments: dict[str, str] = {}
         if param:
-            text = await self._directory.add_channel_names(interaction.team_id, interaction.user_id, text)
+            text = await self._directory.add_channel_names(interaction.team_id, text)
             labeled = await self._user_groups.add_missing_handles_to_mentions(
                 interaction.team_id, interaction.workspace_id, normalize_user_input(text)
             )

@@ -145,7 +145,8 @@ def ask_with_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Respo
     """
     form = make_form(ctx, prepared)
     is_complete = not (prepared.missing_param_names or prepared.errors or any(field.error for field in form.fields))
-    if is_complete and not (prepared.is_unambiguous or ctx.request.platform_info.has_forms):
+    prefers_button = ctx.request.needs_review or not ctx.request.platform_info.has_forms
+    if is_complete and prefers_button and not prepared.is_unambiguous:
         return _ask_for_review(ctx, prepared, form)
     return replace(
         form, draft_key=drafts.save_draft(ctx, prepared.signature, prepared.raw_arguments, form.hidden_values)

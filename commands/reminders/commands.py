@@ -96,6 +96,8 @@ class AddReminder(Command):
         NewMenuItem(Text("Reminder"), Text("Remind yourself or others at a set time."), order=3),
         SentenceSyntax("to:me {when} to {text}"),
         SentenceSyntax("to:me to {text} {when}"),
+        SentenceSyntax("to:me {when} about {text}"),
+        SentenceSyntax("to:me about {text} {when}"),
         SentenceSyntax("{to} {when} to {text}"),
         SentenceSyntax("{to} to {text} {when}"),
     )

@@ -33,7 +33,7 @@ class WaitAwareDispatcher(InteractionDispatcher[Any]):
         self.done = asyncio.Event()
 
     async def _execute(
-        self, interaction: discord.Interaction, request: Request, handler: RequestHandler
+        self, interaction: discord.Interaction | None, request: Request, handler: RequestHandler
     ) -> tuple[Response, discord.ui.LayoutView]:
         work = super()._execute(interaction, request, handler)
         if not self.is_database_locked:
