@@ -181,7 +181,7 @@ async def test_coordinator_can_reschedule_or_disable_the_digest(world: World) ->
     assert response.text.splitlines() == [
         "Updated: the digest will be sent every Thursday at 09:00.",
         "The schedule follows the time in UTC. The next digest is due Thu 3 Dec, 09:00.",
-        "[1] Undo",
+        "[1] Undo  [2] Pause digest",
     ]
     assert len(list_digests(await world.advance(days=2))) == 1
     await open_weekly_poll(ana, "Coffee?", "in 10 days")
