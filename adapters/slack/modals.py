@@ -127,12 +127,7 @@ def render_form_modal(form: Form, origin: ModalOrigin, *, users_as_text: bool = 
             blocks += split_into_section_blocks(format_mrkdwn(error.text, locale))
     if any(field.is_advanced and (field.value or field.error) for field in form.fields):
         origin = replace(origin, is_expanded=True)
-    fields = [field for field in form.fields if not field.is_advanced]
-    fields += [field for field in form.fields if field.is_advanced and origin.is_expanded]
-    if form.is_full:
-        fields = [*map(convert_choices_to_menu, fields)]
-    if form.is_full and not origin.is_expanded:
-        fields = [*map(_hide_advanced_choices, fields)]
+    fields = _list_shown_fields(form, is_expanded=origin.is_expanded)
     for field in fields:
         if field.field_type is FieldType.ROLES and not field.choices:
             continue  # The workspace has no user groups, or they could not be listed.
@@ -143,6 +138,15 @@ def render_form_modal(form: Form, origin: ModalOrigin, *, users_as_text: bool = 
         )
     blocks += _render_form_footer(form, can_expand=len(fields) < len(form.fields))
     return _make_form_view(form, origin, blocks)
+
+
+def _list_shown_fields(form: Form, *, is_expanded: bool) -> list[FormField]:
+    fields = [field for field in form.fields if not field.is_advanced]
+    if is_expanded:
+        fields += [field for field in form.fields if field.is_advanced]
+    else:
+        fields = [*map(_hide_advanced_choices, fields)]
+    return [*map(convert_choices_to_menu, fields)] if form.is_full else fields
 
 
 def _hide_advanced_choices(field: FormField) -> FormField:

@@ -74,7 +74,7 @@ async def test_time_slots_in_an_email_are_readable(site: Site) -> None:
 
 async def test_closed_non_binding_poll_says_that_it_is_not_a_decision(world: World) -> None:
     ana, *_ = await create_group(world)
-    await ana.send('/poll open "Where?" options:"Lima | Oslo" binding:yes binding:no')
+    await ana.send('/poll open "Where?" options:"Lima | Oslo" binding:no')
     await ana.send("/vote P-1 Lima")
     assert (
         (await world.advance(days=7)).get_post()

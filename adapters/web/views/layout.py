@@ -31,7 +31,9 @@ from bot.rendering.phrases import format_inbox_title, format_open_item_counts, f
 
 STATIC_DIR = Path(__file__).parents[1] / "static"
 ICON_SVG = (STATIC_DIR / "icon.svg").read_bytes()
-STYLESHEET = re.sub(rb"(?s)/\*.*?\*/\s*|;(?=\s*})|(?<=:) +|\s*([{};,>])\s*", rb"\1", (STATIC_DIR / "app.css").read_bytes())
+STYLESHEET = re.sub(
+    rb"(?s)/\*.*?\*/\s*|;(?=\s*})|(?<=:) +|\s*([{};,>])\s*", rb"\1", (STATIC_DIR / "app.css").read_bytes()
+)
 """The stylesheet without comments and needless spaces, which are a tenth of its compressed size."""
 STYLESHEET_URL = f"/static/app.css?v={sha256(STYLESHEET).hexdigest()[:12]}"
 SCRIPT = (STATIC_DIR / "app.js").read_bytes()

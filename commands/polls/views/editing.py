@@ -70,7 +70,8 @@ def format_current_quorum(poll: Poll) -> LazyText:
     rules = poll.rules
     roll = poll.roll_sizes
     quorum = count_quorum(rules, sum_roll_sizes(roll), rules.decision_quorum)
-    return join_sentences(*describe_quorum(rules, roll, quorum, {}))
+    sentences = list(describe_quorum(rules, roll, quorum, {}))
+    return join_sentences(*sentences) if sentences else Text("No quorum is required.")
 
 
 def _render_affected_voters(poll: Poll, voters: AffectedVoters | None, *, were_kept: bool) -> Part:

@@ -280,9 +280,7 @@ async def test_disposition_is_paginated_but_its_csv_file_is_complete(
 
 
 async def test_voter_adds_an_option_and_is_held_to_the_limit(site: Site, amina: WebClient) -> None:
-    await site.world.get_actor("ana").send(
-        f'/poll "Where?" {OPTIONS} binding:yes max:2 binding:no votes:live add_options:yes'
-    )
+    await site.world.get_actor("ana").send(f'/poll "Where?" {OPTIONS} max:2 binding:no votes:live add_options:yes')
     form = await amina.click("Add option", await amina.get("/harmattan/P-1"))
     await amina.click("Add option", form, **{"f-option": "<b>Suva"})
     page = await amina.get("/harmattan/P-1")

@@ -26,8 +26,8 @@ async def open_poll_and_vote(actors: list[Actor], number: int, arguments: str, v
     await send_batch(actors[0].world, zip(actors, lines, strict=False))
 
 
-RANKED = 'method:ranked options:"Geneva | Nairobi | Montevideo"'
-SCORED = 'method:score options:"Geneva | Nairobi"'
+RANKED = 'method:ranked binding:yes options:"Geneva | Nairobi | Montevideo"'
+SCORED = 'method:score binding:yes options:"Geneva | Nairobi"'
 CALL = "method:call-for-consensus threshold:>1/2"
 DEBIAN = f"{RANKED} rule:debian"
 STV = f"{RANKED} rule:scottish-stv seats:2"

@@ -24,7 +24,8 @@ async def test_poll_runs_from_opening_to_result(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     opened = await ana.send('/poll "Adopt the draft?"')
     assert opened.text.startswith(
-        "Posted: Adopt the draft?\nPasses with a majority, if at least 2 members vote.\n"
+        "Posted: Adopt the draft?\nThis is a proposal. The result is binding.\n"
+        "Passes with a majority, if at least 2 members vote.\n"
         "4 people can vote until Tue 8 Dec, 09:00."
     )
     assert "0 of 4 voted" in opened.get_post()

@@ -32,7 +32,7 @@ async def close_tied_poll(world: World, command: str = ELECTION) -> dict[str, Ac
     await people["ana"].send(command)
     choices = ("1 > 2", "2 > 1", "1", "2") if "ranked" in command else "1212"
     await send_batch(world, zip(people.values(), (f"/poll vote P-1 {choice}" for choice in choices), strict=True))
-    assert (await world.advance(days=7)).get_post().endswith("\nTie.")
+    assert "\nTie. " in (await world.advance(days=7)).get_post()
     return people
 
 

@@ -72,7 +72,7 @@ async def test_cards_of_methods_with_a_ballot_form_match_expected_views(
     world: World, twelve_members: list[Actor], surface: str, question: str, options: str, method: str
 ) -> None:
     people = twelve_members
-    await people[0].send(f'/poll "{question}" options:"{options}" method:{method}')
+    await people[0].send(f'/poll "{question}" options:"{options}" method:{method} binding:yes')
     for voter in people[:3]:
         await voter.send("/vote P-1 abstain")
     assert_matches_view(surface, world.get_message("P-1"), n=3, **OPEN_PLACEHOLDERS)
