@@ -76,6 +76,8 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     item: ActionItem | None = arguments.get("action")
     if item is None:
         return form
+    if item.series is None:
+        form = form.remove_fields("skip", "unskip")
     values = {"text": item.text, "workstream": item.label, "each": "yes" if item.is_for_each else "no"}
     names = join_list(assignee.name for assignee in item.assignees)
     if form.is_full and len(names) <= _MAX_NAMES_LENGTH and all(assignee.membership for assignee in item.assignees):

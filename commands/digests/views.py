@@ -195,11 +195,11 @@ def make_subscription_button(group_id: int, *, is_subscribed: bool) -> Button:
     return button_for(Text("Subscribe"), SubscribeToDigest, group_id)
 
 
-def format_schedule(recurrence: Recurrence | None) -> LazyText:
+def format_schedule(recurrence: LazyText | None) -> LazyText:
     """Say when a digest is sent. None means that it is turned off."""
     if recurrence is None:
         return Text("This digest is sent only on request.")
-    return Text("This digest is sent {recurrence}, if there is news.", recurrence=recurrence.describe())
+    return Text("This digest is sent {recurrence}, if there is news.", recurrence=recurrence)
 
 
 def describe_series(series: Series | None, group: GroupProfile, now: datetime) -> LazyText | None:
@@ -256,7 +256,7 @@ def render_schedule_confirmation(
 def render_subscribed(group: GroupProfile, recurrence: Recurrence | None, *, is_reachable: bool, is_new: bool) -> Reply:
     """Confirm a subscription, and say when the digest arrives or why it will not."""
     undo = undo_buttons_for(UnsubscribeFromDigest, group.id)
-    delivery = format_schedule(recurrence)
+    delivery = format_schedule(recurrence.describe() if recurrence else None)
     if not is_reachable:
         delivery = Text("It will not arrive while Convenor cannot send you direct messages. Check your settings.")
     return Reply.from_parts(

@@ -53,7 +53,12 @@ EDITS = {
         'rotation assign T-1 @ben reason:"Agreed"',
         "rotation end R-1",
     ],
-    "/digest show": ["digest schedule none", 'digest schedule "every 2 weeks on friday"'],
+    "/digest show": [
+        "digest pause 14 dec",
+        "digest resume",
+        "digest schedule none",
+        'digest schedule "every 2 weeks on friday"',
+    ],
 }
 """The edits, by the command that shows their effect."""
 TESTED_ELSEWHERE = {"rotation create", "rotation decline", "rotation optout", "reminder mute"}
@@ -71,6 +76,7 @@ async def add_items(world: World) -> list[Actor]:
         '/action note A-1 "Begun"',
         '/action "Print" who:nobody',
         '/action "Book"',
+        "/digest pause 21 dec to 3 jan",
         '/action done A-3 "Booked"',
         '/remind "Tea" "every friday until 1 march"',
         '/remind "Call" "in 5 minutes"',

@@ -151,7 +151,9 @@ def _render_email(
     footer = (
         ButtonRow((button_for(Text("Open the digest"), ShowDigest, reader.group.id, style=ButtonStyle.PRIMARY),)),
         Divider(),
-        Footnote(views.format_schedule(schedule.recurrence)) if schedule else None,
+        Footnote(views.format_schedule(views.describe_series(schedule.series, reader.group, reader.now)))
+        if schedule
+        else None,
         issues.render_audit_footnote(reader, Text("Digest archive"), number),
     )
     return RenderedDigest(
