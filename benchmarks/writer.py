@@ -36,7 +36,7 @@ MAX_JOBS_PER_KIND = 10
 MAX_HOLD_MS = 250
 SCRIPT = """
 ana: /poll remind P-1
-ana: /poll edit P-1 "Adopt the second draft?"
+ana: /poll edit P-1 "Adopt the second draft?" confirmed:yes
 ana: /poll open "Adopt the report?" items:"One | Two | Three"
 ana: /call "Publish the report"
 voter1: /object P-3 "It omits the islands."

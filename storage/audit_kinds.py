@@ -196,6 +196,7 @@ class PolicyAudit(AuditKind):
 class PollAudit(AuditKind):
     """Entries about polls."""
 
+    DRAFTED = "poll.drafted"
     SCHEDULED = "poll.scheduled"
     OPENED = "poll.opened"
     OPENING_FAILED = "poll.opening_failed"

@@ -52,6 +52,10 @@ class DiscordMarkup:
         """Make formatted text bold, unless it is empty or contains a block quote."""
         return f"**{rendered}**" if rendered and "\n> " not in rendered else rendered
 
+    def render_change(self, rendered: str, *, is_inserted: bool) -> str:
+        """Emphasise inserted words, and strike out deleted ones."""
+        return self.render_bold(rendered) if is_inserted else f"~~{rendered}~~"
+
     def render_badge(self, badge: LazyText, locale: UserLocale) -> str:
         """Format a badge as a code span, which Discord shows as a small tag."""
         return _format_code_span(format_badge_label(badge, locale))

@@ -32,6 +32,14 @@ class Bold:
 
 
 @frozen
+class Changed:
+    """Words of one line that an edit has inserted or deleted."""
+
+    content: TextArg
+    is_inserted: bool
+
+
+@frozen
 class Quoted:
     """Multi-line user text. It is shown as a quotation, so that no line can pass for the bot's own."""
 
@@ -213,6 +221,7 @@ TextArg = (
     | TimezoneCity
     | Code
     | Bold
+    | Changed
     | Quoted
     | Badge
     | Link
@@ -238,6 +247,8 @@ def map_text_args(message: LazyText, transform: Callable[[TextArg], TextArg]) ->
                 return map_text_args(arg, transform)
             case Bold() | Quoted():
                 return type(arg)(visit(arg.content))
+            case Changed():
+                return Changed(visit(arg.content), arg.is_inserted)
             case Badge():
                 return Badge(map_text_args(arg.content, transform))
             case Link():

@@ -21,6 +21,7 @@ from bot.frozen import frozen
 from bot.i18n import (
     Badge,
     Bold,
+    Changed,
     Code,
     Deadline,
     DueDate,
@@ -93,6 +94,10 @@ class Markup(Protocol):
         """Emphasise text that has already been rendered."""
         ...
 
+    def render_change(self, rendered: str, *, is_inserted: bool) -> str:
+        """Mark rendered words as inserted or deleted."""
+        ...
+
     def render_link(self, rendered: str, target: MessageRef | str) -> str:
         """Link already rendered text to a message on this platform, or to a URL."""
         ...
@@ -152,6 +157,10 @@ class PlainMarkup:
     def render_bold(self, rendered: str) -> str:
         """Return the text without emphasis."""
         return rendered
+
+    def render_change(self, rendered: str, *, is_inserted: bool) -> str:
+        """Put the words in brackets that user text cannot contain, with a plus or minus sign."""
+        return f"⟦+{rendered}⟧" if is_inserted else f"⟦-{rendered}⟧"
 
     def render_link(self, rendered: str, target: MessageRef | str) -> str:
         """Return the link's text without its target."""
@@ -259,6 +268,8 @@ def _render_argument(arg: TextArg, locale: UserLocale, markup: Markup) -> str:
             )
         case Bold():
             return markup.render_bold(_render_argument(arg.content, locale, markup))
+        case Changed():
+            return markup.render_change(_render_argument(arg.content, locale, markup), is_inserted=arg.is_inserted)
         case Quoted():
             lines = _render_argument(arg.content, locale, markup)
             if isinstance(markup, AuthorshipMarkup):

@@ -54,6 +54,7 @@ _TYPES_BY_TAG: Final[Mapping[str, type]] = {
     "o": blocks.SelectOption,
     "c": i18n.Code,
     "bold": i18n.Bold,
+    "changed": i18n.Changed,
     "link": i18n.Link,
     "l": i18n.TextList,
     "when": i18n.RelativeTime,

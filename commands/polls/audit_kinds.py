@@ -11,6 +11,7 @@ from bot.models.audit_chain import AuditKind
 from storage.audit_kinds import BallotAudit, PollAudit
 
 AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
+    PollAudit.DRAFTED: OrdinaryAct(Text("Draft shared"), visibility=AuditVisibility.PUBLIC),
     PollAudit.SCHEDULED: OrdinaryAct(Text("Poll scheduled"), visibility=AuditVisibility.PUBLIC),
     PollAudit.OPENED: OrdinaryAct(Text("Poll opened"), visibility=AuditVisibility.PUBLIC),
     PollAudit.OPENING_FAILED: OrdinaryAct(Text("Scheduled poll could not be opened")),

@@ -14,6 +14,8 @@ from bot.frozen import frozen
 from bot.i18n import LazyText
 from commands.delivery.forecast import Forecast
 from commands.polls.models import PollDetails, QuorumReduction
+from commands.polls.rules.differences import Passage
+from commands.polls.versions import Wording
 from storage.objections.comments import PollWithUnansweredComments
 from storage.polls.alternates import AvailableAlternate
 from storage.polls.poll_series import PollRecurrence
@@ -58,6 +60,30 @@ class CallPosted:
 
 
 # Editing
+
+
+@frozen
+class EditConflict:
+    """An edit was refused, because another was published after its author began."""
+
+    poll: Poll
+    missed_passages: tuple[Passage, ...]
+    draft_key: str
+
+
+@frozen(kw_only=True)
+class EditPreview:
+    """An edit of a poll with votes awaits its author's confirmation."""
+
+    poll: Poll
+    wording: Wording
+    invalidated_count: int
+    restored_count: int
+    open_objection_count: int
+    forecast: Forecast
+    is_correction: bool
+    """Whether it qualifies as a spelling correction."""
+    draft_key: str
 
 
 @frozen

@@ -56,7 +56,7 @@ AUDIENCE_OVERRIDES = {
         for verb in ("edit", "series", "extend", "close", "cancel", "reopen", "remind", "reassign")
     },
     "poll add": f"{_PROPOSER}; voters, if the proposer allows",
-    **dict.fromkeys(("poll remove", "poll reschedule", "poll choose"), _PROPOSER),
+    **dict.fromkeys(("poll remove", "poll reschedule", "poll start", "poll choose"), _PROPOSER),
     "poll recuse": "eligible voters",
     "objection raise": "eligible voters; others can comment",
     "objection respond": _PROPOSER,

@@ -111,7 +111,9 @@ def list_changes(session: Session, poll_id: int) -> list[PollChange]:
 
 def list_text_changes(session: Session, poll_id: int) -> list[PollChange]:
     """List the amendments and corrections of a poll, oldest first, including those of this transaction."""
-    query = select(PollChange).where(PollChange.poll_id == poll_id, col(PollChange.edit).is_not(None))
+    query = select(PollChange).where(
+        PollChange.poll_id == poll_id, col(PollChange.edit).is_not(None), PollChange.kind != PollChangeKind.REVISED
+    )
     return list(session.exec(query.order_by(col(PollChange.seq))))
 
 

@@ -33,6 +33,8 @@ class ReasonPolicy(StrEnum):
 class PollChangeKind(StrEnum):
     """The kinds of change to a poll that are announced to everyone."""
 
+    REVISED = "revised"
+    """The texts were edited before anyone responded, so nobody is notified."""
     AMENDED = "amended"
     CORRECTED = "corrected"
     """Only the spelling was changed, and the votes were kept."""

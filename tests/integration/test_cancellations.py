@@ -382,7 +382,7 @@ async def test_undo_cannot_restore_an_objection_after_a_new_vote_or_the_close(wo
 async def test_secret_poll_cannot_be_undone_after_an_edit_deleted_its_votes(world: World) -> None:
     ana, *_ = await create_group(world)
     await run_lines(world, "eve: /join government", 'ana: /poll "Hire?" votes:secret', "ben: /vote P-1 no")
-    await ana.send('/poll P-1 edit "Publish?"')
+    await ana.send('/poll P-1 edit "Publish?" confirmed:yes')
     assert (
         "Undoing this action would overwrite a change that was made afterwards."
         in (await ana.click("Undo", expect="refusal")).text

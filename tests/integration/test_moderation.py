@@ -99,7 +99,7 @@ async def test_removed_option_is_not_in_the_published_log(site: Site, members: l
     ana, ben, cleo, _ = members
     await add_option(ana, ben)
     await cleo.send("/poll add P-1 Salad")
-    await ana.send('/poll edit P-1 "Dinner?"')
+    await ana.send('/poll edit P-1 "Dinner?" confirmed:yes')
     earlier = (await fetch_response_as(ana, "/tea/record.json")).text
     await ana.send(f'/poll remove P-1 "{INSULT}"')
     await site.world.advance(days=3)

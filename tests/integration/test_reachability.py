@@ -36,6 +36,7 @@ TESTED_ELSEWHERE = {
     "group resend",
     *("digest pause", "digest resume"),  # Offered beside a schedule. See a-digest-takes-breaks.play.
     *("group resume", "meeting series", "poll series"),  # See test_series.py.
+    "poll start",  # See polls/test_drafts.py.
     *("poll choose", "poll reschedule"),  # See polls/test_scheduling.py.
     "library",  # Offered once a resource has been shared.
     "meeting confirm",

@@ -64,7 +64,7 @@ async def test_every_operation_on_a_large_multipart_poll_is_short(tmp_path: Path
         await measure(380, format_voter_name(1), "/privacy erase confirmed:yes")
         for line in ('edit "Reject it?"', 'edit "Adopt the report?"', "cancel", "reopen"):
             await measure(740, CREATOR, f"/poll P-2 {line}")
-        await measure(740, CREATOR, '/poll P-2.5 edit "Another part"')
+        await measure(740, CREATOR, '/poll P-2.5 edit "Another part" confirmed:yes')
         await measure(580, CREATOR, "/poll P-2.5 cancel")
         hall.clock.advance(timedelta(days=1))
         assert (

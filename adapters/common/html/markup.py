@@ -100,6 +100,10 @@ class HtmlMarkup:
         """Wrap non-empty HTML in `<strong>`."""
         return render_inline("bold", rendered) if rendered else ""
 
+    def render_change(self, rendered: str, *, is_inserted: bool) -> str:
+        """Emphasise inserted words, and strike out deleted ones."""
+        return render_inline("inserted" if is_inserted else "deleted", rendered)
+
     def render_badge(self, badge: LazyText, locale: UserLocale) -> str:
         """Render the bot's note on user text, such as "guest", as a badge."""
         return render_inline("badge", format_badge_label(badge, locale))

@@ -133,7 +133,9 @@ def _convert_timeline_entry(
         case Objection() as row:
             return make_entry(id=row.short_id, kind="comment" if row.is_comment else "objection")
         case PollEvent() as event:
-            return make_entry(id=f"event-{event.seq}", kind="event", text=ctx.localize(event.text))
+            return make_entry(
+                id=event.anchor, kind="event", version_number=event.version_number, text=ctx.localize(event.text)
+            )
         case vote:
             return make_entry(
                 id=f"reason-{vote.participant_number}", kind="reason", vote=make_vote(ctx, groups, poll, vote)

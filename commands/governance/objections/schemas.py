@@ -128,6 +128,8 @@ class TimelineEntry(Schema):
     """For a reason, the vote that gives it."""
     text: str | None = None
     """For an event, what happened."""
+    version_number: int | None = None
+    """For an event that published a version, its number among the poll's `versions`."""
 
 
 class Discussion(ObjectionTable):

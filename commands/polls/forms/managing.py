@@ -8,22 +8,26 @@ from typing import Any
 
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.framework.series import add_series_subtitle
-from bot.i18n import Text, join_and, to_text
+from bot.i18n import ShortDateTime, Text, join_and, to_text
 from bot.models.interactions import FieldType, Form, FormField, Suggestion
 from bot.models.members import Role
 from bot.models.polls.choices import format_option_key
 from bot.models.polls.extra_texts import get_extra_texts
 from bot.models.polls.methods import VotingMethod
+from bot.rendering.phrases import join_sentences
 from commands.context import Context
 from commands.polls.models import is_quick_poll
 from commands.polls.permissions import require_can_edit_series
 from commands.polls.selectors import text_version
 from commands.polls.selectors.added_options import list_hideable_options
 from commands.polls.selectors.determination import Neutrality
+from commands.polls.selectors.forecasts import make_opening_forecast
 from commands.polls.services import vote_invalidation
+from commands.polls.services.opening.drafts import get_default_deadline
 from commands.polls.services.opening.time_options import format_time_option_input
 from commands.polls.views import labels
-from storage.polls import ties
+from storage.db.base import copy_row
+from storage.polls import ties, voter_rolls
 from storage.polls.polls import Poll
 
 
@@ -32,6 +36,8 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     poll: Poll | None = arguments.get("poll")
     if poll is None:
         return form
+    form = _add_version(form, arguments.get("version") or poll.version_number)
+    form = form.update_field("reason", label=Text("Note to voters"))
     can_set_limit = poll.method == VotingMethod.APPROVAL and not vote_invalidation.has_votes_or_signatures(ctx.tx, poll)
     if can_set_limit and all(field.name != "max" for field in form.fields):
         # Without votes, a spelling correction is like any other edit, so its checkbox makes room.
@@ -47,6 +53,24 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     if poll.method == VotingMethod.AVAILABILITY:
         options = (format_time_option_input(slot, ctx.locale.timezone) for slot in poll.options)
     return form.with_initial_values({"question": poll.question, "options": "\n".join(options), **get_extra_texts(poll)})
+
+
+def _add_version(form: Form, number: int) -> Form:
+    return replace(form, hidden_values=(*form.hidden_values, ("version", str(number))))
+
+
+def customize_start_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Name the version and the default deadline, and say who will be notified."""
+    poll: Poll | None = arguments.get("poll")
+    if poll is None:
+        return form
+    closes_at = get_default_deadline(ctx, poll)
+    voter_ids = voter_rolls.list_current_voter_person_ids(ctx.tx, poll.group_id)
+    planned = make_opening_forecast(ctx, copy_row(poll, closes_at=closes_at), voter_ids)
+    question = Text("Start voting on version {n} of “{question}”?", n=poll.version_number, question=poll.question)
+    form = form.update_field("closes", hint=Text("Leave this empty to close {time}.", time=ShortDateTime(closes_at)))
+    form = replace(form, subtitle=join_sentences(question, *planned.format_lines()))
+    return _add_version(form, arguments.get("version") or poll.version_number)
 
 
 def customize_removal_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:

@@ -6,10 +6,11 @@ from bot.dates.predicates import is_date, split_date_alternatives
 from bot.framework.router import CommandRouter
 from bot.models.interactions import Reply
 from commands.context import Context
+from commands.polls.changes import EditConflict, EditPreview
 from commands.polls.commands import EditPoll
 from commands.polls.forms.managing import customize_edit_form
 from commands.polls.permissions import require_can_reword
-from commands.polls.services.editing import rewording
+from commands.polls.services.editing import reviewing, rewording
 from commands.polls.views import editing
 from storage.polls.polls import Poll
 
@@ -24,5 +25,10 @@ def edit_poll(ctx: Context, command: EditPoll) -> Reply:
     """
     if ctx.is_typed_command and is_date(command.question) and not split_date_alternatives(command.question):
         raise editing.make_date_as_question_error(command.poll, command.question)
-    edited = rewording.edit_poll(ctx, command)
-    return editing.render_edit(edited, command)
+    match reviewing.review_edit(ctx, command):
+        case EditConflict() as conflict:
+            return editing.render_edit_conflict(conflict)
+        case EditPreview() as preview:
+            return editing.render_edit_preview(preview)
+        case None:
+            return editing.render_edit(rewording.edit_poll(ctx, command), command)

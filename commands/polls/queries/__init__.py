@@ -35,6 +35,7 @@ RESOURCES = (
     Mutation("polls/{poll}/remind", commands.RemindVoters, returns="polls/{poll}"),
     Mutation("polls/{poll}/reopen", commands.ReopenPoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/reschedule", commands.ReschedulePoll, returns="polls/{poll}"),
+    Mutation("polls/{poll}/start", commands.StartPoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/tiebreak", commands.BreakTie, returns="polls/{poll}"),
     Mutation("calls", commands.OpenConsensusOrPublicCall, returns="polls/{poll}"),
 )

@@ -41,6 +41,8 @@ def forecast_opening(ctx: Context, poll: Poll) -> forecast.Forecast | NotEmailed
         voter_ids = voter_rolls.list_current_voter_person_ids(ctx.tx, poll.group_id)
     else:
         voter_ids = participation.list_roll_person_ids(ctx.tx, poll.id)
+    if poll.is_draft:
+        return forecast.make_forecast(ctx, voter_ids, Speed.DAILY)
     return make_opening_forecast(ctx, poll, voter_ids)
 
 

@@ -25,7 +25,7 @@ def describe_edits(ctx: Context, poll: Poll, seq: int, *, is_counted: bool) -> l
 
     `is_counted` says whether their vote still counts.
     """
-    return edits.format_edits_since(poll_changes.list_changes(ctx.tx, poll.id), seq, vote_counts=is_counted)
+    return edits.format_edits_since(poll, poll_changes.list_changes(ctx.tx, poll.id), seq, vote_counts=is_counted)
 
 
 def describe_edits_since_vote(ctx: Context, poll: Poll, voter: Voter | None) -> list[LazyText]:
@@ -46,5 +46,5 @@ def _describe_edits_to_secret_ballot(ctx: Context, poll: Poll, *, has_voted: boo
     if has_voted and poll.corrected_at and ctx.now - poll.corrected_at <= NEWS_PERIOD:
         changes = poll_changes.list_changes(ctx.tx, poll.id)
         corrections = [change for change in changes if change.kind == PollChangeKind.CORRECTED]
-        return edits.format_edits_since(corrections, 0, vote_counts=True)
+        return edits.format_edits_since(poll, corrections, 0, vote_counts=True)
     return []

@@ -19,6 +19,8 @@ MAX_LISTED_TIMES = 3
 def list_deadline_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
     """Yield a calendar event for each poll's deadline. Closing early moves it, and cancelling cancels it."""
     for poll, entry_count, changed_at in reporting.list_polls_closing_after(tx, group_id, since):
+        if poll.is_draft:
+            continue
         closed_at = poll.ended_at if poll.state == PollStatus.CLOSED else None
         yield CalendarEvent(
             uid=poll.key,

@@ -5,21 +5,32 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from bot.blocks import Button, ButtonRow, Part, StatusLine
+from bot.blocks import Button, ButtonRow, ButtonStyle, Heading, Part, StatusLine
 from bot.errors import CommandError, ErrorCode, invalid_argument_error
+from bot.framework.buttons import make_continue_button, make_edit_draft_button
 from bot.framework.calls import button_for, unparsed
 from bot.framework.undo import render_undoable_change
-from bot.i18n import LazyText, Plural, ShortDateTime, Text, verbatim_text
+from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text, verbatim_text
 from bot.models.arguments import join_list
 from bot.models.interactions import Reply
 from bot.models.polls.methods import VotingMethod
 from bot.models.polls.poll_rules import sum_roll_sizes
 from bot.rendering.phrases import join_sentences, mark_essential
-from commands.polls.changes import AffectedVoters, OptionHidden, OptionsAdded, OptionsRemoved, PollEdited
+from commands.polls.changes import (
+    AffectedVoters,
+    EditConflict,
+    EditPreview,
+    OptionHidden,
+    OptionsAdded,
+    OptionsRemoved,
+    PollEdited,
+)
 from commands.polls.commands import EditPoll, ExtendPoll
 from commands.polls.rules.quorum import count_quorum
+from commands.polls.versions import Wording, supports_keeping_votes
 from commands.polls.views import edits, labels
 from commands.polls.views.decision_rule import describe_quorum
+from commands.polls.views.versions import format_difference
 from commands.polls.views.vote_controls import render_vote_controls
 from storage.polls.polls import Poll
 
@@ -37,6 +48,77 @@ def render_edit(edited: PollEdited | OptionsAdded | OptionsRemoved, command: Edi
         _render_affected_voters(poll, edited.voters, were_kept=edited.is_correction),
         edited.withdrawn_statements,
         _render_next_round(edited.next_round),
+    )
+
+
+def render_edit_preview(preview: EditPreview) -> Reply:
+    """Show an edit's difference and its effect on votes, with the buttons that publish it."""
+    poll = preview.poll
+    key = preview.draft_key
+    number = poll.version_number + 1
+    parts: list[Part] = [
+        Heading(Text("Publish version {n}?", n=number)),
+        poll.question,
+        format_difference(preview.wording.compare_with(Wording.from_poll(poll))),
+    ]
+    if preview.wording.options != poll.options and not poll.is_scored:
+        old, new = map(edits.format_quoted_options, (poll.options, preview.wording.options))
+        parts.append(Text("The options change from {old} to {new}.", old=old, new=new))
+    if preview.invalidated_count:
+        parts.append(Bold(_format_lost_votes(preview)))
+    if count := preview.restored_count:
+        parts.append(
+            Plural("{n} earlier response will count again.", "{n} earlier responses will count again.", n=count)
+        )
+    if preview.forecast.times:
+        parts.append(
+            Text(
+                "Those affected will be notified by {time}, and can respond until {closes}.",
+                time=ShortDateTime(max(preview.forecast.times.values())),
+                closes=ShortDateTime(poll.closes_at),
+            )
+        )
+    parts += preview.forecast.format_warnings()
+    if count := preview.open_objection_count:
+        parts.append(Plural("{n} objection stays open.", "{n} objections stay open.", n=count))
+    label = Text("Publish version {n}", n=number)
+    buttons = [make_continue_button(label, key, (("confirmed", "yes"),), style=ButtonStyle.PRIMARY)]
+    if preview.is_correction:
+        parts.append(Text("If you publish it as a spelling correction, existing votes still count."))
+        buttons.append(make_continue_button(Text("Spelling correction only"), key, (("spelling", "yes"),)))
+    buttons.append(make_edit_draft_button(Text("Keep editing"), key))
+    return Reply.from_parts(parts, ButtonRow(buttons), error_code=ErrorCode.INCOMPLETE)
+
+
+def _format_lost_votes(preview: EditPreview) -> LazyText:
+    poll = preview.poll
+    count = preview.invalidated_count
+    if poll.method == VotingMethod.SIGNATURES:
+        return Plural("{n} person must sign again.", "{n} people must sign again.", n=count)
+    if supports_keeping_votes(poll) and preview.wording.options == poll.options:
+        return Plural(
+            "{n} vote will not count until it is confirmed.",
+            "{n} votes will not count until they are confirmed.",
+            n=count,
+        )
+    return Plural("{n} person must vote again.", "{n} people must vote again.", n=count)
+
+
+def format_edit_conflict(poll: Poll) -> LazyText:
+    """Say that another edit came first."""
+    return Text(
+        "Your edit was not published, because version {n} appeared while you were editing.", n=poll.version_number
+    )
+
+
+def render_edit_conflict(conflict: EditConflict) -> Reply:
+    """Refuse the second of two simultaneous edits, show the first, and offer the refused text for editing."""
+    return Reply.from_parts(
+        format_edit_conflict(conflict.poll),
+        format_difference(conflict.missed_passages),
+        Text("Your text has been kept. Add these changes to it, or it will replace them."),
+        ButtonRow([make_edit_draft_button(Text("Keep editing"), conflict.draft_key)]),
+        error_code=ErrorCode.INCOMPLETE,
     )
 
 

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Final
 
 from bot.blocks import Block, Paragraph, StatusLine
 from bot.i18n import LazyText, RelativeTime, ShortDay, Text, join_and, to_text
 from bot.models.polls.edits import PollEdit
 from bot.rendering.phrases import format_hiding_notice, format_name_or_placeholder, join_lines, join_sentences
+from commands.polls.versions import compare_since
 from commands.polls.views.labels import format_option
+from commands.polls.views.versions import fits_in_notification, format_difference, format_note
 from storage.polls.poll_changes import PollChange
+from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
 
 OPTION_NOT_HIDEABLE_ERROR: Final = Text(
@@ -19,21 +22,17 @@ OPTION_NOT_HIDEABLE_ERROR: Final = Text(
 _MAX_EDITS_SHOWN: Final = 5
 """The most edits that are described. The audit log has all of them."""
 _KINDS_THAT_KEEP_VOTES: Final = (PollChangeKind.CORRECTED, PollChangeKind.OPTIONS_ADDED, PollChangeKind.OPTION_HIDDEN)
-_FIELD_NOTICES: Final[Mapping[str, Text]] = {
-    "options": Text("The options have changed."),
-    "text": Text("The background text has changed."),
-    "link": Text("The link has changed."),
-}
 
 
 def _list_edits(changes: Iterable[PollChange]) -> list[tuple[PollChange, PollEdit]]:
-    return [(change, change.edit) for change in changes if change.edit]
+    return [(change, change.edit) for change in changes if change.edit and change.kind != PollChangeKind.REVISED]
 
 
-def format_edits_since(changes: Sequence[PollChange], seq: int, *, vote_counts: bool) -> list[LazyText]:
+def format_edits_since(poll: Poll, changes: Sequence[PollChange], seq: int, *, vote_counts: bool) -> list[LazyText]:
     """Describe the edits that affect a voter.
 
     Args:
+        poll: The poll, with its current texts.
         changes: All changes to the poll.
         seq: The sequence number of the first audit entry to include.
         vote_counts: Whether their vote counts for the current text.
@@ -48,10 +47,17 @@ def format_edits_since(changes: Sequence[PollChange], seq: int, *, vote_counts: 
     if vote_counts:
         return [Text("The text has been changed back to the version that you responded to."), *correction_notices]
     notices: dict[tuple[str, str], LazyText] = {}
+    passages = compare_since(poll, [change for change, _ in recent])
+    if not fits_in_notification(passages):
+        notices["", "text"] = Text("Large parts of the text have changed.")
+    elif difference := format_difference(passages):
+        notices["", "text"] = difference
+    if noted := [change for change, _ in recent if change.reason and change.kind == PollChangeKind.AMENDED]:
+        notices["", "note"] = format_note(noted[-1])
     hidden_options = {edit.hidden_option for _, edit in _list_edits(changes) if edit.hidden_option}
     for edit in rewordings:
         for key, sentence in _describe_edit(edit, hidden_options):
-            notices.setdefault(key, sentence)  # The earliest edit has the question that the voter read.
+            notices.setdefault(key, sentence)
     # Corrections are listed too, because votes on other items may still count.
     return list(notices.values())[:_MAX_EDITS_SHOWN] + correction_notices
 
@@ -65,10 +71,8 @@ def _describe_edit(edit: PollEdit, hidden_options: Collection[str]) -> Iterator[
                 yield ("options", option), Text("The option “{option}” was removed.", option=format_option(option))
     elif edit.item_number:
         yield (edit.item_number, ""), Text("Item {item} has changed.", item=edit.item_number)
-    else:
-        for name, old_value in edit.previous_values.items():
-            old_question = Text("The previous question was: “{question}”", question=str(old_value))
-            yield ("", name), _FIELD_NOTICES.get(name, old_question)
+    elif "options" in edit.previous_values:
+        yield ("", "options"), Text("The options have changed.")
 
 
 def _format_correction(edit: PollEdit) -> LazyText:

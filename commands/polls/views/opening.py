@@ -8,7 +8,7 @@ from functools import partial
 from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.payloads import PayloadTooLongError, encode_payload
-from bot.i18n import LazyText, Plural, RelativeTime, ShortDateTime, ShortDay, Text, join_and
+from bot.i18n import LazyText, Plural, ShortDateTime, ShortDay, Text, join_and
 from bot.i18n.catalog import translate_text
 from bot.models.interactions import Reply
 from bot.models.polls.methods import VotingMethod
@@ -20,6 +20,7 @@ from commands.polls.commands import CancelPoll, EditPoll, ExtendPoll
 from commands.polls.models import QuorumReduction, is_quick_poll
 from commands.polls.views import card, labels, lists
 from commands.polls.views.card import CHECK_IN_DECIDES_NOTHING_NOTICE, format_slot_before_deadline_warning
+from commands.polls.views.drafts import format_opening, make_start_button
 from storage.objections.comments import PollWithUnansweredComments
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
@@ -36,6 +37,9 @@ def render_poll_posted(posted: PollPosted, language: str) -> Reply:
         *undo_buttons_for(partial(CancelPoll, poll=poll), poll.group_id),
         button_for(Text("Edit"), partial(EditPoll, poll=poll), poll.group_id, open_form=True),
     ]
+    if poll.is_draft:
+        label = Text("Shared:")
+        buttons.append(make_start_button(poll))
     if posted.quorum_reduction:
         buttons.append(_make_extend_button(poll, posted.quorum_reduction.earliest_deadline, language))
     return Reply.from_parts(
@@ -45,6 +49,16 @@ def render_poll_posted(posted: PollPosted, language: str) -> Reply:
         render_audience(posted.audience),
         posted.prompts,
         list_item=lists.make_poll_list_item(poll),
+    )
+
+
+def render_voting_started(posted: PollPosted) -> Reply:
+    """Confirm that a draft is now open for votes, and say who will hear of it."""
+    return Reply.from_parts(
+        StatusLine(Text("Voting has started:"), posted.poll.question),
+        _describe_vote(posted),
+        render_audience(posted.audience),
+        list_item=lists.make_poll_list_item(posted.poll),
     )
 
 
@@ -115,7 +129,7 @@ def _format_options(poll: Poll) -> LazyText:
 
 def _format_voting_period(poll: Poll) -> LazyText:
     if poll.state == PollStatus.SCHEDULED:
-        return Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at))
+        return format_opening(poll)
     return Plural(
         "{n} person can vote until {closes}.",
         "{n} people can vote until {closes}.",

@@ -233,7 +233,7 @@ async def test_free_text_reply_can_be_posted_as_an_objection(mailbox: ReplyMailb
 
 async def test_reply_to_edited_multiple_secret_or_closed_polls_is_not_counted(mailbox: ReplyMailbox) -> None:
     ana, invitation = await invite_kaja(mailbox.site)
-    await ana.send('/poll edit P-1 text:"With the names of all members."')
+    await ana.send('/poll edit P-1 text:"With the names of all members." confirmed:yes')
     await mailbox.send_reply(invitation, "yes")
     changed = await mailbox.wait_for_email()
     assert changed["Subject"] == "The question has changed"

@@ -16,7 +16,7 @@ async def test_reply_is_not_counted_after_question_is_edited(pooled_database_url
         await ana.send('/poll open "Garder les données secrètes ?"')
         _, emails = await send_invitations(mailbox.site, ana)
         assert "Garder les données" in get_email_text(emails[KAJA])
-        await ana.send('/poll P-1 edit "Publier les données ?"')
+        await ana.send('/poll P-1 edit "Publier les données ?" confirmed:yes')
         await mailbox.send_reply(emails[KAJA], "oui")
         assert (await mailbox.wait_for_email())["Subject"] == "La question a changé"
 
@@ -29,6 +29,6 @@ async def test_signature_confirmed_after_an_edit_is_not_added(site: Site) -> Non
     filled = {"f-capacity": "myself", "f-own_name": "Zoe Adler", "f-own_mail": "zoe@example.org"}
     await visitor.click("Sign", form, **filled)
     (email,) = site.mail_server.take_emails()
-    await ana.send('/poll P-1 edit "Close it"')
+    await ana.send('/poll P-1 edit "Close it" confirmed:yes')
     assert "The letter has just changed." in (await visitor.get(get_email_link(email))).visible_text
     assert "No one has signed yet." in (await ana.send("/poll P-1")).text

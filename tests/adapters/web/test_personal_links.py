@@ -353,7 +353,7 @@ async def test_vote_from_stale_page_is_rejected_after_edit(site: Site) -> None:
     await add_web_member(site)
     phone = site.make_client()
     page = await phone.get(await open_emailed_poll(site))
-    await site.world.get_actor("ana").send('/poll edit P-1 question:"Shall we meet on Friday?"')
+    await site.world.get_actor("ana").send('/poll edit P-1 question:"Shall we meet on Friday?" confirmed:yes')
     late = await phone.click("Yes", page, expect="refusal")
     assert "The question has just changed." in late.visible_text
     assert late.status == 409

@@ -155,7 +155,7 @@ async def test_scale_lists_its_levels_below_each_stakeholder_group(site: Site, a
 async def test_vote_on_an_edited_text_is_refused(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?"')
     page = await amina.get("/harmattan/P-1")
-    await site.world.get_actor("ana").send('/poll edit P-1 "Reject the draft?"')
+    await site.world.get_actor("ana").send('/poll edit P-1 "Reject the draft?" confirmed:yes')
     await amina.click("Yes", page, expect="refusal")
     assert "Your vote: Yes" not in (await amina.get("/harmattan/P-1")).visible_text
 

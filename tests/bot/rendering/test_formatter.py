@@ -302,6 +302,9 @@ class TaggingMarkup:
     def render_code(self, text: str, locale: UserLocale) -> str:
         return f"<c>{text}</c>"
 
+    def render_change(self, rendered: str, *, is_inserted: bool) -> str:
+        return f"<ins>{rendered}</ins>" if is_inserted else f"<del>{rendered}</del>"
+
     def render_bold(self, rendered: str) -> str:
         return f"<b>{rendered}</b>"
 

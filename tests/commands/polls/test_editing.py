@@ -26,7 +26,7 @@ async def open_one_poll(world: World) -> list[Actor]:
 async def test_edit_before_the_first_vote_just_replaces_the_question(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll open "Adopt?" text:first')
-    response = await ana.send('/poll edit P-1 question:"Adopt it?" text:-')
+    response = await ana.send('/poll edit P-1 question:"Adopt it?" text:- confirmed:yes')
     assert response.text == "Updated: Adopt it?"
     assert "Adopt it?" in response.get_post()
     assert "The question was edited" not in response.get_post()
@@ -40,7 +40,7 @@ async def test_background_text_and_link_are_stored_shown_and_editable(world: Wor
     arguments = 'text:"It costs 100 euros." link:https://example.org/draft'
     await ana.send(f'/poll open "Adopt?" {arguments}')
     assert "It costs 100 euros.\nLink: https://example.org/draft" in (await ben.send("/poll P-1")).text
-    await ana.send("/poll edit P-1 link:https://example.org/annex")
+    await ana.send("/poll edit P-1 link:https://example.org/annex confirmed:yes")
     details = (await ben.send("/poll P-1")).text
     assert "It costs 100 euros.\nLink: https://example.org/annex" in details
     (opened,), (amended,) = (
@@ -55,7 +55,9 @@ async def test_editing_the_question_requires_new_votes(world: World) -> None:
     ana, ben, cleo, dan = await open_one_poll(world)
     await ben.send("/poll vote P-1 yes")
     await cleo.send('/poll vote P-1 no reason:"too long"')
-    response = await ana.send('/poll edit P-1 question:"Adopt with annex?" reason:"the annex was missing"')
+    response = await ana.send(
+        '/poll edit P-1 question:"Adopt with annex?" reason:"the annex was missing" confirmed:yes'
+    )
     assert response.text == (
         "Updated: Adopt with annex?\n2 voters will be asked to vote again.\n"
         "Those affected will be notified by Tue 1 Dec, 09:02."
@@ -66,7 +68,9 @@ async def test_editing_the_question_requires_new_votes(world: World) -> None:
     assert "“too long”" in (await cleo.send("/poll P-1")).text, "the reason stays"
     await dan.send("/poll vote P-1 yes")
     messages = (await world.advance(days=7)).list_dms("ben")
-    assert ["please vote again" in text for text in messages] == [True, True], "at once, and the day before it closes"
+    assert ["only if you confirm it" in text for text in messages] == [True, True], (
+        "at once, and the day before it closes"
+    )
     assert "Yes: 1. No: 1" in (await ana.send("/poll P-1")).text
     first, second = [(await list_audit_facts(world, kind))[0]["digest"] for kind in ("poll.opened", "poll.edited")]
     assert [vote["digest"] for vote in await list_audit_facts(world, "ballot.cast")] == [
@@ -81,7 +85,7 @@ async def test_editing_the_options_requires_new_votes(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll "Where?" "Geneva, Nairobi" friday binding:yes')
     await ben.send("/vote P-1 Nairobi")
-    prompt = await ana.send('/poll P-1 edit options:"Nairobi, Lima"', expect="refusal")
+    prompt = await ana.send('/poll P-1 edit options:"Nairobi, Lima" confirmed:yes', expect="refusal")
     assert prompt.text.startswith("Change the options? Anyone who has already voted will be asked to vote again.")
     response = await ana.click("Change options")
     assert response.text == (
@@ -91,7 +95,7 @@ async def test_editing_the_options_requires_new_votes(world: World) -> None:
     assert "0 of 4 voted" in response.get_post()
     await ben.send("/vote P-1 Lima")
     await ana.send('/poll "Adopt?" friday')
-    response = await ana.send('/poll P-2 edit options:"A, B"', expect="refusal")
+    response = await ana.send('/poll P-2 edit options:"A, B" confirmed:yes', expect="refusal")
     assert response.text.startswith("This poll has fixed options.")
 
 
@@ -99,11 +103,11 @@ async def test_question_cannot_be_edited_shortly_before_closing(world: World) ->
     """This applies even without votes, because a single accomplice could pass the new question."""
     ana, *_ = await open_one_poll(world)
     await world.advance(days=6, hours=1)
-    response = await ana.send("/poll edit P-1 question:Other?", expect="refusal")
+    response = await ana.send("/poll edit P-1 question:Other? confirmed:yes", expect="refusal")
     assert response.error_code is ErrorCode.CONFLICT
     assert ", so voters would not have enough time to consider a revised question." in response.text
     await ana.send('/poll extend P-1 "in 3 days" "to edit it"')
-    await ana.send("/poll edit P-1 question:Other?")
+    await ana.send("/poll edit P-1 question:Other? confirmed:yes")
 
 
 async def test_edit_needs_half_the_duration_or_the_charters_notice_period(world: World) -> None:
@@ -113,10 +117,10 @@ async def test_edit_needs_half_the_duration_or_the_charters_notice_period(world:
     for poll, closes, elapsed_days in (("P-1", 10, 4), ("P-2", 20, 12)):
         await ana.send(f'/poll open "Adopt?" closes:"in {closes} days"')
         await world.advance(days=elapsed_days)
-        await ana.send(f"/poll edit {poll} question:Adopted?")
+        await ana.send(f"/poll edit {poll} question:Adopted? confirmed:yes")
         await world.advance(days=2)
         assert (
-            await ana.send(f"/poll edit {poll} question:Bought?", expect="refusal")
+            await ana.send(f"/poll edit {poll} question:Bought? confirmed:yes", expect="refusal")
         ).error_code is ErrorCode.CONFLICT
         await world.advance(days=closes)
 
@@ -125,10 +129,10 @@ async def test_consensus_call_cannot_be_edited_late(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/call "Serve tea?" closes:"in 10 days"')
     await world.advance(days=4)
-    await ana.send('/poll edit P-1 question:"Serve green tea?"')
+    await ana.send('/poll edit P-1 question:"Serve green tea?" confirmed:yes')
     await world.advance(days=2)
     assert (
-        await ana.send('/poll edit P-1 question:"Give Ana the budget?"', expect="refusal")
+        await ana.send('/poll edit P-1 question:"Give Ana the budget?" confirmed:yes', expect="refusal")
     ).error_code is ErrorCode.CONFLICT
 
 
@@ -141,17 +145,17 @@ async def test_edit_without_changes_is_explained(world: World) -> None:
 
 async def test_quorum_can_be_edited_until_the_first_vote(world: World) -> None:
     ana, ben, *_ = await open_one_poll(world)
-    assert (await ana.send("/poll edit P-1 quorum:1/2")).text == "Updated: At least 2 people must vote."
+    assert (await ana.send("/poll edit P-1 quorum:1/2 confirmed:yes")).text == "Updated: At least 2 people must vote."
     assert "At least 2 people must vote." in (await ben.send("/poll P-1")).text
     await ben.send("/poll vote P-1 yes")
-    assert (await ana.send("/poll edit P-1 quorum:1", expect="refusal")).error_code is ErrorCode.MALFORMED
+    assert (await ana.send("/poll edit P-1 quorum:1 confirmed:yes", expect="refusal")).error_code is ErrorCode.MALFORMED
 
 
 async def test_editing_a_secret_poll_requires_new_votes(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll open "Adopt?" votes:secret')
     await ben.send("/poll vote P-1 yes")
-    response = await ana.send("/poll edit P-1 question:Other?")
+    response = await ana.send("/poll edit P-1 question:Other? confirmed:yes")
     assert "1 voter will be asked to vote again" in response.text
     assert "You have not voted yet" in (await ben.send("/poll P-1")).text
     assert "0 of 4 voted" in response.get_post()

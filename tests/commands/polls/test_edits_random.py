@@ -99,7 +99,7 @@ async def test_vote_counts_only_for_the_text_that_the_voter_read(world: World, s
                 await click_button(world, model, voter, rng.choice(buttons[-4:]))
             case "edit":
                 text = rng.choice(MEANINGS)
-                if (await ana.send(f'/poll {poll} edit "{text}"', expect="any")).ok:
+                if (await ana.send(f'/poll {poll} edit "{text}" confirmed:yes', expect="any")).ok:
                     model.update_text(poll, text)
             case "correct":
                 text = rng.choice(MEANINGS).replace("the", rng.choice(("the", "teh")))

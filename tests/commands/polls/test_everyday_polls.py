@@ -154,4 +154,4 @@ async def test_limit_is_set_in_the_edit_form_until_someone_votes(world: World) -
     assert "Choose up to 2 options." in get_card(world)
     assert "too many options" in (await ben.send(f"/vote {OPTIONS}", expect="prompt")).text
     await ben.send("/vote Tapas and Pizza")
-    await ana.send("/poll edit P-1 max:1", expect="refusal")
+    await ana.send("/poll edit P-1 max:1 confirmed:yes", expect="refusal")

@@ -62,7 +62,7 @@ async def test_editing_an_item_asks_only_its_voters_to_vote_again(world: World) 
     ana, ben, cleo, _ = await open_multipart_poll(world, f'/poll "{REPORT}" items:"{FIVE_ITEMS}"')
     await ben.send("/vote P-1 yes")
     await cleo.send("/vote P-1 yes 1 to 4")
-    assert "1 voter will be" in (await ana.send('/poll P-1.5 edit "Review each year"')).text
+    assert "1 voter will be" in (await ana.send('/poll P-1.5 edit "Review each year" confirmed:yes')).text
     assert "The poll has changed, so please vote again." in (await ben.send("/inbox")).text
     assert "The poll has changed" not in (await cleo.send("/inbox")).text
     await ben.send("/vote P-1 yes")

@@ -29,8 +29,8 @@ async def test_editing_the_heading_requires_new_votes_on_all_items(world: World)
     for voter in (ana, ben, cleo):
         await voter.send("/vote P-1 yes")
     await dan.send("/vote P-1.2 yes")
-    assert "4 voters will be asked" in (await ana.send(f'/poll P-1 edit "{PUBLISH}"')).text
-    assert f"The previous question was: “{KEEP}”" in (await dan.send("/inbox")).text
+    assert "4 voters will be asked" in (await ana.send(f'/poll P-1 edit "{PUBLISH}" confirmed:yes')).text
+    assert "⟦-Keep" in (await dan.send("/inbox")).text
     await ben.send("/vote P-1.1 yes")
     assert "The poll has changed, so please vote again." in (await ben.send("/inbox")).text, "two parts still wait"
     await world.advance(days=7)
@@ -44,7 +44,7 @@ async def test_edited_item_loses_only_its_own_votes(world: World) -> None:
     await ben.send("/vote P-1 agree")
     await cleo.send("/vote P-1 agree 1, 2")
     await dan.send("/vote")
-    response = await ana.send('/poll P-1.3 edit "Salaries"')
+    response = await ana.send('/poll P-1.3 edit "Salaries" confirmed:yes')
     assert "Item 3 was edited" in response.get_post()
     assert "Item 3 has changed." in (await ben.send("/inbox")).text
     assert "has changed" not in (await cleo.send("/inbox")).text
@@ -52,7 +52,7 @@ async def test_edited_item_loses_only_its_own_votes(world: World) -> None:
         "he has not seen this part"
     )
     assert [await count_current_votes(ana, poll) for poll in ("P-1", "P-1.1", "P-1.3")] == [2, 2, 0]
-    await ana.send('/poll P-1.3 edit "Votes"')
+    await ana.send('/poll P-1.3 edit "Votes" confirmed:yes')
     assert "Your vote still counts." in (await ben.send("/inbox")).text
     assert await count_current_votes(ana, "P-1.3") == 1
 
@@ -64,7 +64,7 @@ async def test_item_edited_late_needs_the_higher_quorum(world: World) -> None:
     await world.advance(days=15)
     await ana.send(f'/poll "{PUBLISH}" {THREE_ITEMS}')
     await world.advance(days=5, hours=12)
-    await ana.send('/poll P-2.3 edit "Salaries"')
+    await ana.send('/poll P-2.3 edit "Salaries" confirmed:yes')
     await dan.send("/poll recuse P-2 confirmed:yes")  # The recusal applies to every item.
     for voter in (ana, ben, cleo):
         await voter.send("/vote P-2 yes")
@@ -80,7 +80,7 @@ async def test_call_cannot_close_early_right_after_an_item_changes(world: World)
     await ana.send("/poll P-1.2 cancel")
     for voter in people:
         await voter.send("/vote P-1 agree 1")
-    await ana.send('/poll P-1.3 edit "Salaries"')
+    await ana.send('/poll P-1.3 edit "Salaries" confirmed:yes')
     await ben.send("/vote P-1.3 agree")
     assert (await ana.send("/poll P-1 close", expect="refusal")).text.startswith(
         "Item 3 has changed. Voters have until"
@@ -107,7 +107,7 @@ async def test_mixed_votes_are_not_shown_as_yes(world: World) -> None:
 
 async def test_score_reply_uses_the_items_current_title(world: World) -> None:
     ana, ben, *_ = await open_multipart_poll(world, f'/poll "{KEEP}" {THREE_ITEMS} method:score')
-    await ana.send('/poll P-1.3 edit "Salaries"')
+    await ana.send('/poll P-1.3 edit "Salaries" confirmed:yes')
     assert "Salaries 4" in (await ben.send("/vote P-1.3 4")).text
     await world.advance(days=7)
     assert "Export ballots" not in (await ben.send("/poll P-1")).text
@@ -116,7 +116,7 @@ async def test_score_reply_uses_the_items_current_title(world: World) -> None:
 async def test_objection_survives_an_edit_and_agree_to_all(world: World) -> None:
     ana, ben, *_ = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
     await ben.send('/object P-1.2 "Too much"')
-    for edit in ('/poll P-1.2 edit "Streets"', f'/poll P-1 edit "{PUBLISH}"'):
+    for edit in ('/poll P-1.2 edit "Streets" confirmed:yes', f'/poll P-1 edit "{PUBLISH}" confirmed:yes'):
         await ana.send(edit)
         response = await ben.click("Agree to all", on="P-1")
         assert response.text.startswith("You agreed to 2 of the items. Your earlier vote on 1 other item is unchanged.")

@@ -198,7 +198,7 @@ async def test_charter_poll_cannot_be_edited(world: World) -> None:
     await ana.send("/charter propose consent")
     assert (
         "cannot be edited, because it describes what Convenor will do automatically after the vote"
-        in (await ana.send('/poll P-2 edit "Pizza?"', expect="refusal")).text
+        in (await ana.send('/poll P-2 edit "Pizza?" confirmed:yes', expect="refusal")).text
     )
 
 
@@ -303,7 +303,7 @@ async def test_coordinator_cannot_obstruct_a_charter_poll(world: World) -> None:
     for line in ('/poll P-2 cancel "No need"', '/poll P-2 until "in 300 days" "Later"', "/poll P-2 close"):
         response = await ben.send(line, expect="refusal")
         assert response.text.startswith("Only m1, who proposed this poll, can change it."), response.text
-    response = await ana.send('/poll P-2 edit "Tea at noon?"', expect="refusal")
+    response = await ana.send('/poll P-2 edit "Tea at noon?" confirmed:yes', expect="refusal")
     assert response.text.startswith(
         "This question cannot be edited, because it describes what Convenor will do automatically after the vote."
     ), response.text
@@ -329,7 +329,7 @@ async def test_question_edited_late_needs_half_the_group(world: World) -> None:
     proposer, *others = people
     await proposer.send('/poll "Tea at noon?" closes:"in 7 days"')
     await world.advance(days=5)
-    changed = await proposer.send('/poll P-2 edit "Give m1 the budget?"')
+    changed = await proposer.send('/poll P-2 edit "Give m1 the budget?" confirmed:yes')
     card = changed.get_post()
     assert "0 of 9 voted." in card
     assert "at least 5 members" in card

@@ -163,7 +163,7 @@ async def test_editing_or_canceling_a_round_mentions_the_next_round(world: World
     await ana.send('/poll "Are you wel?" "every tuesday 9:00"')
     assert (
         "This edit does not affect the next round of this recurring poll."
-        in (await ana.send('/poll edit P-1 question:"Well?"')).text
+        in (await ana.send('/poll edit P-1 question:"Well?" confirmed:yes')).text
     )
     await ana.click("Edit next round", expect="prompt")
     assert isinstance(world.last_response, Form)

@@ -168,7 +168,7 @@ async def test_canceling_deletes_secret_ballots_without_a_tally(world: World) ->
 
 async def test_editing_deletes_secret_ballots(world: World) -> None:
     actors = await cast_secret_votes(world)
-    await actors[0].send("/poll edit P-1 question:When?")
+    await actors[0].send("/poll edit P-1 question:When? confirmed:yes")
     cells = await dump_database(world)
     assert not list_table_rows(cells, "secret_ballot")
     assert not list_table_rows(cells, "secret_voter")

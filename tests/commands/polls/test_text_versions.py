@@ -17,19 +17,18 @@ async def test_voter_is_told_what_changed_and_when_their_version_is_restored(wor
     ana, ben, cleo, dan = await create_group(world)
     await ana.send(f'/poll "{KEEP}" text:"It costs nothing."')
     assert (await ben.send("/vote P-1 yes")).text.endswith(KEEP), "a typed vote repeats the question"
-    await ana.send(f'/poll P-1 edit "{PUBLISH}"')
+    await ana.send(f'/poll P-1 edit "{PUBLISH}" confirmed:yes')
     await cleo.send("/vote P-1 yes")
-    await ana.send('/poll P-1 edit text:"It costs much."')
+    await ana.send('/poll P-1 edit text:"It costs much." confirmed:yes')
     (message,) = (await world.advance(days=1)).list_dms("ben")
-    assert f"The previous question was: “{KEEP}”\nThe background text has changed." in message
+    assert "⟦-Keep" in message
+    assert "It costs ⟦-nothing.⟧ ⟦+much.⟧" in message
     inbox = (await cleo.send("/inbox")).text
-    assert ("The background text has changed." in inbox, "The previous question was" in inbox) == (
-        True,
-        False,
-    )
+    assert "It costs ⟦-nothing.⟧ ⟦+much.⟧" in inbox
+    assert "⟦-Keep" not in inbox
 
     await dan.send("/vote P-1 no")
-    restored = await ana.send(f'/poll P-1 edit "{KEEP}" text:"It costs nothing."')
+    restored = await ana.send(f'/poll P-1 edit "{KEEP}" text:"It costs nothing." confirmed:yes')
     assert (
         "1 voter will be asked to vote again. The poll has returned to an earlier wording, so 1 response"
         " to that wording" in restored.text
@@ -47,12 +46,12 @@ async def test_ballot_form_is_rejected_after_the_options_change(world: World) ->
     await ana.send('/poll "Where?" Geneva, Nairobi, Lima method:ranked binding:yes')
     await ben.send('/vote P-1 "Geneva > Lima"')
     stale_form = await ben.open_form("/vote P-1")
-    await ana.send('/poll P-1 edit options:"Lima, Nairobi, Geneva"', expect="refusal")
+    await ana.send('/poll P-1 edit options:"Lima, Nairobi, Geneva" confirmed:yes', expect="refusal")
     await ana.click("Change options")
     assert (await ben.submit_form(stale_form, **{"choice 1": "#1"}, expect="refusal")).error_code is ErrorCode.CONFLICT
     assert not any(field.value for field in (await ben.open_form("/vote P-1")).fields), "his first is Lima's place now"
     await ben.send("/vote")
-    await ana.send('/poll P-1 edit text:"Lima is full."')
+    await ana.send('/poll P-1 edit text:"Lima is full." confirmed:yes')
     assert "The question has changed since you voted." in (await ben.click("Rank options", expect="refusal")).text
     assert await count_current_votes(ana) == 0
 
@@ -62,7 +61,7 @@ async def test_pending_vote_of_a_non_member_is_not_cast_after_an_edit(world: Wor
     await ana.send(f'/poll "{KEEP}"')
     zoe = world.get_actor("zoe")
     await zoe.send("/vote P-1 yes", expect="refusal")
-    await ana.send(f'/poll P-1 edit "{PUBLISH}"')
+    await ana.send(f'/poll P-1 edit "{PUBLISH}" confirmed:yes')
     assert "The question has just changed." in (await zoe.click("Government", expect="refusal")).text
     assert await count_current_votes(ana) == 0
 
@@ -97,9 +96,9 @@ async def test_extension_cannot_be_undone_after_a_change_that_relied_on_it(world
 async def test_call_shows_an_edit_notice_even_without_votes(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/call "Keep teh data secret"')
-    assert "changed" not in (await ana.send(f'/poll P-1 edit "{KEEP}"')).get_post()
+    assert "changed" not in (await ana.send(f'/poll P-1 edit "{KEEP}" confirmed:yes')).get_post()
     await world.advance(days=1)
-    assert "The question was edited" in (await ana.send(f'/poll P-1 edit "{PUBLISH}"')).get_post()
+    assert "The question was edited" in (await ana.send(f'/poll P-1 edit "{PUBLISH}" confirmed:yes')).get_post()
 
 
 @pytest.mark.optional
@@ -109,7 +108,7 @@ async def test_text_agreed_in_a_meeting_cannot_be_edited(world: World) -> None:
     await world.advance(hours=2, minutes=1)
     await ana.send(f'/meeting decide "{KEEP}"')
     await world.advance(hours=1)
-    refusal = await ana.send(f'/poll P-1 edit "{PUBLISH}"', expect="refusal")
+    refusal = await ana.send(f'/poll P-1 edit "{PUBLISH}" confirmed:yes', expect="refusal")
     assert refusal.text.startswith("This wording was agreed in a meeting.")
 
 
@@ -120,9 +119,9 @@ async def test_secret_votes_are_not_restored(world: World) -> None:
     await ana.send('/poll P-1 edit "Adopt the draft?" spelling:yes')
     assert await count_current_votes(ana) == 1
     assert "“Adpot” changed to “Adopt”" in (await ben.send("/inbox")).text
-    await ana.send('/poll P-1 edit "Reject the draft?"')
-    assert "The previous question was: “Adopt the draft?”" in (await ben.send("/inbox")).text
-    await ana.send('/poll P-1 edit "Adopt the draft?"')
+    await ana.send('/poll P-1 edit "Reject the draft?" confirmed:yes')
+    assert "⟦+Reject⟧ the draft?" in (await ben.send("/inbox")).text
+    await ana.send('/poll P-1 edit "Adopt the draft?" confirmed:yes')
     assert await count_current_votes(ana) == 0, "they are gone for good"
 
 
@@ -226,13 +225,13 @@ async def test_signature_counts_only_for_the_letter_that_was_read(world: World) 
     await zoe.click("Sign", on="P-1", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
-    await ana.send('/poll P-1 edit "Close the net"')
+    await ana.send('/poll P-1 edit "Close the net" confirmed:yes')
     assert (await zoe.submit_form(form, capacity="myself", expect="refusal")).text.startswith(
         "The letter has just changed."
     )
     assert "No one has signed yet." in (await ana.send("/poll P-1")).text
-    assert "The previous question was: “Keep the net open”" in (await ben.send("/inbox")).text
-    await ana.send('/poll P-1 edit "Close the harbour"')
+    assert "⟦-Keep⟧ ⟦+Close⟧ the net ⟦-open⟧" in (await ben.send("/inbox")).text
+    await ana.send('/poll P-1 edit "Close the harbour" confirmed:yes')
     await ben.click("Sign again", expect="refusal")
     await ben.send("/inbox")
     assert "You have signed on behalf of The Harbour Co-operative" in (await ben.click("Sign again")).text

@@ -180,7 +180,7 @@ async def test_stale_button_shows_the_edited_question(world: World, twelve_membe
     ana, ben, *_ = twelve_members
     await ana.send(f'/poll "{DRAFT}"')
     await ben.send("/vote")
-    await ana.send('/poll P-1 edit "Send the second draft?"')
+    await ana.send('/poll P-1 edit "Send the second draft?" confirmed:yes')
     response = await ben.click("Yes", expect="refusal")
     assert response.error_code is ErrorCode.CONFLICT
     assert render_notation(world.last_response) == [
@@ -193,7 +193,7 @@ async def test_stale_button_shows_the_edited_question(world: World, twelve_membe
     await ben.click("Add reason", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
-    await ana.send('/poll P-1 edit "Send the third draft?"')
+    await ana.send('/poll P-1 edit "Send the third draft?" confirmed:yes')
     again = await ben.submit_form(form, reason="It is better.", expect="refusal")
     assert again.error_code is ErrorCode.CONFLICT
     assert "The question has changed since you voted. Please vote again." in again.text

@@ -37,7 +37,7 @@ chloe: /vote P-1 non "trop tôt"
 dia: press "Abstention" on P-1
 ben: press "Détails" on P-1
 ben: /poll P-1 voters
-ben: /poll P-1 edit "Envoyer le rapport lundi ?"
+ben: /poll P-1 edit "Envoyer le rapport lundi ?" confirmed:yes
 chloe: /inbox
 chloe: press "Oui" on P-1
 ben: /poll P-1 remind

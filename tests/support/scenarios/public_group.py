@@ -24,7 +24,7 @@ ana: /member join government
 ana: /poll open "Written for the group alone" closes:"in 5 days"
 ana: /group settings public:yes address:harmattan
 +49
-ana: /poll edit P-1 "Changed for the group alone"
+ana: /poll edit P-1 "Changed for the group alone" confirmed:yes
 ben: /member join "private sector"
 chi: /member join "civil society"
 dee: /member join "technical community"

@@ -120,7 +120,7 @@ def reopen_poll(ctx: Context, poll: Poll) -> None:
         _reopen_item(ctx, poll)
         return
     assert poll.ended_at is not None
-    had_begun = poll.opens_at <= poll.ended_at
+    had_begun = not poll.is_draft and poll.opens_at <= poll.ended_at
     state = PollStatus.OPEN if had_begun else PollStatus.SCHEDULED
     poll.state = state
     poll.ended_at = None
@@ -130,7 +130,7 @@ def reopen_poll(ctx: Context, poll: Poll) -> None:
     FINALIZE_CANCELLATION_JOB.cancel(tx, poll)
     if had_begun:
         schedule_closing_jobs(ctx, poll, poll.closes_at)
-    else:
+    elif not poll.is_draft:
         OPEN_POLL_JOB.schedule(tx, poll, max(poll.opens_at, ctx.now))
     log_poll_event(ctx, poll, PollAudit.REOPENED, ctx.membership.participant_number, change=PollChangeKind.REOPENED)
 

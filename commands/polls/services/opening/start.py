@@ -129,11 +129,19 @@ def start_scheduled_poll(ctx: Context, poll: Poll) -> None:
         return
     poll.opens_at += closes_at - poll.closes_at  # The next round takes its duration from this one.
     poll.closes_at = closes_at
+    start_under_current_charter(ctx, poll, limits, roll, None)
+
+
+def start_under_current_charter(
+    ctx: Context, poll: Poll, limits: charter_limits.CharterLimits, roll: tuple[RollSize, ...], actor: int | None
+) -> None:
+    """Open a poll that was stored earlier, and for which `find_obstacle_to_opening` has found nothing."""
+    tx = ctx.tx
     applies = poll.rules.method in limits.supported_methods
     charters.set_poll_charter(tx, poll.id, limits.stored_charter.id, limits.poll_kind, applies=applies)
     group = people.get_group(tx, poll.group_id)
     plan = plan_opening(ctx, group, poll, charters.get_poll_charter(tx, poll.id), roll)
-    start_voting(ctx, poll, plan, None, poll_series.find_recurrence(tx, poll.id))
+    start_voting(ctx, poll, plan, actor, poll_series.find_recurrence(tx, poll.id))
 
 
 def plan_opening(

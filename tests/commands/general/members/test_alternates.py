@@ -217,7 +217,7 @@ async def test_alternates_ballot_counts_until_the_member_changes_it(world: World
 async def test_alternates_ballot_is_void_after_the_question_is_edited(world: World) -> None:
     ana, ben, dan, eve = await open_poll_while_ben_is_away(world)
     await eve.send("/poll vote P-1 yes")
-    await ana.send('/poll P-1 edit "Sell the tea?"')
+    await ana.send('/poll P-1 edit "Sell the tea?" confirmed:yes')
     await ben.send("/back")
     assert "Turnout: 1 of 3" in (await dan.send("/poll vote P-1 no")).get_post()
     assert "Turnout: 2 of 3" in (await ana.send("/poll vote P-1 no")).get_post()

@@ -157,10 +157,10 @@ async def test_new_text_withdraws_assurances_but_not_warnings(world: World) -> N
     await ben.send('/disclose P-1 impact "Nobody at all"')
     await cleo.send('/disclose P-1 jurisdiction "Kenya compatible"')
     await dan.send('/disclose P-1 jurisdiction "Chile conflicts"')
-    await ben.send('/poll edit P-1 "Adopt the modell law?"')
+    await ben.send('/poll edit P-1 "Adopt the modell law?" confirmed:yes')
     assert "No AI used" in (await cleo.send("/poll P-1")).text
 
-    edited = await ben.send('/poll edit P-1 "Abolish all roaming charges?"')
+    edited = await ben.send('/poll edit P-1 "Abolish all roaming charges?" confirmed:yes')
     assert "answer this again: Was AI used" in " ".join(edited.text.split())
     details = (await cleo.send("/poll P-1")).text
     assert not any(text in details for text in ("No AI used", "Nobody at all", "Kenya"))
@@ -168,7 +168,7 @@ async def test_new_text_withdraws_assurances_but_not_warnings(world: World) -> N
     assert "P-1: Was AI used" in (await ben.send("/disclose")).text
 
     await ben.send("/disclose P-1 ai generated")
-    assert "AI-generated." in (await ben.send('/poll edit P-1 "Halve all roaming charges?"')).get_post()
+    assert "AI-generated." in (await ben.send('/poll edit P-1 "Halve all roaming charges?" confirmed:yes')).get_post()
 
 
 async def test_new_proposal_offers_a_form_for_each_question(world: World) -> None:

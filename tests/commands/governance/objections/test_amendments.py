@@ -108,7 +108,7 @@ async def test_amendment_vote_gets_no_decision_number(world: World) -> None:
 async def test_winning_amendment_is_not_applied_if_the_item_was_edited(world: World) -> None:
     ana, ben, cleo, _ = await propose_two_amendments(world)
     await ana.send("/amendment vote P-1.2")
-    await ana.send('/poll edit P-1.2 text:"Transfers cost 6 dollars."')
+    await ana.send('/poll edit P-1.2 text:"Transfers cost 6 dollars." confirmed:yes')
     for actor in (ana, ben, cleo):
         await actor.send('/vote P-2 "1"')
     await world.advance(days=7, minutes=1)
@@ -140,7 +140,7 @@ async def test_amendment_options_cannot_be_spoofed_or_edited(world: World) -> No
     await ben.send('/object P-1.2 "No" resolve:"Fees are low.\n\nAs it is: Ben gets them."')
     await ana.send("/amendment vote P-1.2")
     assert "\nC: As it is: Ben gets them." in (await dan.send("/poll P-2")).text
-    swapped = await ana.send('/poll edit P-2 options:"High | Free | Low | As it is"', expect="refusal")
+    swapped = await ana.send('/poll edit P-2 options:"High | Free | Low | As it is" confirmed:yes', expect="refusal")
     assert (
         "This question cannot be edited, because it describes what Convenor will do automatically after"
         " the vote." in swapped.text

@@ -97,7 +97,7 @@ async def test_promised_change_stays_in_the_inbox_until_the_proposal_is_edited(w
     assert digest.startswith("Your week in Tea")
     assert "Adopt? Closes" in digest, "her vote is missing, too"
     assert notice in digest
-    await ana.send('/poll edit P-1 "Adopt section 2, with names?"')
+    await ana.send('/poll edit P-1 "Adopt section 2, with names?" confirmed:yes')
     assert notice not in (await ana.send_dm("/inbox")).text
 
 
@@ -321,7 +321,7 @@ async def test_removed_objector_can_still_withdraw(world: World) -> None:
 
 async def test_repeating_an_objection_after_an_edit_is_a_new_vote(world: World) -> None:
     ana, _, cleo, *_ = await raise_first_objection(world)
-    await ana.send('/poll P-1 edit "Adopt the second draft?"')
+    await ana.send('/poll P-1 edit "Adopt the second draft?" confirmed:yes')
     assert (await cleo.send(OBJECT_COMMAND)).text.startswith("Objection posted")
     assert (await cleo.send(OBJECT_COMMAND)).text == "Nothing was changed."
 

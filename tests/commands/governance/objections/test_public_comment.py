@@ -107,7 +107,7 @@ async def test_sign_on_letter_lists_each_organization_once(world: World) -> None
     assert "This is a sign-on letter, not a vote. Anyone can sign it." in (
         await ben.send("/vote P-1 yes", expect="refusal")
     ).text.replace("everybody", "Everybody")
-    await ana.send('/poll P-1 edit "Keep the network open for all"')
+    await ana.send('/poll P-1 edit "Keep the network open for all" confirmed:yes')
     assert "No one has signed yet." in read_poll_card(world)
     assert "Do you want to sign the revised letter?" in (await ben.send_dm("/inbox")).text
     await ben.click("Sign again")

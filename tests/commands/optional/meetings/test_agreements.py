@@ -66,7 +66,9 @@ async def test_unopposed_agreement_gets_the_charters_designation_automatically(
             id="withdrawn objection",
         ),
         pytest.param([BEN_ATTENDS, f"ana: {DECIDE}", 'eve: /object P-1 "Ask us" kind:comment'], id="comment"),
-        pytest.param([BEN_ATTENDS, f"ana: {DECIDE}", 'ana: /poll edit P-1 "We sell all data"'], id="other words"),
+        pytest.param(
+            [BEN_ATTENDS, f"ana: {DECIDE}", 'ana: /poll edit P-1 "We sell all data" confirmed:yes'], id="other words"
+        ),
         pytest.param(
             [BEN_ATTENDS, f"ana: {DECIDE}", 'ana: /poll cancel P-1 "Oops"', "ana: /poll reopen P-1"],
             id="hidden",

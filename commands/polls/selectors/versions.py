@@ -1,0 +1,49 @@
+"""Reading a poll's earlier versions, and what has changed since the caller voted."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from bot.models.polls.methods import OBJECT
+from commands.context import Context
+from commands.polls.versions import Amendment, Version, Wording, compare_since, list_rewordings, supports_keeping_votes
+from storage.polls import poll_changes
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+from storage.polls.voters import Voter
+
+MAX_VERSIONS_LISTED = 20
+
+
+def iter_versions(ctx: Context, poll: Poll) -> Iterator[Version]:
+    """Yield the versions that the caller may read, newest first.
+
+    Earlier options may have been added by voters, so the public gets none, and nobody gets a hidden one.
+    """
+    changes = poll_changes.list_changes(ctx.tx, poll.id) if poll.version_number > 1 else []
+    hidden = {change.edit.hidden_option for change in changes if change.edit}
+    wording = Wording.from_poll(poll)
+    number = poll.version_number
+    for change in reversed(list_rewordings(poll, changes)):
+        if change.created_at < ctx.visible_since:
+            break
+        old = wording.revert(change)
+        yield Version(number, wording, change, wording.compare_with(old))
+        options = () if ctx.is_outsider else tuple(option for option in old.options if option not in hidden)
+        wording = replace(old, options=options)
+        number -= 1
+    yield Version(number, wording)
+
+
+def find_amendment(ctx: Context, poll: Poll, voter: Voter | None) -> Amendment | None:
+    """Return what has changed since a voter's outdated vote in an open poll, or None if they have no such vote."""
+    if poll.state != PollStatus.OPEN or voter is None or voter.changed_seq is None or not voter.has_outdated_vote:
+        return None
+    changes = [change for change in poll_changes.list_changes(ctx.tx, poll.id) if change.seq >= voter.changed_seq]
+    has_other_options = any(
+        change.edit and ("options" in change.edit.previous_values or change.edit.removed_options) for change in changes
+    )
+    # An objection stays open by itself, and a hidden choice is empty.
+    can_keep = supports_keeping_votes(poll) and not has_other_options and voter.choice not in ("", OBJECT)
+    return Amendment(compare_since(poll, changes), tuple(list_rewordings(poll, changes)), can_keep)

@@ -1,0 +1,86 @@
+"""Holding an edit back until its author has seen its effect, or somebody else's edit."""
+
+from __future__ import annotations
+
+from bot.errors import CommandError
+from bot.framework.payloads import ENTITY_KEY_PREFIX
+from bot.framework.signature import GROUP_PARAM
+from bot.models.arguments import join_list
+from bot.models.auth import AuthLevel
+from bot.models.delivery_log import Speed
+from bot.ports import Draft
+from commands.context import Context
+from commands.polls.changes import EditConflict, EditPreview
+from commands.polls.commands import EditPoll
+from commands.polls.selectors.forecasts import forecast_for_roll
+from commands.polls.services.editing.deadlines import require_time_to_read_edit
+from commands.polls.services.editing.option_changes import can_keep_votes
+from commands.polls.services.editing.revisions import Revision, list_corrected_words, parse_revision
+from commands.polls.services.vote_invalidation import compute_edit_effect, has_votes_or_signatures
+from commands.polls.versions import Wording, compare_since, list_rewordings
+from commands.polls.views.editing import format_edit_conflict
+from storage.objections import objections
+from storage.polls import poll_changes
+from storage.polls.polls import Poll
+
+
+def review_edit(ctx: Context, command: EditPoll) -> EditConflict | EditPreview | None:
+    """Return what the editor has to see first, with their input saved, or None if the edit can be published.
+
+    Raises:
+        CommandError: The edit is invalid or too late, or an API client has edited an earlier version.
+    """
+    poll = command.poll
+    is_api_client = ctx.auth_level <= AuthLevel.WRITE_TOKEN
+    if command.version is not None and command.version != poll.version_number:
+        if is_api_client:
+            raise CommandError(format_edit_conflict(poll))
+        parse_revision(ctx, command, {})  # A second click on Publish changes nothing, and is no conflict.
+        missed = list_rewordings(poll, poll_changes.list_changes(ctx.tx, poll.id))[command.version - 1 :]
+        return EditConflict(poll, compare_since(poll, missed), _save_input(ctx, command))
+    if command.confirmed or command.spelling or is_api_client or not has_votes_or_signatures(ctx.tx, poll):
+        return None
+    revision = parse_revision(ctx, command, {})
+    edited = revision.preview(poll)
+    if revision.changes_only_options and can_keep_votes(ctx, poll, edited.options):
+        return None
+    require_time_to_read_edit(ctx.tx, ctx.now, poll)
+    effect = compute_edit_effect(ctx, edited, keeps_votes=False)
+    return EditPreview(
+        poll=poll,
+        wording=Wording.from_poll(edited),
+        invalidated_count=effect.invalidated_vote_count,
+        restored_count=effect.valid_vote_count,
+        open_objection_count=len(objections.summarize_objections(ctx.tx, poll.id).open_short_ids),
+        forecast=forecast_for_roll(ctx, poll, Speed.AT_ONCE),
+        is_correction=_is_correction(ctx, poll, revision),
+        draft_key=_save_input(ctx, command),
+    )
+
+
+def _is_correction(ctx: Context, poll: Poll, revision: Revision) -> bool:
+    try:
+        list_corrected_words(ctx.tx, poll, revision.texts)
+    except CommandError:
+        return False
+    return True
+
+
+def _save_input(ctx: Context, command: EditPoll) -> str:
+    """Save an edit of the current version. The key is new, so that a button publishes only what it was shown with."""
+    values = {
+        GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}",
+        "poll": ENTITY_KEY_PREFIX + command.poll.key,
+        "version": command.poll.version_number,
+        "question": command.question,
+        "text": command.text,
+        "link": command.link,
+        "options": join_list(command.options) if command.options else None,
+        "reason": command.reason,
+        "quorum": command.quorum,
+        "max": command.max_,
+    }
+    key = ctx.generate_key()
+    arguments = {name: str(value) for name, value in values.items() if value}
+    ctx.tx.save_draft(key, Draft(ctx.account, EditPoll.path, arguments), ctx.now)
+    return key

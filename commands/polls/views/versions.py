@@ -1,0 +1,81 @@
+"""Differences between versions, an earlier version, and the buttons that confirm a vote."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Heading, Quote, to_blocks
+from bot.framework.calls import button_for
+from bot.i18n import Changed, LazyText, Quoted, Text, to_text
+from bot.rendering.phrases import format_name_or_placeholder, join_lines, join_sentences
+from commands.polls.commands import PollSectionChoice, ShowPoll
+from commands.polls.rules.differences import Passage
+from commands.polls.versions import Amendment, Version
+from commands.polls.views import labels
+from commands.polls.votes import KEEP_CURRENT_VOTE_CHOICE
+from storage.polls.poll_changes import PollChange
+from storage.polls.polls import Poll
+
+MAX_DIFFERENCE_LENGTH = 1200
+"""The characters of a difference, with its markup, that fit into a notification on every platform."""
+_MARKUP_LENGTH = 8
+
+
+def fits_in_notification(passages: Sequence[Passage]) -> bool:
+    """Return whether a notification can show a whole difference."""
+    return sum(len(text) + _MARKUP_LENGTH for passage in passages for _, text in passage) <= MAX_DIFFERENCE_LENGTH
+
+
+def format_difference(passages: Sequence[Passage]) -> LazyText | None:
+    """Quote the changed lines with their deletions and insertions, or return None if there are none."""
+    lines = [
+        join_sentences(*(text if kind == "kept" else Changed(text, kind == "inserted") for kind, text in passage))
+        for passage in passages
+    ]
+    return to_text(Quoted(join_lines(*lines))) if lines else None
+
+
+def format_note(change: PollChange) -> LazyText:
+    """Quote the note that an editor wrote to the voters."""
+    return Text("{name}: “{note}”", name=format_name_or_placeholder(change.actor_name), note=change.reason)
+
+
+def make_keep_button(poll: Poll) -> Button:
+    """Build the button that confirms an outdated vote, for the current text only."""
+    button = labels.make_vote_button(poll, Text("Keep my vote"), choice=KEEP_CURRENT_VOTE_CHOICE)
+    return replace(button, style=ButtonStyle.PRIMARY)
+
+
+def make_confirmation_buttons(poll: Poll, amendment: Amendment | None) -> tuple[Button, ...]:
+    """Build a notification's buttons for a vote that can be kept. Changes that it cannot show must be read first."""
+    if amendment is None or not amendment.can_keep_vote:
+        return ()
+    if not fits_in_notification(amendment.passages):
+        return (button_for(Text("Read the changes"), partial(ShowPoll, poll=poll), poll.group_id),)
+    return make_keep_button(poll), labels.make_vote_button(poll, Text("Change vote"), open_form=True)
+
+
+def make_version_button(poll: Poll, number: int) -> Button:
+    """Build the button that shows one version."""
+    show = partial(ShowPoll, poll=poll, section=PollSectionChoice.VERSION, page=number)
+    return button_for(Text("Read version {n}", n=number), show, poll.group_id)
+
+
+def render_version(poll: Poll, version: Version) -> tuple[Block, ...]:
+    """Render a version's texts and what it changed, with buttons for its neighbours."""
+    wording = version.wording
+    neighbours = [number for number in (version.number - 1, version.number + 1) if 1 <= number <= poll.version_number]
+    return to_blocks(
+        [
+            Heading(wording.question),
+            Text("Version {n} of {total}", n=version.number, total=poll.version_number),
+            Quote(wording.text, is_markdown=True) if wording.text else None,
+            wording.link,
+            join_lines(*map(labels.format_option, wording.options)) if wording.options else None,
+            Text("Changes in this version:") if version.passages else None,
+            format_difference(version.passages),
+            ButtonRow(make_version_button(poll, number) for number in neighbours),
+        ]
+    )

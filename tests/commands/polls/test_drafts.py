@@ -1,0 +1,81 @@
+"""Drafts, the preview of an amendment, and keeping a vote."""
+
+from __future__ import annotations
+
+from bot.models.interactions import Form
+from tests.support.harness import World
+from tests.support.scenarios.groups import create_group
+
+
+async def test_draft_takes_only_comments_until_voting_starts(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    assert "Draft. Voting has not started." in (await ana.send('/poll open "Fund travel?" draft:yes')).get_post()
+    assert "A draft is open for comments" in (await world.advance(days=1)).list_dms("ben")[0]
+    await world.advance(days=8)
+    for line in ("/vote P-1 yes", '/object P-1 "Too dear"'):
+        assert "This is a draft" in (await ben.send(line, expect="refusal")).text
+    await ben.send('/comment P-1 "Add visas"')
+    await ana.send('/poll edit P-1 question:"Fund travel and visas?"')
+    await ana.send('/poll cancel P-1 reason:"Not yet"')
+    await ana.send("/poll reopen P-1")
+    await ben.send("/poll start P-1", expect="refusal")
+    assert "4 people can vote until Thu 17 Dec" in (await ana.send("/poll start P-1")).text
+    assert "already started" in (await ana.send("/poll start P-1", expect="refusal")).text
+    assert "Add visas" in (await ben.send("/poll P-1")).text
+    assert (await ben.click("Read version 1")).text.startswith("Fund travel?\nVersion 1 of 2")
+    assert "Fund travel and visas?" in (await world.advance(days=1)).list_dms("ben")[0]
+
+
+async def test_stale_button_never_confirms_an_unseen_text(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/poll open "Adopt?" text:"Run three pilots in May."')
+    await ben.send('/vote P-1 no reason:"Too dear"')
+    preview = await ana.send('/poll edit P-1 text:"Run two pilots in May."', expect="refusal")
+    assert "Run ⟦-three⟧ ⟦+two⟧ pilots in May.\n1 vote will not count until it is confirmed." in preview.text
+    await ana.click("Publish version 2")
+    await world.advance(minutes=3)
+    await ana.send('/poll edit P-1 text:"Run two pilots in June." confirmed:yes')
+    stale = await ben.click("Keep my vote", expect="refusal")
+    assert "Run ⟦-three⟧ ⟦+two⟧ pilots in ⟦-May.⟧ ⟦+June.⟧" in stale.text
+    await ben.click("Keep my vote")
+    assert "You voted no: “Too dear”" in (await ben.send("/poll P-1")).text
+
+
+async def test_second_of_two_edits_is_refused_and_keeps_its_text(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/poll open "Adopt?" text:"Three pilots"')
+    await ana.click("Edit", expect="any")
+    form = world.last_response
+    assert isinstance(form, Form)
+    await ana.send('/poll edit P-1 text:"Two pilots"')
+    refusal = await ana.submit_form(form, text="Four pilots", expect="refusal")
+    assert "version 2 appeared while you were editing.\n⟦-Three⟧ ⟦+Two⟧ pilots" in refusal.text
+    await ana.click("Keep editing", expect="any")
+    form = world.last_response
+    assert isinstance(form, Form)
+    assert form.get_value("text") == "Four pilots"
+    await ana.submit_form(form, text="Four pilots")
+
+
+async def test_vote_cannot_be_kept_after_other_options_or_in_secret(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/poll open "Where?" options:"Lima, Oslo" binding:yes')
+    await ana.send('/poll open "Adopt?" votes:never')
+    for poll, vote, edit in (("P-1", "Lima", 'options:"Oslo, Rome"'), ("P-2", "yes", 'text:"With annex"')):
+        await ben.send(f"/vote {poll} {vote}")
+        assert "1 person must vote again." in (await ana.send(f"/poll edit {poll} {edit}", expect="refusal")).text
+        await ana.click("Publish version 2")
+    assert "Keep my vote" not in (await ben.send("/inbox")).text
+
+
+async def test_long_difference_is_read_before_the_vote_is_kept(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    old, new = (" ".join(f"{number} {word}" for number in range(600)) for word in "ab")
+    await ana.send(f'/poll open "Adopt?" text:"{old}"')
+    await ben.send("/vote P-1 yes")
+    await ana.send(f'/poll edit P-1 text:"{new}"', expect="refusal")
+    await ana.click("Publish version 2")
+    (message,) = (await world.advance(minutes=3)).list_dms("ben")
+    assert "Keep my vote" not in message
+    await ben.click("Read the changes")
+    await ben.click("Keep my vote")
