@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from adapters.common.command_paths import CHOICE_PARAM, RENDER_POLL_EMAIL_COMMAND_PATH, VOTE_PATH
+from adapters.common.command_paths import CHOICE_PARAM, KEEP_VOTE_CHOICE, RENDER_POLL_EMAIL_COMMAND_PATH, VOTE_PATH
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Block, ButtonRow, FieldList, Footnote, Heading, Paragraph
 from bot.engine.dispatcher import Engine
 from bot.framework.signature import GROUP_PARAM
 from bot.frozen import frozen
-from bot.i18n import LazyText
+from bot.i18n import LazyText, Text
 from bot.models.interactions import MessageContent, Reply, Request, RequestSource
 from bot.ports import T
 from bot.rendering.plain_text import list_numbered_buttons
@@ -68,10 +68,13 @@ async def _load_poll_text(
         return PollText()
     blocks = reply.blocks
     instructions = [Paragraph(block.text) for block in blocks if is_only_question and isinstance(block, Footnote)]
+    answers = [(button.label, dict(button.values)[CHOICE_PARAM]) for button in list_numbered_buttons(blocks)]
+    if vote.get(CHOICE_PARAM) == KEEP_VOTE_CHOICE:  # The poll's page begins with the changes and both buttons.
+        answers = [(Text("Keep my vote"), KEEP_VOTE_CHOICE), (Text("Change vote"), "")]
     return PollText(
         intro=[Footnote(block.text) for block in blocks if isinstance(block, Heading)],
         body=[block for block in blocks if not isinstance(block, Heading | Footnote | ButtonRow | FieldList)],
-        answers=[(button.label, dict(button.values)[CHOICE_PARAM]) for button in list_numbered_buttons(blocks)],
+        answers=answers,
         facts=[block for block in blocks if isinstance(block, FieldList)],
         vote_by_reply_instructions=instructions,
         text_hash=arguments["hash"] if instructions else "",

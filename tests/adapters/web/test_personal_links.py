@@ -360,6 +360,23 @@ async def test_vote_from_stale_page_is_rejected_after_edit(site: Site) -> None:
     assert "You voted yes." in (await phone.click("Yes", late)).visible_text
 
 
+async def test_vote_is_kept_from_the_email_that_shows_the_changes(site: Site) -> None:
+    await create_web_group(site)
+    await add_web_member(site)
+    phone = site.make_client()
+    await phone.click("Yes", await phone.get(await open_emailed_poll(site)))
+    await site.world.advance(minutes=30)
+    site.mail_server.take_emails()
+    await site.world.get_actor("ana").send('/poll edit P-1 question:"Shall we meet on Friday?" confirmed:yes')
+    await site.world.advance(minutes=3)
+    (email,) = site.mail_server.take_emails()
+    assert "⟦-Monday?⟧ ⟦+Friday?⟧" in get_email_text(email)
+    assert "Keep my vote" in get_email_text(email)
+    laptop = site.make_client()
+    page = await laptop.get(get_email_link(email))
+    assert "You voted yes." in (await laptop.click("Keep my vote", page)).visible_text
+
+
 async def test_visitor_can_request_reminder_before_poll_opens(site: Site) -> None:
     await create_web_group(site)
     phone = await add_web_member(site)
