@@ -97,6 +97,8 @@ def _correct_spelling(ctx: Context, poll: Poll, revision: Revision) -> EditEffec
 def _store_revision(tx: UnitOfWork, poll: Poll, revision: Revision) -> dict[str, AuditValue]:
     """Assign the new texts and rules, and return the facts for the audit entry."""
     poll.sqlmodel_update({**revision.texts, "rules": revision.rules})
+    if revision.previous_values:
+        poll.version_number += 1
     facts = {**revision.texts, "options": list(revision.texts["options"]), **revision.extra_facts}
     if revision.rules != revision.old_rules:
         facts["rules"] = revision.rules.to_json()
