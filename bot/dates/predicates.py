@@ -11,6 +11,7 @@ from typing import Final
 
 from bot.dates.durations import to_grammar_terms_per_language
 from bot.dates.keywords import WEEKDAYS, get_date_keyword_table
+from bot.dates.offsets import CalendarOffset
 from bot.dates.parser import parse_datetime
 from bot.dates.recurrence import UnknownRecurrenceError, parse_recurrence
 from bot.dates.results import MAX_PHRASE_LENGTH, AmbiguousDateError, DateParseError, InvalidDateError
@@ -50,7 +51,9 @@ _MAX_WORDS_AFTER_NUMBER: Final = 4
 _OR: Final = rf"\s+{{or}}\s+|(?<={CHINESE_CHARACTER_PATTERN}){{or}}"
 _SERIES_BOUND: Final = r",?\s+(?:(?P<until>{until}|till?|through|to)|starting(?: on| from)?|{since}|{from})\s+"
 """The keyword before the first or the last day of a series."""
-_SERIES_LENGTH: Final = r"by (?:the next|(?:the next )?\d+) (?:day|week|month|year)"
+_SERIES_LENGTH: Final = r"by (?:the next|(?:the next )?(?P<count>[1-9]\d{0,2})) (?P<unit>day|week|month|year)"
+_DAYS_AND_MONTHS: Final = {"day": (1, 0), "week": (7, 0), "month": (0, 1), "year": (0, 12)}
+_TIME_OR_DAY: Final = rf"at \d+|(?:at )?(?:\d+:\d\d|\d+ (?:[ap]m|h|oclock)|noon|midnight)|(?:at |the )*(?:#\d+|(?:last )?{WEEKDAY_PATTERN})"
 _SERIES_LENGTH_WORD_COUNTS: Final = (3, 4, 5)
 _FEW_HOURS: Final = r"(?:by |in )?[1-6] h(?: \d\d)?"
 _NTH_WEEKDAY_LIST: Final = rf"(?:the )?#\d and (?:the )?(?:#\d|last) {WEEKDAY_PATTERN}"
@@ -152,11 +155,9 @@ def _is_recognized(phrase: str, now: datetime) -> bool:
 def is_recurrence(phrase: str) -> bool:
     """Return whether a whole phrase is a recurrence, even one that needs clarification."""
     words = (phrase.casefold() if phrase.isascii() else normalize_phrase(phrase)).split()
-    if (
-        not words
-        or (words[1:] and words[-1] in WORDS_MEANING_OF)
-        or not (_has_recurrence_word(words) or _is_nth_weekday_list(phrase))
-    ):
+    if not words or (words[1:] and words[-1] in WORDS_MEANING_OF):
+        return False
+    if not (_has_recurrence_word(words) or _is_nth_weekday_list(phrase) or _has_later_recurrence_word(phrase)):
         return False
     try:
         parse_recurrence(phrase)
@@ -164,16 +165,18 @@ def is_recurrence(phrase: str) -> bool:
         rule, starts, until = split_series_phrase(phrase)
         if starts or until:
             return is_recurrence(rule)
-        if _is_recurrence_with_length(phrase):
-            return True
         # An ambiguous recurrence counts, so that the user is asked.
         return is_choice_of_two_recurrences(phrase) or not isinstance(error, UnknownRecurrenceError)
     return True
 
 
 def split_series_phrase(phrase: str) -> tuple[str, str, str]:
-    """Split "daily starting monday until 1 march" into its rule, first day and last day. A missing day is ""."""
-    days = {"starts": "", "until": ""}
+    """Split "daily starting monday until 1 march" into its rule, first day and last day. A missing day is "".
+
+    A length such as "for 4 weeks" is returned in place of the last day.
+    """
+    phrase, length = _split_length(phrase)
+    days = {"starts": "", "until": length}
     for keyword in reversed([*compile_localized_pattern(_SERIES_BOUND).finditer(phrase)]):
         bound = "until" if keyword["until"] else "starts"
         day = phrase[keyword.end() :]
@@ -182,6 +185,8 @@ def split_series_phrase(phrase: str) -> tuple[str, str, str]:
         if not days[bound] and is_date(day) and not is_time_only(day):
             days[bound] = day
             phrase = phrase[: keyword.start()]
+    if days["starts"] and not days["until"]:
+        phrase, days["until"] = _split_length(phrase)
     return phrase, days["starts"], days["until"]
 
 
@@ -194,15 +199,52 @@ def is_choice_of_two_recurrences(phrase: str) -> bool:
     return len(others) == 1 and is_recurrence(first) and is_date_or_recurrence(others[0])
 
 
-def _is_recurrence_with_length(phrase: str) -> bool:
-    """Return whether a phrase is like "every monday for 4 weeks", which is kept together to be rejected as a whole."""
-    if len(phrase) > MAX_PHRASE_LENGTH:
-        return False
-    words = phrase.split()
+def parse_series_length(phrase: str) -> CalendarOffset | None:
+    """Parse a length such as "for 4 weeks", or return None for any other phrase."""
+    for terms in to_grammar_terms_per_language(phrase):
+        if match := re.fullmatch(_SERIES_LENGTH, terms):
+            days, months = _DAYS_AND_MONTHS[match["unit"]]
+            count = int(match["count"] or 1)
+            return CalendarOffset(days=count * days, months=count * months)
+    return None
+
+
+def _split_length(phrase: str) -> tuple[str, str]:
+    """Split "every monday for 4 weeks" before its length, which is "" if there is none."""
+    words = phrase.split() if len(phrase) <= MAX_PHRASE_LENGTH else []
     for count in _SERIES_LENGTH_WORD_COUNTS:
-        ending = " ".join(words[-count:])
-        if any(re.fullmatch(_SERIES_LENGTH, terms) for terms in to_grammar_terms_per_language(ending)):
-            return is_recurrence(" ".join(words[:-count]))
+        if words[:-count] and parse_series_length(ending := " ".join(words[-count:])):
+            return " ".join(words[:-count]), ending
+    return phrase, ""
+
+
+def is_weekday_schedule(phrase: str) -> bool:
+    """Return whether a phrase names weekdays that repeat, even if no word says so: "mon and thu 9:00"."""
+    opening = " ".join(phrase.split()[:_MAX_WORDS_AFTER_NUMBER])
+    if not any(re.search(rf"\b{WEEKDAY_PATTERN}\b", terms) for terms in to_grammar_terms_per_language(opening)):
+        return False
+    try:
+        parse_recurrence(split_series_phrase(phrase)[0])
+    except ValueError as error:
+        return not isinstance(error, UnknownRecurrenceError)
+    return True
+
+
+def _has_later_recurrence_word(phrase: str) -> bool:
+    """Return whether a phrase repeats, and begins with a time or a day: "at 3pm every monday", "on fridays".
+
+    Other beginnings may belong to a text, as in "plan the week every monday" or "check in every day".
+    """
+    words = normalize_phrase(phrase).replace("-", " ").split()
+    tables = [get_date_keyword_table(language).terms_by_spelling for language in get_input_languages()]
+    for index, word in enumerate(words):
+        if any(table.get(word, "").startswith(("every", "unclear", "workday")) for table in tables):
+            openings = (" ".join(words[:end]) for end in range(1, _MAX_WORDS_AFTER_NUMBER))
+            return words[:index] in ([], ["on"]) or any(
+                re.fullmatch(_TIME_OR_DAY, terms) and not re.fullmatch(_FEW_HOURS, terms)
+                for opening in openings
+                for terms in to_grammar_terms_per_language(opening)
+            )
     return False
 
 

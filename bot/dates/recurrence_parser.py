@@ -10,6 +10,7 @@ It accepts phrases such as:
 - "monthly on the 31st" (the last day of shorter months), "the 1st and 15th of every month"
 - "every 3 months", "yearly on 1 march", "first monday of march", "tous les ans le 1er mars"
 - "every friday 17:00 UTC", which follows the named time zone
+- "Thursdays at 11:00 PT (biweekly)", "monthly, first Thursday", as in the calendars of working groups
 - "hourly", "every 6 hours", or an RFC 5545 rule ("FREQ=WEEKLY;INTERVAL=2;BYDAY=TU")
 
 The default time is 09:00. A weekly, monthly or yearly rule without a day repeats on the day of its first
@@ -28,6 +29,7 @@ from typing import Final
 
 from bot.dates.keywords import WEEKDAYS
 from bot.dates.recurrence_text import describe_rule
+from bot.dates.results import MAX_PHRASE_LENGTH
 from bot.dates.rrule import (
     LAST_IN_MONTH,
     MONDAY_TO_FRIDAY,
@@ -49,7 +51,7 @@ from bot.dates.tokenizer import (
     to_grammar_terms,
 )
 from bot.errors import ParseError
-from bot.i18n import Code, Text, join_or
+from bot.i18n import Code, Text, join_or, verbatim_text
 from bot.i18n.input_words import get_input_languages
 
 
@@ -105,6 +107,8 @@ _PATTERNS: Final = (
     r"(?:before|from)(?= (?:at )?\d| noon)",
     rf"the|of|and|by(?! \d+ {_UNIT})|at(?= )|in(?= [a-z])|1(?= {WEEKDAY_PATTERN})",
 )
+_BIWEEKLY: Final = r"\bbi[- ]?weekly\b"
+_END_OF_TIME: Final = r"(?i)\d|^(?:[ap]\.?m\.?|noon)$"
 _MAX_TIMEZONE_WORDS: Final = 3
 """The most words in the name of a place, as in "Port of Spain"."""
 _MONTH_EDGES: Final = {"begin": 1, "mid": 15, "end": LAST_IN_MONTH}
@@ -126,7 +130,16 @@ def parse_recurrence_rule(text: str, timezone: str = "") -> RRule:
     """
     if re.match(_RRULE_PREFIX, text):
         return parse_rrule(text)
-    normalized = normalize_phrase(text)
+    return _parse_phrase(text, timezone) or _parse_with_timezone(text, timezone)
+
+
+def _parse_phrase(text: str, timezone: str) -> RRule | None:
+    """Parse a phrase without a time zone. Return None if it is unknown, and raise `ParseError` if it is unclear."""
+    normalized = normalize_phrase(re.sub(r"(?<=ly) [-–] ", " ", text))  # "monthly - third Tuesday"
+    if re.search(_BIWEEKLY, normalized):
+        fortnightly = re.sub(_BIWEEKLY, "fortnightly", normalized)
+        if len(re.findall(rf"\b{WEEKDAY_PATTERN}\b", to_grammar_terms(fortnightly, "en"))) == 1:
+            normalized = fortnightly  # On one weekday, it cannot mean twice a week.
     for is_expected, language in product((False, True), get_input_languages()):
         phrase = to_grammar_terms(normalized, language, is_expected=is_expected)
         phrase = re.sub(_COUNT_WITH_LIST, r"every \1", phrase.replace("eod", "cob"))
@@ -139,7 +152,7 @@ def parse_recurrence_rule(text: str, timezone: str = "") -> RRule:
                 raise _make_ambiguity_error(text, *rules[:2])
             if rules:
                 return rules[0]
-    return _parse_with_timezone(text, timezone)
+    return None
 
 
 def _make_ambiguity_error(text: str, first_rule: RRule, second_rule: RRule) -> ParseError:
@@ -219,26 +232,49 @@ def _reject_known_mistakes(text: str, phrase: str) -> None:
 
 
 def _parse_with_timezone(text: str, default_timezone: str) -> RRule:
-    """Parse a rule that ends in a time zone, as in "every friday 17:00 UTC", or raise `ParseError`."""
-    words = text.split()
-    for end in range(1, min(len(words), _MAX_TIMEZONE_WORDS + 1)):
-        rule_text = " ".join(words[:-end])
-        timezone_name = " ".join(words[-end:])
-        timezones = list_timezone_candidates(normalize_phrase(timezone_name))
-        rule = parse_recurrence_rule(rule_text, default_timezone) if timezones else None
+    """Parse a rule with a time zone, as in "fridays 17:00 UTC (weekly)", or raise `ParseError`."""
+    for rule_text, name, timezones in _iter_timezone_splits(text):
+        try:
+            rule = _parse_phrase(rule_text, default_timezone)
+        except ParseError as error:  # The answer to an ambiguity keeps the time zone.
+            error.suggestions = tuple(
+                (label, replace(parse_recurrence_rule(option), timezone=timezones[0]).serialize())
+                for label, option in error.suggestions
+            )
+            raise
         if rule is None or not rule.hours:
             continue
         if len(timezones) > 1:  # An abbreviation such as "CET" is only correct for part of the year.
-            example = Code(f"{rule_text} {get_city_name(timezones[0])}")
+            cities = {get_city_name(timezone): timezone for timezone in timezones if "/" in timezone}
             raise ParseError(
                 Text(
                     "Specify the time zone as a city instead of {zone}, for example {example}.",
-                    zone=timezone_name,
-                    example=example,
-                )
+                    zone=name,
+                    example=Code(f"{rule_text} {get_city_name(timezones[0])}"),
+                ),
+                *((verbatim_text(city), replace(rule, timezone=zone).serialize()) for city, zone in cities.items()),
             )
         return replace(rule, timezone=timezones[0])
     raise _make_unknown_error(text)
+
+
+def _iter_timezone_splits(text: str) -> Iterator[tuple[str, str, tuple[str, ...]]]:
+    """Yield the other words, the name and the possible zones for each time zone at the end or after a time."""
+    words = text.split() if len(text) <= MAX_PHRASE_LENGTH else []
+    for start in range(len(words) - 1, 0, -1):
+        for end in range(start + 1, min(start + _MAX_TIMEZONE_WORDS, len(words)) + 1):
+            if end < len(words) and not re.search(_END_OF_TIME, words[start - 1]):
+                continue
+            name = " ".join(words[start:end])
+            if timezones := _list_timezones(name):
+                is_repeated = (
+                    _list_timezones(" ".join(words[end : end + 2]))[:1] == timezones[:1]
+                )  # "PT (Pacific Time)"
+                yield " ".join((*words[:start], *words[end + 2 if is_repeated else end :])), name, timezones
+
+
+def _list_timezones(name: str) -> tuple[str, ...]:
+    return list_timezone_candidates(normalize_phrase(name).removesuffix(" time"))
 
 
 def _make_unknown_error(text: str) -> UnknownRecurrenceError:
@@ -290,8 +326,8 @@ def _add_match(parts: _RuleParts, groups: dict[str, str]) -> bool:
             return False
         parts.count = int(groups["count"])
     if "unit" in groups:
-        if parts.freq:
-            return False
+        if parts.freq and (parts.count or "count" in groups or (parts.freq, parts.interval) != _UNITS[groups["unit"]]):
+            return False  # Only a plain repetition is harmless: "monthly, first monday of the month".
         parts.freq, parts.interval = _UNITS[groups["unit"]]
     if "weekday" in groups:
         parts.weekdays.add(WEEKDAYS.index(groups["weekday"]))
@@ -363,6 +399,8 @@ def _iter_day_rules(parts: _RuleParts) -> Iterator[RRule]:
         parts.weekdays = (parts.weekdays or {*range(7)}) - parts.excluded_weekdays
         if not parts.weekdays:
             return
+    if parts.freq is Frequency.MONTHLY and parts.weekdays == {day for _, day in parts.nth_weekdays}:
+        parts.weekdays = set()  # "mondays (first monday of the month)"
     has_month_day = bool(parts.nth_weekdays or parts.month_days or parts.nth_workday)
     if sum(map(bool, (parts.weekdays, parts.nth_weekdays, parts.month_days, parts.nth_workday))) > 1:
         return

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.dates.predicates import split_series_phrase
+from bot.dates.predicates import parse_series_length, split_series_phrase
 from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.errors import ParseError
 from bot.frozen import frozen
@@ -15,6 +15,7 @@ class SeriesPhrase:
     recurrence: Recurrence
     starts: str = ""
     until: str = ""
+    """The last day, or a length such as "for 4 weeks"."""
 
     def __str__(self) -> str:
         """Return a phrase that `parse_series_phrase` reads back as this one."""
@@ -26,7 +27,7 @@ def join_series_phrase(rule: str, starts: str, until: str) -> str:
     if starts:
         rule += f" starting {starts}"
     if until:
-        rule += f" until {until}"
+        rule += f" {until}" if parse_series_length(until) else f" until {until}"
     return rule
 
 

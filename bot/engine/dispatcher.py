@@ -26,24 +26,13 @@ from bot.addresses import AccountRef
 from bot.blocks import Footnote, Paragraph
 from bot.engine import auto_join, prompts
 from bot.engine.entity_finder import find_lookup_for_omitted_id, infer_omitted_entity_id
-from bot.engine.execution import (
-    CommandExecutor,
-    CommandStepRunner,
-    execute_idempotently,
-    get_lane,
-    sync_membership,
-)
+from bot.engine.execution import CommandExecutor, CommandStepRunner, execute_idempotently, get_lane, sync_membership
 from bot.engine.forms import is_missing_arguments_error
 from bot.engine.profile_sync import ProfileSync
 from bot.engine.user_queue import PerUserQueue
 from bot.errors import CommandError, FieldError, FormRequired, MembershipRequiredError
 from bot.framework import delivery_status, drafts, error_replies
-from bot.framework.buttons import (
-    CANCEL_CONFIRMATION_PATH,
-    CONTINUE_DRAFT_PATH,
-    EDIT_DRAFT_PATH,
-    make_details_button,
-)
+from bot.framework.buttons import CANCEL_CONFIRMATION_PATH, CONTINUE_DRAFT_PATH, EDIT_DRAFT_PATH, make_details_button
 from bot.framework.context import CommandContext
 from bot.framework.modules import SWITCH_MODULES_PATH, ModuleOffError, get_unlisted_paths
 from bot.framework.pagination import SHOW_MORE_PATH
@@ -180,8 +169,7 @@ class Engine(Generic[T]):
             else:
                 prepared = await asyncio.to_thread(self.parser.parse, request)
         except UnknownNameError as error:
-            unlisted_paths = await self.load_unlisted_paths(request)
-            raise self.parser.finder.make_error(error.tokens, unlisted_paths) from None
+            raise await self._suggest_commands(request, error) from None
         if request.needs_review and not prepared.signature.command.read_only:
             prepared = replace(prepared, is_unambiguous=False)
         if path == SHOW_MORE_PATH and not prepared.signature.command.read_only:
@@ -374,6 +362,23 @@ class Engine(Generic[T]):
         )
 
     # Errors
+
+    async def _suggest_commands(self, request: Request, unknown: UnknownNameError) -> CommandError:
+        """Make the error for a line that names no command, with a button for each similar line that would work."""
+        similar = await asyncio.to_thread(self.parser.parse_similar_lines, request, unknown.tokens)
+        unlisted_paths = await self.load_unlisted_paths(request)
+        listed = [prepared for prepared in similar if prepared.signature.path not in unlisted_paths]
+        usable = await self.store.read(lambda tx: prompts.select_usable(partial(self._make_prompt_context, tx), listed))
+        error = self.parser.finder.make_error(
+            unknown.tokens, usable[0].request.line if usable else None, unlisted_paths
+        )
+        if usable:
+            buttons = await self.store.write(
+                lambda tx: [prompts.offer_line(self._make_prompt_context(tx, each), each) for each in usable],
+                lane=get_lane(usable[0]),
+            )
+            error.buttons = (*buttons, *error.buttons)
+        return error
 
     async def _explain_error(self, prepared: PreparedCommand[T], error: CommandError) -> Response:
         """Explain an error, and offer a way forward: to join, to supply what is missing, or to edit the input."""

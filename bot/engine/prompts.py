@@ -5,14 +5,16 @@ The arguments wait in a draft, so every function here needs a writing transactio
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from datetime import UTC
+from typing import Final
 
 from bot.addresses import AccountRef
 from bot.blocks import Block, Button, ButtonRow, Paragraph, render_button_row
 from bot.engine.forms import generate_form, make_group_choice_form
-from bot.errors import ErrorCode
+from bot.errors import CommandError, ErrorCode
 from bot.framework import drafts
 from bot.framework.buttons import (
     CONTINUE_DRAFT_PATH,
@@ -37,13 +39,16 @@ from bot.framework.signature import (
     UNBOUND_WORDS_ARGUMENT,
     CommandSignature,
 )
-from bot.i18n import Code, Text
+from bot.i18n import Code, Text, verbatim_text
 from bot.models.arguments import format_command_line
 from bot.models.interactions import FieldType, Form, Reply, RequestSource, Response, fields_to_arguments
-from bot.parse.parser import PreparedCommand
+from bot.parse.parser import PreparedCommand, expand_batch
 from bot.parse.resolver import validate_arguments
-from bot.parse.usage import add_unbound_words_to_text_argument, render_usage
+from bot.parse.usage import MAX_SUGGESTION_LABEL_LENGTH, add_unbound_words_to_text_argument, render_usage
 from bot.ports import T
+from bot.rendering.truncation import truncate_text
+
+_MAX_SUGGESTED_LINES: Final = 4
 
 
 def may_show_overview(prepared: PreparedCommand[T]) -> bool:
@@ -233,6 +238,32 @@ def offer_corrections(ctx: CommandContext[T], reply: Reply, prepared: PreparedCo
     if prepared.request.line and prepared.errors:
         blocks.append(render_usage(signature))
     return replace(reply, blocks=(*blocks, *render_button_row(buttons)))
+
+
+def select_usable(
+    make_context: Callable[[PreparedCommand[T]], CommandContext[T]], candidates: Iterable[PreparedCommand[T]]
+) -> list[PreparedCommand[T]]:
+    """Return the first few different commands that the caller may run with their arguments. It only reads."""
+    usable: dict[str, PreparedCommand[T]] = {}
+    for prepared in candidates:
+        handler = prepared.handler
+        with suppress(CommandError):
+            ctx = make_context(prepared)
+            require_permission(ctx, prepared.signature, prepared.raw_arguments)
+            if handler.precondition is not None:
+                handler.precondition(ctx)
+            resolved = validate_arguments(ctx, prepared.signature, expand_batch(prepared).converted_values)
+            if all(handler.is_applicable_to_entity(ctx, name, value) for name, value in resolved.items()):
+                usable.setdefault(prepared.signature.path, prepared)
+    return [*usable.values()][:_MAX_SUGGESTED_LINES]
+
+
+def offer_line(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Button:
+    """Save a suggested line in a draft, and return the button that continues with it."""
+    if prepared.signature.command.confirm.question:  # As after any other click, the user sees the warning.
+        prepared = replace(prepared, is_unambiguous=False)
+    label = truncate_text(" ".join(prepared.request.line.split()), MAX_SUGGESTION_LABEL_LENGTH)
+    return Button(verbatim_text(label), CONTINUE_DRAFT_PATH, _save_draft(ctx, prepared))
 
 
 def offer_to_switch_on(ctx: CommandContext[T], prepared: PreparedCommand[T], error: ModuleOffError) -> Reply:

@@ -16,7 +16,7 @@ from bot.models.members import Role
 from bot.ports import UnavailableError
 from bot.rendering.phrases import join_lines
 
-_MAX_NAME_LENGTH = 60
+_MAX_NAME_LENGTH = 300
 """The characters of an unknown command that are quoted."""
 _MAX_SUGGESTION_LENGTH = 200
 """The length of the longest line that is suggested instead."""
@@ -33,7 +33,7 @@ def unknown_command_error(
 
     Args:
         name: What was typed, without the slash.
-        suggestion: The line that may be meant. It gets no button, because the closest to `unsign` is `sign`.
+        suggestion: The line that may be meant.
         options: A sentence that lists what can be typed instead.
         help_topic: The topic of an **Open help** button, "" for the main page, or None for no button.
     """

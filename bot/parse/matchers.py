@@ -92,7 +92,7 @@ def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False
     if keywords is not None and (keywords.find_choice(phrase) or CHANNEL_MENTION_PATTERN.fullmatch(phrase)):
         return phrase
     if param.syntax is ValueSyntax.PEOPLE:
-        return _match_people(phrase.split())
+        return match_people(phrase.split())
     if is_short_id(tokens[0]) and not is_named:
         return None  # An id is never the beginning of another value.
     if param.is_date:
@@ -108,7 +108,7 @@ def _is_conjunction(word: str) -> bool:
     return word == "," or word.casefold() in _AND
 
 
-def _match_people(words: Sequence[str]) -> str | None:
+def match_people(words: Sequence[str]) -> str | None:
     """Match `@ben, @cleo and me`."""
     if not (words and _is_person(words[0]) and _is_person(words[-1])):
         return None

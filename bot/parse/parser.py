@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, Final, Generic
 
@@ -36,6 +37,7 @@ from bot.parse.languages import InputLanguageCache
 from bot.parse.tokenizer import (
     MAX_LINE_LENGTH,
     SHORT_ID_PATTERN,
+    Token,
     UnclosedQuoteError,
     join_tokens_as_typed,
     parse_short_id_with_item,
@@ -123,7 +125,7 @@ class CommandParser(Generic[T]):
         ]
         """The words in the paths of the commands that accept a user group."""
         self.language_cache = InputLanguageCache()
-        self.finder = CommandFinder(self.signatures, registry.entity_types_by_id_prefix)
+        self.finder = CommandFinder(self.signatures, registry)
 
     def parse(self, request: Request) -> PreparedCommand[T]:
         """Parse a request. Invalid arguments are collected in the result.
@@ -138,7 +140,7 @@ class CommandParser(Generic[T]):
         prepared = self._parse_line(request) if request.line else self._parse_arguments(request)
         if not can_see_command(prepared.signature.command.permission, request.actor):
             raise unknown_command_error(request.path)
-        return _expand_batch(prepared)
+        return expand_batch(prepared)
 
     def find_command(self, line: str) -> CommandMatch:
         """Return the command that a line names, with its remaining tokens.
@@ -158,13 +160,23 @@ class CommandParser(Generic[T]):
             )
             raise CommandError(text, ErrorCode.MALFORMED) from error
 
+    def parse_similar_lines(self, request: Request, tokens: Sequence[Token]) -> list[PreparedCommand[T]]:
+        """Parse the lines that tokens without a command may mean, and return those without errors, nearest first."""
+        parsed = []
+        for line in self.finder.suggest_lines(tokens):
+            with suppress(CommandError):
+                prepared = self._parse_line(replace(request, line=line.rstrip()))
+                if not (prepared.errors or prepared.signature.command.hidden):
+                    parsed.append(prepared)
+        return parsed
+
     def _parse_line(self, request: Request) -> PreparedCommand[T]:
         match = self.find_command(request.line)
         signature = match.signature
         binding = bind_tokens(match.signature, match.argument_tokens)
         prepared = prepare_command(request, self._handlers[signature.path], binding.arguments)
         if binding.unbound_tokens:
-            errors = (make_unbound_tokens_error(signature, binding.unbound_tokens), *prepared.errors)
+            errors = (make_unbound_tokens_error(signature, binding), *prepared.errors)
             prepared = replace(prepared, errors=errors, unbound_words=join_tokens_as_typed(binding.unbound_tokens))
         elif (
             match.has_multiword_name
@@ -174,7 +186,7 @@ class CommandParser(Generic[T]):
         ):
             # A verb has one meaning: `action` may list the action items, but `action add` never does.
             prepared = replace(prepared, is_form_requested=True)
-        return prepared if binding.is_unambiguous else replace(prepared, is_unambiguous=False)
+        return prepared if binding.is_unambiguous and match.is_certain else replace(prepared, is_unambiguous=False)
 
     def _parse_arguments(self, request: Request) -> PreparedCommand[T]:
         if request.path not in self._handlers:
@@ -214,7 +226,7 @@ def convert_menu_choice_to_click(request: Request) -> Request:
     return replace(request, path=path, arguments=arguments)
 
 
-def _expand_batch(prepared: PreparedCommand[T]) -> PreparedCommand[T]:
+def expand_batch(prepared: PreparedCommand[T]) -> PreparedCommand[T]:
     """Turn a complete command with several ids into one command for each, in the order of their numbers."""
     param = prepared.signature.entity_param
     if (

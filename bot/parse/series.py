@@ -11,7 +11,7 @@ from typing import Final, Generic
 from bot.dates import DayBoundary
 from bot.dates.durations import to_grammar_terms_per_language
 from bot.dates.keywords import WEEKDAYS
-from bot.dates.predicates import is_date, is_unambiguous_date
+from bot.dates.predicates import is_date, is_unambiguous_date, parse_series_length
 from bot.dates.recurrence import Recurrence, fill_in_recurrence_day, find_first_occurrence, parse_recurrence
 from bot.dates.rrule import Frequency, validate_rule
 from bot.dates.series import (
@@ -73,7 +73,7 @@ def make_series(
         if first_day not in (None, typed_day):
             raise argument.make_error(Text("Two different first days were given. Remove one of them."))
         first_day = typed_day
-    last_day = argument.parse_last_day(phrase.until, first_day) if phrase.until else None
+    last_day = argument.parse_end(phrase, first_day, timezone) if phrase.until else None
     if first_day is None:
         series = _start_now(recurrence, ctx.now, timezone)
         if series is None or series.first_day > (last_day or date.max):
@@ -125,7 +125,7 @@ def apply_series_phrase(
     if phrase.starts:
         series = replace(series, first_day=argument.parse_day(phrase.starts))
     if phrase.until:
-        last_day = argument.parse_last_day(phrase.until, series.first_day if phrase.starts else None)
+        last_day = argument.parse_end(phrase, series.first_day if phrase.starts else None, timezone)
         argument.require_order(series.first_day, last_day)
         series = replace(series, last_day=last_day)
     old = series.recurrence.parsed_rule
@@ -344,6 +344,18 @@ class _DayArgument(Generic[T]):
                 day = self.parse_day(phrase)
                 ranges.append(DayRange(day, day))
         return ranges
+
+    def parse_end(self, phrase: SeriesPhrase, first_day: date | None, timezone: str) -> date:
+        """Return a series' last day. "Every monday for 4 weeks" has four Mondays, on whichever day it is typed."""
+        length = parse_series_length(phrase.until)
+        if length is None:
+            return self.parse_last_day(phrase.until, first_day)
+        if first_day is None:
+            series = _start_now(phrase.recurrence, self.ctx.now, timezone)
+            if series is None:
+                raise self.make_error(NO_OCCURRENCE_TEXT)
+            first_day = series.first_day
+        return length.add_to_date(first_day, frozenset()) - timedelta(days=1)
 
     def parse_last_day(self, phrase: str, first_day: date | None) -> date:
         """Parse a last day. In "starting monday until friday", it is the Friday after that Monday."""

@@ -51,6 +51,7 @@ _AUDIENCE_PARAM = ChoiceParam(
 
 class ScheduleDigest(Command):
     path = "digest schedule"
+    aliases = ("digest {every}", "digest set", "digest off every:never", "digest stop every:never")
     description = Text("Change how often the digest is sent")
     title = Text("Digest schedule")
     permission = Permission.COORDINATOR
@@ -97,7 +98,7 @@ class ResumeDigest(Command):
 
 class ShowDigest(Command):
     path = "digest show"
-    aliases = ("manage digest",)
+    aliases = ("manage digest", "digest now")
     title = Text("Digest")
     description = Text("View a summary of recent activity")
     permission = Permission.OBSERVER
@@ -113,6 +114,7 @@ class ShowDigest(Command):
 
 class SubscribeToDigest(Command):
     path = "digest subscribe"
+    aliases = ("digest on",)
     description = Text("Receive the group’s digest")
     permission = Permission.OBSERVER
     example = "/digest subscribe"

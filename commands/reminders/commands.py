@@ -78,7 +78,7 @@ _AUDIENCE_PARAM = EntityParam(
 
 class AddReminder(Command):
     path = "reminder add"
-    aliases = ("remind me to:me",)
+    aliases = ("remind me to:me", "remindme to:me", "reminder set", "reminder {when}")
     title = Text("New reminder")
     description = Text("Set a reminder for yourself, other members or the group")
     permission = Permission.OBSERVER
@@ -100,6 +100,8 @@ class AddReminder(Command):
         SentenceSyntax("to:me about {text} {when}"),
         SentenceSyntax("{to} {when} to {text}"),
         SentenceSyntax("{to} to {text} {when}"),
+        SentenceSyntax("to:me {when} that {text}"),
+        SentenceSyntax("{to} {when} that {text}"),
     )
 
     text: Annotated[str, _TEXT_PARAM]
@@ -147,7 +149,7 @@ class EditReminder(SeriesEdit, ReminderCommand):
 
 class SnoozeReminder(ReminderCommand):
     path = "reminder snooze"
-    aliases = ("reminder later",)
+    aliases = ("reminder later", "snooze")
     title = Text("Snooze")
     description = Text("Snooze a reminder until later")
     example = Text('/reminder snooze N-1 "in 2 hours"')

@@ -98,7 +98,13 @@ _ANNOUNCE_PARAM = BoolParam(
 
 class CreateRotation(Command):
     path = "rotation create"
-    aliases = ("rotation create facilitator role:facilitator",)
+    aliases = (
+        "rotation create facilitator role:facilitator",
+        "rotate",
+        "rotate facilitator role:facilitator",
+        "rotation {every}",
+        "rotation add {every}",
+    )
     description = Text("Set up a rotation")
     title = Text("Set up rotation")
     permission = Permission.COORDINATOR
@@ -219,6 +225,7 @@ class PauseRotation(Command):
 
 class SkipTurn(Command):
     path = "rotation skip"
+    aliases = ("turn skip",)
     description = Text("Skip the rotation turn on a date")
     title = Text("Skip turn")
     permission = Permission.COORDINATOR
@@ -249,7 +256,17 @@ class RotationSection(StrEnum):
 
 class ShowRotation(Command):
     path = "rotation show"
-    aliases = ("manage rotation", "rotation", "turn", "turns")
+    aliases = (
+        "manage rotation",
+        "rotation",
+        "turn",
+        "turns",
+        "rotation who",
+        "rotation next",
+        "rotation current",
+        "turn list",
+        "turn show",
+    )
     title = Text("Rotation")
     description = Text("View the current and upcoming turns in a rotation")
     permission = Permission.ANYONE
@@ -269,7 +286,7 @@ class ShowRotation(Command):
 
 class ConfirmTurn(Command):
     path = "rotation accept"
-    aliases = ("turn yes",)
+    aliases = ("turn yes", "turn accept")
     description = Text("Accept your turn in a rotation")
     long_running = True
     example = "/rotation accept T-1"
@@ -280,7 +297,7 @@ class ConfirmTurn(Command):
 
 class DeclineTurn(Command):
     path = "rotation decline"
-    aliases = ("turn no",)
+    aliases = ("turn no", "turn decline")
     description = Text("Decline your turn in a rotation")
     long_running = True
     example = "/rotation decline T-1"
@@ -326,6 +343,7 @@ class SwapTurn(Command):
 
 class OverrideTurn(Command):
     path = "rotation assign"
+    aliases = ("turn assign",)
     description = Text("Assign a rotation turn to a member, or skip the turn")
     title = Text("Assign turn")
     permission = Permission.COORDINATOR
@@ -362,7 +380,13 @@ class OverrideTurn(Command):
 
 class OptOutOfRotation(Command):
     path = "rotation optout"
-    aliases = ("rotation add rejoin:yes",)
+    aliases = (
+        "rotation add rejoin:yes",
+        "rotation remove {who}",
+        "rotation delete {who}",
+        "rotation leave",
+        "rotation join rejoin:yes",
+    )
     description = Text("Opt out of a rotation, or rejoin it")
     title = Text("Opt out of rotation")
     long_running = True
