@@ -139,7 +139,7 @@ async def score_lines(table: LineCorpus, state: str, lines: Sequence[CorpusLine]
         async with _open_world(World(url, _build_without_gateways), start) as world:
             for line in lines:
                 before.restore(world)
-                reply = await world.get_actor(line.who).send(line.text, CHANNEL, expect="any")
+                reply = await world.get_actor(line.who).send(line.text.replace(r"\n", "\n"), CHANNEL, expect="any")
                 entries = [_summarize_entry(entry) for entry in await _list_entries(world, seen)]
                 verdict = _judge_line(line, reply, entries)
                 results.append(LineResult(line, reply.text, tuple(map(" ".join, entries)), verdict))

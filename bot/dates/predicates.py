@@ -53,7 +53,10 @@ _SERIES_BOUND: Final = r",?\s+(?:(?P<until>{until}|till?|through|to)|starting(?:
 """The keyword before the first or the last day of a series."""
 _SERIES_LENGTH: Final = r"by (?:the next|(?:the next )?(?P<count>[1-9]\d{0,2})) (?P<unit>day|week|month|year)"
 _DAYS_AND_MONTHS: Final = {"day": (1, 0), "week": (7, 0), "month": (0, 1), "year": (0, 12)}
-_TIME_OR_DAY: Final = rf"at \d+|(?:at )?(?:\d+:\d\d|\d+ (?:[ap]m|h|oclock)|noon|midnight)|(?:at |the )*(?:#\d+|(?:last )?{WEEKDAY_PATTERN})"
+_TIME_OR_DAY: Final = (
+    rf"at \d+|(?:at )?(?:\d+:\d\d|\d+ (?:[ap]m|h|oclock)|noon|midnight)"
+    rf"|(?:at |the )*(?:#\d+|(?:last )?{WEEKDAY_PATTERN})"
+)
 _SERIES_LENGTH_WORD_COUNTS: Final = (3, 4, 5)
 _FEW_HOURS: Final = r"(?:by |in )?[1-6] h(?: \d\d)?"
 _NTH_WEEKDAY_LIST: Final = rf"(?:the )?#\d and (?:the )?(?:#\d|last) {WEEKDAY_PATTERN}"

@@ -22,6 +22,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from itertools import product
@@ -184,7 +185,8 @@ def _reject_known_mistakes(text: str, phrase: str) -> None:
                 examples=join_or(
                     Code(Text("every 2 weeks")), Code(Text("every mon and thu")), Code(Text("every 2 months"))
                 ),
-            )
+            ),
+            *_suggest_rewordings(text, _BIWEEKLY, "fortnightly"),
         )
     if _has_end(text, phrase):
         raise UnreadEndError(
@@ -227,8 +229,18 @@ def _reject_known_mistakes(text: str, phrase: str) -> None:
                 "Do you mean Saturday only, or Saturday and Sunday? Enter {one} or {both}.",
                 one=Code(Text("every saturday")),
                 both=Code(Text("every sat and sun")),
-            )
+            ),
+            *_suggest_rewordings(text, r"\bweekends?\b", "saturday", "saturday and sunday"),
         )
+
+
+def _suggest_rewordings(text: str, pattern: str, *replacements: str) -> Iterator[tuple[Text, str]]:
+    """Yield a label and a rule for each replacement of an unclear word that makes the text valid."""
+    for replacement in replacements:
+        reworded, count = re.subn(pattern, replacement, text, flags=re.IGNORECASE)
+        with suppress(ParseError):
+            if count and (rule := _parse_phrase(reworded, "")):
+                yield Text("{recurrence}", recurrence=describe_rule(rule)), rule.serialize()
 
 
 def _parse_with_timezone(text: str, default_timezone: str) -> RRule:

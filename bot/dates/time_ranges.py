@@ -6,7 +6,8 @@ import re
 from typing import Final
 
 from bot.dates.durations import is_duration, parse_duration_minutes
-from bot.dates.predicates import is_date_or_recurrence
+from bot.dates.predicates import is_date_or_recurrence, is_recurrence, parse_series_length, split_series_phrase
+from bot.dates.series_phrase import join_series_phrase
 from bot.dates.tokenizer import normalize_phrase
 from bot.frozen import frozen
 from bot.i18n.input_words import cache_per_language, compile_localized_pattern
@@ -73,6 +74,10 @@ def parse_time_range(text: str) -> TimeRange | None:
     """Split a phrase into a start and a duration, or return None if it has no date or recurrence."""
     for pattern, replacement in _PASTE_CLEANUP_RULES:
         text = re.sub(pattern, replacement, text)
+    rule, starts, until = split_series_phrase(text)
+    if until and parse_series_length(until) and (each := parse_time_range(rule)) and is_recurrence(each.start_phrase):
+        # In "mondays 9:00 for 4 weeks", the length is that of the series.
+        return TimeRange(join_series_phrase(each.start_phrase, starts, until), each.duration_minutes)
     normalized = normalize_phrase(text)
     if is_date_or_recurrence(text) and not re.search(f"{_TRAILING_DURATION}|{_UNTIL_NOON}", normalized):
         return TimeRange(text)

@@ -48,7 +48,7 @@ from bot.parse.usage import MAX_SUGGESTION_LABEL_LENGTH, add_unbound_words_to_te
 from bot.ports import T
 from bot.rendering.truncation import truncate_text
 
-_MAX_SUGGESTED_LINES: Final = 4
+_MAX_SUGGESTED_LINES: Final = 6
 
 
 def may_show_overview(prepared: PreparedCommand[T]) -> bool:

@@ -22,10 +22,11 @@ from bot.dates.recurrence import (
     parse_recurrence,
 )
 from bot.dates.recurrence_parser import UnreadEndError
+from bot.dates.recurrence_text import describe_rule
 from bot.dates.rescheduling import ReschedulePhraseInterpreter
-from bot.dates.rrule import Frequency
+from bot.dates.rrule import MONDAY_TO_FRIDAY, Frequency, RRule
 from bot.dates.series import Series
-from bot.dates.series_phrase import parse_series_phrase
+from bot.dates.series_phrase import join_series_phrase, parse_series_phrase
 from bot.dates.time_ranges import TimeRange, parse_time_range
 from bot.dates.timezones import get_timezone
 from bot.errors import (
@@ -242,6 +243,13 @@ def _make_unparsed_error() -> CommandError:
     )
 
 
+def _list_rules_with_day(rule: RRule) -> list[RRule]:
+    """List the usual ways to complete a weekly or monthly rule that names no day."""
+    if rule.freq is Frequency.WEEKLY:
+        return [replace(rule, weekdays=((0, day),)) for day in sorted(MONDAY_TO_FRIDAY)]
+    return [replace(rule, month_days=(1,))] if rule.freq is Frequency.MONTHLY else []
+
+
 def _parse_recurring(ctx: CommandContext[T], text: str, timezone: str, current: Series | None) -> ParsedSchedule:
     try:
         phrase = parse_series_phrase(text, timezone)
@@ -261,6 +269,14 @@ def _parse_recurring(ctx: CommandContext[T], text: str, timezone: str, current: 
         weekly = Text("{recurrence} on friday", recurrence=rule_text)
         monthly = Text("{recurrence} on the 1st", recurrence=rule_text)
         example = Code(weekly if rule.freq is Frequency.WEEKLY else monthly)
-        raise invalid_argument_error("when", Text("Please specify the day, for example {example}.", example=example))
+        question = Text("Please specify the day, for example {example}.", example=example)
+        days = (
+            (
+                Text("{recurrence}", recurrence=describe_rule(each)),
+                join_series_phrase(each.serialize(), "", phrase.until),
+            )
+            for each in _list_rules_with_day(rule)
+        )
+        raise invalid_argument_error("when", question, *days, offers_edit=True)
     due_at = get_next_occurrence(series, ctx.now, timezone, holidays=(), field="when")
     return ParsedSchedule(due_at, has_time=bool(series.recurrence.parsed_rule.hours), text=text, series=series)

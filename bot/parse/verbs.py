@@ -11,12 +11,14 @@ _MEANINGS: Final = {
     "status": "show",
     "create new": "create open schedule add raise send",
     "add": "open schedule raise",  # `group add @ben` must not create a group.
-    "edit update change modify": "edit settings schedule",
-    "rename move reschedule postpone": "edit",
-    "done complete completed finish finished resolve": "done close resolve adjourn",
+    "edit update change modify config configure": "edit settings schedule",
+    "move reschedule postpone": "edit",
+    "done complete completed finish finished resolve tick": "done close resolve adjourn",
     "close end": "close end done resolve adjourn",
     "stop": "close end cancel",
     "delete remove del rm drop": "cancel delete remove revoke end withdraw",
+    "undone uncheck": "reopen",
+    "ping nudge": "remind",
     "cancel": "end revoke withdraw",
 }
 """Synonyms, and the verbs of the commands that they can stand for. The first that a noun has applies."""

@@ -51,7 +51,13 @@ _AUDIENCE_PARAM = ChoiceParam(
 
 class ScheduleDigest(Command):
     path = "digest schedule"
-    aliases = ("digest {every}", "digest set", "digest off every:never", "digest stop every:never")
+    aliases = (
+        "digest {every}",
+        "digest set",
+        "digest off every:never",
+        "digest stop every:never",
+        "digest disable every:never",
+    )
     description = Text("Change how often the digest is sent")
     title = Text("Digest schedule")
     permission = Permission.COORDINATOR
@@ -98,7 +104,7 @@ class ResumeDigest(Command):
 
 class ShowDigest(Command):
     path = "digest show"
-    aliases = ("manage digest", "digest now")
+    aliases = ("manage digest", "digest now", "digest preview", "digest today")
     title = Text("Digest")
     description = Text("View a summary of recent activity")
     permission = Permission.OBSERVER
@@ -114,7 +120,7 @@ class ShowDigest(Command):
 
 class SubscribeToDigest(Command):
     path = "digest subscribe"
-    aliases = ("digest on",)
+    aliases = ("digest on", "digest enable")
     description = Text("Receive the group’s digest")
     permission = Permission.OBSERVER
     example = "/digest subscribe"

@@ -102,6 +102,7 @@ class AddReminder(Command):
         SentenceSyntax("{to} to {text} {when}"),
         SentenceSyntax("to:me {when} that {text}"),
         SentenceSyntax("{to} {when} that {text}"),
+        SentenceSyntax("{when} to {text}"),
     )
 
     text: Annotated[str, _TEXT_PARAM]
@@ -131,7 +132,7 @@ class ReminderCommand(Command):
 
 class EditReminder(SeriesEdit, ReminderCommand):
     path = "reminder edit"
-    aliases = ("reminder series",)
+    aliases = ("reminder series", "reminder rename {text}")
     title = Text("Edit reminder")
     description = Text("Change the text or the schedule of a reminder")
     example = Text('/reminder edit N-1 text:"Send the minutes"')

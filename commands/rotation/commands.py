@@ -48,7 +48,7 @@ _ROTATION_PARAM = EntityParam(
     "rotation", description=Text("the rotation, such as R-1, or the name of its role"), label=Text("Rotation")
 )
 _FINAL_ROTATION_PARAM = replace(_ROTATION_PARAM, bare=True)
-"""A rotation as the last argument, where a role of several words needs no quotes."""
+"""A rotation that no other text follows, so that a role of several words needs no quotes."""
 _TURN_PARAM = EntityParam("turn", description=Text("the rotation turn, such as T-1"), label=Text("Turn"))
 _REASON_LABEL = Text("Reason")
 
@@ -104,6 +104,7 @@ class CreateRotation(Command):
         "rotate facilitator role:facilitator",
         "rotation {every}",
         "rotation add {every}",
+        "rotation setup",
     )
     description = Text("Set up a rotation")
     title = Text("Set up rotation")
@@ -160,6 +161,7 @@ class RotationCommand(Command):
 
 class EditRotation(SeriesEdit, RotationCommand):
     path = "rotation edit"
+    aliases = ("rotation schedule {every}", "rotation set {every}")
     description = Text("Change the schedule, participants or settings of a rotation")
     title = Text("Edit rotation")
     permission = Permission.COORDINATOR
@@ -201,7 +203,7 @@ class PauseRotation(Command):
     example = Text('/rotation pause R-1 until:"in 3 weeks"')
     form = FormSpec(Text("Pause rotation"), ("starts", "until"))
 
-    rotation: Annotated[Rotation, _ROTATION_PARAM]
+    rotation: Annotated[Rotation, _FINAL_ROTATION_PARAM]
     until: Annotated[
         datetime,
         DateTimeParam(
@@ -266,6 +268,13 @@ class ShowRotation(Command):
         "rotation current",
         "turn list",
         "turn show",
+        "rotation schedule",
+        "whose turn",
+        "who is next",
+        "who is facilitating",
+        "who is chairing",
+        "who is on call",
+        "who is on duty",
     )
     title = Text("Rotation")
     description = Text("View the current and upcoming turns in a rotation")
@@ -343,7 +352,7 @@ class SwapTurn(Command):
 
 class OverrideTurn(Command):
     path = "rotation assign"
-    aliases = ("turn assign",)
+    aliases = ("turn assign", "rotation override")
     description = Text("Assign a rotation turn to a member, or skip the turn")
     title = Text("Assign turn")
     permission = Permission.COORDINATOR
@@ -394,7 +403,7 @@ class OptOutOfRotation(Command):
     form = FormSpec(Text("Save"), more=("rejoin", "who"))
     allows_api_tokens = True
 
-    rotation: Annotated[Rotation, _ROTATION_PARAM]
+    rotation: Annotated[Rotation, _FINAL_ROTATION_PARAM]
     rejoin: Annotated[
         bool, BoolParam(description=Text("yes to rejoin the rotation"), label=Text("Rejoin the rotation"))
     ] = False

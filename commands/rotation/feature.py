@@ -17,7 +17,7 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="rotation",
-    aliases=("rota", "roster"),
+    aliases=("rota", "roster", "oncall", "on-call"),
     description=Text("Rotations: take turns as facilitator or in other roles"),
     resources=queries.RESOURCES,
     commands=collect_handlers(create.router, edit.router, show.router, turns.router, opt_out.router, end.router),

@@ -417,7 +417,7 @@ class ShowMember(Command):
 
 class SetAbsence(Command):
     path = "member away"
-    aliases = ("ooo",)
+    aliases = ("ooo", "vacation", "out of office")
     title = Text("Record an absence")
     description = Text("Record the dates when you will be away")
     permission = Permission.OBSERVER
