@@ -197,12 +197,14 @@ def _judge_line(line: CorpusLine, reply: InteractionResult, entries: Sequence[Se
     if acted or reply.ok:
         if line.must == "-":
             return Verdict.NOT_MEANT if acted else Verdict.RIGHT
-        if line.ask != "yes" and any(
+        if line.ask not in ("yes", "fitting") and any(
             all(map(matches, alternative.split(" & "))) for alternative in line.must.split(" | ")
         ):
             return Verdict.RIGHT
         return Verdict.NOT_MEANT if acted else Verdict.ASKED
     asks = reply.error_code is ErrorCode.INCOMPLETE or _FOLLOW_UP_BUTTON.search(reply.text) is not None
+    if line.ask == "fitting":
+        return Verdict.RIGHT if asks and all(map(matches, line.must.split(" & "))) else Verdict.REFUSED
     if line.must == "-" or (asks and line.ask != "no"):
         return Verdict.RIGHT
     return Verdict.ASKED if asks else Verdict.REFUSED

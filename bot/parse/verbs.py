@@ -11,7 +11,7 @@ _MEANINGS: Final = {
     "status": "show",
     "create new": "create open schedule add raise send",
     "add": "open schedule raise",  # `group add @ben` must not create a group.
-    "edit update change modify config configure": "edit settings schedule",
+    "edit update change modify config configure settings": "edit settings schedule",
     "move reschedule postpone": "edit",
     "done complete completed finish finished resolve tick": "done close resolve adjourn",
     "close end": "close end done resolve adjourn",

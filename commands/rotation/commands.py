@@ -103,8 +103,9 @@ class CreateRotation(Command):
         "rotate",
         "rotate facilitator role:facilitator",
         "rotation {every}",
-        "rotation add {every}",
+        "rotation add",
         "rotation setup",
+        "rotation add {every}",
     )
     description = Text("Set up a rotation")
     title = Text("Set up rotation")
@@ -390,11 +391,12 @@ class OverrideTurn(Command):
 class OptOutOfRotation(Command):
     path = "rotation optout"
     aliases = (
-        "rotation add rejoin:yes",
+        "rotation add {who} rejoin:yes",
         "rotation remove {who}",
         "rotation delete {who}",
         "rotation leave",
         "rotation join rejoin:yes",
+        "rotation add {rotation} rejoin:yes",
     )
     description = Text("Opt out of a rotation, or rejoin it")
     title = Text("Opt out of rotation")

@@ -72,17 +72,53 @@ async def test_a_role_may_follow_the_stakeholder_group(world: World) -> None:
 
 
 @pytest.mark.parametrize(
-    ("line", "suggestion"),
+    ("line", "button", "result"),
     [
-        ("/vot P-1 yes", "/vote P-1 yes?"),
-        ("/objektion respond O-1 No", "/objection respond O-1 No?"),
-        ("/pol open Tea?", "/poll open Tea?"),
+        ("/vot P-1 yes", "vote P-1 yes", "Yes"),
+        ('/pol open "Cake?"', 'poll open "Cake?"', "Posted: Cake?"),
+        ("/done 1", "action done 1", "Completed"),
+        ('/poll "Cake?" closs:friday', "closes:friday", "Fri 4 Dec"),
+        ('/remind "Post" mondays 10:00 CET for 2 weeks', "Paris", "10:00 Paris, until Mon 14 Dec"),
+        ('/remind "Post" every second monday 4pm UTC', "every 2 weeks on Monday at 16:00", "16:00 UTC"),
     ],
 )
-async def test_unknown_command_suggests_a_correction(world: World, line: str, suggestion: str) -> None:
-    rejected = await world.get_actor("ana").send(line, expect="refusal")
-    assert rejected.error_code is ErrorCode.UNKNOWN_COMMAND
-    assert f"Did you mean {suggestion}" in rejected.text
+async def test_a_suggestion_is_a_button_that_keeps_the_line(world: World, line: str, button: str, result: str) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/poll "Tea?"')
+    await ana.send('/action "Brew"')
+    await ana.send(line, expect="refusal")
+    assert result in (await ana.click(button)).text
+
+
+async def test_a_line_that_would_be_refused_is_not_suggested(world: World) -> None:
+    _, ben, *_ = await create_group(world)
+    for line, refused in (("/vot P-9 yes", "vote P-9"), ("/digest schedul daily", "digest schedule")):
+        rejected = await ben.send(line, expect="refusal")
+        assert rejected.error_code is ErrorCode.UNKNOWN_COMMAND
+        assert line in rejected.text
+        assert refused not in rejected.text
+
+
+@pytest.mark.parametrize(
+    ("schedule", "meaning"),
+    [
+        ("at 3pm every monday", "every Monday at 15:00"),
+        ("mon and thu 10:00", "every Monday and Thursday at 10:00"),
+        ("every monday 14:00 for 4 weeks", "until Mon 28 Dec"),
+        ("every tuesday 8:00 for 2 weeks", "until Tue 15 Dec"),
+        ("daily 10:00 for a week starting 7 dec", "Sun 13 Dec"),
+        ("daily 10:00 for the next two weeks", "until Mon 14 Dec"),
+        ("Thursdays at 11:00 PT (Pacific Time) (biweekly)", "every 2 weeks on Thursday at 11:00 Los Angeles"),
+        ("Wednesdays at 18:00 UTC (First Wednesday of the month)", "on the first Wednesday at 18:00 UTC"),
+        ("Tuesdays at 16:00 PT (monthly - third Tuesday)", "on the third Tuesday at 16:00"),
+        ("2nd and 4th Fridays of each month at 11:00 am Eastern time", "the fourth Friday at 11:00 New York"),
+    ],
+)
+async def test_a_schedule_means_the_same_without_quotes(world: World, schedule: str, meaning: str) -> None:
+    (ana,) = await create_group(world, members=FOUNDER_ONLY)
+    for line in (f'"One" "{schedule}"', f'"Two" {schedule}', f"me to read {schedule}"):
+        if line.startswith('"') or not schedule.startswith("mon "):  # In a sentence, these may be two single days.
+            assert meaning in (await ana.send(f"/remind {line}")).text
 
 
 # Invisible and ambiguous text

@@ -401,10 +401,6 @@ async def test_the_words_of_a_secret_vote_are_not_stored(world: World) -> None:
     [
         '/remind "Call" "daily until march"',
         '/meet "Stand-up" "every day 9:00 until march"',
-        "/remind me to read every monday for 4 weeks",
-        "/remind me daily for the next two weeks to read",
-        '/remind me to read "daily for a week"',
-        '/remind "Post updates" every day for the next week',
     ],
 )
 async def test_a_recurrence_whose_end_is_not_a_day_is_refused(world: World, line: str) -> None:

@@ -68,6 +68,21 @@ ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), gen
         ("vote close P-1", "poll vote", "close P-1"),
         ("vote p1", "poll vote", "p1"),
         ("remind A-3 friday", "reminder add", "A-3 friday"),
+        # Everyday verbs, on any word for the noun.
+        ("todo complete A-1", "action done", "A-1"),
+        ("todo update the website", "action add", "update the website"),
+        ("rotation remove R-1", "rotation end", "R-1"),
+        ("rotation remove 1 @dan", "rotation optout", "R-1 @dan"),
+        ("rotation add @dan", "rotation optout", "@dan rejoin:yes"),
+        ("rotation add scribe", "rotation create", "scribe"),
+        ("poll delete 1 Lima", "poll remove", "P-1 Lima"),
+        # A number is an id unless it means something else.
+        ("action done 1, 2 and 3", "action done", "A-1 A-2 A-3"),
+        ("vote 2", "poll vote", "2"),
+        ("vote 2 1", "poll vote", "2 1"),
+        ("poll add 2027 P-1", "poll add", "2027 P-1"),
+        ("poll extend 1 week", "poll extend", "1 week"),
+        ("rotation skip 21 dec", "rotation skip", "21 dec"),
         # Aliases.
         ("poll cancel P-1 late", "poll cancel", "P-1 late"),
         ("poll P-1 cancel late", "poll cancel", "P-1 late"),
@@ -80,7 +95,7 @@ ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), gen
         ("poll", "poll open", ""),
         ("poll closes:friday Tea?", "poll open", "closes:friday Tea?"),
         ("call Tea?", "call", "Tea?"),
-        ("member", "help", "member"),
+        ("member", "member list", ""),
         ("rappelle-moi d'appeler", "reminder add", "d'appeler to:me"),
         ("wg", "inbox", ""),
     ],
@@ -164,9 +179,9 @@ def test_mistyped_command_gets_a_suggestion(text: str, nearest: str) -> None:
         ("member frobnicate", "join, add, import"),
         ("poll P-1 frobnicate", "open, vote, show"),
         ("poll frobnicate P-1", "open, vote, show"),
-        ("A-1 finished", "are add, list, show"),
+        ("A-1 frobnicate", "list, show, edit"),
         ("meeting I can't make it", "schedule, show"),
-        ("rotation who is next", "create, edit, pause, skip, show"),
+        ("rotation when is mine", "create, edit, pause, skip, show"),
         ("token frobnicate", "add and revoke"),
     ],
 )
@@ -176,7 +191,7 @@ def test_an_unknown_verb_lists_the_verbs_of_its_noun(line: str, verbs: str) -> N
 
 def test_an_unknown_noun_lists_the_closest_name_and_the_main_commands() -> None:
     suggestion, commands = _describe_parse("memebr list").splitlines()
-    assert suggestion == "Convenor does not recognise /memebr. Did you mean /member list?"
+    assert suggestion == "Convenor does not recognise /memebr list. Did you mean /member list?"
     assert commands.startswith("The main commands are /action, /apologies, /away, /call, /help,")
     assert _describe_parse("xyzzy").splitlines() == ["Convenor does not recognise /xyzzy.", commands]
 

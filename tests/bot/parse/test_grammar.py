@@ -136,6 +136,7 @@ def test_no_word_is_lost(language: str, data: st.DataObject) -> None:
     with use_input_languages(language):
         keywords = {
             *list_keyword_spellings("and"),
+            *("to", "by"),  # Small words, as in `assign A-1 to @ben`.
             *(list_sentence_keyword_spellings("to") if signature.command.list_entry_points(SentenceSyntax) else ()),
         }
         keywords |= (
@@ -218,7 +219,7 @@ def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None
         "group resume days",
         *(
             f"{path} {name}"
-            for path in ("reminder edit", "rotation edit", "poll series", "meeting series")
+            for path in ("action edit", "reminder edit", "rotation edit", "poll series", "meeting series")
             for name in ("skip", "unskip", "pause")
         ),
     }
