@@ -218,7 +218,7 @@ def parse_rrule(text: str) -> RRule:
             set_position=position,
             hours=pop_numbers("BYHOUR", 0, 23),
             minute=minute,
-            timezone=find_timezone(parts.pop("TZID", "")) or "",
+            timezone=_parse_timezone(parts.pop("TZID", "")),
         )
     except ValueError:
         raise _make_unsupported_error() from None
@@ -226,6 +226,14 @@ def parse_rrule(text: str) -> RRule:
     if not all(days) or parts.pop("WKST", "MO") != "MO" or parts.pop("BYSECOND", "0") != "0" or parts:
         raise _make_unsupported_error()
     return validate_rule(rule)
+
+
+def _parse_timezone(name: str) -> str:
+    """Return the time zone of a TZID part, or "" without one. Raise `ValueError` if it is unknown."""
+    timezone = find_timezone(name) if name else ""
+    if timezone is None:
+        raise ValueError(name)
+    return timezone
 
 
 def sort_weekdays(weekdays: set[tuple[int, int]]) -> tuple[tuple[int, int], ...]:

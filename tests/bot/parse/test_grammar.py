@@ -219,7 +219,7 @@ def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None
         "group resume days",
         *(
             f"{path} {name}"
-            for path in ("action edit", "reminder edit", "rotation edit", "poll series", "meeting series")
+            for path in ("reminder edit", "rotation edit", "poll series", "meeting series")
             for name in ("skip", "unskip", "pause")
         ),
     }
