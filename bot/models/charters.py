@@ -208,6 +208,17 @@ VOTE_COUNTING_SETTING_NAMES: Final = (
 
 
 @frozen
+class CharterOverride:
+    """A setting and its unparsed value, for all polls ("min_duration") or for one kind ("policy.min_duration")."""
+
+    setting_path: str
+    raw_value: str
+
+    def __str__(self) -> str:
+        return f"{self.setting_path}={self.raw_value}"
+
+
+@frozen
 class CharterNote:
     """A rule that members apply themselves, in the words of its source."""
 

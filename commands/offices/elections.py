@@ -6,7 +6,6 @@ from collections.abc import Iterable, Sequence
 
 from commands.offices.seat_limits import SeatShortage, list_shortages
 from storage.members import memberships
-from storage.offices import elections
 from storage.offices.elections import Election
 from storage.offices.seat_limits import SeatHolder, SeatLimit, SeatLimitKind
 from storage.polls import binding_polls
@@ -14,13 +13,9 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def get_latest_election_poll(tx: UnitOfWork, election_key: str) -> Poll:
+def get_latest_election_poll(tx: UnitOfWork, election_id: int) -> Poll:
     """Return an election's vote, or its call for nominations if the vote has not opened."""
-    poll = binding_polls.find_latest_by_subject(
-        tx, elections.ELECTION_BINDING_POLL_KIND, election_key
-    ) or binding_polls.find_latest_by_subject(tx, elections.NOMINATION_BINDING_POLL_KIND, election_key)
-    assert poll is not None, "every election has a call for nominations"
-    return poll
+    return binding_polls.list_for_election(tx, election_id)[-1]
 
 
 def list_holders_counted_for_affiliation_limit(

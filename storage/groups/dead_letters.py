@@ -75,7 +75,7 @@ def retry_dead_letters(session: Session, address: ChannelRef, now: datetime, onl
         # A statement, not an assignment: a dispatcher may have sent and deleted a blocked message meanwhile.
         retry = update(OutboxEntry).where(col(OutboxEntry.id) == message.id)
         session.exec(
-            retry.values(state=OutboxState.PENDING, is_stale=True, not_before=now, attempt_count=0, failure="")
+            retry.values(state=OutboxState.PENDING, is_stale=True, not_before=now, attempt_count=0, failure=None)
         )
     return len(messages)
 

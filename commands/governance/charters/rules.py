@@ -13,7 +13,6 @@ from typing import Any, Final
 
 from bot.dates.durations import to_grammar_terms_per_language
 from bot.errors import CommandError, ErrorCode, FieldError
-from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text, TextArg, join_and
 from bot.models.charter_values import (
     MIN_VOTERS_FOR_DECISION,
@@ -22,19 +21,14 @@ from bot.models.charter_values import (
     NonResponsePolicy,
     serialize_charter_value,
 )
-from bot.models.charters import GROUP_OVERRIDE_CITATION, SETTING_PARSERS, Charter, PollPolicy, PollRuleValues
-
-
-@frozen
-class CharterOverride:
-    """A setting and its unparsed value, for all polls ("min_duration") or for one kind ("policy.min_duration")."""
-
-    setting_path: str
-    raw_value: str
-
-    def __str__(self) -> str:
-        return f"{self.setting_path}={self.raw_value}"
-
+from bot.models.charters import (
+    GROUP_OVERRIDE_CITATION,
+    SETTING_PARSERS,
+    Charter,
+    CharterOverride,
+    PollPolicy,
+    PollRuleValues,
+)
 
 _SEPARATOR_PATTERN: Final = r"(?i)\|(?=\s*[a-z][a-z0-9_.-]*\s*=)"
 _KEY_PATTERN: Final = r"[a-z][a-z0-9_.-]{0,59}"
@@ -53,6 +47,11 @@ def parse_overrides(raw: str) -> tuple[CharterOverride, ...]:
             raise ValueError(raw)
         overrides.append(CharterOverride(key.casefold(), value))
     return tuple(overrides)
+
+
+def format_overrides(overrides: Sequence[CharterOverride]) -> str:
+    """Format overrides as `parse_overrides` reads them."""
+    return " | ".join(map(str, overrides))
 
 
 _STRICTER_IF_LARGER: Final = frozenset(
@@ -74,13 +73,11 @@ _COMPARABLE: Final = (
 )
 
 
-def list_kept_overrides(current_overrides: str, preset: Charter) -> tuple[CharterOverride, ...]:
+def list_kept_overrides(current_overrides: Sequence[CharterOverride], preset: Charter) -> tuple[CharterOverride, ...]:
     """List the overrides that a group keeps when it adopts a preset: its quorum, if the preset lets it choose one."""
-    if not (current_overrides and preset.default_poll_policy.decision_quorum):
+    if not preset.default_poll_policy.decision_quorum:
         return ()
-    return tuple(
-        override for override in parse_overrides(current_overrides) if override.setting_path == "decision_quorum"
-    )
+    return tuple(override for override in current_overrides if override.setting_path == "decision_quorum")
 
 
 def apply_overrides(

@@ -104,5 +104,5 @@ def _list_contested_roles(tx: UnitOfWork, group_id: int, now: datetime) -> set[R
     return {
         election.role
         for election in elections.list_with_unexpired_terms(tx, group_id, now)
-        if not get_latest_election_poll(tx, election.key).ended_at
+        if not get_latest_election_poll(tx, election.id).ended_at
     }

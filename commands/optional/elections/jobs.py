@@ -36,7 +36,7 @@ def expire_seat_offers(ctx: Context, group: GroupProfile) -> None:
                 and candidate.offered_at + SEAT_OFFER_ACCEPTANCE_PERIOD <= ctx.now
             ):
                 candidate.status = CandidateStatus.DECLINED
-                poll = get_latest_election_poll(tx, election.key)
+                poll = get_latest_election_poll(tx, election.id)
                 audit.log_event(
                     ctx, ElectionAudit.OFFER_EXPIRED, poll, {"participant": candidate.participant_number}, actor=None
                 )

@@ -36,7 +36,7 @@ def find_own_seat_offer(ctx: Context, poll: Poll) -> Candidate | None:
     """Return the caller's candidacy if they have been offered a vacant seat of this election."""
     if (
         poll.purpose != elections.ELECTION_BINDING_POLL_KIND
-        or elections.get_by_key(ctx.tx, poll.get_motion().subject).term_ends_at <= ctx.now
+        or elections.get_for_poll(ctx.tx, poll).term_ends_at <= ctx.now
     ):
         return None
     candidate = find_own_candidacy(ctx, elections.list_candidates_for_poll(ctx.tx, poll))

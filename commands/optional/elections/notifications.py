@@ -37,7 +37,7 @@ def list_election_inbox_items(ctx: Context) -> Iterator[InboxItem]:
 
 def _list_nominations(ctx: Context, election: Election) -> Iterator[InboxItem]:
     tx = ctx.tx
-    poll = get_latest_election_poll(tx, election.key)
+    poll = get_latest_election_poll(tx, election.id)
     if poll.purpose != elections.NOMINATION_BINDING_POLL_KIND or poll.ended_at is not None:
         return
     member = memberships.find_latest_for_person(tx, election.group_id, ctx.person_id)
@@ -60,7 +60,7 @@ def _list_nominations(ctx: Context, election: Election) -> Iterator[InboxItem]:
 def _list_calls_to_stand(ctx: Context, election: Election) -> Iterable[InboxItem]:
     """Invite the caller to stand while nominations are open, unless they have a higher role or were nominated."""
     tx = ctx.tx
-    poll = get_latest_election_poll(tx, election.key)
+    poll = get_latest_election_poll(tx, election.id)
     if poll.purpose != elections.NOMINATION_BINDING_POLL_KIND or poll.ended_at:
         return
     member = memberships.find_latest_for_person(tx, election.group_id, ctx.person_id)
@@ -90,7 +90,7 @@ def _list_vacancy_items(ctx: Context, election: Election) -> Iterator[InboxItem]
     member = memberships.find_latest_for_person(tx, election.group_id, ctx.person_id) if offered else None
     if member is None or not member.is_active:
         return
-    poll = get_latest_election_poll(tx, election.key)
+    poll = get_latest_election_poll(tx, election.id)
     other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, election.group_id)
     for leaver, successor in zip(list_winners_who_vacated_seat(tx, election, candidates), offered, strict=False):
         deadline = min((successor.offered_at or ctx.now) + SEAT_OFFER_ACCEPTANCE_PERIOD, election.term_ends_at)

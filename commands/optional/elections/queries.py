@@ -16,7 +16,7 @@ from commands.polls.commands import NominateCandidate
 from storage.members.references import get_person_refs
 from storage.offices import elections
 from storage.offices.elections import CandidateStatus
-from storage.polls import polls
+from storage.polls import binding_polls
 
 
 def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
@@ -25,9 +25,9 @@ def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
     poll = command.poll
     if poll.purpose not in (elections.NOMINATION_BINDING_POLL_KIND, elections.ELECTION_BINDING_POLL_KIND):
         raise not_found_error(Text("This poll is not part of an election."))
-    election = elections.get_by_key(tx, poll.get_motion().subject)
+    election = elections.get_for_poll(tx, poll)
     entries = elections.list_candidates(tx, election.id)
-    latest = get_latest_election_poll(tx, election.key)
+    latest = get_latest_election_poll(tx, election.id)
     candidates = views.list_shown_candidates(entries, is_over=latest.ended_at is not None)
     holders = lookup.list_outgoing_office_holders(tx, election) if poll.ended_at is None else []
     outgoing = [member.participant_number for member in holders]
@@ -61,7 +61,7 @@ def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
                 closes_at=stage.ended_at or stage.closes_at,
                 has_ended=stage.ended_at is not None,
             )
-            for stage in polls.list_by_subject(tx, poll.group_id, election.key)
+            for stage in binding_polls.list_for_election(tx, election.id)
             if stage.opens_at >= ctx.visible_since
         ],
         actions=[make_action(button, ctx.localize) for button in list_election_buttons(ctx, poll, entries, latest)],

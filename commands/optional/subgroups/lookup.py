@@ -13,6 +13,7 @@ from bot.i18n import Code, Text, join_or, verbatim_text
 from bot.models.interactions import Suggestion, SystemActor
 from bot.models.members import GroupProfile, GroupStatus
 from commands.context import Context
+from storage.db.base import copy_row
 from storage.db.normalize import filter_matches, normalize_name
 from storage.groups import groups
 from storage.members import people
@@ -118,7 +119,7 @@ def list_visible_links(ctx: Context) -> list[tuple[ParentLink, GroupProfile]]:
             visible.append((link, other))
         elif link.state == ParentLinkStatus.AGREED and other.was_public_at(ctx.now):
             reason = link.reason if parent.was_public_at(link.changed_at) else ""
-            visible.append((link.model_copy(update={"reason": reason}), other))
+            visible.append((copy_row(link, reason=reason), other))
     return visible
 
 

@@ -19,6 +19,7 @@ from bot.rendering.phrases import format_charter_title
 from commands.context import Context
 from commands.governance.charters.commands import ProposeCharter, ShowCharter
 from commands.governance.charters.lookup import load_presets
+from commands.governance.charters.rules import format_overrides
 from commands.governance.charters.views import overview
 from commands.polls.api.opening import get_binding_poll_duration, group_rules
 from storage.charters import charters
@@ -72,7 +73,7 @@ def show_charter(ctx: Context, command: ShowCharter) -> Reply:
         describe_quorum(ctx, charter),
         selected.version,
         selected.adopted_at,
-        selected.overrides,
+        format_overrides(selected.overrides),
         history,
     )
 
@@ -107,11 +108,7 @@ def _show_preset(ctx: Context, command: ShowCharter, stored: StoredCharter) -> R
 
 def get_charter_poll_details(ctx: Context, poll: Poll) -> RelatedDetails:
     """Return a button that shows the proposed preset, for the details of a poll on a charter."""
-    stored = (
-        charters.find_by_key(ctx.tx, poll.get_motion().subject)
-        if poll.purpose == polls.CHARTER_BINDING_POLL_KIND
-        else None
-    )
+    stored = charters.get_proposed(ctx.tx, poll) if poll.purpose == polls.CHARTER_BINDING_POLL_KIND else None
     if stored is None:
         return RelatedDetails()
     read = button_for(

@@ -14,6 +14,7 @@ from bot.framework.calls import button_for
 from bot.framework.events import PollEndReason
 from bot.i18n import Code, LazyText, Text
 from bot.models.interactions import Reply
+from bot.models.polls.motions import AmendmentBallot, AmendmentOption
 from bot.rendering.formatter import format_plain_text
 from commands.context import Context
 from commands.governance.objections import lookup
@@ -32,7 +33,7 @@ from storage import audit
 from storage.objections import objections
 from storage.objections.objections import Objection, ResponseDisposition
 from storage.polls import binding_polls, polls
-from storage.polls.polls import Poll
+from storage.polls.polls import Poll, PollMotion
 from storage.polls.states import PollStatus
 from storage.polls.text_versions import compute_digest
 
@@ -136,19 +137,12 @@ def open_vote(ctx: Context, command: VoteOnAmendments) -> AmendmentVote:
     question = Text(
         "Which wording should be used for item {item} of {poll}?", item=item.item_number, poll=parent.short_id
     )
-    # The audit entries preserve the wordings as they are now, even if their authors edit them later.
-    subject = " ".join(
-        (
-            item.key,
-            _hash_item_text(item),
-            *(f"{amendment.number}:{amendment.text_seq}" for amendment in proposed),
-        )
-    )
+    options = tuple(AmendmentOption(amendment.number, amendment.text_seq) for amendment in proposed)
     ranking = opening.open_binding_poll(
         ctx,
         _format_for_group(ctx, question),
         purpose=binding_polls.AMENDMENT_BINDING_POLL_KIND,
-        subject=subject,
+        motion=PollMotion(amended_item_id=item.id, amendments=AmendmentBallot(_hash_item_text(item), options)),
         ranking=labels,
         text=ballot_text,
         duration=command.closes - ctx.now if command.closes else _DEFAULT_VOTE_DURATION,
@@ -181,21 +175,21 @@ def apply_amendment_vote_result(ctx: Context, event: opening.BindingPollEnded) -
     tx = ctx.tx
     if ranking.purpose != binding_polls.AMENDMENT_BINDING_POLL_KIND or event.end_reason is not PollEndReason.PASSED:
         return
-    key, version, *pairs = ranking.get_motion().subject.split()
-    entries = [(int(number), int(seq)) for number, _, seq in (pair.partition(":") for pair in pairs)]
-    item = polls.find_in_any_group(tx, key)
+    motion = ranking.get_motion()
+    assert motion.amendments is not None, "the poll is a vote on amendments"
+    options = motion.amendments.options
+    item = tx.get_one(Poll, motion.amended_item_id, populate_existing=True)
     (winner,) = event.winner_indexes
-    assert item is not None, "a poll is never deleted"
     wording = ""
-    if winner < len(entries):
-        wording = audit.find_personal_value(tx, item.group_id, entries[winner][1], "resolve") or ""
-        _require_can_apply(ctx, item, version, wording)
+    if winner < len(options):
+        wording = audit.find_personal_value(tx, item.group_id, options[winner].text_seq, "resolve") or ""
+        _require_can_apply(ctx, item, motion.amendments.item_text_hash, wording)
         _extend_parent_poll(ctx, item, ranking)
     if item.state != PollStatus.OPEN:
         return
-    for index, (number, seq) in enumerate(entries):
-        objection = objections.find_by_number(tx, item.group_id, number)
-        if objection is not None and objection.state in UNRESOLVED_STATUSES and objection.text_seq == seq:
+    for index, option in enumerate(options):
+        objection = objections.find_by_number(tx, item.group_id, option.objection_number)
+        if objection is not None and objection.state in UNRESOLVED_STATUSES and objection.text_seq == option.text_seq:
             text = Text("Members voted in {poll} to keep the current text", poll=ranking.short_id)
             if index == winner:
                 text = Text("Members voted in {poll} to adopt this amendment", poll=ranking.short_id)
@@ -205,7 +199,7 @@ def apply_amendment_vote_result(ctx: Context, event: opening.BindingPollEnded) -
                 ctx, objection, text, ResponseDisposition.CHANGES if wording else ResponseDisposition.UNCHANGED
             )
     if wording:
-        _reword_item(ctx, item, wording, f"O-{entries[winner][0]}")
+        _reword_item(ctx, item, wording, f"O-{options[winner].objection_number}")
 
 
 def _require_can_apply(ctx: Context, item: Poll, version: str, wording: str) -> None:

@@ -62,9 +62,9 @@ def prefill_election_form(ctx: Context, arguments: Mapping[str, Any], form: Form
     if (poll := arguments.get("like")) is None:
         return form
     election = get_election(ctx, poll)
-    call = binding_polls.find_latest_by_subject(ctx.tx, elections.NOMINATION_BINDING_POLL_KIND, election.key)
+    call = binding_polls.list_for_election(ctx.tx, election.id)[0]
     values = {
-        "question": (call or poll).question,
+        "question": call.question,
         "role": election.role.value,
         "seats": str(election.seat_count),
         "until": f"{election.term_ends_at:%Y-%m-%d}",
@@ -89,7 +89,6 @@ def open_election(ctx: Context, command: OpenElection) -> Reply:
     term_ends_at = terms_of_office.validate_term_end(command.until, role, ctx.locale.timezone, ctx.now)
     assert term_ends_at is not None, "the end of the term is a required argument"
     election = Election(
-        key=ctx.generate_key(),
         group_id=ctx.group.id,
         role=role,
         seat_count=command.seats,
@@ -165,7 +164,7 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
         )
         raise invalid_argument_error("closes", text)
     earlier_polls = [
-        get_latest_election_poll(tx, other.key)
+        get_latest_election_poll(tx, other.id)
         for other in elections.list_with_unexpired_terms(tx, group.id, ctx.now)
         if other.role == election.role
     ]
@@ -176,10 +175,9 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
     if is_established and is_short and not passes_guard(offices.require_can_appoint, ctx, election.role):
         text = Text("This group’s coordinators are elected by its members. Allow at least one week for nominations.")
         raise invalid_argument_error("closes", text)
-    poll = opening.open_nominations(
-        ctx, question, closes_at, purpose=elections.NOMINATION_BINDING_POLL_KIND, subject=election.key
-    )
+    poll = opening.open_nominations(ctx, question, closes_at, purpose=elections.NOMINATION_BINDING_POLL_KIND)
     tx.save(election)
+    poll.get_motion().election_id = election.id
     for latest in earlier_polls:
         latest.get_motion().failed_at = None  # A failure no longer needs attention.
     for member in outgoing:
@@ -221,7 +219,7 @@ def add_candidacy(ctx: Context, poll: Poll, statement: str) -> Reply:
     """
     tx = ctx.tx
     require_nominations_open(ctx, poll)
-    election = elections.get_by_key(tx, poll.get_motion().subject)
+    election = elections.get_for_poll(tx, poll)
     member = memberships.find_member(tx, ctx.membership.id)
     assert member is not None, "the caller is a member of the group"
     require_eligible_candidate(ctx, poll, election, member)
@@ -262,7 +260,7 @@ class Withdrawal:
 def withdraw_candidate(ctx: Context, named_poll: Poll, candidate: Candidate) -> Reply:
     """Withdraw a candidate. Votes for them pass to each voter's next choice."""
     tx = ctx.tx
-    poll = get_latest_election_poll(tx, named_poll.get_motion().subject)
+    poll = get_latest_election_poll(tx, named_poll.get_motion().get_election_id())
     candidate.status = CandidateStatus.WITHDRAWN
     audit.log_event(ctx, ElectionAudit.CANDIDATE_WITHDRAWN, poll, {"participant": candidate.participant_number})
     opening.refresh_poll_card(tx, poll)

@@ -29,9 +29,9 @@ def render_election_details(ctx: Context, poll: Poll) -> RelatedDetails:
     if poll.purpose not in (elections.NOMINATION_BINDING_POLL_KIND, elections.ELECTION_BINDING_POLL_KIND):
         return RelatedDetails()
     tx = ctx.tx
-    election = elections.get_by_key(tx, poll.get_motion().subject)
+    election = elections.get_for_poll(tx, poll)
     candidates = elections.list_candidates(tx, election.id)
-    latest = get_latest_election_poll(tx, election.key)
+    latest = get_latest_election_poll(tx, election.id)
     is_member = ctx.membership_or_none is not None
     outgoing = lookup.list_outgoing_office_holders(tx, election) if poll.ended_at is None else []
     buttons = list_election_buttons(ctx, poll, candidates, latest)

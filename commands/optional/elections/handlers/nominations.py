@@ -79,7 +79,7 @@ def _nominate_other(ctx: Context, poll: Poll, person: PersonRef, reason: str) ->
             group=ctx.group.name,
         )
         raise invalid_argument_error("who", text)
-    election = elections.get_by_key(tx, poll.get_motion().subject)
+    election = elections.get_for_poll(tx, poll)
     nominee = next(
         (
             candidate

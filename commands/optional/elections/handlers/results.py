@@ -30,7 +30,7 @@ from storage.offices import elections
 from storage.offices.elections import Candidate, CandidateStatus, Election
 from storage.offices.seat_limits import SeatLimitKind
 from storage.polls import office_votes, personnel, voter_rolls
-from storage.polls.polls import Poll
+from storage.polls.polls import Poll, PollMotion
 
 
 def open_vote_or_seat_winners(ctx: Context, event: opening.BindingPollEnded) -> None:
@@ -48,7 +48,7 @@ def open_vote_or_seat_winners(ctx: Context, event: opening.BindingPollEnded) -> 
         or event.end_reason is PollEndReason.CANCELLED
     ):
         return
-    election = elections.get_by_key(ctx.tx, poll.get_motion().subject)
+    election = elections.get_for_poll(ctx.tx, poll)
     if poll.purpose == elections.NOMINATION_BINDING_POLL_KIND:
         _open_vote(ctx, poll, election)
     elif event.end_reason is PollEndReason.PASSED:
@@ -120,7 +120,7 @@ def _open_vote(ctx: Context, call: Poll, election: Election) -> None:
             ctx,
             format_plain_text(question, ctx.group.locale) if is_single else call.question,
             purpose=elections.ELECTION_BINDING_POLL_KIND,
-            subject=election.key,
+            motion=PollMotion(election_id=election.id),
             participants=[member.participant_number for member in members],
             names=() if is_single else [member.name for member in members],
             seats=to_fill,

@@ -95,7 +95,7 @@ def update_seat_offers(ctx: Context, election: Election) -> None:
         elif candidate.status != CandidateStatus.OFFERED_VACANCY and candidate in successors:
             candidate.status = CandidateStatus.OFFERED_VACANCY
             candidate.offered_at = ctx.now
-            poll = get_latest_election_poll(tx, election.key)
+            poll = get_latest_election_poll(tx, election.id)
             audit.log_event(
                 ctx, ElectionAudit.VACANCY_OFFERED, poll, {"participant": candidate.participant_number}, actor=None
             )
@@ -114,7 +114,7 @@ def accept_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> Reply:
     """
     offices.require_no_api_token(ctx)
     tx = ctx.tx
-    election = elections.get_by_key(tx, poll.get_motion().subject)
+    election = elections.get_for_poll(tx, poll)
     candidates = elections.list_candidates(tx, election.id)
     leavers = list_winners_who_vacated_seat(tx, election, candidates)
     if candidate not in _list_successors(ctx, election, candidates, len(leavers)):
@@ -139,7 +139,7 @@ def decline_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> Reply:
     """Decline a vacant seat, which is then offered to the next runner-up."""
     candidate.status = CandidateStatus.DECLINED
     audit.log_event(ctx, ElectionAudit.VACANCY_DECLINED, poll, {"participant": candidate.participant_number})
-    update_seat_offers(ctx, elections.get_by_key(ctx.tx, poll.get_motion().subject))
+    update_seat_offers(ctx, elections.get_for_poll(ctx.tx, poll))
     return Reply.from_text(Text("You have declined the vacant seat."))
 
 
@@ -149,7 +149,7 @@ def refresh_elections_after_membership_change(
     """Update the cards that name these members, and the offers of vacant seats."""
     changed: Sequence[int] = (event.participant_number,) if isinstance(event, MemberLeft) else event.participant_numbers
     for election in elections.list_with_unexpired_terms(ctx.tx, ctx.group.id, ctx.now):
-        poll = get_latest_election_poll(ctx.tx, election.key)
+        poll = get_latest_election_poll(ctx.tx, election.id)
         if poll.ended_at is not None:
             update_seat_offers(ctx, election)
         elif any(

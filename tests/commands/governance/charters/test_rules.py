@@ -15,6 +15,7 @@ from bot.models.charter_values import AbstentionPolicy, AppealStage, NonResponse
 from bot.models.charters import (
     GROUP_OVERRIDE_CITATION,
     Charter,
+    CharterOverride,
     InvalidCharterError,
     PollPolicy,
     parse_charter,
@@ -22,7 +23,7 @@ from bot.models.charters import (
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.governance.charters.lookup import PRESETS_DIR, load_preset, load_presets
-from commands.governance.charters.rules import CharterOverride, apply_overrides, parse_overrides
+from commands.governance.charters.rules import apply_overrides, parse_overrides
 from commands.polls.api.opening import group_rules
 
 PRESET_NAMES = (
