@@ -252,14 +252,14 @@ class Charter:
             if key != "decision_quorum"
         )
 
-    def get_policy(self, kind: str) -> PollPolicy:
+    def get_policy(self, kind: str | None) -> PollPolicy:
         """Return the effective settings for a kind of poll.
 
         A kind inherits its unspecified settings from the charter. If it has its own voting methods, it does
         not inherit the counting settings.
 
         Args:
-            kind: The name of the kind, or "" for ordinary polls.
+            kind: The name of the kind, or None for ordinary polls.
 
         Raises:
             KeyError: The charter has no such kind.
@@ -271,17 +271,18 @@ class Charter:
             self.default_poll_policy.without_counting_rules() if kind_policy.methods else self.default_poll_policy
         )
 
-    def get_setting_citation(self, name: str, kind: str = "") -> str:
+    def get_setting_citation(self, name: str, kind: str | None = None) -> str:
         """Return the source of the setting that applies to a kind of poll.
 
         Args:
             name: The name of the setting.
-            kind: The name of the kind, or "" for ordinary polls.
+            kind: The name of the kind, or None for ordinary polls.
 
         Returns:
             The citation, or "" if the setting is unspecified.
         """
-        return self.citations_by_setting.get(f"{kind}.{name}") or self.citations_by_setting.get(name, "")
+        of_kind = self.citations_by_setting.get(f"{kind}.{name}") if kind else None
+        return of_kind or self.citations_by_setting.get(name, "")
 
     def with_setting(self, kind: str, name: str, value: Any, source: str) -> Charter:
         """Return a copy in which one setting has a new value.

@@ -110,7 +110,7 @@ def queue_mention(ctx: Context, notification: Notification, route: MentionRoute)
     """Schedule the group's next post, and return the log entry that the caller must save for it."""
     # With the planners' own priority, the job runs after all those that are already due.
     outbox.schedule_job(ctx.tx, POST_MENTIONS_JOB.kind, str(route.group_id), ctx.now, QueuePriority.LOW)
-    return notification.as_queued("", route.channel, ctx.now)
+    return notification.as_queued(None, route.channel, ctx.now)
 
 
 def post_mentions(ctx: Context, group: GroupProfile) -> None:

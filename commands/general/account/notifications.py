@@ -197,7 +197,7 @@ def refresh_deactivated_members_daily_message(ctx: Context, event: MemberDeactiv
 
 def refresh_daily_messages(tx: UnitOfWork, items: Iterable[NotifiedItem]) -> None:
     """Queue an update of each daily message that shows one of the items."""
-    for message in sorted({item.message_subject for item in items}):
+    for message in sorted({item.message_subject for item in items if item.message_subject}):
         outbox.refresh_cards(tx, notifications.DAILY_MESSAGE_KIND, message)
 
 

@@ -36,7 +36,7 @@ def post_call(ctx: Context, command: OpenConsensusOrPublicCall, *, meeting_numbe
     return CallPosted(posted, find_unanswered_comments(ctx))
 
 
-def get_consensus_rules(ctx: Context, kind: str = "") -> PollRules:
+def get_consensus_rules(ctx: Context, kind: str | None = None) -> PollRules:
     """Return the charter's rules for finding consensus, or default rules for a non-binding call if it has none."""
     limits = charter_limits.get_charter_limits(ctx.tx, ctx.group.id, kind, [])
     consensus_methods = (
