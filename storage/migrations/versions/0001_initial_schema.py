@@ -104,7 +104,7 @@ def upgrade() -> None:
             nullable=False,
         ),
         sa.Column("timezone", sa.String(), nullable=False),
-        sa.Column("holiday", sa.Text(), nullable=True),
+        sa.Column("holidays", sa.Text(), nullable=False),
         sa.Column("language", sa.String(), nullable=False),
         sa.Column(
             "status",
@@ -228,7 +228,7 @@ def upgrade() -> None:
         sa.Column("attempt_count", sa.Integer(), nullable=False),
         sa.Column("uncertain_attempt_at", UtcDateTime(), nullable=True),
         sa.Column("message_ref", sa.String(), nullable=True),
-        sa.Column("failure", sa.String(), nullable=False),
+        sa.Column("failure", sa.String(), nullable=True),
         sa.Column("summary_subject", sa.String(), nullable=True),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_outbox")),
         sqlite_autoincrement=True,
@@ -246,8 +246,8 @@ def upgrade() -> None:
             "ix_outbox_failure",
             ["platform", "state", "not_before"],
             unique=False,
-            sqlite_where=sa.text("failure <> ''"),
-            postgresql_where=sa.text("failure <> ''"),
+            sqlite_where=sa.text("failure IS NOT NULL"),
+            postgresql_where=sa.text("failure IS NOT NULL"),
         )
         batch_op.create_index("ix_outbox_queue", ["state", "platform", "priority", "not_before", "id"], unique=False)
         batch_op.create_index("ix_outbox_subject", ["subject", "kind", "state"], unique=False)
@@ -355,8 +355,7 @@ def upgrade() -> None:
             sa.Enum("weekly", "channel", "coordinators", name="scheduleaudience", native_enum=False, length=None),
             nullable=False,
         ),
-        sa.Column("recurrence", sa.Text(), nullable=True),
-        sa.Column("starts_at", UtcDateTime(), nullable=False),
+        sa.Column("series", sa.Text(), nullable=True),
         sa.Column("due_at", UtcDateTime(), nullable=True),
         sa.Column("period_end", UtcDateTime(), nullable=False),
         sa.Column("issue_count", sa.Integer(), nullable=False),
@@ -380,7 +379,6 @@ def upgrade() -> None:
     op.create_table(
         "election",
         sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("key", sa.String(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column(
             "role",
@@ -392,7 +390,6 @@ def upgrade() -> None:
         sa.Column("affiliation_limit", sa.Integer(), nullable=True),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_election_group_id_group")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_election")),
-        sa.UniqueConstraint("key", name=op.f("uq_election_key")),
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("election", schema=None) as batch_op:
@@ -497,7 +494,7 @@ def upgrade() -> None:
             ),
             nullable=False,
         ),
-        sa.Column("message_subject", sa.String(), nullable=False),
+        sa.Column("message_subject", sa.String(), nullable=True),
         sa.Column("address", sa.String(), nullable=True),
         sa.Column("is_confidential", sa.Boolean(), nullable=False),
         sa.Column("updated_at", UtcDateTime(), nullable=False),
@@ -559,7 +556,7 @@ def upgrade() -> None:
             ),
             nullable=True,
         ),
-        sa.Column("message_subject", sa.String(), nullable=False),
+        sa.Column("message_subject", sa.String(), nullable=True),
         sa.Column("position", sa.Integer(), nullable=True),
         sa.Column("replacement_text", sa.String(), nullable=False),
         sa.Column("text_hash", sa.String(), nullable=False),
@@ -779,7 +776,7 @@ def upgrade() -> None:
         sa.Column("key", sa.String(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("version", sa.Integer(), nullable=True),
-        sa.Column("overrides", sa.String(), nullable=False),
+        sa.Column("overrides", sa.Text(), nullable=False),
         sa.Column("rules", sa.Text(), nullable=False),
         sa.Column("proposer_number", sa.Integer(), nullable=False),
         sa.Column("proposed_at", UtcDateTime(), nullable=False),
@@ -963,6 +960,7 @@ def upgrade() -> None:
         sa.Column("number", sa.Integer(), nullable=False),
         sa.Column("author_number", sa.Integer(), nullable=False),
         sa.Column("text", sa.String(), nullable=False),
+        sa.Column("message_url", sa.String(), nullable=True),
         sa.Column(
             "audience",
             sa.Enum("author", "group", "others", name="audiencekind", native_enum=False, length=None),
@@ -1347,6 +1345,9 @@ def upgrade() -> None:
         sa.Column("interrupted_at", UtcDateTime(), nullable=True),
         sa.Column("ended_at", UtcDateTime(), nullable=True),
         sa.Column("result", sa.Text(), nullable=True),
+        sa.Column("event_starts_at", UtcDateTime(), nullable=True),
+        sa.Column("event_updated_at", UtcDateTime(), nullable=True),
+        sa.Column("event_revision", sa.Integer(), nullable=False),
         sa.Column("parent_id", sa.Integer(), nullable=True),
         sa.Column("item_number", sa.String(), nullable=False),
         sa.Column("item_count", sa.Integer(), nullable=False),
@@ -1371,6 +1372,7 @@ def upgrade() -> None:
     )
     with op.batch_alter_table("poll", schema=None) as batch_op:
         batch_op.create_index("ix_poll_group_end", ["group_id", "ended_at"], unique=False)
+        batch_op.create_index("ix_poll_group_event", ["group_id", "event_starts_at"], unique=False)
         batch_op.create_index("ix_poll_group_state", ["group_id", "state"], unique=False)
         batch_op.create_index(batch_op.f("ix_poll_parent_id"), ["parent_id"], unique=False)
 
@@ -1945,7 +1947,7 @@ def upgrade() -> None:
         "poll_charter",
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("charter_id", sa.Integer(), nullable=False),
-        sa.Column("poll_kind", sa.String(), nullable=False),
+        sa.Column("poll_kind", sa.String(), nullable=True),
         sa.Column("is_binding_on_poll", sa.Boolean(), nullable=False),
         sa.ForeignKeyConstraint(["charter_id"], ["charter.id"], name=op.f("fk_poll_charter_charter_id_charter")),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_charter_poll_id_poll")),
@@ -1955,17 +1957,24 @@ def upgrade() -> None:
     op.create_table(
         "poll_motion",
         sa.Column("poll_id", sa.Integer(), nullable=False),
-        sa.Column("subject", sa.String(), nullable=False),
+        sa.Column("election_id", sa.Integer(), nullable=True),
+        sa.Column("charter_id", sa.Integer(), nullable=True),
+        sa.Column("recall", sa.Text(), nullable=True),
+        sa.Column("amended_item_id", sa.Integer(), nullable=True),
+        sa.Column("amendments", sa.Text(), nullable=True),
         sa.Column("audit_question", sa.String(), nullable=True),
         sa.Column("requires_half_turnout", sa.Boolean(), nullable=False),
         sa.Column("failure", sa.String(), nullable=True),
         sa.Column("failed_at", UtcDateTime(), nullable=True),
+        sa.ForeignKeyConstraint(["amended_item_id"], ["poll.id"], name=op.f("fk_poll_motion_amended_item_id_poll")),
+        sa.ForeignKeyConstraint(["charter_id"], ["charter.id"], name=op.f("fk_poll_motion_charter_id_charter")),
+        sa.ForeignKeyConstraint(["election_id"], ["election.id"], name=op.f("fk_poll_motion_election_id_election")),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_motion_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_motion")),
     )
     with op.batch_alter_table("poll_motion", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_poll_motion_election_id"), ["election_id"], unique=False)
         batch_op.create_index(batch_op.f("ix_poll_motion_failed_at"), ["failed_at"], unique=False)
-        batch_op.create_index(batch_op.f("ix_poll_motion_subject"), ["subject"], unique=False)
 
     op.create_table(
         "poll_posting",
@@ -2125,6 +2134,10 @@ def upgrade() -> None:
         sa.Column("due_at", UtcDateTime(), nullable=True),
         sa.Column("ended_at", UtcDateTime(), nullable=True),
         sa.Column("calendar_sequence", sa.Integer(), nullable=False),
+        sa.Column("is_for_each", sa.Boolean(), nullable=False),
+        sa.Column("series", sa.Text(), nullable=True),
+        sa.Column("occurrence_at", UtcDateTime(), nullable=True),
+        sa.Column("previous_id", sa.Integer(), nullable=True),
         sa.Column("poll_id", sa.Integer(), nullable=True),
         sa.Column("suspending_decision_id", sa.Integer(), nullable=True),
         sa.Column("mediated_decision_id", sa.Integer(), nullable=True),
@@ -2143,6 +2156,9 @@ def upgrade() -> None:
         ),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_action_item_poll_id_poll")),
         sa.ForeignKeyConstraint(
+            ["previous_id"], ["action_item.id"], name=op.f("fk_action_item_previous_id_action_item")
+        ),
+        sa.ForeignKeyConstraint(
             ["suspending_decision_id"], ["decision.id"], name=op.f("fk_action_item_suspending_decision_id_decision")
         ),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_action_item")),
@@ -2153,6 +2169,7 @@ def upgrade() -> None:
     with op.batch_alter_table("action_item", schema=None) as batch_op:
         batch_op.create_index("ix_action_item_due", ["group_id", "state", "due_at"], unique=False)
         batch_op.create_index("ix_action_item_poll", ["group_id", "poll_id"], unique=False)
+        batch_op.create_index(batch_op.f("ix_action_item_previous_id"), ["previous_id"], unique=False)
 
     op.create_table(
         "alternate",
@@ -2249,6 +2266,7 @@ def upgrade() -> None:
         sa.Column("choice_salt", sa.String(), nullable=False),
         sa.Column("reason", sa.String(), nullable=False),
         sa.Column("reason_salt", sa.String(), nullable=False),
+        sa.Column("cast_at", UtcDateTime(), nullable=False),
         sa.Column(
             "capacity",
             sa.Enum(
@@ -2328,6 +2346,9 @@ def upgrade() -> None:
         sa.UniqueConstraint("group_id", "number", name=op.f("uq_liaison_side_group_id_number")),
     )
     with op.batch_alter_table("liaison_side", schema=None) as batch_op:
+        batch_op.create_index(
+            batch_op.f("ix_liaison_side_last_visible_event_id"), ["last_visible_event_id"], unique=False
+        )
         batch_op.create_index("ix_liaison_side_open", ["group_id", "is_open", "changed_at"], unique=False)
         batch_op.create_index("ix_liaison_side_sender", ["from_group_id", "group_id", "received_at"], unique=False)
 
@@ -2370,7 +2391,11 @@ def upgrade() -> None:
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("number", sa.Integer(), nullable=False),
         sa.Column("stakeholder", sa.String(), nullable=False),
-        sa.Column("role", sa.String(), nullable=False),
+        sa.Column(
+            "role",
+            sa.Enum("observer", "member", "facilitator", "coordinator", name="role", native_enum=False, length=None),
+            nullable=False,
+        ),
         sa.Column("region", sa.String(), nullable=False),
         sa.Column("affiliation", sa.String(), nullable=False),
         sa.Column("is_available", sa.Boolean(), nullable=False),
@@ -2442,6 +2467,7 @@ def upgrade() -> None:
         sa.Column("assigner_number", sa.Integer(), nullable=True),
         sa.Column("assigned_at", UtcDateTime(), nullable=True),
         sa.Column("was_declined", sa.Boolean(), nullable=False),
+        sa.Column("done_at", UtcDateTime(), nullable=True),
         sa.ForeignKeyConstraint(
             ["action_item_id"], ["action_item.id"], name=op.f("fk_action_assignee_action_item_id_action_item")
         ),
