@@ -270,6 +270,7 @@ class RotationAudit(AuditKind):
     OPTED_IN = "rotation.opted_in"
     ENDED = "rotation.ended"
     RESUMED = "rotation.resumed"
+    RESCHEDULED = "rotation.rescheduled"
 
 
 class SyncAudit(AuditKind):

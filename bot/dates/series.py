@@ -211,6 +211,10 @@ class Series:
         """
         rule = self.recurrence.parsed_rule
         text = describe_rule(rule if self.is_hourly else replace(rule, timezone=self._get_timezone(named_timezone)))
+        return self.describe_limits(text, today)
+
+    def describe_limits(self, text: LazyText, today: date) -> LazyText:
+        """Add the last day, and the breaks from `today` on, to the description of a rule."""
         if self.last_day is not None:
             text = Text("{recurrence}, until {day}", recurrence=text, day=format_day(self.last_day))
         upcoming = sorted(day for day in self.skipped_days if day >= today)

@@ -156,3 +156,12 @@ class PollEnded(Event):
     """The id that users type, such as P-12."""
     group_id: int
     end_reason: PollEndReason
+
+
+@frozen
+class MeetingDatesChanged(Event):
+    """A meeting was scheduled, moved, cancelled or restored."""
+
+    group_id: int
+    is_routine: bool = False
+    """Whether a series has merely reached its next meeting."""

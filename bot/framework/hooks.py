@@ -91,6 +91,9 @@ summary_items_hook: Final = ExtensionPoint[
 calendar_events_hook: Final = ExtensionPoint[Callable[[Any, int, datetime], Iterable[CalendarEvent]]]()
 """`(tx, group_id, since)`: the group's events that end after `since`."""
 
+meeting_dates_hook: Final = ExtensionPoint[Callable[[Any, GroupProfile, datetime], Mapping[datetime, int | None]]]()
+"""`(tx, group, now)`: the numbers of the next meetings by their start, in order. Later ones of a series have None."""
+
 minutes_lines_hook: Final = ExtensionPoint[Mapping[str, Callable[[Any, int, str, str], MinutesLine | None]]]()
 """By kind of audit entry, `(tx, group_id, short_id, actor_name)`: its line in a meeting's minutes. Never a vote."""
 

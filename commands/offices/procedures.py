@@ -37,6 +37,7 @@ _ROTATION_AUDIT_KINDS: Final = (
     RotationAudit.CREATED,
     RotationAudit.EDITED,
     RotationAudit.RESUMED,
+    RotationAudit.RESCHEDULED,
     RotationAudit.OPTED_IN,
     RotationAudit.OPTED_OUT,
     TurnAudit.DECLINED,

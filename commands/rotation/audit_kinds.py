@@ -43,6 +43,9 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
         lambda n: Plural("{n} rotation resumed", "{n} rotations resumed", n=n),
         visibility=AuditVisibility.PUBLIC,
     ),
+    RotationAudit.RESCHEDULED: OrdinaryAct(
+        Text("Rotation adjusted to the meetings"), visibility=AuditVisibility.PUBLIC
+    ),
     TurnAudit.ASSIGNED: OrdinaryAct(Text("Rotation turn assigned"), visibility=AuditVisibility.PUBLIC),
     TurnAudit.ACCEPTED: OrdinaryAct(Text("Rotation turn accepted"), visibility=AuditVisibility.PUBLIC),
     TurnAudit.DECLINED: OrdinaryAct(Text("Rotation turn declined"), visibility=AuditVisibility.PUBLIC),

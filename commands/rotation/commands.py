@@ -6,7 +6,7 @@ from enum import StrEnum
 from typing import Annotated
 
 from bot.dates import DayBoundary
-from bot.dates.series_phrase import SeriesPhrase, parse_series_phrase
+from bot.dates.series_phrase import SeriesPhrase
 from bot.framework.commands import (
     Command,
     Confirm,
@@ -34,10 +34,10 @@ from bot.framework.params import (
     TextParam,
     ValueSyntax,
 )
-from bot.framework.series import SeriesEdit
+from bot.framework.series import RECURRENCE_PARAM, SeriesEdit
 from bot.i18n import Code, Text, join_or
 from bot.models.interactions import PlatformUserGroup
-from commands.rotation.rules.role_input import parse_role_name
+from commands.rotation.rules.role_input import EVERY_MEETING, parse_role_name, parse_turn_schedule
 from storage.rotation.rotations import Rotation, TurnSharingRule
 from storage.rotation.turns import Turn
 
@@ -63,10 +63,14 @@ _ROLE_PARAM = CustomParam(
     max_length=MAX_ROLE_NAME_LENGTH,
     bare=False,
 )
+_SCHEDULE_HINT = Text(
+    "Try {examples}.", examples=join_or(Code(Text("every monday")), Code(Text("every month")), Code(EVERY_MEETING))
+)
 _POOL_PARAM = ListParam(
-    description=Text("the participants: stakeholder groups (government, youth) or people (@ben, @dan)"),
+    description=Text("the participants: stakeholder groups (government, youth) or people in order (@ben, @dan)"),
+    max_items=50,
     label=Text("Participants"),
-    hint=Text("Enter stakeholder groups or people. Leave blank to include everyone."),
+    hint=Text("Enter stakeholder groups, or people in the order of their turns. Leave blank to include everyone."),
 )
 _SHARE_PARAM = ChoiceParam(
     description=Text("how turns are shared among stakeholder groups: “equal”, or “members” (in proportion to size)"),
@@ -126,12 +130,9 @@ class CreateRotation(Command):
         CustomParam(
             description=Text("the schedule, such as every Monday"),
             label=Text("How often?"),
-            parse=parse_series_phrase,
+            parse=parse_turn_schedule,
             list_examples=lambda: (Text("every monday"), Text("every month")),
-            hint=Text(
-                "Try {examples}.",
-                examples=join_or(Code(Text("every monday")), Code(Text("every month"))),
-            ),
+            hint=_SCHEDULE_HINT,
             syntax=ValueSyntax.RECURRENCE,
         ),
     ]
@@ -175,12 +176,17 @@ class EditRotation(SeriesEdit, RotationCommand):
         more=("holders", "starts", "until", "skip", "unskip", "pause", "announce"),
     )
 
+    every: Annotated[
+        SeriesPhrase | Cleared | None,
+        replace(RECURRENCE_PARAM, parse=parse_turn_schedule, hint=_SCHEDULE_HINT, is_clearable=True),
+    ] = None
     pool: Annotated[
         tuple[str, ...] | Cleared,
         replace(
             _POOL_PARAM,
             hint=Text(
-                "Enter all stakeholder groups or people who take part, or {everyone}.", everyone=Code("everyone")
+                "Enter all stakeholder groups, all people in the order of their turns, or {everyone}.",
+                everyone=Code("everyone"),
             ),
             is_keyword_only=True,
             is_clearable=True,

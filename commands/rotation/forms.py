@@ -8,6 +8,7 @@ from typing import Any, Final
 
 from bot.dates.series_phrase import parse_series_phrase
 from bot.errors import CommandError
+from bot.framework import hooks
 from bot.framework.series import add_series_subtitle
 from bot.i18n import Plural, ShortDay, StakeholderName, Text
 from bot.models.arguments import join_list
@@ -18,8 +19,12 @@ from commands.context import Context
 from commands.rotation.commands import PLATFORM_ROLE_FIELD_LABEL, CreateRotation
 from commands.rotation.lookup import list_members_available_for_turn
 from commands.rotation.preview import make_rotation_preview
-from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
-from commands.rotation.selectors import list_pool_names, list_swappable_turns
+from commands.rotation.rules.role_input import EVERY_MEETING, FACILITATOR_ROLE_NAME
+from commands.rotation.selectors import (
+    describe_schedule,
+    list_pool_names,
+    list_swappable_turns,
+)
 from commands.rotation.services.lifecycle import make_rotation
 from storage.groups import groups
 from storage.members.references import get_stakeholder_group_refs
@@ -41,6 +46,7 @@ def customize_rotation_form(ctx: Context, arguments: Mapping[str, Any], form: Fo
     """
     stakeholders = groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)
     if form.is_full:
+        form = _offer_meetings(ctx, form)
         return _add_preview(ctx, arguments, offer_participants(ctx, arguments.get("pool", ()), form))
     omitted = set() if stakeholders else {"share"}
     role_fields: tuple[FormField, ...] = ()
@@ -49,6 +55,14 @@ def customize_rotation_form(ctx: Context, arguments: Mapping[str, Any], form: Fo
         role_fields = (FormField("platform_role roles", PLATFORM_ROLE_FIELD_LABEL, FieldType.ROLES),)
     fields = tuple(field for field in form.fields if field.name not in omitted)
     return replace(form, fields=(*fields, *role_fields))
+
+
+def _offer_meetings(ctx: Context, form: Form) -> Form:
+    """Add "every meeting" to the menu of schedules, if the group has an upcoming meeting."""
+    get_dates = ctx.registry.find_hook(hooks.meeting_dates_hook)
+    if get_dates is None or not get_dates(ctx.tx, ctx.group, ctx.now):
+        return form
+    return form.update_field("every", choices=(Suggestion(EVERY_MEETING, Text("with every meeting")),))
 
 
 def offer_participants(ctx: Context, pool: tuple[str, ...], form: Form) -> Form:
@@ -68,9 +82,22 @@ def offer_participants(ctx: Context, pool: tuple[str, ...], form: Form) -> Form:
     hint = Text("Leave blank to include everyone.")
     names = join_list(name for name in pool if name not in counts and name != EVERYONE_CHOICE)
     if not choices:
-        return form.remove_fields("share").update_field("pool", field_type=FieldType.PEOPLE, hint=hint, value=names)
+        return form.remove_fields("share").update_field(
+            "pool",
+            field_type=FieldType.PEOPLE,
+            value=names,
+            is_ordered=True,
+            hint=Text("They serve in this order. Leave blank to include everyone."),
+        )
     form = form.update_field("pool", field_type=FieldType.CHECKBOXES, choices=choices, hint=hint, value=join_list(pool))
-    people = FormField("pool people", Text("Only these people"), FieldType.PEOPLE, value=names, is_advanced=True)
+    people = FormField(
+        "pool people",
+        Text("Only these people, in this order"),
+        FieldType.PEOPLE,
+        value=names,
+        is_ordered=True,
+        is_advanced=True,
+    )
     return replace(form, fields=(*form.fields, people))
 
 
@@ -98,8 +125,11 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     if rotation is None:
         return form
     form = add_series_subtitle(form, rotation.series, rotation.series.get_day(ctx.now, ctx.group.timezone))
+    if rotation.follows_meetings:
+        form = replace(form, subtitle=describe_schedule(ctx, rotation))
     if not form.is_full:
         return form
+    form = _offer_meetings(ctx, form)
     with_choices = offer_participants(ctx, arguments.get("pool", ()), form)
     pool_field = next(field for field in with_choices.fields if field.name == "pool")
     if pool_field.field_type is FieldType.CHECKBOXES:  # A picker of people alone could not say "everyone".

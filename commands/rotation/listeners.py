@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from bot.framework.events import MemberLeft, MembersChanged
+from bot.framework.events import MeetingDatesChanged, MemberLeft, MembersChanged
 from bot.framework.summaries import GroupSeries
 from bot.i18n import LazyText, Text
 from bot.models.members import GroupProfile
@@ -12,8 +12,11 @@ from bot.rendering.phrases import join_lines
 from commands.context import Context
 from commands.rotation import views
 from commands.rotation.notifications import make_cover_forecast
+from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.rules.roster import make_roster
 from commands.rotation.services.planning import replan_turns
+from storage import audit
+from storage.audit_kinds import RotationAudit
 from storage.rotation import rotations, turns
 from storage.rotation.turns import AssigneeStatus, TurnStatus
 from storage.session import UnitOfWork
@@ -41,6 +44,17 @@ def replan_turns_for_changed_members(ctx: Context, event: MembersChanged | Membe
 def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:
     """Yield the rotations that have dates of their own."""
     for rotation in rotations.list_active(tx, group.id):
-        if rotation.series:
+        if not rotation.follows_meetings:
             label = Text("Rotation {id}", id=rotation.short_id)
             yield GroupSeries(label=label, title=rotation.role, series=rotation.series, timezone=group.timezone)
+
+
+def follow_meetings(ctx: Context, event: MeetingDatesChanged) -> None:
+    """Have the turns that follow meetings replanned, once the command has made all its changes."""
+    following = [rotation for rotation in rotations.list_active(ctx.tx, event.group_id) if rotation.follows_meetings]
+    if following:
+        rotations.schedule_replanning(ctx.tx, event.group_id, ctx.now)
+    for rotation in following:
+        # Whoever sets the dates influences who facilitates, which matters if they are party to a dispute.
+        if rotation.role == FACILITATOR_ROLE_NAME and not event.is_routine:
+            audit.log_event(ctx, RotationAudit.RESCHEDULED, rotation)

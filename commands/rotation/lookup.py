@@ -208,12 +208,16 @@ def is_callers_next_turn(ctx: Context, turn: Turn) -> bool:
     return next(own_ids, None) == turn.id
 
 
-def resolve_pool(ctx: Context, names: tuple[str, ...]) -> tuple[frozenset[int], frozenset[int]]:
-    """Resolve names to stakeholder group ids and participant numbers. At least one set is empty."""
+def resolve_pool(ctx: Context, names: tuple[str, ...]) -> tuple[frozenset[int], tuple[int, ...]]:
+    """Resolve names to stakeholder group ids, or to participant numbers in the given order. One of them is empty.
+
+    Raises:
+        CommandError: Somebody is unknown, cannot vote or is named twice, or people and groups are mixed.
+    """
     if len(names) == 1 and normalize_name(names[0]) in _EVERYONE_KEYWORDS:
-        return frozenset(), frozenset()
+        return frozenset(), ()
     stakeholders = set[int]()
-    participants = set[int]()
+    participants = list[int]()
     for name in (part for text in names for part in compile_localized_pattern(_MENTION_SEPARATOR).split(text)):
         candidate = _resolve_name(ctx, name)
         if isinstance(candidate, Member):
@@ -225,12 +229,17 @@ def resolve_pool(ctx: Context, names: tuple[str, ...]) -> tuple[frozenset[int], 
                         name=candidate.name,
                     ),
                 )
-            participants.add(candidate.participant_number)
+            if candidate.participant_number in participants:
+                problem = Text(
+                    "{name} is listed twice. Name each person once, in the order of their turns.", name=candidate.name
+                )
+                raise invalid_argument_error("pool", problem, offers_edit=True)
+            participants.append(candidate.participant_number)
         else:
             stakeholders.add(candidate.id)
     if stakeholders and participants:
         raise invalid_argument_error("pool", Text("Enter either people or stakeholder groups, not both."))
-    return frozenset(stakeholders), frozenset(participants)
+    return frozenset(stakeholders), tuple(participants)
 
 
 def _resolve_name(ctx: Context, name: str) -> StakeholderGroup | Member:

@@ -20,9 +20,11 @@ class RotationSettings:
     """What a coordinator can edit. Each field is named after the attribute of `Rotation`."""
 
     series: Series
+    follows_meetings: bool
     role: str
     stakeholder_group_ids: frozenset[int]
-    participant_numbers: frozenset[int]
+    participant_numbers: tuple[int, ...]
+    reordered_at: datetime | None
     turn_sharing: TurnSharingRule
     holders_per_turn: int
     announces_handovers: bool
@@ -32,6 +34,11 @@ class RotationSettings:
         """Return the values that are not the same in `other`, by name."""
         values = {field.name: getattr(self, field.name) for field in fields(self)}
         return {name: value for name, value in values.items() if value != getattr(other, name)}
+
+    def has_same_role_holders(self, other: RotationSettings) -> bool:
+        """Return whether both let the same people receive the same platform role."""
+        deciding = {"platform_role", "stakeholder_group_ids", "participant_numbers", "holders_per_turn"}
+        return deciding.isdisjoint(self.get_differences(other))
 
 
 def read_settings(rotation: Rotation) -> RotationSettings:
@@ -47,12 +54,8 @@ class RotationEdit:
     before: RotationSettings
     after: RotationSettings
     edited_at: datetime
-
-    @property
-    def changes_role_holders(self) -> bool:
-        """Whether it affects who can receive a platform role."""
-        deciding = {"platform_role", "stakeholder_group_ids", "participant_numbers", "holders_per_turn"}
-        return not deciding.isdisjoint(self.after.get_differences(self.before))
+    periods_by_turn_id: dict[int, TurnPeriod]
+    """The dates that the unfinished turns had before."""
 
 
 @frozen

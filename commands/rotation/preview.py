@@ -15,7 +15,9 @@ from commands.rotation.rules.confirmation import CONFIRMATION_NOTICE_PERIOD
 from commands.rotation.rules.plan import plan_rotations
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.rules.schedule import TurnPeriod
-from commands.rotation.selectors import load_rotation_state
+from commands.rotation.selectors import (
+    load_states,
+)
 from storage.groups import groups
 from storage.members.references import get_stakeholder_group_refs
 from storage.rotation import pools, rotations
@@ -30,8 +32,7 @@ def plan_first_turns(
 ) -> list[tuple[datetime, list[PoolMember]]]:
     """Return the start and the holders of up to `count` turns. `immediate` is a first turn that starts now."""
     active = rotations.list_active(ctx.tx, ctx.group.id)
-    others = [load_rotation_state(ctx.tx, ctx.group, other, ctx.now) for other in active]
-    state = load_rotation_state(ctx.tx, ctx.group, rotation, ctx.now)
+    *others, state = load_states(ctx, ctx.group, [*active, rotation])
     periods = [immediate] if immediate else []
     periods += islice(state.schedule.iterate_periods(ctx.now), count - len(periods))
     plan = plan_rotations([*others, replace(state, preview_periods=periods)], ctx.now)[rotation.key]

@@ -20,6 +20,8 @@ from bot.i18n import Text
 from bot.models.schemas import PAGE_SIZE, CursorPage, Filters, PersonRef, make_series_details
 from commands.context import Context
 from commands.rotation import commands, lookup, permissions, schemas, views
+from commands.rotation.rules.next_turn import NextTurn
+from commands.rotation.rules.plan import RotationState
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.rules.schedule import get_last_day
 from commands.rotation.schemas import TurnState
@@ -27,12 +29,14 @@ from commands.rotation.selectors import (
     describe_schedule,
     explain_order,
     find_opt_out,
+    find_own_next_turns,
     get_override_reason,
-    load_rotation_state,
+    load_active_states,
+    load_state_with_next_turn,
 )
 from storage.groups.tables import Participant
 from storage.members.references import get_stakeholder_group_refs
-from storage.rotation import rotations, turns
+from storage.rotation import turns
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
 
@@ -49,8 +53,10 @@ _STATES = {
 
 def list_rotations(ctx: Context, command: commands.ShowRotation) -> schemas.RotationList:
     """List the rotations that have not ended."""
+    active = load_active_states(ctx)
+    next_turns = find_own_next_turns(ctx, active)
     return schemas.RotationList(
-        items=[_to_schema(ctx, rotation) for rotation in rotations.list_active(ctx.tx, ctx.group.id)],
+        items=[_to_schema(ctx, state, next_turns.get(state.rotation.key)) for state in active],
         actions=list_allowed_actions(ctx, [views.make_create_button(ctx.group.id)]),
     )
 
@@ -59,9 +65,8 @@ def get_rotation(ctx: Context, command: commands.ShowRotation) -> schemas.Rotati
     """Get a rotation by its own id, or by the id of one of its turns."""
     target = command.rotation
     assert target is not None
-    if isinstance(target, Turn):
-        return _to_schema(ctx, target.rotation, target)
-    return _to_schema(ctx, target)
+    state, next_turn = load_state_with_next_turn(ctx, target.rotation if isinstance(target, Turn) else target)
+    return _to_schema(ctx, state, next_turn, target if isinstance(target, Turn) else None)
 
 
 def list_current_turns(ctx: Context, command: commands.ShowRotation) -> schemas.TurnList:
@@ -94,8 +99,10 @@ def get_turn(ctx: Context, command: commands.ShowRotation, key: schemas.TurnKey)
     return _convert_turns(ctx, [turn])[0]
 
 
-def _to_schema(ctx: Context, rotation: Rotation, selected: Turn | None = None) -> schemas.Rotation:
-    state = load_rotation_state(ctx.tx, ctx.group, rotation, ctx.now)
+def _to_schema(
+    ctx: Context, state: RotationState, next_turn: NextTurn | None, selected: Turn | None = None
+) -> schemas.Rotation:
+    rotation = state.rotation
     started = [
         turn
         for turn in state.turns
@@ -112,6 +119,10 @@ def _to_schema(ctx: Context, rotation: Rotation, selected: Turn | None = None) -
         title=ctx.localize(views.format_title(rotation.role)),
         has_ended=rotation.has_ended,
         series=make_series_details(rotation.series),
+        follows_meetings=rotation.follows_meetings,
+        has_chosen_order=bool(rotation.participants),
+        own_next_turn_at=next_turn.starts_at if next_turn and not next_turn.is_later else None,
+        own_next_turn_label=ctx.localize(views.format_next_turn(next_turn, ctx.group.timezone)) if next_turn else None,
         recurrence_label=ctx.localize(describe_schedule(ctx, rotation)),
         order_explanation=[ctx.localize(sentence) for sentence in explain_order(ctx, state)],
         announces_handovers=rotation.announces_handovers,

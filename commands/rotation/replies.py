@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from bot.blocks import Button
 from bot.framework.undo import make_undo_buttons
 from bot.models.interactions import Reply
 from commands.context import Context
@@ -21,18 +20,13 @@ def confirm_edit(ctx: Context, rotation: Rotation, edit: RotationEdit | None = N
         describe_schedule(ctx, rotation),
         list_pool_names(ctx, rotation),
         list_remaining_turns(ctx.tx, rotation),
-        _offer_undo(ctx, edit),
+        make_undo_buttons(ctx, EditRotation, edit) if edit else (),
     )
 
 
 def confirm_skip(ctx: Context, skipped: SkippedPeriod, reason: str) -> Reply:
     """Confirm that a turn is skipped, and name the holders who will not hear of it."""
-    reply = views.render_skipped(skipped, ctx.group.timezone, reason, _offer_undo(ctx, skipped.edit))
+    reply = views.render_skipped(
+        skipped, ctx.group.timezone, reason, make_undo_buttons(ctx, EditRotation, skipped.edit)
+    )
     return reply.followed_by(render_holder_warnings(ctx, skipped.holder_numbers))
-
-
-def _offer_undo(ctx: Context, edit: RotationEdit | None) -> tuple[Button, ...]:
-    # A click names no platform role, so it cannot prove that the caller may assign one.
-    if edit is None or (edit.changes_role_holders and edit.before.platform_role is not None):
-        return ()
-    return make_undo_buttons(ctx, EditRotation, edit)

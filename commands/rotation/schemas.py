@@ -90,6 +90,13 @@ class Rotation(Schema):
     title: str
     has_ended: bool
     series: SeriesDetails
+    follows_meetings: bool
+    """Whether a turn starts with each meeting. The series then only says on which days meetings count."""
+    has_chosen_order: bool
+    """Whether named people serve in the order of a coordinator's list, instead of the balanced order."""
+    own_next_turn_at: AwareDatetime | None
+    """When the caller's next turn is planned to start, which may be after all of `turns`."""
+    own_next_turn_label: str | None
     recurrence_label: str
     order_explanation: list[str]
     """The rules that decide the order and, for members, who is left out for now."""

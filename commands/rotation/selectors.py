@@ -2,36 +2,88 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from datetime import datetime
+from collections import Counter, defaultdict
+from collections.abc import Sequence
 
 from bot.dates.series import (
     describe_breaks,
     list_remaining_breaks,
 )
+from bot.framework import hooks
+from bot.framework.summaries import SummaryContext
 from bot.i18n import LazyText, StakeholderName, Text, TextArg
 from bot.models.members import GroupProfile
 from commands.context import Context
 from commands.rotation import views
+from commands.rotation.rules.next_turn import NextTurn, find_next_turns
 from commands.rotation.rules.plan import RotationState
-from commands.rotation.rules.schedule import TurnSchedule
+from commands.rotation.rules.schedule import MeetingSchedule, TurnSchedule
 from storage import audit
 from storage.audit_kinds import TurnAudit
 from storage.groups import groups
-from storage.rotation import pools, turns
+from storage.rotation import pools, rotations, turns
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
 from storage.session import UnitOfWork
 
+Reader = Context | SummaryContext[UnitOfWork]
 
-def load_rotation_state(tx: UnitOfWork, group: GroupProfile, rotation: Rotation, now: datetime) -> RotationState:
-    """Load a rotation's turns and members. The rotation need not be stored yet."""
-    return RotationState(
-        rotation,
-        TurnSchedule(rotation.series, group.timezone, group.holidays),
-        pools.get_pool_members(tx, rotation, now),
-        turns.list_for_rotation(tx, rotation.id),
-    )
+
+def load_schedules(ctx: Reader, group: GroupProfile, selected: Sequence[Rotation]) -> list[TurnSchedule]:
+    """Return the schedule of each rotation. The meetings module supplies the dates of those that follow it."""
+    get_dates = ctx.registry.find_hook(hooks.meeting_dates_hook)
+    needs_dates = any(rotation.follows_meetings for rotation in selected)
+    dates = get_dates(ctx.tx, group, ctx.now) if get_dates and needs_dates else {}
+    return [
+        # A meeting that takes place despite a holiday needs its turn.
+        MeetingSchedule(rotation.series, group.timezone, (), dates)
+        if rotation.follows_meetings
+        else TurnSchedule(rotation.series, group.timezone, group.holidays)
+        for rotation in selected
+    ]
+
+
+def load_states(ctx: Reader, group: GroupProfile, selected: Sequence[Rotation]) -> list[RotationState]:
+    """Load the turns and members of some of a group's rotations, which need not be stored yet."""
+    if not selected:
+        return []
+    schedules = load_schedules(ctx, group, selected)
+    members = pools.get_pools(ctx.tx, selected, ctx.now)
+    stored = get_turns_by_rotation(ctx.tx, group.id)
+    return [
+        RotationState(rotation, schedule, pool, stored[rotation.id])
+        for rotation, schedule, pool in zip(selected, schedules, members, strict=True)
+    ]
+
+
+def load_active_states(ctx: Reader) -> list[RotationState]:
+    """Load the group's rotations that have not ended, oldest first."""
+    existing = rotations.list_with_pools(ctx.tx, ctx.group.id)
+    return load_states(ctx, ctx.group, [rotation for rotation in existing if not rotation.has_ended])
+
+
+def get_turns_by_rotation(tx: UnitOfWork, group_id: int) -> defaultdict[int, list[Turn]]:
+    """Return all of a group's turns by rotation id, earliest first."""
+    by_rotation = defaultdict[int, list[Turn]](list)
+    for turn in turns.list_for_group(tx, group_id):
+        by_rotation[turn.rotation_id].append(turn)
+    return by_rotation
+
+
+def find_own_next_turns(ctx: Context, active: Sequence[RotationState]) -> dict[str, NextTurn]:
+    """Return the caller's next turn by rotation key. Somebody who is not a member has none."""
+    if ctx.membership_or_none is None:
+        return {}
+    return find_next_turns(active, ctx.membership.participant_number, ctx.now)
+
+
+def load_state_with_next_turn(ctx: Context, rotation: Rotation) -> tuple[RotationState, NextTurn | None]:
+    """Load a rotation with the caller's next turn in it, which depends on the group's other rotations."""
+    if rotation.has_ended:
+        return load_states(ctx, ctx.group, [rotation])[0], None
+    active = load_active_states(ctx)
+    state = next(state for state in active if state.rotation.id == rotation.id)
+    return state, find_own_next_turns(ctx, active).get(rotation.key)
 
 
 def list_remaining_turns(tx: UnitOfWork, rotation: Rotation) -> list[Turn]:
@@ -43,6 +95,11 @@ def describe_schedule(ctx: Context, rotation: Rotation) -> LazyText:
     """Describe when a rotation's turns start. The group's time zone is named if the caller has another."""
     timezone = ctx.group.timezone
     today = rotation.series.get_day(ctx.now, timezone)
+    if rotation.follows_meetings:
+        return Text(
+            "A new turn starts {recurrence}.",
+            recurrence=rotation.series.describe_limits(views.describe_recurrence(rotation), today),
+        )
     recurrence = rotation.series.describe(today, named_timezone="" if timezone == ctx.locale.timezone else timezone)
     text = Text("A new turn starts {recurrence}.", recurrence=recurrence)
     if holidays := list_remaining_breaks(ctx.group.holidays, today):
@@ -97,5 +154,6 @@ def list_pool_names(ctx: Context, rotation: Rotation) -> list[TextArg]:
     """List the people or stakeholder groups to which a rotation is limited."""
     if not rotation.participants:
         return [StakeholderName(stakeholder.name) for stakeholder in rotation.stakeholder_groups]
-    members = pools.get_pool_members(ctx.tx, rotation, ctx.now).values()
+    pool = pools.get_pool_members(ctx.tx, rotation, ctx.now)
+    members = [pool[number] for number in rotation.participant_numbers if number in pool]
     return [member.name for member in members if member.is_reachable and member.is_taking_part]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from datetime import datetime
 from typing import Final
 
@@ -13,11 +13,15 @@ from bot.i18n import Plural, Text, join_and
 from bot.models.calendar_event import CalendarEvent
 from bot.models.members import GroupStatus
 from commands.rotation import views
+from commands.rotation.rules.next_turn import NextTurn, find_next_turns
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.rules.roster import find_next_facilitator_turn
+from commands.rotation.selectors import (
+    load_active_states,
+)
 from storage.members import memberships, people
 from storage.rotation import turns
-from storage.rotation.turns import AssigneeStatus, TurnStatus
+from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
 from storage.services import activity
 from storage.session import UnitOfWork
 
@@ -74,9 +78,18 @@ def list_overview_facts(context: SummaryContext[UnitOfWork]) -> Iterable[Summary
     if context.person_id is None or not unfinished:
         return
     member = memberships.find_latest_for_person(context.tx, context.group.id, context.person_id)
-    own = (turn for turn in unfinished if member and turn.is_upcoming and turn.find_holder(member.participant_number))
-    if own_turn := next(own, None):
-        yield SummaryItem(own_turn.starts_at, views.format_role_and_day(own_turn), label=Text("Your next turn"))
+    if member and (own := _find_next_turn(context, unfinished, member.participant_number)):
+        yield SummaryItem(own.starts_at, views.format_next_role_and_day(own), label=Text("Your next turn"))
+
+
+def _find_next_turn(context: SummaryContext[UnitOfWork], unfinished: Sequence[Turn], number: int) -> NextTurn | None:
+    """Return a participant's next turn in any rotation. Further turns are planned only if one could be earlier."""
+    stored_until = min({turn.rotation_id: turn.ends_at for turn in unfinished}.values())
+    for turn in unfinished:
+        if turn.is_upcoming and turn.starts_at <= stored_until and turn.find_holder(number):
+            return NextTurn(turn.rotation.role, turn.starts_at)
+    found = find_next_turns(load_active_states(context), number, context.now)
+    return min(found.values(), key=lambda turn: (turn.is_later, turn.starts_at), default=None)
 
 
 def list_turn_counts_by_stakeholder(

@@ -74,6 +74,7 @@ from commands.rotation.rules.confirmation import (
     list_unable_holders,
     needs_cover,
 )
+from commands.rotation.rules.next_turn import NextTurn
 from commands.rotation.rules.plan import RotationState
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.rules.schedule import get_last_day
@@ -117,6 +118,26 @@ def format_own_turn(turn: Turn) -> LazyText:
     if turn.rotation.role == FACILITATOR_ROLE_NAME:
         return Text("Your turn as facilitator starts on {day}.", day=day)
     return Text("Your turn as {role} starts on {day}.", role=turn.rotation.role, day=day)
+
+
+def format_next_turn(turn: NextTurn, timezone: str = "") -> Text:
+    """Tell the viewer when they next serve in a rotation. The day is in their own time zone unless one is given."""
+    day = ShortDay(turn.starts_at, timezone)
+    if turn.is_later:
+        return Text("None of the turns up to {day} is planned for you.", day=day)
+    return Text("Your next turn is planned for {day}.", day=day)
+
+
+def format_next_role_and_day(turn: NextTurn) -> Text:
+    """Format the role and the first day of the viewer's next turn."""
+    if turn.is_later:
+        return Text("None planned up to {day}", day=ShortDay(turn.starts_at))
+    return Text("{role} from {day}", role=format_role_label(turn.role), day=ShortDay(turn.starts_at))
+
+
+def describe_recurrence(rotation: Rotation) -> LazyText:
+    """Describe how often a role changes, as part of a sentence."""
+    return Text("with every meeting") if rotation.follows_meetings else rotation.series.recurrence.describe()
 
 
 def _format_request(turn: Turn) -> LazyText:
@@ -657,7 +678,7 @@ def render_rotation_started(rotation: Rotation, turns: Sequence[Turn], *, has_st
         if has_stakeholders:
             text = Text("{started} Members must first choose a stakeholder group.", started=text)
     list_item = ListItem(
-        rotation.short_id, verbatim_text(rotation.role), rotation.series.recurrence.describe(), rotation.created_at
+        rotation.short_id, verbatim_text(rotation.role), describe_recurrence(rotation), rotation.created_at
     )
     return Reply.from_parts(
         text,
@@ -720,6 +741,7 @@ def render_rotation(
     turn_buttons: Sequence[Button],
     schedule: LazyText,
     *,
+    next_turn: NextTurn | None,
     is_opted_out: bool | None,
     shows_cover: bool,
     is_coordinator: bool,
@@ -729,6 +751,7 @@ def render_rotation(
     Args:
         rotation: The rotation.
         turns: The running turn, if any, and the next ones.
+        next_turn: The viewer's next turn.
         is_opted_out: Whether the viewer has opted out. None if they could not take part anyway.
         turn_buttons: The buttons for the first turn that the viewer holds or is asked to take.
         schedule: The sentence that says when turns start. It is shown if some are left out.
@@ -752,7 +775,10 @@ def render_rotation(
         if successors := _format_successors(rest):
             text = Text("{text}\nNext: {next}.", text=text, next=successors)
     lines: list[LazyText] = [text]
-    if any(earlier.ends_at < later.starts_at for earlier, later in pairwise(turns)):
+    if next_turn:
+        lines.append(format_next_turn(next_turn))
+    has_gap = any(earlier.ends_at < later.starts_at for earlier, later in pairwise(turns))
+    if has_gap or (rotation.follows_meetings and not rotation.has_ended):
         lines.append(schedule)
     buttons = [_make_explain_button(group_id, Text("Explain turn order"), key), *turn_buttons]
     if is_opted_out is not None:
@@ -784,6 +810,21 @@ def make_rotation_list_item(rotation: Rotation, schedule: LazyText) -> ListItem:
 
 def list_order_rules(state: RotationState, *, is_parallel: bool) -> list[LazyText]:
     """List the rules that decide this rotation's order. `is_parallel` says whether the group has others."""
+    rules: list[LazyText] = []
+    if state.rotation.participants:
+        rules.append(Text("The participants take turns in the order in which a coordinator has listed them."))
+    else:
+        rules += _list_balancing_rules(state)
+    if any(turn.changes.relieved_numbers for turn in state.served_turns[-1:]):
+        rules.append(Text("Someone who has handed over a turn, or was replaced, does not get the next one."))
+    if is_parallel:
+        rules.append(Text("Where possible, no one has turns in two rotations at the same time."))
+    if any(turn.state == TurnStatus.ASSIGNED for turn in state.turns):
+        rules.append(_OFFERED_TURNS_STAY)
+    return rules
+
+
+def _list_balancing_rules(state: RotationState) -> list[LazyText]:
     places = {(member.stakeholder_id, member.region) for member in state.reachable_pool_members}
     stakeholder_ids = {stakeholder_id for stakeholder_id, _ in places}
     rules: list[LazyText] = []
@@ -808,10 +849,6 @@ def list_order_rules(state: RotationState, *, is_parallel: bool) -> list[LazyTex
     rules.append(
         Text("Among the members who are due, the one who has waited longest goes next. Ties are broken by lot.")
     )
-    if is_parallel:
-        rules.append(Text("Where possible, no one has turns in two rotations at the same time."))
-    if any(turn.state == TurnStatus.ASSIGNED for turn in state.turns):
-        rules.append(_OFFERED_TURNS_STAY)
     return rules
 
 

@@ -1,10 +1,12 @@
 """Who is eligible for a rotation, who has opted out, and the temporary roles that come with a turn."""
 
+from collections import defaultdict
+from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
 import sqlalchemy as sa
-from sqlmodel import Field, col, func, select
+from sqlmodel import Field, col, select
 
 from bot.i18n import Text
 from bot.models.members import NEW_MEMBER_PERIOD, Role
@@ -84,28 +86,56 @@ class PoolMember(NamedTuple):
         return next((until for since, until in self.absences if since <= now < until), None)
 
 
-def get_pool_members(
-    session: Session, rotation: Rotation, now: datetime, only_number: int | None = None
-) -> dict[int, PoolMember]:
-    """Return everyone who is eligible for a rotation, including those who opted out, by participant number.
+def get_pools(
+    session: Session, rotations: Sequence[Rotation], now: datetime, only_number: int | None = None
+) -> list[dict[int, PoolMember]]:
+    """Return for each rotation everyone who is eligible, including those who opted out, by participant number.
 
-    Voting members with an account are eligible. In a rotation among named people, stakeholder groups and regions
-    are ignored, and the named people need not wait as newcomers.
+    Voting members with an account are eligible. People who were named for a rotation need no stakeholder group,
+    and need not wait as newcomers.
 
     Args:
         session: The session.
-        rotation: The rotation, which need not be stored yet.
+        rotations: One or more rotations of the same group, which need not be stored yet.
         now: The current time. Absences that have ended by then are left out.
         only_number: A participant number. If it is given, nobody else is read.
     """
-    named = rotation.participant_numbers
-    stakeholder_ids = rotation.stakeholder_group_ids
-    conditions = [col(Membership.group_id) == rotation.group_id]
+    members, opt_outs = _read_members(session, rotations, now, only_number)
+    pools = []
+    for rotation in rotations:
+        pool = dict(members)
+        named = rotation.participant_numbers
+        stakeholder_ids = rotation.stakeholder_group_ids
+        for number, member in members.items():
+            if number in named:
+                pool[number] = member._replace(is_in_pool=True, lacks_stakeholder_group=False, waits_until=None)
+            elif named:
+                pool[number] = member._replace(is_in_pool=False, lacks_stakeholder_group=False)
+            elif stakeholder_ids and member.stakeholder_id not in stakeholder_ids:
+                pool[number] = member._replace(is_in_pool=False)
+        for number in opt_outs[rotation.id]:
+            pool[number] = pool[number]._replace(is_opted_out=True)
+        pools.append(pool)
+    return pools
+
+
+def get_pool_members(session: Session, rotation: Rotation, now: datetime) -> dict[int, PoolMember]:
+    """Return the pool of a single rotation, as `get_pools` does."""
+    return get_pools(session, [rotation], now)[0]
+
+
+def _read_members(
+    session: Session, rotations: Sequence[Rotation], now: datetime, only_number: int | None
+) -> tuple[dict[int, PoolMember], defaultdict[int, list[int]]]:
+    """Return the members as a rotation among everybody sees them, and by rotation id those who have opted out."""
+    group_id = rotations[0].group_id
+    conditions = [col(Membership.group_id) == group_id]
     if only_number is not None:
         conditions.append(col(Membership.number) == only_number)
-    # A preview has no id. As a plain None it would become IS NULL, which scans the table.
-    has_opt_out = (col(RotationOptOut.rotation_id) == sa.literal(rotation.id, sa.Integer)) & (
-        col(RotationOptOut.participant_number) == Membership.number
+    has_opt_out = (
+        col(RotationOptOut.rotation_id).in_([rotation.id for rotation in rotations])
+        & col(RotationOptOut.is_opted_out)
+        & (col(RotationOptOut.participant_number) == Membership.number)
     )
     query = (
         sa.select(
@@ -113,10 +143,10 @@ def get_pool_members(
             col(Membership.name),
             col(Membership.stakeholder_id),
             col(Membership.region),
-            func.coalesce(col(RotationOptOut.is_opted_out), sa.false()),
+            col(RotationOptOut.rotation_id),
             sa.case((IS_UNREACHABLE_CONDITION, sa.false()), else_=sa.true()),  # Only CASE skips needless subqueries.
             sa.case((is_new_member_condition(now - NEW_MEMBER_PERIOD), col(Membership.joined_at))),
-            sa.exists().where(col(StakeholderGroup.group_id) == rotation.group_id, ~col(StakeholderGroup.is_closed)),
+            sa.exists().where(col(StakeholderGroup.group_id) == group_id, ~col(StakeholderGroup.is_closed)),
         )
         .outerjoin_from(Membership, RotationOptOut, has_opt_out)
         .where(
@@ -129,18 +159,23 @@ def get_pool_members(
         .order_by(col(Membership.number))
     )
     members = {}
-    for *values, new_since, has_stakeholders in session.exec(query).all():
-        member = PoolMember(*values)
-        if named:
-            member = member._replace(stakeholder_id=None, region="", is_in_pool=member.participant_number in named)
-        elif has_stakeholders and member.stakeholder_id is None:
-            member = member._replace(lacks_stakeholder_group=True, is_in_pool=False)
-        elif stakeholder_ids:
-            member = member._replace(is_in_pool=member.stakeholder_id in stakeholder_ids)
-        # Newcomers wait, because a turn can come with the permissions of a facilitator.
-        if new_since and member.participant_number not in named:
-            member = member._replace(waits_until=new_since + NEW_MEMBER_PERIOD)
-        members[member.participant_number] = member
+    opt_outs = defaultdict[int, list[int]](list)
+    for row in session.exec(query).all():
+        number, name, stakeholder_id, region, left_rotation_id, is_reachable, new_since, has_stakeholders = row
+        lacks_stakeholder_group = has_stakeholders and stakeholder_id is None
+        members[number] = PoolMember(
+            number,
+            name,
+            stakeholder_id,
+            region,
+            is_reachable=is_reachable,
+            # Newcomers wait, because a turn can come with the permissions of a facilitator.
+            waits_until=new_since + NEW_MEMBER_PERIOD if new_since else None,
+            lacks_stakeholder_group=lacks_stakeholder_group,
+            is_in_pool=not lacks_stakeholder_group,
+        )
+        if left_rotation_id is not None:
+            opt_outs[left_rotation_id].append(number)
 
     absences = (
         select(Membership.number, Absence.starts_at, Absence.ends_at)
@@ -151,12 +186,12 @@ def get_pool_members(
     for number, since, until in session.exec(absences).all():
         if number in members:
             members[number] = members[number]._replace(absences=(*members[number].absences, (since, until)))
-    return members
+    return members, opt_outs
 
 
 def find_pool_member(session: Session, rotation: Rotation, now: datetime, number: int) -> PoolMember | None:
     """Return one participant as `get_pool_members` would, or None if they are not eligible."""
-    return get_pool_members(session, rotation, now, number).get(number)
+    return get_pools(session, [rotation], now, number)[0].get(number)
 
 
 def was_removed_after(session: Session, group_id: int, number: int, after: datetime) -> bool:

@@ -1,6 +1,6 @@
 """Rotations: the role, the recurrence and the participants."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from datetime import datetime
 from enum import StrEnum
 from functools import partial
@@ -30,11 +30,9 @@ from storage.groups.dead_letters import IS_FAILED_CONDITION
 from storage.groups.tables import (
     IS_COORDINATOR_CONDITION,
     Membership,
-    Participant,
     StakeholderGroup,
     select_rows_in_person_groups,
 )
-from storage.members.memberships import list_participants
 
 _REPLANNING_AUDIT_PREFIXES: Final = ("member.", "sync.", "group.", "office.", "charter.")
 
@@ -66,11 +64,13 @@ class RotationParticipant(Model, table=True):
     __tablename__ = "rotation_participant"
     __table_args__ = (participant_key("participant_number"),)
 
-    rotation_id: int = Field(foreign_key="rotation.id", primary_key=True)
+    rotation_id: int = Field(default=None, foreign_key="rotation.id", primary_key=True)
     group_id: int
     participant_number: int = personal_column(
         Text("rotations you were named for"), survives_erasure=True, primary_key=True
     )
+    position: int
+    """Their place in the order of turns, from 0."""
 
 
 class RotationStakeholderGroup(Model, table=True):
@@ -94,6 +94,10 @@ class Rotation(Model, table=True):
     number: int
     role: RetainedText
     series: Series = series_column()
+    follows_meetings: bool = False
+    """Whether a turn starts with each meeting. The series is then daily, and says on which days meetings count."""
+    reordered_at: datetime | None = datetime_column(default=None, nullable=True)
+    """When an edit last put the named participants in a new order, which begins a new round."""
     turn_sharing: TurnSharingRule = enum_column(TurnSharingRule)
     holders_per_turn: int
     tiebreak_seed: RetainedText
@@ -106,8 +110,8 @@ class Rotation(Model, table=True):
     platform_role_name: RetainedText | None = None
 
     # At most one of these lists limits who takes part. If both are empty, every voting member does.
-    participants: list[Participant] = Relationship(
-        link_model=RotationParticipant, sa_relationship_kwargs={"order_by": "Participant.number"}
+    participants: list[RotationParticipant] = Relationship(
+        cascade_delete=True, sa_relationship_kwargs={"order_by": "RotationParticipant.position"}
     )
     stakeholder_groups: list[StakeholderGroup] = Relationship(
         link_model=RotationStakeholderGroup, sa_relationship_kwargs={"order_by": "StakeholderGroup.position"}
@@ -119,9 +123,9 @@ class Rotation(Model, table=True):
         return f"R-{self.number}"
 
     @property
-    def participant_numbers(self) -> frozenset[int]:
-        """The numbers of the participants who were named for it."""
-        return frozenset(participant.number for participant in self.participants)
+    def participant_numbers(self) -> tuple[int, ...]:
+        """The numbers of the participants who were named for it, in the order in which they serve."""
+        return tuple(link.participant_number for link in self.participants)
 
     @property
     def stakeholder_group_ids(self) -> frozenset[int]:
@@ -141,15 +145,23 @@ class Rotation(Model, table=True):
         self.platform_role_name = role.name if role else None
 
 
-def set_pool(session: Session, rotation: Rotation, stakeholder_ids: Collection[int], numbers: Collection[int]) -> None:
+def set_pool(session: Session, rotation: Rotation, stakeholder_ids: Collection[int], numbers: Sequence[int]) -> None:
     """Limit a rotation to some stakeholder groups or to some participants. Without either, everybody takes part."""
     stakeholders = [session.get_one(StakeholderGroup, stakeholder_id) for stakeholder_id in stakeholder_ids]
     rotation.stakeholder_groups = sorted(stakeholders, key=lambda stakeholder: stakeholder.position)
-    rotation.participants = list_participants(session, rotation.group_id, numbers)
+    links = {link.participant_number: link for link in rotation.participants}
+    for position, number in enumerate(numbers):
+        if number in links:
+            links[number].position = position
+        else:
+            links[number] = RotationParticipant(
+                group_id=rotation.group_id, participant_number=number, position=position
+            )
+    rotation.participants = [links[number] for number in numbers]
 
 
 REPLAN_JOB: Final = JobType[Rotation]("rotation replan", "rotation")
-"""The job that brings a group's turns up to date. Its subject is the key of one of the rotations."""
+"""The job that brings a group's turns up to date. Its subject is the key of the group's oldest rotation."""
 
 
 def find_by_number(session: Session, group_id: int, number: int) -> Rotation | None:
@@ -189,10 +201,11 @@ def list_active(session: Session, group_id: int) -> list[Rotation]:
     return [rotation for rotation in list_rotations(session, group_id) if not rotation.has_ended]
 
 
-def _schedule_replanning(session: Session, group_id: int, now: datetime) -> None:
+def schedule_replanning(session: Session, group_id: int, now: datetime) -> None:
     """Have a group's rotations replanned right after this transaction. Many changes share one run."""
-    for rotation in list_active(session, group_id)[:1]:
-        REPLAN_JOB.schedule(session, rotation, now)
+    existing = list_rotations(session, group_id)
+    if not all(rotation.has_ended for rotation in existing):
+        REPLAN_JOB.schedule(session, existing[0], now)
 
 
 def schedule_replanning_after_change(session: Session, event: AuditEvent) -> None:
@@ -201,7 +214,7 @@ def schedule_replanning_after_change(session: Session, event: AuditEvent) -> Non
     A job does it, so that a thousand arrivals do not each load the pool.
     """
     if event.kind.startswith(_REPLANNING_AUDIT_PREFIXES):
-        schedule = partial(_schedule_replanning, session, event.group_id, event.created_at)
+        schedule = partial(schedule_replanning, session, event.group_id, event.created_at)
         session.defer_call((REPLAN_JOB, event.group_id), schedule)
 
 
@@ -209,7 +222,7 @@ def schedule_replanning_for_person(session: Session, person_id: int, now: dateti
     """Have a person's groups replanned after a change in how they can be reached, which no audit log records."""
     query = select(Membership.group_id).where(Membership.person_id == person_id, col(Membership.ended_at).is_(None))
     for group_id in session.exec(query).all():
-        _schedule_replanning(session, group_id, now)
+        schedule_replanning(session, group_id, now)
 
 
 class RotatedRole(Model, table=True):

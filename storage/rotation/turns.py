@@ -144,6 +144,8 @@ class Turn(Model, table=True):
         survives_erasure=True,
         default=None,
     )
+    meeting_number: int | None = None
+    """The meeting that it follows. A later meeting of a series has no number yet. The module declares the key."""
     calendar_sequence: int = 0
     changed_at: datetime = datetime_column()
     rescheduled_at: datetime | None = datetime_column(default=None, nullable=True)
@@ -254,6 +256,14 @@ _OF_ROTATION = _TURNS.where(col(Turn.rotation_id) == sa.bindparam("rotation_id")
 def list_for_rotation(session: Session, rotation_id: int) -> list[Turn]:
     """List all turns of a rotation, earliest first."""
     return _list_turns(session, _OF_ROTATION, rotation_id=rotation_id)
+
+
+_OF_GROUP = _TURNS.where(col(Turn.group_id) == sa.bindparam("group_id"))
+
+
+def list_for_group(session: Session, group_id: int) -> list[Turn]:
+    """List all turns of a group, earliest first."""
+    return _list_turns(session, _OF_GROUP, group_id=group_id)
 
 
 _ENDING_AFTER = _TURNS.where(col(Turn.group_id) == sa.bindparam("group_id"), col(Turn.ends_at) > sa.bindparam("at"))

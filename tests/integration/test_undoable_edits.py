@@ -50,7 +50,8 @@ EDITS = {
         'rotation pause R-1 until:"20 dec"',
         'rotation skip R-1 "14 dec"',
         "rotation edit R-1 pool:none",
-        'rotation assign T-1 @ben reason:"Agreed"',
+        'rotation edit R-1 pool:"@dan, @cleo, @ben"',
+        'rotation assign T-1 @dan reason:"Agreed"',
         "rotation end R-1",
     ],
     "/digest show": [

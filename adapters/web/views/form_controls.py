@@ -23,6 +23,8 @@ REFRESH_INPUT: Final = "refresh"
 """Asks for the form again. A button's value may also be `week <date>` or `remove <index or value> <input>`."""
 FIELD_PREFIX: Final = "f-"
 """The prefix of an input that holds a field's whole value."""
+_OWN_SCHEDULE_PREFIX = "phrase:"
+"""Marks a schedule that the field itself offers, and which is submitted as it is."""
 _TYPED_SCHEDULE: Final = "typed"
 _WEEKDAYS: Final = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday")
 _ORDINALS: Final = ("first", "second", "third", "fourth", "last")
@@ -138,6 +140,8 @@ def _join_schedule(inputs: SubmittedInputs, name: str) -> str:
     start_text = own_date or inputs.get(FIELD_PREFIX + inputs.get(f"start-{name}"))
     start = parse_local_time(start_text)
     key = inputs.get(f"repeat-{name}")
+    if key.startswith(_OWN_SCHEDULE_PREFIX):
+        return key.removeprefix(_OWN_SCHEDULE_PREFIX)
     if not key or (f"date-{name}" in inputs and start is None):
         return own_date.replace("T", " ")
     words = [f"every {key}" if key in _WEEKDAYS else _make_rules(start).get(key, "every month")]
@@ -168,8 +172,11 @@ def make_schedule_control(field: FormField, start_value: str, inputs: SubmittedI
     if field.field_type is FieldType.RECURRENCE and not field.start_field:
         del rules["week"]
         rules = {weekday: f"every {weekday}" for weekday in _WEEKDAYS} | rules
+    own_labels = {_OWN_SCHEDULE_PREFIX + choice.value: choice.label for choice in field.choices}
     if f"repeat-{field.name}" in inputs:
         selected = inputs.get(f"repeat-{field.name}")
+    elif _OWN_SCHEDULE_PREFIX + field.value in own_labels:
+        selected = _OWN_SCHEDULE_PREFIX + field.value
     elif not field.value or parse_local_time(field.value):
         selected = ""
     else:
@@ -180,7 +187,7 @@ def make_schedule_control(field: FormField, start_value: str, inputs: SubmittedI
     labels = {key: parse_recurrence(rule + clock).describe() for key, rule in rules.items()}
     if not clock:  # A description would name a default time, although one may still be picked.
         labels |= {key: label for key, label in _PERIOD_LABELS.items() if key in labels}
-    return ScheduleControl(start, labels, selected)
+    return ScheduleControl(start, labels | own_labels, selected)
 
 
 # Meeting times

@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from bot.framework.summaries import CountsByStakeholderGroup, SummaryContext, SummaryItem
 from bot.i18n import ShortDay, Text, verbatim_text
 from bot.models.calendar_event import CalendarEvent
+from bot.models.members import GroupProfile
 from commands.optional.meetings.handlers import agenda
 from commands.optional.meetings.handlers.minutes import compile_minutes
 from commands.optional.meetings.views import cards
@@ -16,6 +17,8 @@ from storage.optional.meetings import meetings, speakers
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
 from storage.session import UnitOfWork
 
+_MAX_MEETING_DATES = 130
+"""How many meetings are foreseen, which covers two years of weekly ones."""
 _MEETING_LOOKBACK = timedelta(days=7)
 """How long before a digest's period a meeting that ends in it may have started."""
 
@@ -41,6 +44,25 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
     """Yield the calendar events of a group's meetings that start after a given time."""
     name = people.get_group(tx, group_id).name
     return (make_calendar_event(meeting, name) for meeting in meetings.list_starting_after(tx, group_id, since))
+
+
+def get_meeting_dates(tx: UnitOfWork, group: GroupProfile, now: datetime) -> dict[datetime, int | None]:
+    """Return the numbers of the next meetings by their start, in order. Later ones of a series have None."""
+    dates: dict[datetime, int | None] = {}
+    for meeting in meetings.list_upcoming(tx, group.id, _MAX_MEETING_DATES):
+        if meeting.series is None:
+            continue
+        after = max(meeting.series.get_period_end(meeting.occurrence_at, group.timezone), meeting.ends_at, now)
+        for _ in range(_MAX_MEETING_DATES):
+            starts_at = meeting.series.find_next(after, group.timezone, group.holidays)
+            if starts_at is None:
+                break
+            dates[starts_at] = None
+            after = starts_at
+    for meeting in meetings.list_starting_after(tx, group.id, now):
+        if meeting.state != MeetingStatus.CANCELLED:
+            dates[meeting.starts_at] = meeting.number
+    return dict(sorted(dates.items())[:_MAX_MEETING_DATES])
 
 
 def summarize_for_digest(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:

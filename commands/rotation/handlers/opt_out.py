@@ -18,13 +18,14 @@ from commands.rotation.permissions import (
 )
 from commands.rotation.replies import confirm_edit
 from commands.rotation.services import editing, participation
+from commands.rotation.services.planning import replanning
 from storage.members import memberships
 from storage.rotation.rotations import Rotation
 
 router = CommandRouter(Rotation)
 
 MAX_NAMED_MEMBERS = 10
-"""The most members that one command can add or opt out. Each opt-out replans, and has its own Undo."""
+"""The most members that one command can add or opt out. Each opt-out has its own Undo."""
 
 
 @router.command(guards={"rotation": require_active_rotation})
@@ -36,18 +37,21 @@ def opt_out_of_rotation(ctx: Context, command: OptOutOfRotation) -> Reply:
     """
     rotation = command.rotation
     members = [get_pool_member(ctx, rotation, number) for number in _list_named_numbers(ctx, command)]
-    added = []
+    added = [member for member in members if command.rejoin and not member.is_in_pool]
+    with replanning(ctx):
+        changes = {
+            member: participation.set_opt_out(ctx, rotation, member, rejoin=command.rejoin)
+            for member in members
+            if member not in added
+        }
+        edit = editing.add_to_pool(ctx, rotation, added) if added else None
     parts: list[Part] = []
-    for member in members:
-        if command.rejoin and not member.is_in_pool:
-            added.append(member)
-            continue
-        change = participation.set_opt_out(ctx, rotation, member, rejoin=command.rejoin)
+    for member, change in changes.items():
         other = None if member.participant_number == ctx.membership.participant_number else member
         parts.extend(views.render_opt_out(rotation, other, change.continuing_turn, is_returning=command.rejoin))
         parts.append(forecast.render_warnings(ctx, change.person_ids))
-    if added:
-        parts.append(confirm_edit(ctx, rotation, editing.add_to_pool(ctx, rotation, added)).blocks)
+    if edit:
+        parts.append(confirm_edit(ctx, rotation, edit).blocks)
     return Reply.from_parts(parts)
 
 
@@ -56,7 +60,7 @@ def _list_named_numbers(ctx: Context, command: OptOutOfRotation) -> list[int]:
     if command.who is None:
         return [ctx.membership.participant_number]
     people = command.who if isinstance(command.who, tuple) else (command.who,)
-    numbers = set()
+    numbers = []
     for person in people:
         if not isinstance(person, PersonRef) or len(people) > MAX_NAMED_MEMBERS:
             text = Text("Name up to {maximum} members individually.", maximum=MAX_NAMED_MEMBERS)
@@ -69,5 +73,5 @@ def _list_named_numbers(ctx: Context, command: OptOutOfRotation) -> list[int]:
         if member is None:
             text = Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name)
             raise invalid_argument_error("who", text, offers_edit=True)
-        numbers.add(member.participant_number)
-    return sorted(numbers)
+        numbers.append(member.participant_number)
+    return list(dict.fromkeys(numbers))

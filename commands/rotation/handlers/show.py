@@ -20,9 +20,11 @@ from commands.rotation.selectors import (
     describe_schedule,
     explain_order,
     find_opt_out,
+    find_own_next_turns,
     get_override_reason,
     list_remaining_turns,
-    load_rotation_state,
+    load_active_states,
+    load_state_with_next_turn,
 )
 from storage.rotation import rotations
 from storage.rotation.rotations import Rotation
@@ -50,6 +52,7 @@ def show_rotation(ctx: Context, command: ShowRotation) -> Reply:
     is_coordinator = ctx.membership_or_none is not None and ctx.membership.effective_role is Role.COORDINATOR
     if not active:
         return views.render_no_rotation(ctx.group.id, is_coordinator=is_coordinator)
+    next_turns = find_own_next_turns(ctx, load_active_states(ctx))
     blocks: list[Block] = []
     for rotation in active:
         remaining = list_remaining_turns(ctx.tx, rotation)[: views.MAX_TURNS_SHOWN]
@@ -58,6 +61,7 @@ def show_rotation(ctx: Context, command: ShowRotation) -> Reply:
             remaining,
             _list_buttons_for_next_duty(ctx, remaining),
             describe_schedule(ctx, rotation),
+            next_turn=next_turns.get(rotation.key),
             is_opted_out=find_opt_out(ctx, rotation),
             shows_cover=not ctx.is_outsider,
             is_coordinator=is_coordinator,
@@ -87,7 +91,7 @@ def _explain_turn_order(ctx: Context, target: Rotation | Turn) -> Reply:
     """
     tx = ctx.tx
     turn = target if isinstance(target, Turn) else None
-    state = load_rotation_state(tx, ctx.group, target.rotation if isinstance(target, Turn) else target, ctx.now)
+    state, next_turn = load_state_with_next_turn(ctx, target.rotation if isinstance(target, Turn) else target)
     own_turn = None
     if ctx.membership_or_none is not None:
         own_turn = next(
@@ -95,6 +99,8 @@ def _explain_turn_order(ctx: Context, target: Rotation | Turn) -> Reply:
             None,
         )
     explanation = explain_order(ctx, state)
+    if next_turn:
+        explanation.append(views.format_next_turn(next_turn))
     if turn:
         override_reason = "" if ctx.sees_only_public_content else get_override_reason(tx, turn)
         explanation.insert(0, views.explain_choice_of_holders(turn, override_reason))

@@ -7,7 +7,9 @@ Of those who are still due in a round, the one whose last turn was longest ago i
 3. Remaining ties are broken by lot, which is computed from the rotation's seed.
 
 Nobody makes up for rounds that they missed. Absent members and waiting newcomers cannot serve. Members who have
-another role at the time serve only if nobody else can.
+another role at the time serve only if nobody else can, and so do those who were relieved of the previous turn.
+
+If a coordinator has listed people, each round follows that list instead of rules 1 to 3.
 """
 
 from __future__ import annotations
@@ -44,6 +46,23 @@ class OrderOptions:
     holders_per_turn: int = 1
     tiebreak_seed: str = ""
     """The seed that breaks ties."""
+    listed_numbers: tuple[int, ...] = ()
+    """The participants in the order that a coordinator has chosen. Without any, the order is balanced."""
+    reordered_at: datetime | None = None
+    """Turns before this time do not count for the rounds of that list."""
+
+
+class HolderChanges(NamedTuple):
+    """How a turn has changed hands."""
+
+    original_numbers: tuple[int, ...] = ()
+    """Those whom the order had chosen. It is empty if nobody has lost the turn."""
+    relieved_numbers: frozenset[int] = frozenset()
+    """Those who handed it over or were replaced."""
+    is_swapped: bool = False
+
+
+_UNCHANGED = HolderChanges()
 
 
 class PastTurn(NamedTuple):
@@ -51,6 +70,7 @@ class PastTurn(NamedTuple):
 
     starts_at: datetime
     holders: tuple[TurnHolder, ...]
+    changes: HolderChanges = _UNCHANGED
 
 
 @frozen(kw_only=True)
@@ -69,6 +89,9 @@ class FutureTurn:
     """Whether `holders` are kept, so that only vacancies are filled, first by the backup."""
     backup_participant_number: int | None = None
     """The participant number of the current backup."""
+    changes: HolderChanges = _UNCHANGED
+    needs_backup: bool = True
+    """False for a turn that is only foreseen, which halves the work."""
 
 
 class PlannedAssignment(NamedTuple):
@@ -98,11 +121,14 @@ def plan_turns(
     """
     order = _Planner(members, options)
     history = list(past)
+    served = [(turn.starts_at, holder) for turn in past for holder in turn.holders]
     assignments = list[PlannedAssignment]()
     for position, turn in enumerate(upcoming, 1):
         later = upcoming[position:]
         context = _TurnContext(
-            served=[(starts_at, holder) for starts_at, holders in history for holder in holders],
+            earlier=history,
+            later=later,
+            served=served,
             reserved=[
                 (distance * options.holders_per_turn, holder)
                 for distance, other in enumerate(later, 1)
@@ -115,7 +141,8 @@ def plan_turns(
         )
         assignments.append(order.assign(turn, context))
         if holders := assignments[-1].holders:
-            history.append(PastTurn(turn.starts_at, holders))
+            history.append(PastTurn(turn.starts_at, holders, turn.changes))
+            served.extend((turn.starts_at, holder) for holder in holders)
     return tuple(assignments)
 
 
@@ -124,7 +151,9 @@ def choose_backup(
 ) -> int | None:
     """Choose the backup for the rest of a running turn, leaving its holders as they are."""
     context = _TurnContext(
-        served=[(starts_at, holder) for starts_at, holders in past for holder in holders],
+        earlier=past,
+        later=(),
+        served=[(other.starts_at, holder) for other in past for holder in other.holders],
         reserved=[],
         previous_groups=frozenset(),
         next_groups=frozenset(),
@@ -141,6 +170,8 @@ def _get_stakeholder_ids(holders: Iterable[TurnHolder]) -> frozenset[Stakeholder
 class _TurnContext:
     """What is known about the other turns when one turn is planned."""
 
+    earlier: Sequence[PastTurn]
+    later: Sequence[FutureTurn]
     served: list[TurnStartAndHolder]
     """The holders of all earlier turns."""
     reserved: list[tuple[int, TurnHolder]]
@@ -153,7 +184,7 @@ class _TurnContext:
     """For each later turn, the participants who have another role then."""
 
 
-def _get_numbers(members: Iterable[PoolMember]) -> frozenset[int]:
+def _get_numbers(members: Iterable[PoolMember | TurnHolder]) -> frozenset[int]:
     return frozenset(member.participant_number for member in members)
 
 
@@ -167,7 +198,8 @@ class _Planner:
         self._options = options
         self._sometimes_unavailable: list[PoolMember] = []
         by_group = defaultdict[StakeholderKey, defaultdict[str, list[PoolMember]]](lambda: defaultdict(list))
-        for member in members:
+        self._members = {member.participant_number: member for member in members}
+        for member in self._members.values():
             by_group[member.stakeholder_id][member.region].append(member)
             if member.absences or member.waits_until:
                 self._sometimes_unavailable.append(member)
@@ -191,10 +223,11 @@ class _Planner:
             if next_holder is None:
                 break
             holders.append(next_holder)
-        return PlannedAssignment(tuple(holders), self.choose_backup(turn, context, holders) if holders else None)
+        backup = self.choose_backup(turn, context, holders) if holders and turn.needs_backup else None
+        return PlannedAssignment(tuple(holders), backup)
 
     def choose_backup(self, turn: FutureTurn, context: _TurnContext, holders: Sequence[TurnHolder]) -> int | None:
-        """Choose a backup from a stakeholder group other than the holders', if possible.
+        """Choose a backup from a stakeholder group other than the holders' if possible, or the next on a list.
 
         An assigned turn keeps its backup for as long as they can serve.
         """
@@ -202,8 +235,10 @@ class _Planner:
         if turn.is_assigned and _restrict(available, turn.backup_participant_number):
             return turn.backup_participant_number
         available = _exclude(available, turn.busy_participant_numbers) or available
-        own_groups = _get_stakeholder_ids(holders)
-        available = {group: numbers for group, numbers in available.items() if group not in own_groups} or available
+        available = _avoid_relieved(available, context)
+        if not self._options.listed_numbers:
+            own_groups = _get_stakeholder_ids(holders)
+            available = {group: numbers for group, numbers in available.items() if group not in own_groups} or available
         backup = self._choose_holder(
             turn.starts_at,
             available,
@@ -235,6 +270,10 @@ class _Planner:
         available = _exclude(available, busy) or available
         if not available:
             return None
+        available = _avoid_relieved(available, context)
+        if self._options.listed_numbers:
+            number = _choose_from_list(self._options, available, context, PastTurn(starts_at, tuple(chosen)))
+            return self._members[number].as_turn_holder
         served = [*context.served, *((starts_at, holder) for holder in chosen)]
         group = self._choose_group(available, context, _get_stakeholder_ids(chosen), served)
         region = self._choose_region(group, available[group], context, served)
@@ -332,7 +371,52 @@ class _Planner:
         return sha256(f"{self._options.tiebreak_seed}|{name}".encode()).digest()
 
 
+def _avoid_relieved(available: AvailableNumbersByStakeholder, context: _TurnContext) -> AvailableNumbersByStakeholder:
+    if not context.earlier:
+        return available
+    return _exclude(available, context.earlier[-1].changes.relieved_numbers) or available
+
+
+def _choose_from_list(
+    options: OrderOptions, available: AvailableNumbersByStakeholder, context: _TurnContext, current: PastTurn
+) -> int:
+    """Return the first available person on the list who is still due in this round, or else begin a new round."""
+    numbers = frozenset(chain(*available.values()))
+    candidates = [number for number in options.listed_numbers if number in numbers]
+    counted = [turn for turn in context.earlier if turn.starts_at > (options.reordered_at or _NEVER)]
+    done = _collect_current_round([*counted, current])
+    due = [number for number in candidates if number not in done] or candidates
+    rest_of_round = context.later[: max(len(due) // options.holders_per_turn - 1, 0)]
+    reserved = {number for turn in rest_of_round if turn.is_assigned for number in _list_original_holders(turn)}
+    previous = _get_numbers(context.earlier[-1].holders if context.earlier else ())
+    return min(due, key=lambda number: (number in reserved, number in previous))
+
+
+def _collect_current_round(turns: Iterable[PastTurn]) -> set[int]:
+    """Return who has had their turn in the latest round of a list.
+
+    A turn counts for those whom the list chose, so that a swap moves nobody else. Standing in counts too, but never
+    begins a round, which would pass over the end of the list.
+    """
+    done = set[int]()
+    for turn in turns:
+        original = _list_original_holders(turn)
+        for number in original:
+            if number in done:
+                done.clear()
+            done.add(number)
+        if not turn.changes.is_swapped:
+            done |= _get_numbers(turn.holders).difference(original)
+    return done
+
+
+def _list_original_holders(turn: PastTurn | FutureTurn) -> Sequence[int]:
+    return turn.changes.original_numbers or [holder.participant_number for holder in turn.holders]
+
+
 def _exclude(available: AvailableNumbersByStakeholder, numbers: frozenset[int]) -> AvailableNumbersByStakeholder:
+    if not numbers:
+        return available
     return {group: remaining for group, members in available.items() if (remaining := members - numbers)}
 
 

@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime
 from itertools import islice, takewhile
-from typing import Final
+from typing import Final, NamedTuple
 
 from bot.frozen import frozen
 from commands.rotation.rules.confirmation import CONFIRMATION_NOTICE_PERIOD
 from commands.rotation.rules.order import (
     LOOKAHEAD_TURNS,
     FutureTurn,
+    HolderChanges,
     OrderOptions,
     PastTurn,
     PlannedAssignment,
@@ -40,7 +42,7 @@ class RotationState:
     """Everyone who could take turns, by participant number."""
     turns: list[Turn]
     preview_periods: Sequence[TurnPeriod] = ()
-    """For a rotation that is not stored yet, the periods of its first turns."""
+    """The periods of further turns to plan, which are not stored."""
 
     @property
     def reachable_pool_members(self) -> list[PoolMember]:
@@ -56,7 +58,7 @@ class RotationState:
     def served_turns(self) -> list[PastTurn]:
         """The running and finished turns, with those who served in them."""
         return [
-            PastTurn(turn.starts_at, self._make_holders(served))
+            PastTurn(turn.starts_at, self._make_holders(served), _describe_changes(turn))
             for turn in self.turns
             if turn.state in (TurnStatus.RUNNING, TurnStatus.ENDED) and (served := list_serving_assignees(turn))
         ]
@@ -68,6 +70,8 @@ class RotationState:
             sharing_rule=self.rotation.turn_sharing,
             holders_per_turn=self.rotation.holders_per_turn,
             tiebreak_seed=self.rotation.tiebreak_seed,
+            listed_numbers=self.rotation.participant_numbers,
+            reordered_at=self.rotation.reordered_at,
         )
 
     def make_future_turn(self, turn: Turn, now: datetime) -> FutureTurn:
@@ -91,6 +95,7 @@ class RotationState:
             ),
             is_assigned=turn.state != TurnStatus.PLANNED,
             backup_participant_number=turn.backup_number,
+            changes=_describe_changes(turn),
         )
 
     def _make_holders(self, assignees: Iterable[TurnAssignment]) -> tuple[TurnHolder, ...]:
@@ -103,6 +108,19 @@ class RotationState:
         )
 
 
+def _describe_changes(turn: Turn) -> HolderChanges:
+    original = tuple(assignee.participant_number for assignee in turn.assignments[: turn.rotation.holders_per_turn])
+    if turn.former_holder is None or set(original) == set(turn.holder_numbers):
+        return HolderChanges()
+    relieving = (AssigneeStatus.HANDED_OVER, AssigneeStatus.TAKEN_OVER, AssigneeStatus.OVERRIDDEN)
+    relieved = frozenset(assignee.participant_number for assignee in turn.assignments if assignee.state in relieving)
+    return HolderChanges(
+        original,
+        relieved.difference(turn.holder_numbers),
+        any(assignee.state == AssigneeStatus.SWAPPED for assignee in turn.assignments),
+    )
+
+
 def list_serving_assignees(turn: Turn) -> list[TurnAssignment]:
     """List the holders of a turn that has begun, after anybody who gave it up in its second half."""
     midpoint = turn.starts_at + (turn.ends_at - turn.starts_at) / 2
@@ -112,11 +130,47 @@ def list_serving_assignees(turn: Turn) -> list[TurnAssignment]:
     return turn.holders
 
 
+_Timeline = Sequence[tuple[TurnPeriod, PlannedAssignment]]
+"""The plan of one rotation, earliest first."""
+
+
+def _list_overlapping(timeline: _Timeline, period: TurnPeriod) -> list[PlannedAssignment]:
+    first = bisect_right(timeline, period.starts_at, key=lambda entry: entry[0].ends_at)
+    end = bisect_left(timeline, period.ends_at, key=lambda entry: entry[0].starts_at)
+    return [assignment for _, assignment in timeline[first:end]]
+
+
+class _StoredTurn(NamedTuple):
+    """What other rotations need to know of a turn. They ask thousands of times, for which a row is too slow."""
+
+    rotation_id: int
+    starts_at: datetime
+    ends_at: datetime
+    is_offered: bool
+    holder_numbers: list[int]
+    confirmed_numbers: list[int]
+    backup_number: int | None
+
+    @classmethod
+    def from_turn(cls, turn: Turn) -> _StoredTurn:
+        confirmed = [holder.participant_number for holder in turn.holders if holder.state == AssigneeStatus.CONFIRMED]
+        is_offered = turn.state != TurnStatus.PLANNED
+        return cls(
+            turn.rotation_id,
+            turn.starts_at,
+            turn.ends_at,
+            is_offered,
+            turn.holder_numbers,
+            confirmed,
+            turn.backup_number,
+        )
+
+
 def plan_rotations(states: Sequence[RotationState], now: datetime) -> dict[str, tuple[PlannedAssignment, ...]]:
     """Plan the upcoming turns of a group's rotations.
 
-    Rotations with longer turns are planned first, then older ones, and each avoids the holders of those before it.
-    If they all avoided each other, the plan would depend on the previous plan.
+    Rotations with a chosen order are planned first, then those with longer turns, then older ones. Each avoids the
+    holders of those before it. If they all avoided each other, the plan would depend on the previous plan.
 
     Args:
         states: The rotations, oldest first.
@@ -126,8 +180,9 @@ def plan_rotations(states: Sequence[RotationState], now: datetime) -> dict[str, 
         By rotation key, an assignment for each of its upcoming turns or preview periods.
     """
     plans = {}
-    earlier: list[tuple[TurnPeriod, PlannedAssignment]] = []
-    ordered = sorted(states, key=lambda state: -state.schedule.estimate_turn_days())
+    earlier: list[_Timeline] = []
+    ordered = sorted(states, key=lambda state: (not state.rotation.participants, -state.schedule.estimate_turn_days()))
+    unfinished = [_StoredTurn.from_turn(turn) for state in states for turn in state.turns if turn.is_unfinished]
     for position, state in enumerate(ordered, 1):
         upcoming = {
             TurnPeriod(turn.starts_at, turn.ends_at): state.make_future_turn(turn, now) for turn in state.upcoming_turns
@@ -136,22 +191,29 @@ def plan_rotations(states: Sequence[RotationState], now: datetime) -> dict[str, 
         count = len(periods)
         if periods and len(states) > 1:
             periods += _list_forecast_periods(state.schedule, periods[-1].ends_at, ordered[position:])
-        others = [turn for other in states if other is not state for turn in other.turns if turn.is_unfinished]
+        rotation_id = state.rotation.id
+        others = [turn for turn in unfinished if turn.rotation_id != rotation_id]
         future = [
-            _add_clashes(upcoming.get(period) or FutureTurn(starts_at=period.starts_at), period, earlier, others, now)
+            _add_clashes(
+                upcoming.get(period) or FutureTurn(starts_at=period.starts_at, needs_backup=False),
+                period,
+                earlier,
+                others,
+                now,
+            )
             for period in periods
         ]
         plan = plan_turns(state.reachable_pool_members, state.order_options, state.served_turns, future)
         plans[state.rotation.key] = plan[:count]
-        earlier += zip(periods, plan, strict=True)
-        earlier += (
+        running = [
             (
                 TurnPeriod(turn.starts_at, turn.ends_at),
                 PlannedAssignment(state.make_future_turn(turn, now).holders, turn.backup_number),
             )
             for turn in state.turns
             if turn.state == TurnStatus.RUNNING
-        )
+        ]
+        earlier.append([*running, *zip(periods, plan, strict=True)])
     return plans
 
 
@@ -170,25 +232,20 @@ def _list_forecast_periods(
 def _add_clashes(
     turn: FutureTurn,
     period: TurnPeriod,
-    earlier: Sequence[tuple[TurnPeriod, PlannedAssignment]],
-    others: Sequence[Turn],
+    earlier: Sequence[_Timeline],
+    others: Sequence[_StoredTurn],
     now: datetime,
 ) -> FutureTurn:
     """Add who is busy during a turn, given the rotations that were planned `earlier` and all `others`' turns."""
-    planned = [assignment for other, assignment in earlier if period.get_overlap(other)]
-    stored = [other for other in others if period.get_overlap(other)]
+    planned = [assignment for timeline in earlier for assignment in _list_overlapping(timeline, period)]
+    stored = [other for other in others if period.starts_at < other.ends_at and other.starts_at < period.ends_at]
     busy = {holder.participant_number for assignment in planned for holder in assignment.holders}
     # An offer that nobody has accepted must not change a plan, because it is made merely as time passes.
     has_no_plan = turn.is_assigned or (not turn.holders and turn.starts_at <= now + CONFIRMATION_NOTICE_PERIOD)
-    busy.update(
-        holder.participant_number
-        for other in stored
-        for holder in other.holders
-        if holder.state == AssigneeStatus.CONFIRMED or (has_no_plan and other.state != TurnStatus.PLANNED)
-    )
     avoided = {assignment.backup_participant_number for assignment in planned}
-    avoided.update(other.backup_number for other in stored)
-    avoided.update(holder.participant_number for other in stored for holder in other.holders)
+    for other in stored:
+        busy.update(other.holder_numbers if has_no_plan and other.is_offered else other.confirmed_numbers)
+        avoided.update(other.holder_numbers, [other.backup_number])
     return replace(
         turn,
         busy_participant_numbers=turn.busy_participant_numbers | busy,

@@ -1,4 +1,4 @@
-"""Interpretation of a new rotation's role name and starting hour."""
+"""Interpretation of a new rotation's role name, schedule and starting hour."""
 
 from __future__ import annotations
 
@@ -7,10 +7,13 @@ from dataclasses import replace
 from datetime import datetime, time
 from typing import Final
 
-from bot.dates.recurrence import Recurrence
+from bot.dates.predicates import split_series_phrase
+from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.dates.rrule import Frequency
+from bot.dates.series_phrase import SeriesPhrase, join_series_phrase, parse_series_phrase
 from bot.dates.timezones import get_timezone
 from bot.errors import ParseError
+from bot.frozen import frozen
 from bot.i18n import Code, Text
 from bot.i18n.input_words import compile_localized_pattern, list_keyword_spellings, to_english_keywords
 from bot.models.members import ROLE_ALIASES, Role
@@ -22,6 +25,25 @@ _FILLER_PATTERN: Final = (
     r"^(?:(?:{a}|an|{the}|our|rotating|rota|{rotation}|{for}|{of}|{please}) )+| (?:rota|{rotation})$"
 )
 """Words around a role that are not part of its name, as in "a scribe rotation"."""
+EVERY_MEETING: Final = "every meeting"
+_EVERY_MEETING_PATTERN: Final = r"(?:(?:at|with|{for}) )?(?:(?:{every}|{each}|per) ?)?{meeting}s?"
+
+
+@frozen
+class MeetingPhrase(SeriesPhrase):
+    """The schedule "every meeting". Its rule is daily, because a meeting may be on any day."""
+
+    def __str__(self) -> str:
+        """Return a phrase that `parse_turn_schedule` reads back as this one."""
+        return join_series_phrase(EVERY_MEETING, self.starts, self.until)
+
+
+def parse_turn_schedule(text: str) -> SeriesPhrase:
+    """Parse a recurrence or "every meeting", with an optional first and last day, or raise `ParseError`."""
+    rule, starts, until = split_series_phrase(text)
+    if compile_localized_pattern(_EVERY_MEETING_PATTERN).fullmatch(" ".join(rule.split())):
+        return MeetingPhrase(parse_recurrence("every day"), starts, until)
+    return parse_series_phrase(text)
 
 
 def parse_role_name(text: str) -> str:

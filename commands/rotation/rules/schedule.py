@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date, datetime, time, timedelta
 from typing import NamedTuple
 
@@ -74,6 +74,10 @@ class TurnSchedule:
             nearest = candidate
         return nearest
 
+    def find_meeting_number(self, period: TurnPeriod) -> int | None:
+        """Return None, because these turns follow no meetings."""
+        return None
+
     def estimate_turn_days(self) -> int:
         """Return the length of the rule's first turn in whole days."""
         first = self.series.find_first(self.timezone)
@@ -94,23 +98,59 @@ class TurnSchedule:
         return starts_at if self.includes(starts_at) and ends_at - starts_at > starts_at - due_at else None
 
 
-def match_turns_to_periods(turns: Sequence[Turn], periods: Sequence[TurnPeriod]) -> dict[int, TurnPeriod]:
+@frozen
+class MeetingSchedule(TurnSchedule):
+    """A schedule in which a turn lasts from one meeting to the next. The last one lasts a day."""
+
+    meeting_numbers: Mapping[datetime, int | None]
+    """The next meetings by their start, earliest first."""
+
+    def find_meeting_number(self, period: TurnPeriod) -> int | None:
+        """Return the number of the meeting with which a period starts, if it has one yet."""
+        return self.meeting_numbers.get(period.starts_at)
+
+    def make_period(self, starts_at: datetime) -> TurnPeriod:
+        """Build the period from an instant to the next meeting."""
+        return TurnPeriod(starts_at, self.get_nearest_handover(starts_at + DAY, starts_at))
+
+    def iterate_periods(self, earliest: datetime) -> Iterator[TurnPeriod]:
+        """Yield a period for each meeting from an instant on, unless the rotation omits its day."""
+        return (self.make_period(start) for start in self.meeting_numbers if start >= earliest and self.includes(start))
+
+    def get_nearest_handover(self, target: datetime, now: datetime) -> datetime:
+        """Return the start of the next meeting, or `target` if there is none."""
+        return next((start for start in self.meeting_numbers if start > now), target)
+
+
+def match_turns_to_periods(
+    schedule: TurnSchedule, turns: Sequence[Turn], periods: Sequence[TurnPeriod]
+) -> dict[int, TurnPeriod]:
     """Return, by turn id, the period that each future turn takes. A turn that gets none is left out.
 
     A turn keeps its start if it can, and otherwise moves to the free period that overlaps it most. Offered turns
     choose before planned ones. A turn that was called off is restored only to a period with its own start or end.
+    The turn of a meeting goes wherever that meeting goes, and does not move if it is cancelled.
     """
+
+    def has_same_meeting(period: TurnPeriod, turn: Turn) -> bool:
+        return turn.meeting_number is not None and turn.meeting_number == schedule.find_meeting_number(period)
+
+    def can_move(period: TurnPeriod, turn: Turn) -> bool:
+        is_bound = isinstance(schedule, MeetingSchedule) and turn.meeting_number is not None
+        return not is_bound and bool(period.get_overlap(turn))
+
     free = list(periods)
     matches: dict[int, TurnPeriod] = {}
     offered = [turn for turn in turns if turn.state == TurnStatus.ASSIGNED]
     planned = [turn for turn in turns if turn.state == TurnStatus.PLANNED]
     called_off = [turn for turn in turns if turn.is_called_off]
     steps: tuple[tuple[list[Turn], Callable[[TurnPeriod, Turn], object]], ...] = (
+        (offered + planned + called_off, has_same_meeting),
         (offered, lambda period, turn: period.starts_at == turn.starts_at),
-        (offered, TurnPeriod.get_overlap),
+        (offered, can_move),
         (planned + called_off, lambda period, turn: period.starts_at == turn.starts_at),
-        (planned, TurnPeriod.get_overlap),
-        (called_off, lambda period, turn: period.ends_at == turn.ends_at),
+        (planned, can_move),
+        (called_off, lambda period, turn: period.ends_at == turn.ends_at and can_move(period, turn)),
     )
     for candidates, fits in steps:
         for turn in candidates:

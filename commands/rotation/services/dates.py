@@ -8,7 +8,7 @@ from datetime import datetime
 from commands.context import Context
 from commands.rotation.rules.confirmation import CONFIRMATION_NOTICE_PERIOD
 from commands.rotation.rules.plan import RotationState, list_serving_assignees
-from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule, match_turns_to_periods
+from commands.rotation.rules.schedule import MeetingSchedule, TurnPeriod, TurnSchedule, match_turns_to_periods
 from storage import audit
 from storage.audit_kinds import TurnAudit
 from storage.db import short_ids
@@ -34,10 +34,11 @@ def update_turn_dates(ctx: Context, state: RotationState, *, is_stopped: bool) -
             earliest = max(earliest, ctx.now + datetime.resolution)
     future = [turn for turn in state.turns if turn.starts_at > ctx.now]
     periods = [] if is_stopped else _list_periods(state.schedule, future, earliest, ctx.now)
-    matches = match_turns_to_periods(future, periods)
+    matches = match_turns_to_periods(state.schedule, future, periods)
     for turn in future:
         if turn.id in matches:
             reschedule_turn(ctx, turn, matches[turn.id])
+            turn.meeting_number = state.schedule.find_meeting_number(matches[turn.id])
         elif is_stopped and turn.is_upcoming:
             call_off_turn(ctx, turn, TurnStatus.CANCELLED)
             turn.rescheduled_at = None  # The end of the rotation or group has its own notice.
@@ -47,7 +48,7 @@ def update_turn_dates(ctx: Context, state: RotationState, *, is_stopped: bool) -
                 call_off_turn(ctx, turn, status)
     for period in periods:
         if period not in matches.values():
-            add_turn(ctx, state.rotation, period)
+            add_turn(ctx, state.rotation, period, state.schedule.find_meeting_number(period))
 
 
 def _update_due_turn(ctx: Context, state: RotationState, turn: Turn) -> datetime:
@@ -89,16 +90,18 @@ def _list_periods(
         future_count += period.starts_at > now
         if future_count == MAX_UPCOMING_TURNS or (future_count >= MIN_UPCOMING_TURNS and period.starts_at >= horizon):
             break
-    if earliest == now and schedule.includes(now):
+    if earliest == now and schedule.includes(now) and not isinstance(schedule, MeetingSchedule):
         # A turn that waited for the end of a pause starts at once if the pause is lifted.
         rest = schedule.make_period(now)
-        is_waiting = any(turn.is_upcoming and turn.ends_at == rest.ends_at for turn in future)
+        is_waiting = any(
+            turn.is_upcoming and turn.meeting_number is None and turn.ends_at == rest.ends_at for turn in future
+        )
         if is_waiting and not any(rest.get_overlap(period) for period in periods):
             periods.insert(0, rest)
     return periods
 
 
-def add_turn(ctx: Context, rotation: Rotation, period: TurnPeriod) -> None:
+def add_turn(ctx: Context, rotation: Rotation, period: TurnPeriod, meeting_number: int | None = None) -> None:
     """Store a new turn without holders."""
     ctx.tx.add(
         Turn(
@@ -108,6 +111,7 @@ def add_turn(ctx: Context, rotation: Rotation, period: TurnPeriod) -> None:
             number=short_ids.allocate_number(ctx.tx, rotation.group_id, "turn"),
             starts_at=period.starts_at,
             ends_at=period.ends_at,
+            meeting_number=meeting_number,
             changed_at=ctx.now,
         )
     )

@@ -25,11 +25,17 @@ from commands.rotation.lookup import resolve_pool
 from commands.rotation.models import RotationEdit, RotationSettings, SkippedPeriod, read_settings
 from commands.rotation.permissions import require_active_rotation
 from commands.rotation.rules.confirmation import DAY
-from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule
-from commands.rotation.selectors import describe_schedule, list_remaining_turns
+from commands.rotation.rules.role_input import MeetingPhrase
+from commands.rotation.rules.schedule import TurnPeriod
+from commands.rotation.selectors import (
+    describe_schedule,
+    list_remaining_turns,
+    load_schedules,
+    load_states,
+)
 from commands.rotation.services import platform_role
 from commands.rotation.services.dates import add_turn, call_off_turn, reschedule_turn
-from commands.rotation.services.lifecycle import find_immediate_period
+from commands.rotation.services.lifecycle import find_immediate_period, require_meeting_to_follow
 from commands.rotation.services.planning import replanning
 from storage import audit
 from storage.audit_kinds import RotationAudit, TurnAudit
@@ -47,13 +53,15 @@ def edit_rotation(ctx: Context, command: EditRotation) -> RotationEdit:
     """
     rotation = command.rotation
     settings = _parse_settings(ctx, command)
+    _require_role_permission(ctx, read_settings(rotation), settings)
     has_new_start = settings.series.first_day != rotation.series.first_day
     with replanning(ctx):
         edit = _save_settings(ctx, rotation, settings)
-        if has_new_start and all(turn.is_upcoming for turn in list_remaining_turns(ctx.tx, rotation)):
-            schedule = TurnSchedule(rotation.series, ctx.group.timezone, ctx.group.holidays)
-            if period := find_immediate_period(ctx, schedule):
-                add_turn(ctx, rotation, period)
+        if command.every:
+            require_meeting_to_follow(ctx, rotation)
+        can_start = has_new_start and all(turn.is_upcoming for turn in list_remaining_turns(ctx.tx, rotation))
+        if can_start and (period := find_immediate_period(ctx, rotation)):
+            add_turn(ctx, rotation, period)
     return edit
 
 
@@ -68,6 +76,14 @@ def _parse_settings(ctx: Context, command: EditRotation) -> RotationSettings:
     )
     if command.edited_series_fields:
         settings = replace(settings, series=edit_series(ctx, rotation.series, command, ctx.group.timezone))
+    if command.every:
+        settings = replace(settings, follows_meetings=isinstance(command.every, MeetingPhrase))
+    if isinstance(command.every, MeetingPhrase) and not (
+        rotation.follows_meetings or command.starts or command.every.starts
+    ):
+        # The first day was that of the old rule's first turn, and a meeting may come before it.
+        first_day = min(settings.series.first_day, to_local_date(ctx.now, ctx.group.timezone))
+        settings = replace(settings, series=replace(settings.series, first_day=first_day))
     if command.announce is not None:
         settings = replace(settings, announces_handovers=command.announce)
     if command.pool:
@@ -78,14 +94,29 @@ def _parse_settings(ctx: Context, command: EditRotation) -> RotationSettings:
     elif command.platform_role:
         role = platform_role.resolve_platform_role(ctx, command.platform_role)
         settings = replace(settings, platform_role=role)
+    if _is_reordered(rotation.participant_numbers, settings.participant_numbers):
+        settings = replace(settings, reordered_at=ctx.now)
     return settings
+
+
+def _is_reordered(old: Sequence[int], new: Sequence[int]) -> bool:
+    """Return whether a list of people is new, or differs by more than additions and removals."""
+    kept = [number for number in new if number in old]
+    return bool(new) and (not kept or kept != sorted(kept, key=old.index))
+
+
+def _require_role_permission(ctx: Context, approved: RotationSettings, settings: RotationSettings) -> None:
+    """Check that the caller may assign the platform role, if other people could receive it than was approved."""
+    if settings.platform_role is not None and not settings.has_same_role_holders(approved):
+        platform_role.require_can_choose_holders(ctx, settings.platform_role)
 
 
 def undo_edit(ctx: Context, saved: RotationEdit) -> Rotation:
     """Restore the settings that an edit has replaced. Later changes of other settings stay.
 
     Raises:
-        CommandError: The rotation has ended, or one of those settings has been edited again.
+        CommandError: The rotation has ended, one of those settings has been edited again, or its platform role
+            would go to people who could not receive it before the edit.
     """
     rotation = rotations.get_by_id(ctx.tx, saved.rotation_id)
     require_active_rotation(ctx, rotation)
@@ -93,8 +124,15 @@ def undo_edit(ctx: Context, saved: RotationEdit) -> Rotation:
     replaced = saved.before.get_differences(saved.after)
     if replaced.keys() & current.get_differences(saved.after):
         raise undo_conflict_error()
+    restored = replace(current, **replaced)
+    if not restored.has_same_role_holders(current):
+        _require_role_permission(ctx, saved.before, restored)
     with replanning(ctx):
-        _save_settings(ctx, rotation, replace(current, **replaced))
+        _save_settings(ctx, rotation, restored)
+        if "platform_role" in replaced and restored.platform_role and _has_holder_outside_pool(ctx, rotation):
+            platform_role.require_can_choose_holders(ctx, restored.platform_role)
+        if restored.series.recurrence != current.series.recurrence:
+            _restore_periods(ctx, rotation, saved)
         for turn in list_remaining_turns(ctx.tx, rotation):
             day = rotation.series.get_day(turn.starts_at, ctx.group.timezone)
             if turn.starts_at == saved.edited_at and day < rotation.series.first_day:
@@ -102,8 +140,29 @@ def undo_edit(ctx: Context, saved: RotationEdit) -> Rotation:
     return rotation
 
 
+def _has_holder_outside_pool(ctx: Context, rotation: Rotation) -> bool:
+    """Return whether an offered turn, even one that is called off for now, is held by somebody not in the pool."""
+    (state,) = load_states(ctx, ctx.group, [rotation])
+    pool = {number for number, member in state.members_by_number.items() if member.is_in_pool}
+    offered = (turn for turn in state.turns if turn.ends_at > ctx.now and turn.state != TurnStatus.PLANNED)
+    return any(
+        holder.holds_turn and holder.participant_number not in pool for turn in offered for holder in turn.assignments
+    )
+
+
+def _restore_periods(ctx: Context, rotation: Rotation, saved: RotationEdit) -> None:
+    """Move turns back to their dates before an edit. Replanning alone would choose the nearest ones."""
+    for turn in turns.list_for_rotation(ctx.tx, rotation.id):
+        period = saved.periods_by_turn_id.get(turn.id)
+        if period is None or period.ends_at <= ctx.now:
+            continue
+        is_still_running = turn.state == TurnStatus.RUNNING and turn.starts_at == period.starts_at
+        if is_still_running or min(turn.starts_at, period.starts_at) > ctx.now:
+            reschedule_turn(ctx, turn, period)
+
+
 def add_to_pool(ctx: Context, rotation: Rotation, members: Sequence[PoolMember]) -> RotationEdit:
-    """Add members to a rotation among named people.
+    """Add members to the end of the order of a rotation among named people. Call it within `replanning`.
 
     Raises:
         CommandError: The caller is not a coordinator, or the rotation is limited to other stakeholder groups.
@@ -117,24 +176,26 @@ def add_to_pool(ctx: Context, rotation: Rotation, members: Sequence[PoolMember])
             name=members[0].name,
         )
         raise CommandError(text, buttons=(views.make_edit_button(rotation),))
-    numbers = rotation.participant_numbers | {member.participant_number for member in members}
-    with replanning(ctx):
-        edit = _save_settings(ctx, rotation, replace(read_settings(rotation), participant_numbers=numbers))
-        for member in members:
-            pools.set_opt_out(ctx.tx, rotation, member.participant_number, is_opted_out=False)
-    return edit
+    before = read_settings(rotation)
+    added = tuple(member.participant_number for member in members)
+    settings = replace(before, participant_numbers=before.participant_numbers + added)
+    _require_role_permission(ctx, before, settings)
+    for number in added:
+        pools.set_opt_out(ctx.tx, rotation, number, is_opted_out=False)
+    return _save_settings(ctx, rotation, settings)
 
 
 def _save_settings(ctx: Context, rotation: Rotation, settings: RotationSettings, reason: str = "") -> RotationEdit:
     """Store a rotation's settings, and log those that differ. Call it within `replanning`."""
     before = read_settings(rotation)
     require_change(before, settings, describe_schedule(ctx, rotation))
-    edit = RotationEdit(rotation.id, before, settings, ctx.now)
-    if edit.changes_role_holders and settings.platform_role is not None:
-        platform_role.require_can_choose_holders(ctx, settings.platform_role)
+    periods = {turn.id: TurnPeriod(turn.starts_at, turn.ends_at) for turn in list_remaining_turns(ctx.tx, rotation)}
+    edit = RotationEdit(rotation.id, before, settings, ctx.now, periods)
     audit.log_event(ctx, RotationAudit.EDITED, rotation, _make_audit_facts(edit), reason=reason)
 
     rotation.series = settings.series
+    rotation.follows_meetings = settings.follows_meetings
+    rotation.reordered_at = settings.reordered_at
     rotation.role = settings.role
     rotation.turn_sharing = settings.turn_sharing
     rotation.holders_per_turn = settings.holders_per_turn
@@ -153,6 +214,9 @@ def _save_settings(ctx: Context, rotation: Rotation, settings: RotationSettings,
 def _make_audit_facts(edit: RotationEdit) -> dict[str, AuditValue]:
     facts = edit.after.get_differences(edit.before)
     facts.pop("platform_role", None)  # The entry is public, and a role's address names the workspace.
+    facts.pop("reordered_at", None)
+    if "participant_numbers" in facts:
+        facts["participant_numbers"] = list(edit.after.participant_numbers)
     if "series" in facts:
         facts["series"] = edit.after.series.serialize()
     return {name: sorted(value) if isinstance(value, frozenset) else value for name, value in facts.items()}
@@ -169,7 +233,7 @@ def get_period_to_skip(ctx: Context, rotation: Rotation, instant: datetime) -> T
     """
     day = to_local_date(instant, ctx.locale.timezone)
     day_end = local_to_utc(datetime.combine(day, time.max), ctx.locale.timezone)
-    schedule = TurnSchedule(rotation.series, ctx.group.timezone, ctx.group.holidays)
+    (schedule,) = load_schedules(ctx, ctx.group, [rotation])
     stored = [TurnPeriod(turn.starts_at, turn.ends_at) for turn in list_remaining_turns(ctx.tx, rotation)]
     # Starting near the day keeps a distant date from costing thousands of occurrences.
     lead_time = (2 * schedule.estimate_turn_days() + 7) * DAY

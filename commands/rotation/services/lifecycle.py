@@ -8,11 +8,11 @@ from datetime import datetime
 from hashlib import sha256
 
 from bot.dates.timezones import to_local_date
-from bot.errors import CommandError, FieldError
+from bot.errors import CommandError, FieldError, invalid_argument_error
 from bot.framework.buttons import undo_expired_error
 from bot.framework.undo import UNDO_PERIOD, undo_conflict_error
 from bot.frozen import frozen
-from bot.i18n import Text
+from bot.i18n import Code, Text
 from bot.models.audit_chain import AuditValue
 from bot.parse.series import get_next_occurrence, make_series
 from bot.rendering.reply_json import serialize_text
@@ -20,8 +20,11 @@ from commands.context import Context
 from commands.rotation import views
 from commands.rotation.commands import CreateRotation
 from commands.rotation.lookup import resolve_pool
-from commands.rotation.rules.role_input import apply_start_hour
-from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule
+from commands.rotation.rules.role_input import MeetingPhrase, apply_start_hour
+from commands.rotation.rules.schedule import TurnPeriod
+from commands.rotation.selectors import (
+    load_schedules,
+)
 from commands.rotation.services import platform_role
 from commands.rotation.services.dates import add_turn
 from commands.rotation.services.planning import replanning
@@ -42,7 +45,8 @@ def make_rotation(ctx: Context, command: CreateRotation) -> tuple[Rotation, Turn
     """Build an unsaved rotation, and its first turn if that starts now. Invalid arguments raise `CommandError`."""
     timezone = ctx.group.timezone
     phrase = command.every
-    first_day = None
+    follows_meetings = isinstance(phrase, MeetingPhrase)
+    first_day = to_local_date(ctx.now, timezone) if follows_meetings and not phrase.starts else None
     if command.starts:
         recurrence = apply_start_hour(phrase.recurrence, command.starts, ctx.now, ctx.locale.timezone, timezone)
         # A start with a time is an instant, which may be on another day for the group.
@@ -62,6 +66,7 @@ def make_rotation(ctx: Context, command: CreateRotation) -> tuple[Rotation, Turn
         number=short_ids.get_next_number(ctx.tx, ctx.group.id, "rotation"),
         role=command.role,
         series=series,
+        follows_meetings=follows_meetings,
         announces_handovers=command.announce,
         turn_sharing=command.share,
         holders_per_turn=command.holders,
@@ -70,12 +75,27 @@ def make_rotation(ctx: Context, command: CreateRotation) -> tuple[Rotation, Turn
     )
     rotation.set_platform_role(role)
     rotations.set_pool(ctx.tx, rotation, stakeholder_ids, participants)
-    schedule = TurnSchedule(series, timezone, ctx.group.holidays)
-    return rotation, find_immediate_period(ctx, schedule) if command.starts or phrase.starts else None
+    require_meeting_to_follow(ctx, rotation)
+    return rotation, find_immediate_period(ctx, rotation) if command.starts or phrase.starts else None
 
 
-def find_immediate_period(ctx: Context, schedule: TurnSchedule) -> TurnPeriod | None:
+def require_meeting_to_follow(ctx: Context, rotation: Rotation) -> None:
+    """Check that a rotation that follows the meetings would have a turn."""
+    (schedule,) = load_schedules(ctx, ctx.group, [rotation])
+    if rotation.follows_meetings and not any(schedule.iterate_periods(ctx.now)):
+        text = Text(
+            "There is no upcoming meeting for this rotation to follow. Schedule a meeting first, or enter a"
+            " schedule such as {example}.",
+            example=Code(Text("every monday")),
+        )
+        raise invalid_argument_error("every", text, offers_edit=True)
+
+
+def find_immediate_period(ctx: Context, rotation: Rotation) -> TurnPeriod | None:
     """Return a first turn that starts now, if the first day is the caller's today and no turn is still due on it."""
+    if rotation.follows_meetings:
+        return None
+    (schedule,) = load_schedules(ctx, ctx.group, [rotation])
     today = to_local_date(ctx.now, ctx.locale.timezone)
     if schedule.series.first_day != today or schedule.is_omitted(ctx.now):
         return None
@@ -102,7 +122,7 @@ def require_can_add(ctx: Context, rotation: Rotation, *, allows_duplicate: bool)
     if duplicate is not None and not allows_duplicate:
         text = Text(
             "A rotation for this role already exists. A new turn starts {recurrence}.",
-            recurrence=duplicate.series.recurrence.describe(),
+            recurrence=views.describe_recurrence(duplicate),
         )
         anyway = Text("Start another rotation"), "yes"
         raise CommandError(
@@ -128,7 +148,9 @@ def start_rotation(ctx: Context, rotation: Rotation, immediate: TurnPeriod | Non
     }
     if rotation.participants:  # Names in the facts could not be erased.
         facts["pool"] = []
-        facts["people"] = [participant.number for participant in rotation.participants]
+        facts["people"] = [*rotation.participant_numbers]
+    if rotation.follows_meetings:
+        facts["follows_meetings"] = True
     audit.log_event(ctx, RotationAudit.CREATED, rotation, facts)
     with replanning(ctx):
         if immediate:

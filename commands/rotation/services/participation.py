@@ -114,6 +114,8 @@ def _list_replaced_holders(ctx: Context, turn: Turn, person: PersonRef | None) -
 def set_opt_out(ctx: Context, rotation: Rotation, member: PoolMember, *, rejoin: bool) -> OptOutChange:
     """Opt a member out of a rotation, or back in. Upcoming turns that were offered to them pass to the backups.
 
+    Call it within `replanning`.
+
     Raises:
         CommandError: They are not in its pool, or nothing would change.
     """
@@ -135,14 +137,13 @@ def set_opt_out(ctx: Context, rotation: Rotation, member: PoolMember, *, rejoin:
     change_notices.add_change_notice(ctx, audit_seq, rotation.role, person_ids)
     held = [turn for turn in turns.list_for_rotation(tx, rotation.id) if not rejoin and turn.ends_at > ctx.now]
     running = None
-    with replanning(ctx):
-        pools.set_opt_out(tx, rotation, member.participant_number, is_opted_out=not rejoin)
-        for turn in held:
-            assignment = turn.find_assignment(member.participant_number)
-            if assignment is None or not assignment.holds_turn or turn.state == TurnStatus.PLANNED:
-                continue
-            if turn.state == TurnStatus.RUNNING:
-                running = turn
-            else:
-                turns.release_assignee(tx, turn, assignment, AssigneeStatus.WITHDRAWN, ctx.now)
+    pools.set_opt_out(tx, rotation, member.participant_number, is_opted_out=not rejoin)
+    for turn in held:
+        assignment = turn.find_assignment(member.participant_number)
+        if assignment is None or not assignment.holds_turn or turn.state == TurnStatus.PLANNED:
+            continue
+        if turn.state == TurnStatus.RUNNING:
+            running = turn
+        else:
+            turns.release_assignee(tx, turn, assignment, AssigneeStatus.WITHDRAWN, ctx.now)
     return OptOutChange(person_ids, running)

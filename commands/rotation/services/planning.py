@@ -29,7 +29,10 @@ from commands.rotation.rules.order import PlannedAssignment
 from commands.rotation.rules.plan import RotationState, choose_backup_for_running_turn, plan_rotations
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.rules.roster import Roster, make_roster
-from commands.rotation.selectors import load_rotation_state
+from commands.rotation.selectors import (
+    get_turns_by_rotation,
+    load_states,
+)
 from commands.rotation.services import platform_role
 from commands.rotation.services.dates import update_turn_dates
 from storage import audit
@@ -59,22 +62,16 @@ def replan_turns(ctx: Context, group_id: int, before: Roster) -> None:
         before: Who had which duty before the command or job changed anything.
     """
     group = people.get_group(ctx.tx, group_id)
-    states = [
-        _update_dates(ctx, group, rotation)
-        for rotation in rotations.list_with_pools(ctx.tx, group_id)
-        if not rotation.has_ended or rotation.id in before.rotation_ids
-    ]
+    existing = rotations.list_with_pools(ctx.tx, group_id)
+    live = [rotation for rotation in existing if not rotation.has_ended or rotation.id in before.rotation_ids]
+    states = load_states(ctx, group, live)
+    for state in states:
+        update_turn_dates(ctx, state, is_stopped=state.rotation.has_ended or group.status is GroupStatus.CLOSED)
+    stored = get_turns_by_rotation(ctx.tx, group_id)
+    states = [replace(state, turns=stored[state.rotation.id]) for state in states]
     _update_holders(ctx, states)
     _publish_changes(ctx, group, before)
-    for state in states:
-        _schedule_next_run(ctx, state)
-
-
-def _update_dates(ctx: Context, group: GroupProfile, rotation: Rotation) -> RotationState:
-    """Finish, move and add a rotation's turns, and return its state with them."""
-    state = load_rotation_state(ctx.tx, group, rotation, ctx.now)
-    update_turn_dates(ctx, state, is_stopped=rotation.has_ended or group.status is GroupStatus.CLOSED)
-    return replace(state, turns=turns.list_for_rotation(ctx.tx, rotation.id))
+    _schedule_next_run(ctx, existing[0], states)
 
 
 def _update_holders(ctx: Context, states: Sequence[RotationState]) -> None:
@@ -113,12 +110,12 @@ def mark_planned_turn_as_assigned(ctx: Context, turn: Turn) -> None:
             holder.changed_at = ctx.now
 
 
-def _schedule_next_run(ctx: Context, state: RotationState) -> None:
-    rotations.REPLAN_JOB.cancel(ctx.tx, state.rotation)
-    unfinished = [turn for turn in state.turns if turn.is_unfinished]
-    times = (instant for turn in unfinished for instant in _list_change_times(state, turn, ctx.now))
+def _schedule_next_run(ctx: Context, oldest: Rotation, states: Sequence[RotationState]) -> None:
+    rotations.REPLAN_JOB.cancel(ctx.tx, oldest)
+    unfinished = [(state, turn) for state in states for turn in state.turns if turn.is_unfinished]
+    times = (instant for state, turn in unfinished for instant in _list_change_times(state, turn, ctx.now))
     if due_at := min((instant for instant in times if instant and instant > ctx.now), default=None):
-        rotations.REPLAN_JOB.schedule(ctx.tx, state.rotation, due_at)
+        rotations.REPLAN_JOB.schedule(ctx.tx, oldest, due_at)
 
 
 def _list_change_times(state: RotationState, turn: Turn, now: datetime) -> Iterator[datetime | None]:

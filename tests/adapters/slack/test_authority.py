@@ -142,3 +142,16 @@ async def test_user_group_is_mentioned_only_if_whoever_linked_it_could(
         await advance(rig, hours=12)
     is_mentioned = "<!subteam^S0CHAIRS>" in str(rig.slack.list_calls("chat.postMessage"))
     assert is_mentioned is not is_guest
+
+
+@pytest.mark.parametrize("meanwhile", ["show", "edit R-1 pool:<@U0MAL>", "assign T-1 <@U0MAL> reason:Mine"])
+async def test_undo_returns_the_user_group_only_to_the_same_people(
+    rig: SlackRig, ana: SlackUser, meanwhile: str
+) -> None:
+    mal = add_slack_user(rig.slack, rig.deliver, "mal")
+    await ana.run_command("member add <@U0MAL> role:coordinator")
+    await ana.run_command(f"{ROTATE} pool:me")
+    await mal.run_command("rotation edit R-1 platform_role:none")
+    await ana.run_command(f"rotation {meanwhile}")
+    reply = await mal.run_command("undo confirmed:yes")
+    assert ("Undone" if meanwhile == "show" else "you must be allowed to assign it") in reply.block_text

@@ -61,3 +61,19 @@ async def test_one_of_two_holidays_is_removed_on_the_overview(site: Site, ana: W
     async with open_journey(browser, ana, "/harmattan", scripts=False, width=375) as journey:
         await journey.press("Remove break from Mon 21 Dec to Sun 3 Jan")
         await expect(journey.page.locator("main")).to_contain_text("is paused on Wed 6 Jan")
+
+
+@pytest.mark.optional
+async def test_order_and_meetings_are_chosen_in_the_form(site: Site, ana: WebClient, browser: Browser) -> None:
+    await site.world.get_actor("ana").send('/meet "Plenary" "every other thursday 14:00"')
+    async with open_journey(browser, ana, PATH, scripts=True, width=1280) as journey:
+        await journey.press("Edit rotation")
+        await journey.page.get_by_label("How often?").select_option(label="With every meeting")
+        await journey.sheet.locator("summary").click()
+        rows = journey.page.get_by_role("group", name="in this order").get_by_role("combobox")
+        await rows.nth(0).fill("ben")
+        await rows.nth(0).blur()
+        await rows.nth(1).fill("ana")
+        await journey.press("Save")
+        await expect(journey.page.locator(".head")).to_contain_text("with every meeting. Your next turn is planned for")
+        await expect(journey.page.locator(".thread")).to_contain_text("a coordinator has listed them")

@@ -135,3 +135,12 @@ async def test_rotation_that_starts_months_after_another_keeps_its_plan(world: W
     await world.advance(weeks=10)
     after = await world.read_db(lambda tx: turns.list_for_rotation(tx, 2))
     assert [(turn, turn.assignments) for turn in after] == [(turn, turn.assignments) for turn in before]
+
+
+async def test_undo_restores_the_end_of_a_running_turn(world: World) -> None:
+    people, _ = await start_rotation(world)
+    await world.advance(days=8)
+    before = (await people["zed"].send("/rotation show")).text
+    await people["zed"].send('/rotation edit R-1 every:"every month on the 5th"')
+    await people["zed"].click("Undo")
+    assert (await people["zed"].send("/rotation show")).text == before

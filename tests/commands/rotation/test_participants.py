@@ -236,7 +236,7 @@ async def test_named_members_rotate_and_the_welcome_names_the_guide(world: World
         )
     await ana.send('/rotation create "Guía" "every monday" pool:"@ben @eve, me"')
     order = (await ana.send("/rotation show R-1 section:order")).text
-    assert "the one who has waited longest goes next" in order
+    assert "in the order in which a coordinator has listed them" in order
     first = re.findall(r"\b(ana|ben|cleo|eve)\b", order)
     assert sorted(first[:3]) == ["ana", "ben", "eve"]
     assert "cleo" not in first

@@ -11,6 +11,8 @@ from random import Random  # noqa: TID251 - the history is seeded
 import pytest
 from sqlmodel import col, select
 
+from bot.framework import hooks
+from bot.models.calendar_event import CalendarEvent
 from storage.engine import outbox
 from storage.groups.tables import Membership
 from storage.members.memberships import Absence
@@ -131,6 +133,29 @@ class History:
             if turn.id in offered and not turn.is_called_off and turn.starts_at == offered[turn.id].starts_at:
                 assert list_names(turn) == list_names(offered[turn.id])
 
+    async def reorder(self) -> None:
+        names = self.random.sample(sorted(self.stakeholders), len(self.stakeholders))
+        await self.send("zed", f'/rotation edit R-1 pool:"{", ".join(names) or "everyone"}"')
+
+    async def list_meetings(self) -> list[CalendarEvent]:
+        sources = self.world.app.engine.registry.get_hooks(hooks.calendar_events_hook)
+        events = await self.world.read_db(
+            lambda tx: [event for source in sources for event in source(tx, 1, self.world.now - DAY)]
+        )
+        return [event for event in events if event.short_id.startswith("M-") and not event.is_canceled]
+
+    async def change_meetings(self) -> None:
+        meeting = self.random.choice(await self.list_meetings()).short_id
+        when = f'"{self.choose_day() + DAY} 10:00"'
+        lines = (f"/meet {when}", f"/meeting edit {meeting} {when}", f"/meeting cancel {meeting} confirmed:yes")
+        await self.send("zed", self.random.choice(lines))
+
+    async def check_turns_follow_meetings(self) -> None:
+        upcoming = [turn for turn in await self.list_turns() if turn.is_upcoming]
+        starts = {meeting.starts_at for meeting in await self.list_meetings()}
+        expected = {start for start in starts if self.world.now < start <= upcoming[-1].starts_at}
+        assert {turn.starts_at for turn in upcoming if turn.meeting_number} == expected
+
     async def get_fields(self) -> dict[str, object]:
         rotation = await self.world.read_db(lambda tx: rotations.get_by_id(tx, 1))
         return rotation.model_dump(exclude={"series"}) | asdict(rotation.series)
@@ -183,6 +208,8 @@ class History:
             available = self.stakeholders.keys() - self.opted_out - away
             assert set(list_names(turn)) <= available
             assert bool(turn.holders) == bool(available)
+            if any(earlier.former_holder for earlier in remaining[:index][-1:]):
+                continue  # Whoever was relieved of that turn sits this one out.
             previous = max((earlier for earlier in range(index) if seats[earlier] & seats[index]), default=None)
             # A turn that was fixed ahead of time takes its group's place in the round.
             if previous is not None and all(later.state == TurnStatus.PLANNED for later in remaining[index:]):
@@ -224,3 +251,21 @@ async def test_rotation_keeps_its_promises(world: World, seed: int, *, has_secon
         await history.check_cover()
         if not has_second_rotation:  # Otherwise a member may be busy.
             await history.check_rounds()
+
+
+@pytest.mark.optional
+@pytest.mark.seeds(1, fuzz=3)
+async def test_rotation_by_meeting_in_a_chosen_order_keeps_its_promises(world: World, seed: int) -> None:
+    await create_group(world, members={"zed": ""}, timezone="Pacific/Auckland")
+    history = History(world, Random(seed))
+    for _ in range(4):
+        await history.join()
+    assert await history.send("zed", '/meet "Plenary" "every thursday 14:00"')
+    assert await history.send("zed", '/rotation create facilitator "every meeting"')
+    steps = [history.change_meetings, history.answer, history.wait] * 5
+    steps += [history.reorder, history.change_availability, history.change_group] * 2
+    for step in history.random.sample(steps, len(steps)):
+        await step()
+        await history.check_replanning_changes_nothing()
+        await history.check_cover()
+        await history.check_turns_follow_meetings()

@@ -15,7 +15,14 @@ from hypothesis import strategies as st
 from bot.dates.recurrence import parse_recurrence
 from bot.dates.series import DayRange, Series
 from commands.rotation.rules.confirmation import get_time_to_ask_backup
-from commands.rotation.rules.order import FutureTurn, OrderOptions, PastTurn, PlannedAssignment, plan_turns
+from commands.rotation.rules.order import (
+    FutureTurn,
+    HolderChanges,
+    OrderOptions,
+    PastTurn,
+    PlannedAssignment,
+    plan_turns,
+)
 from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule
 from storage.rotation.pools import PoolMember, TurnHolder
 from storage.rotation.rotations import TurnSharingRule
@@ -471,3 +478,28 @@ def test_turn_starts_after_a_holiday_only_if_more_than_half_is_left(last_paused_
     holidays = (DayRange(START.date(), date(2026, 12, last_paused_day)),)
     first = next(TurnSchedule(series, "UTC", holidays).iterate_periods(START))
     assert first.starts_at == START.replace(day=first_day)
+
+
+# A chosen order, and hand-overs
+
+
+@settings(max_examples=30)
+@given(GROUP_SIZES.flatmap(lambda sizes: st.permutations(make_pool(*sizes))), st.integers(1, 3))
+def test_listed_people_serve_in_their_order(people: list[PoolMember], holders: int) -> None:
+    listed = tuple(member.participant_number for member in people)
+    slots = simulate_turns(people, OrderOptions(listed_numbers=listed, holders_per_turn=holders), 30)
+    served = [holder.participant_number for slot in slots for holder in slot.holders]
+    assert served == [listed[index % len(listed)] for index in range(30 * min(holders, len(listed)))]
+
+
+@settings(max_examples=30)
+@given(sizes=GROUP_SIZES, seed=SEEDS, count=st.integers(1, 12), is_listed=st.booleans())
+def test_relieved_member_is_never_next(sizes: list[int], seed: str, count: int, *, is_listed: bool) -> None:
+    people = make_pool(1, *sizes)
+    listed = tuple(member.participant_number for member in people) if is_listed else ()
+    options = OrderOptions(tiebreak_seed=seed, listed_numbers=listed)
+    *past, given_up, following = simulate_turns(people, options, count + 1)
+    number = given_up.holders[0].participant_number
+    past.append(PastTurn(given_up.starts_at, following.holders, HolderChanges((number,), frozenset({number}))))
+    (planned,) = plan_turns(people, options, past, [FutureTurn(starts_at=following.starts_at)])
+    assert planned.holders != given_up.holders

@@ -17,7 +17,7 @@ from bot.dates.timezones import get_timezone
 from bot.errors import CommandError, FormRequired, invalid_argument_error, require_change
 from bot.framework.buttons import undo_expired_error
 from bot.framework.commands import Command
-from bot.framework.events import ChannelAdded, GroupHolidayChanged, PollEnded, PollEndReason
+from bot.framework.events import ChannelAdded, GroupHolidayChanged, MeetingDatesChanged, PollEnded, PollEndReason
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.router import CommandRouter
 from bot.framework.series import add_series_subtitle, format_ended_by_holiday
@@ -128,6 +128,7 @@ def schedule_meeting(ctx: Context, command: ScheduleMeeting) -> Reply:
         created_by=ctx.membership.participant_number,
         event_address=find_permitted_event_address(ctx),
     )
+    ctx.emit_event(MeetingDatesChanged(meeting.group_id))
     confirmation = cards.render_scheduling_confirmation(meeting, group.name, _find_overlap(upcoming, meeting))
     return Reply(
         (*confirmation, *_render_planned_emails(ctx, meeting)),
@@ -187,6 +188,7 @@ def schedule_meeting_from_poll_result(ctx: Context, event: PollEnded) -> None:
         created_by=result.poll.proposer_number,
         event_address=scheduling_poll.event_address if scheduling_poll else None,
     )
+    ctx.emit_event(MeetingDatesChanged(meeting.group_id))
     for participant in result.available_participant_numbers:
         meetings.set_attendance(ctx.tx, meeting, participant, RsvpResponse.ATTENDING, None)
 
@@ -294,6 +296,7 @@ def _continue_series(ctx: Context, meeting: Meeting, series: Series, after: date
     for existing in meetings.list_upcoming(ctx.tx, meeting.group_id, MAX_PLANNED_MEETINGS):
         if (existing.starts_at, existing.title) == (starts_at, meeting.title):
             return existing  # The previous meeting was adjourned before, and then resumed.
+    ctx.emit_event(MeetingDatesChanged(meeting.group_id, is_routine=True))
     return _add_meeting(
         ctx,
         meeting.group_id,
@@ -351,6 +354,7 @@ def undo_meeting_change(ctx: Context, saved: MeetingChange) -> Reply:
     for item in agenda_items.list_for_meeting(tx, meeting.id):
         item.taken_up_at = item.taken_up_at or saved.taken_up_times.get(item.id)
     meetings.mark_changed(tx, meeting, ctx.now)
+    ctx.emit_event(MeetingDatesChanged(meeting.group_id))
     seq = audit.log_event(ctx, MeetingAudit.SCHEDULE_RESTORED, meeting, _make_audit_facts(meeting))
     if saved.cleared_rsvps is not None:
         answered = (participant for participant, response in meetings.list_rsvps(tx, meeting.id) if response)
@@ -499,6 +503,8 @@ def _save_edit(ctx: Context, meeting: Meeting, after: MeetingSnapshot, reason: s
     """Store and log new values, and return how many people are asked to respond again."""
     is_moved = after.starts_at != meeting.starts_at
     notified_count = notify_schedule_change(ctx, meeting, after.starts_at) if is_moved else 0
+    if is_moved or after.series != meeting.series:
+        ctx.emit_event(MeetingDatesChanged(meeting.group_id))
     meeting.sqlmodel_update(dict(after))
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
     audit.log_event(ctx, MeetingAudit.EDITED, meeting, _make_audit_facts(meeting), reason=reason)
@@ -617,6 +623,7 @@ def _save_cancellation(ctx: Context, meeting: Meeting, reason: str = "") -> None
     meeting.state = MeetingStatus.CANCELLED
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
     audit.log_event(ctx, MeetingAudit.CANCELLED, meeting, reason=reason)
+    ctx.emit_event(MeetingDatesChanged(meeting.group_id))
     schedule_meeting_jobs(ctx, meeting)
 
 

@@ -1,0 +1,71 @@
+"""A member's next turn, which may lie beyond the few turns that are stored."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime
+from itertools import islice
+from typing import Final, NamedTuple
+
+from commands.rotation.rules.plan import RotationState, plan_rotations
+
+_NEAR_TURNS: Final = 20
+_FAR_TURNS: Final = 100
+"""How many further turns are planned, first and at most. The cost grows with their square."""
+
+
+class NextTurn(NamedTuple):
+    """When a member next serves in a rotation."""
+
+    role: str
+    starts_at: datetime
+    is_later: bool = False
+    """Whether none of the foreseeable turns is theirs. `starts_at` is then the start of the last of those."""
+
+
+def find_next_turns(states: Sequence[RotationState], number: int, now: datetime) -> dict[str, NextTurn]:
+    """Return a participant's next turn by rotation key, given all of a group's active rotations, oldest first.
+
+    Rotations in which they take no part, or which have no turns left, are omitted.
+    """
+    found = {}
+    waiting = []
+    for state in states:
+        member = state.members_by_number.get(number)
+        if turn := next((turn for turn in state.upcoming_turns if turn.find_holder(number)), None):
+            found[state.rotation.key] = NextTurn(state.rotation.role, turn.starts_at)
+        elif state.upcoming_turns and member and member.is_taking_part and member.is_reachable:
+            waiting.append(state)
+    for count in (_NEAR_TURNS, _FAR_TURNS):
+        if waiting:
+            found |= _forecast(states, waiting, number, count, now)
+        # Most members of a larger pool would wait for the longer plan in vain.
+        waiting = [
+            state
+            for state in waiting
+            if found[state.rotation.key].is_later and len(state.reachable_pool_members) <= _FAR_TURNS
+        ]
+    return found
+
+
+def _forecast(
+    states: Sequence[RotationState], waiting: Sequence[RotationState], number: int, count: int, now: datetime
+) -> dict[str, NextTurn]:
+    """Plan `count` further turns of the `waiting` rotations, and look for the participant in them."""
+    periods = {
+        state.rotation.key: list(islice(state.schedule.iterate_periods(state.upcoming_turns[-1].ends_at), count))
+        for state in waiting
+    }
+    extended = [replace(state, preview_periods=periods.get(state.rotation.key, ())) for state in states]
+    plans = plan_rotations(extended, now)
+    found = {}
+    for state in waiting:
+        key = state.rotation.key
+        starts = [turn.starts_at for turn in state.upcoming_turns] + [period.starts_at for period in periods[key]]
+        found[key] = NextTurn(state.rotation.role, starts[-1], is_later=True)
+        for starts_at, assignment in zip(starts, plans[key], strict=True):
+            if any(holder.participant_number == number for holder in assignment.holders):
+                found[key] = NextTurn(state.rotation.role, starts_at)
+                break
+    return found
