@@ -42,7 +42,7 @@ async def test_concurrent_votes_count_and_history_is_private_after_sign_out(site
         for page in (first, second):
             assert "Your vote: Yes" in await page.locator("main").inner_text()
         assert await first.locator("h1").inner_text() == "Shall we meet on Monday?"
-        assert await first.get_by_role("radio", name="No").count() == 1
+        assert await first.get_by_text("Change vote").count() == 1
         await first.reload()  # This sends the form again.
         assert "Your vote: Yes" in await first.locator("main").inner_text()
         stranger = await site.make_client().get(first.url)
