@@ -371,7 +371,9 @@ async def test_vote_is_kept_from_the_email_that_shows_the_changes(site: Site) ->
     await site.world.advance(minutes=3)
     (email,) = site.mail_server.take_emails()
     assert "⟦-Monday?⟧ ⟦+Friday?⟧" in get_email_text(email)
-    assert "Keep my vote" in get_email_text(email)
+    html = email.get_body(("html",))
+    assert html is not None
+    assert "Keep my vote" in html.get_content()
     laptop = site.make_client()
     page = await laptop.get(get_email_link(email))
     assert "You voted yes." in (await laptop.click("Keep my vote", page)).visible_text

@@ -175,7 +175,8 @@ async def test_substantive_correction_is_saved_as_an_edit(world: World) -> None:
     )
     await ben.click("Yes")
     await ana.send(f'/poll P-1 edit "{PUBLISH}" spelling:yes', expect="refusal")
-    assert "1 voter will be asked to vote again." in (await ana.click("Save and restart vote")).text
+    await ana.click("Review as an edit", expect="refusal")
+    assert "1 voter will be asked to vote again." in (await ana.click("Publish version 3")).text
 
 
 @pytest.mark.parametrize(
@@ -230,7 +231,7 @@ async def test_signature_counts_only_for_the_letter_that_was_read(world: World) 
         "The letter has just changed."
     )
     assert "No one has signed yet." in (await ana.send("/poll P-1")).text
-    assert "⟦-Keep⟧ ⟦+Close⟧ the net ⟦-open⟧" in (await ben.send("/inbox")).text
+    assert "⟦-Keep teh⟧ ⟦+Close the⟧ net ⟦-open⟧" in (await ben.send("/inbox")).text
     await ana.send('/poll P-1 edit "Close the harbour" confirmed:yes')
     await ben.click("Sign again", expect="refusal")
     await ben.send("/inbox")

@@ -196,7 +196,7 @@ def list_corrected_words(tx: UnitOfWork, poll: Poll, texts: Mapping[str, Any]) -
         or len(corrections_by_version[0]) > MAX_CORRECTED_WORDS
     ):
         text = Text("This is more than a spelling correction. Save the change and ask everyone to vote again?")
-        raise invalid_argument_error("spelling", text, (Text("Save and restart vote"), "no"))
+        raise invalid_argument_error("spelling", text, (Text("Review as an edit"), "no"))
     return corrections_by_version[0]
 
 
