@@ -63,7 +63,7 @@ class Record:
 
 def list_poll_records(session: Session, group_id: int, since: datetime) -> list[Record]:
     """List the polls that opened at or after `since`. The items of a multipart poll are passages of that poll."""
-    is_visible = (col(Poll.group_id) == group_id) & (col(Poll.opens_at) >= since)
+    is_visible = (col(Poll.group_id) == group_id) & (sa.func.coalesce(Poll.shared_at, Poll.opens_at) >= since)
     polls = sa.select(
         col(Poll.number), col(Poll.id), col(Poll.question), col(Poll.text), col(Poll.options), col(Poll.opens_at)
     )
