@@ -48,7 +48,7 @@ async def test_every_parameter_of_the_core_features_has_a_field(world: World) ->
 
 async def test_pages_draw_the_declared_fields(site: Site, chair: WebClient) -> None:
     ana = site.world.get_actor("ana")
-    await ana.send('/poll "Where?" Rome, Lima method:approval')
+    await ana.send('/poll "Where?" Rome, Lima method:approval binding:yes')
     await ana.send('/poll "All well?" every:"every monday"')
     await ana.send('/rotation create facilitator "every monday"')
     await ana.send('/remind "Send the agenda" "every tuesday 14:00"')
