@@ -50,7 +50,7 @@ class DiscordMemberEvents(Generic[T]):
         """Have a new guild greeted in its system channel, or else in the first one in which the bot may post."""
         for channel in sorted(guild.text_channels, key=lambda channel: channel != guild.system_channel):
             if channel.permissions_for(guild.me or guild.default_role).send_messages and not channel.is_news():
-                self._submit_request("workspace invited", ChannelRef(PLATFORM, str(guild.id), str(channel.id)), {})
+                self._submit_request("group greet", ChannelRef(PLATFORM, str(guild.id), str(channel.id)), {})
                 return
 
     def report_role_deleted(self, guild_id: int, role_id: int) -> None:

@@ -56,7 +56,7 @@ class SlackMemberEvents:
         match event.get("type"):
             case "member_joined_channel" if interaction.user_id == installation.bot_user_id:
                 await self._send_request(interaction, "workspace open", interaction.channel_ref)
-                await self._send_request(interaction, "workspace invited", interaction.channel_ref)
+                await self._send_request(interaction, "group greet", interaction.channel_ref)
             case "member_joined_channel":
                 await self._report_presence(interaction, is_present=True)
             # A user who leaves a public channel can still read it.

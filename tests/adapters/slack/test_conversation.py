@@ -77,7 +77,8 @@ async def test_reminders_link_to_their_message_or_thread(rig: SlackRig, ana: Sla
     shortcut = ana.make_shortcut_payload("reminder add", FakeMessage("C0OTHER", "1.1", "Read this.\n" * 99, []))
     shortcut["message"]["team"] = "T0PARTNER"
     await ana.submit_modal(await ana.send_for_modal("interactive", shortcut), {"when": make_picker_value(1)})
-    assert "You will be reminded" in (await ana.mention_bot("remind me about this tomorrow", thread="1.2")).block_text
+    form = await ana.click_for_modal("Open form", await ana.mention_bot("remind me tomorrow", thread="1.2"))
+    assert "Follow up on this message" in (await ana.submit_modal(form, {})).block_text
     assert rig.slack.list_calls("chat.getPermalink")[-1]["message_ts"] == "1.2"
     assert isinstance(rig.app.clock, VirtualClock)
     rig.app.clock.advance(timedelta(days=2))
