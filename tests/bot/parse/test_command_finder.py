@@ -43,6 +43,7 @@ ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), gen
         ("poll Add a second chair?", "poll open", "Add a second chair?"),
         ("poll Choose a venue? Rome, Lima", "poll open", "Choose a venue? Rome, Lima"),
         ("poll open Remove the fee?", "poll open", "Remove the fee?"),
+        ('poll start "Tea?"', "poll open", '"Tea?"'),
         ("poll add P-1 Why not both?", "poll add", "P-1 Why not both?"),
         # An entity without a verb is shown.
         ("P-1", "poll show", "P-1"),
