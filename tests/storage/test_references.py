@@ -27,6 +27,7 @@ WITHOUT_FOREIGN_KEY = {
     "decision.item_number",
     "poll.item_number",
     "poll.last_checked_membership_id",
+    "poll.version_number",
     "short_id_counter.last_number",
 }
 """The columns that are named like references, but cannot have a foreign key."""

@@ -48,7 +48,6 @@ async def test_recall_is_a_seven_day_poll_with_a_quorum_and_a_cooldown(world: Wo
         closes="Tue 8 Dec, 09:00",
         n=0,
         m=6,
-        k=3,
         id="P-1",
     )
     for line in ("/poll P-1 close", '/poll P-1 cancel "No"', '/poll P-1 until "in 300 days" "Later"'):
