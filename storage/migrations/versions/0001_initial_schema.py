@@ -629,6 +629,8 @@ def upgrade() -> None:
         sa.Column("number", sa.Integer(), nullable=False),
         sa.Column("role", sa.String(), nullable=False),
         sa.Column("series", sa.Text(), nullable=False),
+        sa.Column("follows_meetings", sa.Boolean(), nullable=False),
+        sa.Column("reordered_at", UtcDateTime(), nullable=True),
         sa.Column(
             "turn_sharing",
             sa.Enum("equal", "members", name="turnsharingrule", native_enum=False, length=None),
@@ -1071,6 +1073,7 @@ def upgrade() -> None:
         sa.Column("rotation_id", sa.Integer(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("participant_number", sa.Integer(), nullable=False),
+        sa.Column("position", sa.Integer(), nullable=False),
         sa.ForeignKeyConstraint(
             ["group_id", "participant_number"],
             ["participant.group_id", "participant.number"],
@@ -1117,66 +1120,6 @@ def upgrade() -> None:
     )
     with op.batch_alter_table("seat_limit", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_seat_limit_group_id"), ["group_id"], unique=False)
-
-    op.create_table(
-        "turn",
-        sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("key", sa.String(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("rotation_id", sa.Integer(), nullable=False),
-        sa.Column("number", sa.Integer(), nullable=False),
-        sa.Column("starts_at", UtcDateTime(), nullable=False),
-        sa.Column("ends_at", UtcDateTime(), nullable=False),
-        sa.Column(
-            "state",
-            sa.Enum(
-                "planned",
-                "assigned",
-                "running",
-                "ended",
-                "skipped",
-                "cancelled",
-                name="turnstatus",
-                native_enum=False,
-                length=None,
-            ),
-            nullable=False,
-        ),
-        sa.Column("backup_number", sa.Integer(), nullable=True),
-        sa.Column("calendar_sequence", sa.Integer(), nullable=False),
-        sa.Column("changed_at", UtcDateTime(), nullable=False),
-        sa.Column("rescheduled_at", UtcDateTime(), nullable=True),
-        sa.Column("swap_requester_number", sa.Integer(), nullable=True),
-        sa.Column("swap_partner_number", sa.Integer(), nullable=True),
-        sa.Column("swap_turn_id", sa.Integer(), nullable=True),
-        sa.ForeignKeyConstraint(
-            ["group_id", "backup_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_turn_group_id_backup_number_participant"),
-        ),
-        sa.ForeignKeyConstraint(
-            ["group_id", "swap_partner_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_turn_group_id_swap_partner_number_participant"),
-        ),
-        sa.ForeignKeyConstraint(
-            ["group_id", "swap_requester_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_turn_group_id_swap_requester_number_participant"),
-        ),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_turn_group_id_group")),
-        sa.ForeignKeyConstraint(["rotation_id"], ["rotation.id"], name=op.f("fk_turn_rotation_id_rotation")),
-        sa.ForeignKeyConstraint(["swap_turn_id"], ["turn.id"], name=op.f("fk_turn_swap_turn_id_turn")),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_turn")),
-        sa.UniqueConstraint("group_id", "number", name=op.f("uq_turn_group_id_number")),
-        sa.UniqueConstraint("key", name=op.f("uq_turn_key")),
-        sqlite_autoincrement=True,
-    )
-    with op.batch_alter_table("turn", schema=None) as batch_op:
-        batch_op.create_index("ix_turn_group_end", ["group_id", "ends_at"], unique=False)
-        batch_op.create_index("ix_turn_group_state", ["group_id", "state"], unique=False)
-        batch_op.create_index("ix_turn_rotation_start", ["rotation_id", "starts_at"], unique=False)
-        batch_op.create_index(batch_op.f("ix_turn_swap_turn_id"), ["swap_turn_id"], unique=False)
 
     op.create_table(
         "webhook",
@@ -1283,6 +1226,7 @@ def upgrade() -> None:
         sa.Column("text", sa.String(), nullable=False),
         sa.Column("link", sa.String(), nullable=False),
         sa.Column("text_versions", sa.Text(), nullable=False),
+        sa.Column("version_number", sa.Integer(), nullable=False),
         sa.Column("edited_at", UtcDateTime(), nullable=True),
         sa.Column("corrected_at", UtcDateTime(), nullable=True),
         sa.Column("audit_salt", sa.String(), nullable=False),
@@ -1337,6 +1281,7 @@ def upgrade() -> None:
             sa.Enum("scheduled", "open", "closed", "cancelled", name="pollstatus", native_enum=False, length=None),
             nullable=False,
         ),
+        sa.Column("shared_at", UtcDateTime(), nullable=True),
         sa.Column("opens_at", UtcDateTime(), nullable=False),
         sa.Column("closes_at", UtcDateTime(), nullable=False),
         sa.Column("is_extended", sa.Boolean(), nullable=False),
@@ -1442,49 +1387,70 @@ def upgrade() -> None:
         batch_op.create_index(batch_op.f("ix_speech_meeting_id"), ["meeting_id"], unique=False)
 
     op.create_table(
-        "turn_assignment",
+        "turn",
         sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("turn_id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("participant_number", sa.Integer(), nullable=False),
-        sa.Column("stakeholder_id", sa.Integer(), nullable=True),
-        sa.Column("region", sa.String(), nullable=False),
+        sa.Column("rotation_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("starts_at", UtcDateTime(), nullable=False),
+        sa.Column("ends_at", UtcDateTime(), nullable=False),
         sa.Column(
             "state",
             sa.Enum(
-                "awaiting_confirmation",
-                "confirmed",
-                "away",
-                "stepping_down",
-                "handed_over",
-                "withdrawn",
-                "declined",
-                "declined_as_backup",
-                "swapped",
-                "taken_over",
-                "overridden",
-                "unavailable",
-                name="assigneestatus",
+                "planned",
+                "assigned",
+                "running",
+                "ended",
+                "skipped",
+                "cancelled",
+                name="turnstatus",
                 native_enum=False,
                 length=None,
             ),
             nullable=False,
         ),
+        sa.Column("backup_number", sa.Integer(), nullable=True),
+        sa.Column("meeting_number", sa.Integer(), nullable=True),
+        sa.Column("calendar_sequence", sa.Integer(), nullable=False),
         sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.Column("rescheduled_at", UtcDateTime(), nullable=True),
+        sa.Column("swap_requester_number", sa.Integer(), nullable=True),
+        sa.Column("swap_partner_number", sa.Integer(), nullable=True),
+        sa.Column("swap_turn_id", sa.Integer(), nullable=True),
         sa.ForeignKeyConstraint(
-            ["group_id", "participant_number"],
+            ["group_id", "backup_number"],
             ["participant.group_id", "participant.number"],
-            name=op.f("fk_turn_assignment_group_id_participant_number_participant"),
+            name=op.f("fk_turn_group_id_backup_number_participant"),
         ),
         sa.ForeignKeyConstraint(
-            ["stakeholder_id"], ["stakeholder.id"], name=op.f("fk_turn_assignment_stakeholder_id_stakeholder")
+            ["group_id", "meeting_number"],
+            ["meeting.group_id", "meeting.number"],
+            name=op.f("fk_turn_group_id_meeting_number_meeting"),
         ),
-        sa.ForeignKeyConstraint(["turn_id"], ["turn.id"], name=op.f("fk_turn_assignment_turn_id_turn")),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_turn_assignment")),
+        sa.ForeignKeyConstraint(
+            ["group_id", "swap_partner_number"],
+            ["participant.group_id", "participant.number"],
+            name=op.f("fk_turn_group_id_swap_partner_number_participant"),
+        ),
+        sa.ForeignKeyConstraint(
+            ["group_id", "swap_requester_number"],
+            ["participant.group_id", "participant.number"],
+            name=op.f("fk_turn_group_id_swap_requester_number_participant"),
+        ),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_turn_group_id_group")),
+        sa.ForeignKeyConstraint(["rotation_id"], ["rotation.id"], name=op.f("fk_turn_rotation_id_rotation")),
+        sa.ForeignKeyConstraint(["swap_turn_id"], ["turn.id"], name=op.f("fk_turn_swap_turn_id_turn")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_turn")),
+        sa.UniqueConstraint("group_id", "number", name=op.f("uq_turn_group_id_number")),
+        sa.UniqueConstraint("key", name=op.f("uq_turn_key")),
         sqlite_autoincrement=True,
     )
-    with op.batch_alter_table("turn_assignment", schema=None) as batch_op:
-        batch_op.create_index(batch_op.f("ix_turn_assignment_turn_id"), ["turn_id"], unique=False)
+    with op.batch_alter_table("turn", schema=None) as batch_op:
+        batch_op.create_index("ix_turn_group_end", ["group_id", "ends_at"], unique=False)
+        batch_op.create_index("ix_turn_group_state", ["group_id", "state"], unique=False)
+        batch_op.create_index("ix_turn_rotation_start", ["rotation_id", "starts_at"], unique=False)
+        batch_op.create_index(batch_op.f("ix_turn_swap_turn_id"), ["swap_turn_id"], unique=False)
 
     op.create_table(
         "decision",
@@ -1909,6 +1875,7 @@ def upgrade() -> None:
         sa.Column(
             "kind",
             sa.Enum(
+                "revised",
                 "amended",
                 "corrected",
                 "options_added",
@@ -2098,6 +2065,51 @@ def upgrade() -> None:
     )
     with op.batch_alter_table("signature", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_signature_group_id"), ["group_id"], unique=False)
+
+    op.create_table(
+        "turn_assignment",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("turn_id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("participant_number", sa.Integer(), nullable=False),
+        sa.Column("stakeholder_id", sa.Integer(), nullable=True),
+        sa.Column("region", sa.String(), nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum(
+                "awaiting_confirmation",
+                "confirmed",
+                "away",
+                "stepping_down",
+                "handed_over",
+                "withdrawn",
+                "declined",
+                "declined_as_backup",
+                "swapped",
+                "taken_over",
+                "overridden",
+                "unavailable",
+                name="assigneestatus",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["group_id", "participant_number"],
+            ["participant.group_id", "participant.number"],
+            name=op.f("fk_turn_assignment_group_id_participant_number_participant"),
+        ),
+        sa.ForeignKeyConstraint(
+            ["stakeholder_id"], ["stakeholder.id"], name=op.f("fk_turn_assignment_stakeholder_id_stakeholder")
+        ),
+        sa.ForeignKeyConstraint(["turn_id"], ["turn.id"], name=op.f("fk_turn_assignment_turn_id_turn")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_turn_assignment")),
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("turn_assignment", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_turn_assignment_turn_id"), ["turn_id"], unique=False)
 
     op.create_table(
         "absence",
