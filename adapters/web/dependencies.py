@@ -147,11 +147,24 @@ async def limit_requests(http_request: fastapi.Request, session: SessionDep) -> 
     key = f"{user.purpose} {user.user_key}" if user else get_address_key(http_request)
     async with site.client_limiter.admit(key) as is_admitted:
         if not is_admitted:
-            title = Text("There have been too many requests")
-            locale = negotiate_locale(http_request.headers)
-            page = site.layout.render_message(locale, title, Text("Try again in a minute."), status=429)
-            raise PageError(with_retry_after(page, timedelta(minutes=1)))
+            raise _make_limit_error(site, http_request)
         yield user
+
+
+async def limit_guide_requests(site: SiteDep, http_request: fastapi.Request) -> AsyncIterator[None]:
+    """Limit requests without reading the database, because the guides must work during an outage."""
+    client = site.sessions.find_cookie_owner(http_request.headers) or get_address_key(http_request)
+    async with site.client_limiter.admit(f"guides {client}") as is_admitted:
+        if not is_admitted:
+            raise _make_limit_error(site, http_request)
+        yield
+
+
+def _make_limit_error(site: WebSite, http_request: fastapi.Request) -> PageError:
+    title = Text("There have been too many requests")
+    locale = negotiate_locale(http_request.headers)
+    page = site.layout.render_message(locale, title, Text("Try again in a minute."), status=429)
+    return PageError(with_retry_after(page, timedelta(minutes=1)))
 
 
 LIMIT_REQUESTS: Final = Depends(limit_requests, scope="function")

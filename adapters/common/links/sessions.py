@@ -175,6 +175,12 @@ class SessionCookies:
             return session
         return None
 
+    def find_cookie_owner(self, headers: Mapping[str, str]) -> str | None:
+        """Return the user key in the session cookie, even if it is revoked. It must therefore grant no access."""
+        with suppress(BadSignatureError, LinkExpiredError):
+            return self._links.verify(SessionClaims, _get_cookie(headers, self._cookie_name))[0].user_key
+        return None
+
     async def find_subscription(self, token: str) -> CalendarClaims | None:
         """Return the claims of a calendar's or feed's token, or None if it is invalid."""
         with suppress(BadSignatureError, LinkExpiredError):

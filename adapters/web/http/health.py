@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from hmac import compare_digest
 from typing import Final
 
-from fastapi import APIRouter, Request, Response
+from fastapi import APIRouter, Depends, HTTPException, Request, Response
 from fastapi.responses import JSONResponse, PlainTextResponse
 
+from adapters.common.http import get_address_key
+from adapters.web.http.client_limits import ClientLimiter
 from bot.ports import UnavailableError
 
 _READINESS_TIMEOUT_SECONDS: Final = 5.0
@@ -22,16 +24,26 @@ ReadinessCheck = Callable[[], Awaitable[str]]
 def create_health_router(checks: Mapping[str, ReadinessCheck]) -> APIRouter:
     """Create the routes `/healthz` and `/readyz`. Checks that are added to `checks` later also count."""
     router = APIRouter(include_in_schema=False)
+    limiter = ClientLimiter()
+    current_run: asyncio.Task[dict[str, str]] | None = None
 
     @router.get("/healthz")
     async def check_liveness() -> Response:
         return JSONResponse({"ok": True})
 
-    @router.get("/readyz")
+    async def limit_address(request: Request) -> AsyncIterator[None]:
+        async with limiter.admit(get_address_key(request)) as is_admitted:
+            if not is_admitted:
+                raise HTTPException(429, headers={"Retry-After": "60"})
+            yield
+
+    @router.get("/readyz", dependencies=[Depends(limit_address)])
     async def check_readiness() -> Response:
-        current = dict(checks)
-        results = await asyncio.gather(*map(_run_readiness_check, current.values()))
-        problems = {name: text for name, text in zip(current, results, strict=True) if text}
+        nonlocal current_run
+        # Anybody can ask, so simultaneous requests share one run instead of filling the database's queues.
+        if current_run is None or current_run.done():
+            current_run = asyncio.create_task(_find_problems(dict(checks)))
+        problems = await asyncio.shield(current_run)
         return JSONResponse({"ok": False, "wrong": problems}, 503) if problems else JSONResponse({"ok": True})
 
     return router
@@ -58,6 +70,11 @@ def create_metrics_router(render_metrics: Callable[[], Awaitable[bytes]], token:
             return PlainTextResponse(str(error), 503)
 
     return router
+
+
+async def _find_problems(checks: Mapping[str, ReadinessCheck]) -> dict[str, str]:
+    results = await asyncio.gather(*map(_run_readiness_check, checks.values()))
+    return {name: text for name, text in zip(checks, results, strict=True) if text}
 
 
 async def _run_readiness_check(check: ReadinessCheck) -> str:

@@ -10,7 +10,7 @@ from typing import Final
 from fastapi import Request, Response
 
 from adapters.common.http import get_path
-from adapters.web.dependencies import LIMIT_REQUESTS, SiteDep
+from adapters.web.dependencies import SiteDep
 from adapters.web.routing import create_page_router, make_redirect
 from adapters.web.views import guides
 from adapters.web.views.guides import HELP_URL_PATH, INDEX_URL_PATH
@@ -38,7 +38,7 @@ def _render_page(layout: PageLayout, template: str, path: str, context: Mapping[
     return layout.render(template, PageContext(UserLocale()), {**context, **sidebar}, headers=headers)
 
 
-@router.get(f"{HELP_URL_PATH}/search", dependencies=[LIMIT_REQUESTS])
+@router.get(f"{HELP_URL_PATH}/search")
 async def show_search_results(site: SiteDep, q: str = "") -> Response:
     """Search the guides."""
     query = q[:_MAX_QUERY_LENGTH].strip()

@@ -65,6 +65,8 @@ from bot.ports import T
 PAGE_CACHE_SECONDS: Final = 10.0
 """How long a public page is cached."""
 MAX_CACHED_PAGES: Final = 2000
+MAX_CACHED_BYTES: Final = 32 * 1024 * 1024
+"""A visitor can have a large export cached once for every time zone and language."""
 MAX_QUERY_VALUE_LENGTH: Final = 300
 MAX_EXPORT_PAGES_PER_LIST: Final = 20
 """The number of pages of a list that a file includes. It then says where the list continues."""
@@ -130,6 +132,7 @@ class PublicPages(Generic[T]):
         self._render_form = render_form
         self._link_buttons = ButtonUrlResolver(engine)
         self._cache: dict[tuple[str, ...], tuple[float, fastapi.Response]] = {}
+        self._cached_bytes = 0
         self._address_queue = PerUserQueue(pause_seconds=0)
 
     async def _serve(
@@ -176,10 +179,12 @@ class PublicPages(Generic[T]):
         response.headers["Cache-Control"] = f"public, max-age={PAGE_CACHE_SECONDS:.0f}"
         response.headers["Vary"] = "Accept-Language, Cookie"
         response.headers["ETag"] = make_etag(response)
-        if len(self._cache) >= MAX_CACHED_PAGES:
+        if len(self._cache) >= MAX_CACHED_PAGES or self._cached_bytes >= MAX_CACHED_BYTES:
             self._cache.clear()
+            self._cached_bytes = 0
         if response.status_code != 404:  # Its sign-in link repeats the whole query, which the key omits.
             self._cache[key] = time.monotonic() + self._cache_seconds, response
+            self._cached_bytes += len(response.body)
         return response
 
     # Pages of the page table

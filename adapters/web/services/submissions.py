@@ -95,7 +95,7 @@ async def sign_in_and_redirect(
     if not claims.user_key or claims.visitor_name or not LOCAL_PATH.fullmatch(target):
         raise BadSignatureError
     if await site.scope.is_page_restricted_to_scope(claims, submission.session_claims):
-        return site.sign_in.render_link_used_page(http_request)
+        return site.sign_in.render_link_used_page(http_request, target)
     session = await _get_session(site, submission, is_restricted=False)
     await site.scope.record_link_use(claims)
     return make_redirect(target, headers=site.sessions.make_sign_in_headers(session))

@@ -102,17 +102,18 @@ async def test_bodies_within_the_limit_are_read_completely(echo: EchoServer) -> 
 
 
 @pytest.mark.parametrize(
-    ("limit", "length", "small_request_status"),
-    [("MAX_CONCURRENT_REQUESTS", 0, 429), ("MAX_CONCURRENT_LARGE_BODIES", LARGE_BODY_THRESHOLD_BYTES + 1, 200)],
+    ("limit", "slots", "length", "other_client_status"),
+    [("MAX_CONCURRENT_REQUESTS", 3, 0, 429), ("MAX_CONCURRENT_LARGE_BODIES", 6, LARGE_BODY_THRESHOLD_BYTES + 1, 200)],
 )
 async def test_requests_in_memory_are_limited(
-    limit: str, length: int, small_request_status: int, echo: EchoServer, monkeypatch: pytest.MonkeyPatch
+    limit: str, slots: int, length: int, other_client_status: int, echo: EchoServer, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(f"adapters.web.http.middleware.{limit}", 3)
+    monkeypatch.setattr(f"adapters.web.http.middleware.{limit}", slots)
     head = f"X-Forwarded-For: 198.51.100.7\r\nContent-Length: {length}\r\n"
     flood = [asyncio.create_task(echo.send(head, bytes(length))) for _ in range(4)]
     assert (await next(asyncio.as_completed(flood)))[0] == 429
-    assert (await echo.send("Content-Length: 4\r\n", b"vote"))[0] == small_request_status
+    assert (await echo.send("Content-Length: 4\r\n", b"vote"))[0] == other_client_status
+    assert (await echo.send(f"Content-Length: {length}\r\n", bytes(length)))[0] == other_client_status
     echo.release.set()
     assert sorted(status for status, _ in await asyncio.gather(*flood)) == [200, 200, 200, 429]
     assert (await echo.send(head, bytes(length)))[0] == 200
@@ -143,6 +144,11 @@ async def test_members_are_limited_as_persons_and_visitors_by_address(
         refused = await visitor.get(path, Cookie="convenor=forged")
         assert (refused.status, refused.headers["Retry-After"]) == (429, "60")
 
+    for path in ("/readyz", "/help/how-to/server"):
+        responses = [await visitor.get(path) for _ in range(4)]
+        assert [response.headers.get("Retry-After") for response in responses] == [None, None, None, "60"]
+
+    assert (await ana.get("/help/how-to/server")).status == 200
     assert [(await ana.get("/inbox")).status for _ in range(4)] == [200, 200, 200, 429]
     amina = site.make_client()
     assert (await amina.get("/static/app.css")).status == 200
