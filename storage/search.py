@@ -14,11 +14,12 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
-from storage.db.base import format_short_id
+from storage.db.base import format_short_id, get_relationship
 from storage.db.session import Session
 from storage.decisions.decisions import Decision
+from storage.groups.tables import Participant
 from storage.objections.objections import IS_REMOVED_CONDITION, Objection, ObjectionKind, ObjectionStatus
-from storage.polls.polls import Poll
+from storage.polls.polls import POLL_BEGAN_AT, Poll
 
 
 class RecordKind(StrEnum):
@@ -45,7 +46,7 @@ class Passage(NamedTuple):
     text: str
     kind: PassageKind = PassageKind.BODY
     number: int | None = None
-    author_number: int | None = None
+    note_author_name: str = ""
 
 
 @dataclass(slots=True)
@@ -62,14 +63,14 @@ class Record:
 
 
 def list_poll_records(session: Session, group_id: int, since: datetime) -> list[Record]:
-    """List the polls that opened at or after `since`. The items of a multipart poll are passages of that poll."""
-    is_visible = (col(Poll.group_id) == group_id) & (sa.func.coalesce(Poll.shared_at, Poll.opens_at) >= since)
+    """List the polls that began at or after `since`. The items of a multipart poll are passages of that poll."""
+    is_visible = (col(Poll.group_id) == group_id) & (since <= POLL_BEGAN_AT)
     polls = sa.select(
-        col(Poll.number), col(Poll.id), col(Poll.question), col(Poll.text), col(Poll.options), col(Poll.opens_at)
+        col(Poll.number), col(Poll.id), col(Poll.question), col(Poll.text), col(Poll.options), POLL_BEGAN_AT
     )
     records: dict[int, Record] = {}
     # A multipart poll is stored before its items, which share its number.
-    for number, poll_id, question, text, options, opens_at in session.exec(
+    for number, poll_id, question, text, options, began_at in session.exec(
         polls.where(is_visible).order_by(col(Poll.id))
     ):
         passages = [Passage(text), Passage(" · ".join(options))]
@@ -77,7 +78,7 @@ def list_poll_records(session: Session, group_id: int, since: datetime) -> list[
             records[number].passages += [Passage(question), *passages]
         else:
             records[number] = Record(
-                RecordKind.POLL, format_short_id("P", number), question, opens_at, passages, poll_id
+                RecordKind.POLL, format_short_id("P", number), question, began_at, passages, poll_id
             )
 
     decisions = sa.select(col(Poll.number), col(Decision.number), col(Decision.decided_at), col(Decision.rationale))
@@ -101,6 +102,15 @@ def list_polls(session: Session, records: Iterable[Record]) -> list[Poll]:
     return list(session.exec(select(Poll).where(col(Poll.id).in_(ids))))
 
 
+def get_objections(session: Session, group_id: int, passages: Iterable[Passage]) -> dict[int, Objection]:
+    """Load the objections and comments behind some passages, by number."""
+    numbers = [passage.number for passage in passages if passage.number and passage.kind is not PassageKind.NOTE]
+    if not numbers:
+        return {}
+    query = select(Objection).where(Objection.group_id == group_id, col(Objection.number).in_(numbers))
+    return {objection.number: objection for objection in session.exec(query)}
+
+
 def _list_discussions(session: Session, polls: sa.ColumnElement[bool]) -> Iterator[tuple[int, Passage]]:
     """Yield the published objections, comments and responses on some polls, with each poll's number."""
     query: sa.Select[*tuple[Any, ...]] = (
@@ -109,8 +119,6 @@ def _list_discussions(session: Session, polls: sa.ColumnElement[bool]) -> Iterat
             col(Objection.number),
             col(Objection.kind),
             col(Objection.state),
-            col(Objection.author_number),
-            col(Objection.responder_number),
             (col(Objection.text) + "\n" + col(Objection.remedy)).label("text"),
             col(Objection.response).label("response"),
         )
@@ -120,9 +128,9 @@ def _list_discussions(session: Session, polls: sa.ColumnElement[bool]) -> Iterat
     )
     for row in session.exec(query):
         kind = PassageKind.OBJECTION if row.kind is ObjectionKind.OBJECTION else PassageKind.COMMENT
-        yield row.poll_number, Passage(row.text, kind, row.number, row.author_number)
+        yield row.poll_number, Passage(row.text, kind, row.number)
         if row.response and row.state is not ObjectionStatus.RESPONSE_WITHHELD:
-            yield row.poll_number, Passage(row.response, PassageKind.RESPONSE, row.number, row.responder_number)
+            yield row.poll_number, Passage(row.response, PassageKind.RESPONSE, row.number)
 
 
 def list_action_records(session: Session, group_id: int, since: datetime, *, with_notes: bool) -> list[Record]:
@@ -148,12 +156,13 @@ def list_action_records(session: Session, group_id: int, since: datetime, *, wit
                 col(ActionItem.number),
                 col(ProgressNote.text),
                 col(ProgressNote.number),
-                col(ProgressNote.author_number),
+                col(Participant.name),
             )
             .join_from(ActionItem, ProgressNote)
+            .join(get_relationship(ProgressNote.author))
             .where(is_visible, ~col(ProgressNote.is_deleted), col(ProgressNote.hiding_seq).is_(None))
             .order_by(col(ProgressNote.number))
         )
-        for item_number, text, number, author_number in session.exec(notes):
-            records[item_number].passages.append(Passage(text, PassageKind.NOTE, number, author_number))
+        for item_number, text, number, author_name in session.exec(notes):
+            records[item_number].passages.append(Passage(text, PassageKind.NOTE, number, author_name))
     return list(records.values())

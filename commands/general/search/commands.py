@@ -16,6 +16,7 @@ class Search(Command):
     description = Text("Search polls, decisions, action items and their discussions")
     permission = Permission.ANYONE
     read_only = True
+    long_running = True
     example = "/search community networks"
     entry_points = (Page("search"),)
 

@@ -36,9 +36,15 @@ def rank_records(records: Iterable[Record], words: Sequence[str]) -> list[Record
         missing = [word for word in words if word not in title and word != record.short_id.lower()]
         if not missing:
             in_title.append(record)
-        elif _count_words("\n".join([passage.text for passage in record.passages]), missing) == len(missing):
+        elif _contain_all(record.passages, missing):
             elsewhere.append(record)
     return in_title + elsewhere
+
+
+def _contain_all(passages: Iterable[Passage], words: Sequence[str]) -> bool:
+    # Folding a whole discussion in one call would hold the interpreter's lock, and so delay every other request.
+    folded = "\n".join([fold_text(passage.text) for passage in passages])
+    return all(word in folded for word in words)
 
 
 def choose_passages(record: Record, words: Sequence[str]) -> list[Passage]:

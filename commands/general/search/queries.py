@@ -4,21 +4,21 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from itertools import chain
 from typing import Final
 
 from bot.framework.resources import Query, list_after_cursor
 from bot.i18n import Text, verbatim_text
-from bot.models.schemas import PersonRef
-from bot.rendering.phrases import format_name_or_placeholder
+from bot.rendering.phrases import format_name_or_placeholder, format_participant
 from commands.context import Context
 from commands.general.search import matching
 from commands.general.search.commands import Search
 from commands.general.search.schemas import SearchFilters, SearchPage, SearchResult, SearchSnippet, TextSpan
 from commands.polls.api.results import OutcomeTone, summarize_polls
+from commands.polls.api.voting import format_objection_author
 from storage import search
 from storage.action_items import ActionItemStatus
-from storage.db.base import format_short_id
-from storage.members.references import get_person_refs
+from storage.objections.objections import Objection
 from storage.search import Passage, PassageKind, Record, RecordKind
 
 RESULTS_PER_PAGE: Final = 20
@@ -57,9 +57,7 @@ def find_records(ctx: Context, words: Sequence[str]) -> list[Record]:
 def make_results(ctx: Context, records: Sequence[Record], words: Sequence[str]) -> list[SearchResult]:
     """Give each record its status and its best passages, without a statement for each."""
     passages = [matching.choose_passages(record, words) for record in records]
-    authors = get_person_refs(
-        ctx, [passage.author_number for chosen in passages for passage in chosen if passage.author_number]
-    )
+    objections = search.get_objections(ctx.tx, ctx.group.id, chain.from_iterable(passages))
     return [
         SearchResult(
             id=record.short_id,
@@ -68,7 +66,7 @@ def make_results(ctx: Context, records: Sequence[Record], words: Sequence[str]) 
             dated_at=record.dated_at,
             state_label=state_label,
             tone=tone,
-            snippets=[_make_snippet(ctx, record, passage, authors, words) for passage in chosen],
+            snippets=[_make_snippet(ctx, record, passage, objections, words) for passage in chosen],
         )
         for record, chosen, (state_label, tone) in zip(records, passages, _list_states(ctx, records), strict=True)
     ]
@@ -89,21 +87,26 @@ def _list_states(ctx: Context, records: Sequence[Record]) -> list[tuple[str, Out
 
 
 def _make_snippet(
-    ctx: Context, record: Record, passage: Passage, authors: Mapping[int, PersonRef], words: Sequence[str]
+    ctx: Context, record: Record, passage: Passage, objections: Mapping[int, Objection], words: Sequence[str]
 ) -> SearchSnippet:
     spans = _mark_matches(ctx, matching.make_excerpt(passage.text, words), words)
-    if passage.number is None or passage.author_number is None:
+    if passage.number is None:
         return SearchSnippet(spans=spans, source_label=None, page=record.short_id)
-    name = format_name_or_placeholder(authors[passage.author_number].name or "")
-    label = {
-        PassageKind.OBJECTION: Text("Objection by {name}", name=name),
-        PassageKind.COMMENT: Text("Comment by {name}", name=name),
-        PassageKind.RESPONSE: Text("Response by {name}", name=name),
-        PassageKind.NOTE: Text("Note by {name}", name=name),
-    }[passage.kind]
-    is_note = passage.kind is PassageKind.NOTE
-    page = f"{record.short_id}#note-{passage.number}" if is_note else format_short_id("O", passage.number)
+    if passage.kind is PassageKind.NOTE:
+        label = Text("Note by {name}", name=format_name_or_placeholder(passage.note_author_name))
+        page = f"{record.short_id}#note-{passage.number}"
+    else:
+        label = _format_source(objections[passage.number], passage.kind)
+        page = objections[passage.number].short_id
     return SearchSnippet(spans=spans, source_label=ctx.localize(label), page=page)
+
+
+def _format_source(objection: Objection, kind: PassageKind) -> Text:
+    if kind is PassageKind.RESPONSE:
+        return Text("Response by {name}", name=format_participant(objection.responder))
+    if kind is PassageKind.COMMENT:
+        return Text("Comment by {name}", name=format_objection_author(objection))
+    return Text("Objection by {name}", name=format_objection_author(objection))
 
 
 def _mark_matches(ctx: Context, text: str, words: Sequence[str]) -> list[TextSpan]:

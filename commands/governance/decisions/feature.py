@@ -88,7 +88,7 @@ feature = Feature[UnitOfWork](
             lookup.suggest_decisions,
             short_id_prefix="D",
             related_details={"poll": show.render_decision_details_for_poll},
-            get_start_time=lambda decision: decision.poll.opens_at,
+            get_start_time=lambda decision: decision.poll.began_at,
         ),
         # These values stay raw text, because the valid outcomes and meanings depend on the poll.
         EntityLookup("designation", lambda ctx, raw, is_key: raw, lookup.suggest_consensus_designations, str),

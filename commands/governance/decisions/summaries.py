@@ -90,7 +90,7 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
                 title=Text("Outcome due: {question}", question=pending.poll.question),
                 starts_at=pending.due_at,
                 updated_at=pending.pending_since,
-                created_at=pending.poll.opens_at,
+                created_at=pending.poll.began_at,
             )
     for decision in decisions.list_with_upcoming_challenge_or_review(tx, group_id, since):
         if decision.review_at is not None and decision.review_at > since:
@@ -101,7 +101,7 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
                 title=Text("Decision review: {question}", question=decision.poll.question),
                 starts_at=decision.review_at,
                 updated_at=decision.changed_at,
-                created_at=decision.poll.opens_at,
+                created_at=decision.poll.began_at,
                 is_canceled=not decision.is_in_force,
             )
 
@@ -194,7 +194,7 @@ def find_decision_summary(ctx: Context, short_id: str) -> DecisionSummary | None
             decision, outcome, views.format_brief_progress(progress) if decision.is_in_force else None
         ),
         model=make_list_item(ctx, results.get_outcome(tx, row, public=ctx.is_outsider), decision, progress),
-        proposed_at=decision.poll.opens_at,
+        proposed_at=decision.poll.began_at,
         is_adopted=outcome.is_adopted,
         implementation_status=progress.status.value if progress.progress_by_item else "",
         is_done=progress.status is ImplementationStatus.IMPLEMENTED,

@@ -49,7 +49,7 @@ feature = Feature[UnitOfWork](
             lookup.suggest_objections,
             short_id_prefix="O",
             related_details={"poll": show.render_objections_for_poll_details},
-            get_start_time=lambda objection: objection.poll.shared_at or objection.poll.opens_at,
+            get_start_time=lambda objection: objection.poll.began_at,
         ),
     ),
     message_types=(

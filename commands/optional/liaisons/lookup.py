@@ -196,7 +196,7 @@ def _make_event_view(
     tx: UnitOfWork, event: LiaisonEvent, party: LiaisonSide | None, side: LiaisonSide, *, public: bool
 ) -> LiaisonEventView:
     poll = event.poll
-    written_at = poll.opens_at if poll else event.created_at
+    written_at = poll.began_at if poll else event.created_at
     if public and (party is None or not party.was_public(written_at)):
         return LiaisonEventView(event, None)
     text: LazyText = verbatim_text(prevent_url_autolinking(event.text) if side.is_unsolicited else event.text)

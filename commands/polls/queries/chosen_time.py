@@ -31,7 +31,7 @@ MAX_NAMED_ATTENDEES: Final = 500
 def list_chosen_times(ctx: Context, command: ListPolls) -> SinglePage[schemas.ChosenTime]:
     """List the upcoming times that scheduling polls have chosen, earliest first."""
     found = chosen_times.list_starting_after(ctx.tx, ctx.group.id, ctx.now)
-    visible = [poll for poll in found if poll.has_event and poll.opens_at >= ctx.visible_since]
+    visible = [poll for poll in found if poll.has_event and poll.began_at >= ctx.visible_since]
     return SinglePage[schemas.ChosenTime](items=[_make_chosen_time(ctx, poll) for poll in visible])
 
 

@@ -29,7 +29,7 @@ def list_deadline_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
             title=Text("{poll} closes: {question}", poll=Code(poll.short_id), question=poll.question),
             starts_at=min(closed_at or poll.closes_at, poll.closes_at),
             updated_at=changed_at,
-            created_at=poll.opens_at,
+            created_at=poll.began_at,
             is_canceled=poll.state == PollStatus.CANCELLED,
         )
 
@@ -42,7 +42,7 @@ def list_chosen_time_events(tx: UnitOfWork, group_id: int, since: datetime) -> I
 def list_upcoming_chosen_times(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a line for each of the next chosen times."""
     found = chosen_times.list_starting_after(context.tx, context.group.id, context.now)
-    visible = [poll for poll in found if poll.has_event and poll.opens_at >= context.visible_since]
+    visible = [poll for poll in found if poll.has_event and poll.began_at >= context.visible_since]
     for poll in visible[:MAX_LISTED_TIMES]:
         event = chosen_time.make_calendar_event(poll)
         time = chosen_time.format_chosen_time(poll)

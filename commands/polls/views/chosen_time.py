@@ -61,7 +61,7 @@ def make_calendar_event(poll: Poll) -> CalendarEvent:
         title=verbatim_text(poll.question),
         starts_at=poll.event_starts_at,
         updated_at=poll.event_updated_at,
-        created_at=poll.opens_at,
+        created_at=poll.began_at,
         location=poll.link,
         is_busy=True,
     )

@@ -42,6 +42,7 @@ async def test_anonymous_objector_is_never_named(site: Site) -> None:
     assert all("A member from Asia" in text for text in texts[1:])
 
     await ben.send('/object P-1 "It leaves out all islands"')  # Another text, and still no name.
+    assert "Objection by A member from Asia" in (await ana.send("/search islands")).text
     assert "Any open objection blocks the proposal" in (await ana.send("/poll P-1")).text
     await ana.send('/objection respond O-1 "They are in now." changes')
     assert (

@@ -40,6 +40,7 @@ async def test_guest_comments_are_escaped_rate_limited_and_purged(
             html = (await site.make_client().get(path, **BYPASS_CACHE)).text
             assert "evil.example" in html, path
             assert not [fragment for fragment in ("https://evil", "<b>[", "\u202e") if fragment in html], path
+        assert "guest" in (await site.make_client().get("/harmattan/search?q=evil")).visible_text
         assert "https://evil" not in (await ana.send_dm("/inbox")).text + (await ana.send("/comments P-1")).text
 
         for number in range(4):

@@ -6,9 +6,11 @@ import json
 
 import pytest
 
+from adapters.common.links.claims import PageClaims
 from commands.general.search.matching import EXCERPT_LENGTH, make_excerpt, mark_matches, parse_words
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group, publish_group
+from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site
 
 
@@ -52,6 +54,56 @@ async def test_visitors_find_only_what_is_public(site: Site) -> None:
     assert await search_as_visitor(site, "oolong") == []
     assert await search_as_visitor(site, "order") == ["A-2"]
     assert "Note by ben" in (await ana.send("/search oolong")).text
+
+
+@pytest.mark.parametrize("items", ["", 'items:"Green oolong\nDark oolong"'])
+async def test_private_draft_stays_private_when_its_vote_starts_later(site: Site, items: str) -> None:
+    members = ana, ben, *_ = await create_group(site.world)
+    await ana.send(f'/poll open "Buy oolong?" draft:yes {items}')
+    await ben.send('/comment P-1 "I like oolong"')
+    await site.world.advance(hours=1)
+    await publish_group(ana)
+    await ana.send("/poll start P-1")
+    for member in members:
+        await member.send(f"/vote {'P-1.1' if items else 'P-1'} yes")
+    await site.world.advance(days=14)
+
+    assert await search_as_visitor(site, "oolong") == []
+    for path in ("", "/polls", "/P-1.1", "/decisions", "/D-1", ".json", ".atom", ".ics"):
+        assert "oolong" not in (await site.make_client().get(f"/tea{path}")).text, path
+
+
+async def test_stranger_cannot_reach_a_private_group_by_its_address(site: Site) -> None:
+    ana, *_ = await create_group(site.world)
+    await ana.send('/poll open "Buy oolong?"')
+    await publish_group(ana)
+    await ana.send("/group settings public:no")
+    zoe = await sign_in_as(site, "zoe")
+    # The 404 page has such a token if it shows a toast.
+    token = site.platform.links.make_form_token(PageClaims("zoe", "tea"))
+    for fields in (
+        {"path": "search", "f-text": "buy"},
+        {"path": "poll list"},
+        {"path": "poll show", "f-poll": "P-1"},
+        {"path": "member join", "f-stakeholder": "government"},
+    ):
+        page = await zoe.post("/do", {"once": token, **fields}, expect="any")
+        assert page.status == 404
+        assert "oolong" not in page.text
+    for path in ("/tea/search?q=buy", "/ask/search?text=buy&group=Tea", "/ask/search?text=buy&group=%1F1"):
+        assert "oolong" not in (await zoe.get(path)).text
+
+
+async def test_applicant_cannot_search_a_private_group(site: Site) -> None:
+    ana, *_ = await create_group(site.world)
+    await ana.send('/poll open "Buy oolong?"')
+    await publish_group(ana)
+    zoe = await sign_in_as(site, "zoe")
+    token = site.platform.links.make_form_token(PageClaims("zoe", "tea"))
+    await zoe.post("/do", {"once": token, "path": "member join", "f-stakeholder": "government"})
+    await ana.send("/group settings public:no")
+    page = await zoe.post("/do", {"once": token, "path": "search", "f-text": "buy"}, expect="refusal")
+    assert page.status == 403
 
 
 @pytest.mark.postgres
