@@ -36,16 +36,14 @@ def find_next_turns(states: Sequence[RotationState], number: int, now: datetime)
         if turn := next((turn for turn in state.upcoming_turns if turn.find_holder(number)), None):
             found[state.rotation.key] = NextTurn(state.rotation.role, turn.starts_at)
         elif state.upcoming_turns and member and member.is_taking_part and member.is_reachable:
-            waiting.append(state)
+            found[state.rotation.key] = NextTurn(state.rotation.role, state.upcoming_turns[-1].starts_at, is_later=True)
+            # Most members of a larger pool would wait for the longer plan in vain.
+            if len(state.reachable_pool_members) <= _FAR_TURNS:
+                waiting.append(state)
     for count in (_NEAR_TURNS, _FAR_TURNS):
         if waiting:
             found |= _forecast(states, waiting, number, count, now)
-        # Most members of a larger pool would wait for the longer plan in vain.
-        waiting = [
-            state
-            for state in waiting
-            if found[state.rotation.key].is_later and len(state.reachable_pool_members) <= _FAR_TURNS
-        ]
+        waiting = [state for state in waiting if found[state.rotation.key].is_later]
     return found
 
 
