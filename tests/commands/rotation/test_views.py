@@ -8,7 +8,7 @@ from tests.support.chat import expected_views
 from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, create_group
-from tests.support.scenarios.rotations import list_turn_holders
+from tests.support.scenarios.rotations import FIRST_TURN_START, WEEK, list_turn_holders
 from tests.support.snapshot import cached_setup
 
 
@@ -29,14 +29,18 @@ async def test_rotation_overview_matches_expected_view(world: World) -> None:
     then = {f"Next: {second}, x and y": f"Next: {second}, {third} and {fourth}"}
     await world.get_actor(third).send("/rotation show")
     shown = expected_views.render_notation(world.last_response)
-    assert shown[:4] == [
+    assert shown[:5] == [
         "# Facilitator rotation",
         f"**{first}** until Mon 14 Dec. Backup: {second}.",
         f"Next: {second}, {third} and {fourth}.",
+        "Your next turn is planned for Tue 22 Dec.",
         "[Explain turn order] [Accept] [Decline turn: Tue 22 Dec] [Swap turns] [Opt out of rotation]",
     ]
     await zed.send(f'/member join "{CIVIL}"')
     await zed.send("/rotation show")
+    # Zed shares the turns of civil society with Cleo, and so serves one round after her.
+    own_turn = FIRST_TURN_START + ([first, second, third, fourth].index("cleo") + 4) * WEEK
+    values["own"] = f"{own_turn:%a} {own_turn.day} {own_turn:%b %Y}".removesuffix(" 2026")
     assert_matches_view("rotation", world.last_response, **values, who3=second, name="x", who="y", replacements=then)
 
 
@@ -59,7 +63,7 @@ async def test_next_holder_is_asked_and_can_accept_or_decline(world: World) -> N
         f"Thank you for responding. {replacement} has been asked instead.",
         "**Rotation turn declined:** Facilitator from Tue 8 Dec.",
         "[Undo]",
-        "ana will be notified within two minutes.",
+        f"{replacement} will be notified within two minutes.",
     ]
     await world.advance(days=7, hours=-6)
     await world.advance(hours=-1 + 6, seconds=timedelta(minutes=1).total_seconds())
@@ -76,10 +80,10 @@ async def test_rotation_forms_have_the_expected_fields(world: World) -> None:
         "Role*: <text>",
         "? For example, facilitator.",
         "How often?*: <text>",
-        "? Try `every monday` or `every month`.",
+        "? Try `every monday`, `every month` or `every meeting`.",
         "Start date: <day>",
         "Participants: <long_text>",
-        "? Enter stakeholder groups or people. Leave blank to include everyone.",
+        "? Enter stakeholder groups, or people in the order of their turns. Leave blank to include everyone.",
         "How stakeholder groups share turns*: <radio: =equally; in proportion to size>",
         "> Preview turns",
     ]
