@@ -20,7 +20,7 @@ from commands.polls.services.closing_jobs import schedule_closing_jobs
 from commands.polls.services.opening.audit_facts import make_poll_audit_facts, make_voter_facts
 from commands.polls.services.opening.recurring import schedule_next_round
 from commands.polls.services.opening.scheduled import cancel_unopenable_poll, find_obstacle_to_opening
-from commands.polls.services.opening.validation import MIN_POLL_DURATION, PollDraft
+from commands.polls.services.opening.validation import MIN_POLL_DURATION, PreparedPoll
 from commands.polls.services.roll.eligibility import add_alternates, compute_current_roll_sizes
 from storage.account import delivery_log
 from storage.audit_kinds import PollAudit
@@ -167,18 +167,18 @@ def plan_opening(
     )
 
 
-def plan_opening_of_draft(ctx: Context, draft: PollDraft) -> OpeningPlan:
-    """Read what is needed to open a draft now, under the charter that validated it."""
-    stored = draft.charter_limits.stored_charter
+def plan_opening_of_prepared(ctx: Context, prepared: PreparedPoll) -> OpeningPlan:
+    """Read what is needed to open a prepared poll now, under the charter that validated it."""
+    stored = prepared.charter_limits.stored_charter
     assert stored.version is not None, "a poll is held under an adopted charter"
     charter = PollCharter(
-        poll_id=draft.poll.id,
+        poll_id=prepared.poll.id,
         charter_id=stored.id,
         charter=stored,
-        poll_kind=draft.charter_limits.poll_kind,
-        is_binding_on_poll=draft.is_under_charter,
+        poll_kind=prepared.charter_limits.poll_kind,
+        is_binding_on_poll=prepared.is_under_charter,
     )
-    return plan_opening(ctx, ctx.group, draft.poll, charter, draft.roll_sizes, draft.election_or_recall_roll)
+    return plan_opening(ctx, ctx.group, prepared.poll, charter, prepared.roll_sizes, prepared.election_or_recall_roll)
 
 
 def apply_opening_plan(poll: Poll, plan: OpeningPlan) -> None:
