@@ -42,6 +42,7 @@ async def test_draft_becomes_a_decision_in_slack(rig: SlackRig) -> None:
     await cleo.click_button("Yes", card)
     await advance(days=7)
     assert "Passed" in card.block_text
+    assert "We cannot staff three" in (await ben.run_command("search cannot staff")).block_text
 
 
 async def test_draft_becomes_a_decision_on_discord(pooled_database_url: str) -> None:
@@ -68,3 +69,4 @@ async def test_draft_becomes_a_decision_on_discord(pooled_database_url: str) -> 
         await cleo.click("Yes", server.get_message("Proposed by"))
         await server.advance(days=7)
         assert server.has_message("Passed")
+        assert "We cannot staff three" in str((await ben.run_line("search cannot staff")).data)
