@@ -167,7 +167,7 @@ def _bind_line(ctx: Context, line: str) -> dict[str, str]:
     except UnclosedQuoteError as error:
         raise CommandError(Text("Please add the closing quotation mark.")) from error
     if binding.unbound_tokens:
-        raise CommandError(make_unbound_tokens_error(signature, binding.unbound_tokens).text)
+        raise CommandError(make_unbound_tokens_error(signature, binding).text)
     arguments = dict(binding.arguments)
     text = arguments.get("text", "").rstrip(" ,;:-–|")
     if names and "who" in arguments:  # In "Ben to call @cleo", the mention belongs to the task.
