@@ -169,7 +169,16 @@ def _offer_undo(ctx: Context, command: type[Command], item: ActionItem, before: 
     return make_undo_buttons(ctx, command, ItemChange(item.key, before, ItemSnapshot.from_item(item)))
 
 
-@router.command(guards={"action": require_open_and_editable}, customize_form=customize_edit_form, undo=undo_item_change)
+@router.command(
+    guards={"action": require_open_and_editable},
+    # These are not guards, because an item may keep a source that it could no longer be given.
+    suggestion_filters={
+        "decision": partial(passes_guard, require_decision_in_force),
+        "poll": partial(passes_guard, require_poll_allows_follow_up),
+    },
+    customize_form=customize_edit_form,
+    undo=undo_item_change,
+)
 def edit_action_item(ctx: Context, command: EditActionItem) -> Reply:
     """Change the given values of an open action item. Without any, ask for them."""
     item = command.action
