@@ -30,8 +30,9 @@ from cosmic_ray.plugins import get_operator
 
 AREAS = {
     "counting": r"""
-        commands/polls/rules/(affiliation_caps|counting|early_close|elections|houses|item_results|item_scores)
-        | commands/polls/rules/(quorum|rankings|results|runoffs|scores|thresholds|totals|verdict)
+        bot/models/polls/(houses|results|thresholds|verdict)
+        | commands/polls/rules/(affiliation_caps|counting|early_close|elections|item_results|item_scores)
+        | commands/polls/rules/(quorum|rankings|runoffs|scores|silence|totals)
         | commands/polls/tally/(instant_runoff|meek_stv|pairwise|scottish_stv|ties|totals|transfers)
         | commands/polls/(services/closing/(close|items|tie_breaking)|selectors/quorum)
     """,
@@ -39,15 +40,16 @@ AREAS = {
     "scheduling": r"""
         bot/jobs/scheduler | bot/dates/(recurrence|series) | commands/delivery/planner
         | commands/(action_items|digests|polls|reminders)/(jobs|rules)
+        | commands/(action_items/due_dates|polls/rules/working_time|polls/services/closing_jobs)
         | commands/polls/(services/opening/recurring|services/opening/scheduled|services/notices|selectors/forecasts)
     """,
     "rotation": r"""
-        commands/rotation/(jobs | rules/(confirmation|order|plan|schedule))
-        | commands/rotation/handlers/(participants|planning|turns)
+        commands/rotation/(jobs | rules/(confirmation|next_turn|order|plan|roster|schedule))
+        | commands/rotation/(handlers/(opt_out|turns) | services/(answers|participation|planning|swaps))
     """,
     "disclosure": r"""
         bot/framework/visibility | commands/governance/objections/services/anonymous
-        | commands/polls/(rules/disclosure|selectors/details|queries/results|queries/votes)
+        | commands/polls/(rules/disclosure|rules/reach|selectors/details|queries/results|queries/votes)
     """,
 }
 """The files of each area, as verbose regular expressions without `.py`."""
