@@ -11,7 +11,8 @@ from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
 from commands.governance.objections import commands, listeners, lookup, notifications, queries, summaries
-from commands.governance.objections.handlers import amendments, comments, objections, show
+from commands.governance.objections.handlers import amendments, comments, show
+from commands.governance.objections.handlers import objections as objection_handlers
 from commands.governance.objections.models import MAILING_LIST_RESPONSE_MESSAGE_KIND
 from commands.governance.objections.services import mailing_lists
 from commands.governance.objections.services.amendments import apply_amendment_vote_result
@@ -19,12 +20,7 @@ from commands.governance.objections.views import cards
 from commands.polls.api.opening import BindingPollEnded
 from commands.polls.api.voting import MailingListCommentReceived, VoteChanged
 from storage.audit_kinds import CommentAudit, ObjectionAudit
-from storage.objections.objections import (
-    DISCUSSION_INBOX_QUERIES,
-    HANDLED_OBJECTION_INBOX_QUERIES,
-    OPEN_COMMENT_INBOX_QUERY,
-    OPEN_OBJECTION_INBOX_QUERIES,
-)
+from storage.objections import objections
 from storage.polls import polls
 from storage.session import UnitOfWork
 
@@ -40,7 +36,7 @@ feature = Feature[UnitOfWork](
             record_queries=polls.COMMENT_PERIOD_RECORD_QUERIES,
         ),
     ),
-    commands=collect_handlers(objections.router, comments.router, amendments.router, show.router),
+    commands=collect_handlers(objection_handlers.router, comments.router, amendments.router, show.router),
     resources=queries.RESOURCES,
     entity_lookups=(
         EntityLookup(
@@ -66,16 +62,18 @@ feature = Feature[UnitOfWork](
         listen_for(MembersRemoved, listeners.void_ineligible_members_objections),
     ),
     hooks=(
-        hooks.make_inbox_hook(notifications.list_unanswered_comment_inbox_items, precheck=(OPEN_COMMENT_INBOX_QUERY,)),
+        hooks.make_inbox_hook(
+            notifications.list_unanswered_comment_inbox_items, precheck=(objections.OPEN_COMMENT_INBOX_QUERY,)
+        ),
         hooks.make_inbox_hook(
             notifications.list_unanswered_objection_inbox_items,
-            precheck=OPEN_OBJECTION_INBOX_QUERIES,
+            precheck=objections.OPEN_OBJECTION_INBOX_QUERIES,
         ),
         hooks.make_inbox_hook(
             notifications.list_objection_follow_up_inbox_items,
-            precheck=HANDLED_OBJECTION_INBOX_QUERIES,
+            precheck=objections.HANDLED_OBJECTION_INBOX_QUERIES,
         ),
-        hooks.make_inbox_hook(notifications.list_discussion_inbox_items, precheck=DISCUSSION_INBOX_QUERIES),
+        hooks.make_inbox_hook(notifications.list_discussion_inbox_items, precheck=objections.DISCUSSION_INBOX_QUERIES),
         hooks.summary_items_hook(
             {
                 SummarySection.UPCOMING: summaries.list_unanswered_objection_digest_lines,

@@ -22,7 +22,7 @@ from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
 from storage.services import outages
 
-MAX_WAIT_FOR_PLATFORM = timedelta(days=7)
+MAX_OUTAGE_WAIT = timedelta(days=7)
 """How long a count waits for an outage to end. Without a limit, disabling the bot would stop a recall for good."""
 
 
@@ -40,7 +40,7 @@ def start_last_call(ctx: Context, poll: Poll) -> bool:
 
 def wait_for_platform(ctx: Context, poll: Poll) -> bool:
     """Put off the count of a binding poll while its group's platform is unavailable, and return whether it did."""
-    limit = poll.closes_at + MAX_WAIT_FOR_PLATFORM
+    limit = poll.closes_at + MAX_OUTAGE_WAIT
     if not poll.is_binding or ctx.now >= limit or not outages.affects_group(ctx.tx, poll.group_id, poll.closes_at):
         return False
     CLOSE_POLL_JOB.schedule(ctx.tx, poll, limit)
