@@ -26,10 +26,11 @@ from bot.i18n import Bold, LazyText, Link, Text, TextArg, to_text, verbatim_text
 from bot.models.calendar_event import CalendarEvent
 from bot.models.interactions import Attachment, Reply
 from bot.models.members import GroupProfile
+from bot.models.polls.results import PollResult
 from bot.rendering.phrases import format_participant, join_lines, join_sentences, with_group_name
 from commands.polls.commands import PollSectionChoice
 from commands.polls.models import RESULT_EMAIL_KEY_PREFIX
-from commands.polls.rules.time_slots import find_selected_slot, find_time_slot_end, is_all_day_slot
+from commands.polls.rules.time_slots import find_time_slot_end, is_all_day_slot
 from commands.polls.views import labels
 from storage.groups.tables import Participant
 from storage.polls.polls import Poll
@@ -40,7 +41,7 @@ DEFAULT_EVENT_DURATION: Final = timedelta(hours=1)
 
 def get_chosen_slot(poll: Poll) -> str:
     """Return the stored time slot of a poll that has an event."""
-    slot = find_selected_slot(poll.options, poll.get_result())
+    slot = poll.selected_slot
     assert slot is not None, "the poll has an event"
     return slot
 
@@ -73,17 +74,17 @@ def make_calendar_event(poll: Poll) -> CalendarEvent:
     return replace(event, ends_at=find_time_slot_end(slot) or event.starts_at + DEFAULT_EVENT_DURATION)
 
 
-def render_card_body(poll: Poll, chooser: Participant | None) -> list[Part]:
+def render_card_body(poll: Poll, result: PollResult, chooser: Participant | None) -> list[Part]:
     """Render the card of a poll that has an event, below its title."""
     return [
         StatusLine(None, to_text(Bold(format_chosen_time(poll))), Tone.SUCCESS),
         poll.link,
         ButtonRow([_make_calendar_button(poll), labels.make_details_button(poll)]),
-        Footnote(_format_attendance_and_chooser(poll, chooser), poll.short_id),
+        Footnote(_format_attendance_and_chooser(result, chooser), poll.short_id),
     ]
 
 
-def make_inbox_item(poll: Poll, chooser: Participant | None, other_group: str) -> InboxItem:
+def make_inbox_item(poll: Poll, result: PollResult, chooser: Participant | None, other_group: str) -> InboxItem:
     """Build the notification of a chosen time, which is also its reminder."""
     event = make_calendar_event(poll)
     time = format_chosen_time(poll)
@@ -91,14 +92,14 @@ def make_inbox_item(poll: Poll, chooser: Participant | None, other_group: str) -
         time = Text("{time} (new time)", time=time)
     headline = Text("{label}: {title}", label=time, title=poll.question)
     facts = join_lines(
-        Text("Join: {link}", link=poll.link) if poll.link else None, _format_attendance_and_chooser(poll, chooser)
+        Text("Join: {link}", link=poll.link) if poll.link else None, _format_attendance_and_chooser(result, chooser)
     )
     summary = with_group_name(other_group, join_lines(Bold(time), facts))
     return InboxItem(
         join_lines(Bold(poll.question), summary),
         (_make_calendar_button(poll),),
         due_at=event.starts_at,
-        card=_render_notification(poll, chooser, time, other_group),
+        card=_render_notification(poll, result, chooser, time, other_group),
         public_line=headline,
         is_informational=True,
         push_notification_text=headline,
@@ -112,11 +113,9 @@ def make_inbox_item(poll: Poll, chooser: Participant | None, other_group: str) -
 
 
 def _render_notification(
-    poll: Poll, chooser: Participant | None, time: LazyText, other_group: str
+    poll: Poll, result: PollResult, chooser: Participant | None, time: LazyText, other_group: str
 ) -> tuple[Block, ...]:
-    attendance = Text(
-        "{voted} of {seats}", voted=_count_available(poll), seats=poll.get_result().overall_row.eligible_count
-    )
+    attendance = Text("{voted} of {seats}", voted=_count_available(result), seats=result.overall_row.eligible_count)
     return (
         Footnote(Text("{name} has chosen a time.", name=_format_chooser(chooser))),
         Heading(with_group_name(other_group, verbatim_text(poll.question))),
@@ -147,16 +146,15 @@ def _make_calendar_button(poll: Poll) -> Button:
     return replace(labels.make_section_button(poll, PollSectionChoice.CALENDAR), style=ButtonStyle.PRIMARY)
 
 
-def _format_attendance_and_chooser(poll: Poll, chooser: Participant | None) -> LazyText:
-    result = poll.get_result()
+def _format_attendance_and_chooser(result: PollResult, chooser: Participant | None) -> LazyText:
     return join_sentences(
-        Text("{n} of {seats} can attend.", n=_count_available(poll), seats=result.overall_row.eligible_count),
+        Text("{n} of {seats} can attend.", n=_count_available(result), seats=result.overall_row.eligible_count),
         Text("Chosen by {name}.", name=_format_chooser(chooser)),
     )
 
 
-def _count_available(poll: Poll) -> int:
-    ((_, available),) = poll.get_result().verdict.option_totals
+def _count_available(result: PollResult) -> int:
+    ((_, available),) = result.verdict.option_totals
     return available or 0
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME
 from commands.context import Context
 from commands.polls.events import scheduled_meeting_hook
-from commands.polls.rules.time_slots import find_selected_slot, parse_time_slot_option
+from commands.polls.rules.time_slots import parse_time_slot_option
 from storage.account import delivery_log
 from storage.polls.polls import Poll
 
@@ -15,7 +15,7 @@ def publish_chosen_time(ctx: Context, poll: Poll) -> None:
 
     There is no event if no time in the future was selected, or if a meeting takes its place.
     """
-    slot = find_selected_slot(poll.options, poll.get_result())
+    slot = poll.selected_slot
     find_meeting = ctx.registry.find_hook(scheduled_meeting_hook)
     if slot is None or parse_time_slot_option(slot) <= ctx.now or (find_meeting and find_meeting(ctx.tx, poll)):
         poll.event_starts_at = None

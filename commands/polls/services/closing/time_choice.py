@@ -11,7 +11,7 @@ from commands.polls.changes import ChosenTime, TimeChosen
 from commands.polls.commands import ChoosePollTime
 from commands.polls.events import TimeChoiceUndone, scheduled_meeting_hook
 from commands.polls.permissions import require_can_manage
-from commands.polls.rules.time_slots import find_selected_slot, parse_time_slot_option, select_time_slot
+from commands.polls.rules.time_slots import parse_time_slot_option, select_time_slot
 from commands.polls.selectors.chosen_times import forecast_chosen_time
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing.announcing import announce_changed_outcome
@@ -54,7 +54,7 @@ def choose_time(ctx: Context, command: ChoosePollTime) -> TimeChosen:
 
 
 def _change_time(ctx: Context, poll: Poll, index: int) -> None:
-    if find_selected_slot(poll.options, poll.get_result()) == poll.options[index]:
+    if poll.selected_slot == poll.options[index]:
         raise invalid_argument_error("time", Text("That time has already been chosen. Choose another one."))
     key = format_option_key(index)
     log_poll_event(ctx, poll, PollAudit.TIME_CHANGED, ctx.membership.participant_number, {"chosen": key})
