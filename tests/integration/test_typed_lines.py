@@ -48,24 +48,36 @@ async def test_action_item_line_binds_assignee_and_due_date(
 
 
 @pytest.mark.parametrize(
-    ("text", "deadline", "due"),
+    ("text", "when", "rule", "due"),
     [
-        ("send the report every friday", "", None),
-        ("send the report every other friday 15:00", "", None),
-        ("send the report every monday and friday", "", None),
-        ("send the report every monday to friday", "", None),
-        ("read the log every day at 9:00", "", None),
-        ("check every page", "friday", "2026-12-04"),
-        ("envoyer le rapport chaque vendredi", "", None),
-        ("read the log every day", "until friday", "2026-12-04"),
+        ("send the report", "every friday", "FREQ=WEEKLY;BYDAY=FR;BYHOUR=23;BYMINUTE=59", "2026-12-04"),
+        (
+            "send the report",
+            "every other friday 15:00",
+            "FREQ=WEEKLY;INTERVAL=2;BYDAY=FR;BYHOUR=15;BYMINUTE=0",
+            "2026-12-04",
+        ),
+        ("send the report", "every monday and friday", "FREQ=WEEKLY;BYDAY=MO,FR;BYHOUR=23;BYMINUTE=59", "2026-12-04"),
+        (
+            "send the report",
+            "every monday to friday",
+            "FREQ=WEEKLY;BYDAY=MO,TU,WE,TH,FR;BYHOUR=23;BYMINUTE=59",
+            "2026-12-01",
+        ),
+        ("read the log", "every day at 9:00", "FREQ=DAILY;BYHOUR=9;BYMINUTE=0", "2026-12-02"),
+        ("check every page", "friday", None, "2026-12-04"),
+        ("envoyer le rapport", "chaque vendredi", "FREQ=WEEKLY;BYDAY=FR;BYHOUR=23;BYMINUTE=59", "2026-12-04"),
+        ("read the log", "every day until friday", "FREQ=DAILY;BYHOUR=23;BYMINUTE=59", "2026-12-01"),
     ],
 )
-async def test_day_of_a_recurrence_is_not_a_due_date(world: World, text: str, deadline: str, due: str | None) -> None:
+async def test_recurrence_is_not_read_as_a_single_due_date(
+    world: World, text: str, when: str, rule: str | None, due: str
+) -> None:
     ana, *_ = await create_group(world, members=MEMBERS)
-    await ana.send(f"/action @ben {text} {deadline}", expect="refusal")
+    await ana.send(f"/action @ben {text} {when}", expect="refusal")
     await ana.click("Confirm")
     (added,) = await list_audit_facts(world, "action.added")
-    assert (added["text"], str(added.get("due"))[:10]) == (text, str(due))
+    assert (added["text"], added.get("every"), str(added["due"])[:10]) == (text, rule and f"{rule};TZID=UTC", due)
 
 
 @pytest.mark.parametrize(
