@@ -77,7 +77,7 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     if item is None:
         return form
     if item.series is None:
-        form = form.remove_fields("skip", "unskip")
+        form = form.remove_fields("skip", "pause", "starts", "unskip")
     values = {"text": item.text, "workstream": item.label, "each": "yes" if item.is_for_each else "no"}
     names = join_list(assignee.name for assignee in item.assignees)
     if form.is_full and len(names) <= _MAX_NAMES_LENGTH and all(assignee.membership for assignee in item.assignees):
@@ -87,6 +87,10 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     if decision := find_decision(ctx, item):
         values["decision"] = decision.short_id
         form = form.update_field("decision", field_type=FieldType.TEXT)  # A menu may not reach back to it.
+        form = form.remove_fields("poll")
+    elif item.poll_short_id:
+        values["poll"] = item.poll_short_id
+        form = form.update_field("poll", field_type=FieldType.TEXT)
     if not form.get_value("due"):
         form = form.update_field("due", value=format_due_field(ctx, item), initial_datetime=item.due_at)
     form = form.update_field("text", required=True).update_field("each", required=True).with_initial_values(values)

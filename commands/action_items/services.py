@@ -268,9 +268,11 @@ def edit_item(ctx: Context, command: EditActionItem) -> None:
 
 
 def _get_edited_poll_id(ctx: Context, command: EditActionItem) -> int | None:
-    if command.poll is CLEARED or command.decision is CLEARED:
+    if command.decision is CLEARED:
         return None
     poll = command.decision.poll if command.decision else command.poll
+    if poll is CLEARED:
+        return None
     if poll is None or poll.id == command.action.poll_id:
         return command.action.poll_id
     if command.decision:

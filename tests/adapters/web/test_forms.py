@@ -24,6 +24,10 @@ CORE_MODULES = {f"commands.{name}.commands" for name in ("polls", "rotation", "a
 REACHED_OTHERWISE = {
     "poll open: like": "Repeat poll sets it.",
     "call: like": "The button for the next step after public comments sets it.",
+    "action done: everyone": "Mark as done for everyone sets it.",
+    "action remind: who": "Each assignee has a button that reminds them.",
+    "digest resume: days": "Each break has a button that removes it.",
+    "digest resume: to": "Each break has a button that removes it.",
     "reminder edit: every": "The field for `when` takes a schedule.",
     "rotation create: platform_role": "Only a chat can look up its roles.",
     "rotation edit: platform_role": "Only a chat can look up its roles.",
@@ -31,7 +35,7 @@ REACHED_OTHERWISE = {
 
 
 def list_offered_params(page: WebPage) -> set[str]:
-    names = re.findall(r'<(?:input(?! type="hidden")|select|textarea)[^>]* name="(?:f|row)-([^"]+)"', page.text)
+    names = re.findall(r'<(?:input(?! type="hidden")|select|textarea|button)[^>]* name="(?:f|row)-([^"]+)"', page.text)
     return {param for name in names for param in list_param_names_of_field(name)}
 
 
@@ -52,7 +56,7 @@ async def test_pages_draw_the_declared_fields(site: Site, chair: WebClient) -> N
     await ana.send('/poll "All well?" every:"every monday"')
     await ana.send('/rotation create facilitator "every monday"')
     await ana.send('/remind "Send the agenda" "every tuesday 14:00"')
-    await ana.send('/action add "Book a room"')
+    await ana.send('/action add "Book a room" who:"@ana, @ben" every:"every friday"')
     queries = {
         "poll open": ("passes=other", "method=ranked&votes=never", "method=dots", "method=approval"),
         "poll edit": ("poll=P-1",),
@@ -60,8 +64,9 @@ async def test_pages_draw_the_declared_fields(site: Site, chair: WebClient) -> N
         "rotation edit": ("rotation=R-1",),
         "rotation assign": ("turn=T-1",),
         "reminder edit": ("reminder=N-1",),
+        "action add": ("", "who=ana|ben"),
         "action edit": ("action=A-1",),
-        **dict.fromkeys(("rotation create", "reminder add", "action add", "digest schedule"), ("",)),
+        **dict.fromkeys(("rotation create", "reminder add", "digest schedule", "digest pause"), ("",)),
     }
     for path, variants in queries.items():
         signature = site.world.app.engine.signatures[path]
@@ -132,6 +137,15 @@ async def test_voter_is_emailed_at_once_and_the_chair_enters_her_vote(site: Site
     assert "for" in list_offered_params(ballot)
     await submit_web_form(chair, "Vote", ballot, poll="P-1", choice="yes", **{"for": "Amina Diallo"})
     assert await list_audit_facts(site.world, "ballot.entered")
+
+
+async def test_action_item_keeps_its_poll_until_the_field_is_emptied(site: Site, chair: WebClient) -> None:
+    for line in ('/poll "Where?" Rome, Lima', "/vote P-1 Rome", "/poll close P-1", '/action add "Book it" poll:P-1'):
+        await site.world.get_actor("ana").send(line)
+    path = "/harmattan/ask/action.edit?action=A-1"
+    for poll in ("P-1", ""):
+        await submit_web_form(chair, "Save", await chair.get(path), text="Book a room", poll=poll)
+        assert bool(re.search('<input[^>]* name="f-poll"[^>]* value="P-1"', (await chair.get(path)).text)) == bool(poll)
 
 
 async def test_more_than_twelve_people_are_picked_in_rows(site: Site, chair: WebClient) -> None:
