@@ -77,6 +77,8 @@ class BaseParam:
     """Help text below its form field, at most 100 characters (Discord)."""
     hidden: bool = False
     """Whether only buttons supply it. It then appears in no form and no help."""
+    is_precondition: bool = False
+    """Whether it names the state that the caller has read. The API then accepts it, although it is hidden."""
     module: str | None = None
     """The module that it configures. The help omits it while that module is not listed."""
     bare: bool = False

@@ -73,7 +73,8 @@ def make_body_model(
 ) -> type[RequestBody]:
     """Generate the model of a command's JSON body. Its fields have the names of the command's parameters.
 
-    Of the hidden parameters, only flags are included: they answer questions such as "Post it anyway?".
+    Of the hidden parameters, only preconditions and flags are included. Flags answer questions such as
+    "Post it anyway?".
 
     Args:
         signature: The command.
@@ -85,7 +86,7 @@ def make_body_model(
         f"param_{param.name}": _make_field(param, id_prefixes)
         for param in signature.declared_params
         if param.name not in (*omitted, SKIP_CONFIRMATION_PARAM)
-        and (not param.type.hidden or isinstance(param.type, BoolParam))
+        and (not param.type.hidden or param.type.is_precondition or isinstance(param.type, BoolParam))
     }
     name = f"{signature.command.__name__}Request"
     model = create_model(

@@ -79,7 +79,7 @@ def test_names_in_the_description_are_unique() -> None:
 def test_every_list_has_a_cursor() -> None:
     document = json.loads(OPENAPI_FILE.read_text(encoding="utf-8"))
     for name, schema in document["components"]["schemas"].items():
-        if next(iter(schema.get("properties", ())), None) == "items":
+        if next(iter(schema.get("properties", ())), None) == "items" and not name.endswith("Request"):
             assert "next_cursor" in schema["properties"], f"derive {name} from CursorPage or SinglePage"
 
 

@@ -395,3 +395,65 @@ async def test_null_clears_an_optional_value_and_an_omitted_one_stays(client: Ap
     edited = await client.post("actions/A-1/edit", {"due": None})
     assert (edited["due_at"], edited["recurrence"], edited["label"]) == (None, None, "Plan")
     assert (await client.post("actions/import", {"items": "Ben to draft it\nPrint it"}))["open"] == 3
+
+
+async def test_draft_is_edited_and_started_only_in_the_version_that_was_read(client: ApiClient) -> None:
+    draft = await client.post("polls", {"question": "Tea?", "draft": True})
+    assert (draft.status, draft["is_draft"], draft["version_number"]) == (201, True, 1)
+    ballot = {"type": "choice", "choice": "yes"}
+    assert (await client.post("polls/P-1/votes", {"ballot": ballot}, expect="refusal")).problem == (409, "conflict")
+    await client.post("polls/P-1/edit", {"question": "Green tea?", "version": 1})
+    for operation, body in (("edit", {"question": "Black tea?"}), ("start", {})):
+        refused = await client.post(f"polls/P-1/{operation}", {**body, "version": 1}, expect="refusal")
+        assert refused.problem == (409, "conflict")
+    poll = await client.post("polls/P-1/start", {"version": 2, "closes": TIMES[0]})
+    assert (poll["state"], poll["is_draft"], poll["closes_at"]) == ("open", False, TIMES[0])
+    assert [version["question"] for version in poll["versions"]] == ["Green tea?", "Tea?"]
+    assert (await client.post("polls/P-1/start", expect="refusal")).problem == (409, "conflict")
+
+    await client.post("polls/P-1/votes", {"ballot": ballot})
+    edited = await client.post("polls/P-1/edit", {"question": "Coffee instead?"})
+    assert (edited["turnout"]["voted"], edited["own_vote"]["to_confirm"]["ballot"]) == (0, ballot)
+
+
+async def test_pasted_list_is_saved_whole_and_once(client: ApiClient) -> None:
+    refused = await client.post("actions/import", {"items": "Print it\n@nemo to draft it"}, expect="refusal")
+    assert refused.problem == (422, "invalid", "items")
+    assert "nemo" in refused.text
+    for _ in range(2):
+        await client.post("actions/import", {"items": "Print it\n@ben to draft it"}, **{"Idempotency-Key": "7"})
+    assert len((await client.get("actions"))["items"]) == 2
+
+
+async def test_breaks_are_added_and_removed_one_by_one(site: Site, client: ApiClient) -> None:
+    await client.post("actions", {"text": "Report", "every": "FREQ=WEEKLY;BYDAY=FR"})
+    winter = {"first_day": "2026-12-21", "last_day": "2027-01-03"}
+    await client.post("actions/A-1/edit", {"pause": "2026-12-21 to 2027-01-03"})
+    assert len((await client.post("actions/A-1/edit", {"skip": "2027-02-05"}))["breaks"]) == 2
+    assert (await client.post("actions/A-1/edit", {"unskip": "2027-02-05"}))["breaks"] == [winter]
+    await site.world.get_actor("ana").send('/group pause "21 december to 3 january"')
+    assert (await client.get("/groups/~1"))["holidays"] == [winter]
+
+
+@pytest.mark.small
+async def test_chosen_time_is_listed_and_follows_a_change(client: ApiClient) -> None:
+    await client.post("polls", {"question": "When?", "method": "availability", "options": TIMES})
+    assert (await client.get("polls/times"))["items"] == []
+    for number, time in enumerate(TIMES, 1):
+        await client.post("polls/P-1/choose", {"time": str(number)})
+        assert [item["starts_at"] for item in (await client.get("polls/times"))["items"]] == [time]
+        assert (await client.get("polls/P-1/availability"))["chosen"]["starts_at"] == time
+
+
+async def test_search_finds_a_word_in_a_note(client: ApiClient) -> None:
+    await client.post("polls", {"question": "A new kettle?"})
+    await client.post("actions", {"text": "Make tea"})
+    await client.post("actions/A-1/note", {"text": "The kettle leaks."})
+    found = {item["id"]: item for item in (await client.get("search?q=kettle"))["items"]}
+    assert found.keys() == {"P-1", "A-1"}
+    assert {"text": "kettle", "is_match": True} in found["A-1"]["snippets"][0]["spans"]
+    assert (await client.get(f"search?q=kettle&kind={found['A-1']['kind']}"))["items"] == [found["A-1"]]
+    for name in ("kind", "cursor"):
+        assert (await client.get(f"search?q=kettle&{name}=x")).problem == (422, "invalid", name)
+    for hostile in ("%00", "%25", "x" * 1000):
+        assert (await client.get(f"search?q={hostile}")).status in (200, 422)

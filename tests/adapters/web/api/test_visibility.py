@@ -42,6 +42,8 @@ async def read_everything(site: Site, client: ApiClient) -> dict[str, ApiRespons
             path = query.path.format_map(dict(zip(query.path_params, ids, strict=True)))
             responses[path] = await client.get(path)
             assert responses[path].status in (200, 401, 403, 404, 409, 422), (path, responses[path].text)
+    for text in (EARLY, CLOSED_REASON, OPEN_REASON, OWN_REMINDER):
+        responses[f"search?q={text}"] = await client.get(f"search?q={text}")
     return responses
 
 
