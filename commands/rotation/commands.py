@@ -93,6 +93,11 @@ _PLATFORM_ROLE_PARAM = ListParam(
     max_items=1,
     allow_user_groups=True,
 )
+_BALANCED_PARAM = BoolParam(
+    description=Text("whether named people serve in the balanced order, instead of the order of the list"),
+    label=Text("Use the balanced order for named people too"),
+    is_keyword_only=True,
+)
 _ANNOUNCE_PARAM = BoolParam(
     description=Text("whether to name each new facilitator in the channel"),
     label=Text("Name each new facilitator in the channel"),
@@ -120,7 +125,7 @@ class CreateRotation(Command):
         Text("Preview turns"),
         ("starts", "pool", "share"),
         sections=(("role", "every", "starts"), ("pool", "share")),
-        more=("holders", "announce"),
+        more=("holders", "announce", "balanced"),
     )
     entry_points = (NewMenuItem(Text("Rotation"), Text("Take turns at a role, such as facilitator."), order=4),)
 
@@ -151,6 +156,7 @@ class CreateRotation(Command):
     holders: Annotated[int, _HOLDERS_PARAM] = 1
     platform_role: Annotated[tuple[str, ...], _PLATFORM_ROLE_PARAM] = ()
     announce: Annotated[bool, _ANNOUNCE_PARAM] = True
+    balanced: Annotated[bool, _BALANCED_PARAM] = False
     confirmed: Annotated[bool, BoolParam(description=Text("whether to start the rotation without a preview"))] = False
     seed: Annotated[str, TextParam(description=Text("the code of the order that was previewed"), hidden=True)] = ""
 
@@ -173,7 +179,7 @@ class EditRotation(SeriesEdit, RotationCommand):
         Text("Save"),
         ("every", "pool", "until", "skip", "pause"),
         sections=(("role", "every"), ("pool", "share")),
-        more=("holders", "starts", "until", "skip", "unskip", "pause", "announce"),
+        more=("holders", "starts", "until", "skip", "unskip", "pause", "announce", "balanced"),
     )
 
     every: Annotated[
@@ -199,6 +205,7 @@ class EditRotation(SeriesEdit, RotationCommand):
         tuple[str, ...] | Cleared, replace(_PLATFORM_ROLE_PARAM, is_keyword_only=True, is_clearable=True)
     ] = ()
     announce: Annotated[bool | None, _ANNOUNCE_PARAM] = None
+    balanced: Annotated[bool | None, _BALANCED_PARAM] = None
 
 
 class PauseRotation(Command):

@@ -145,6 +145,7 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
             "role": rotation.role,
             "share": rotation.turn_sharing,
             "holders": str(rotation.holders_per_turn),
+            "balanced": "yes" if rotation.balances_named_people else "no",
             "announce": "yes" if rotation.announces_handovers else "no",
         }
     )

@@ -24,6 +24,7 @@ class RotationSettings:
     role: str
     stakeholder_group_ids: frozenset[int]
     participant_numbers: tuple[int, ...]
+    balances_named_people: bool
     reordered_at: datetime | None
     turn_sharing: TurnSharingRule
     holders_per_turn: int

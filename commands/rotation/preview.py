@@ -11,7 +11,7 @@ from bot.dates.timezones import to_local_date
 from bot.i18n import Plural, Text, join_and
 from bot.models.form_previews import FormPreview, NoticeKind, PlannedNotice, PlannedTurn, format_notice_time
 from commands.context import Context
-from commands.rotation.rules.confirmation import CONFIRMATION_NOTICE_PERIOD
+from commands.rotation.rules.confirmation import get_notice_start
 from commands.rotation.rules.plan import plan_rotations
 from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.rules.schedule import TurnPeriod
@@ -75,7 +75,8 @@ def _list_notices(
     if not holders:
         return
     offer = Text("The first turn is offered to {names}", names=join_and(*(holder.name for holder in holders)))
-    yield PlannedNotice(NoticeKind.CHAT, format_notice_time(starts_at - CONFIRMATION_NOTICE_PERIOD, ctx.now), offer)
+    offered_at = get_notice_start(starts_at, ctx.group.timezone, ctx.group.holidays)
+    yield PlannedNotice(NoticeKind.CHAT, format_notice_time(offered_at, ctx.now), offer)
     is_announced = rotation.role == FACILITATOR_ROLE_NAME and rotation.announces_handovers
     if is_announced and groups.list_channel_addresses(ctx.tx, ctx.group.id):
         announcement = Text("The new facilitator is named in the channel")

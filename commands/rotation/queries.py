@@ -120,7 +120,7 @@ def _to_schema(
         has_ended=rotation.has_ended,
         series=make_series_details(rotation.series),
         follows_meetings=rotation.follows_meetings,
-        has_chosen_order=bool(rotation.participants),
+        has_chosen_order=rotation.has_chosen_order,
         own_next_turn_at=next_turn.starts_at if next_turn and not next_turn.is_later else None,
         own_next_turn_label=ctx.localize(views.format_next_turn(next_turn, ctx.group.timezone)) if next_turn else None,
         recurrence_label=ctx.localize(describe_schedule(ctx, rotation)),

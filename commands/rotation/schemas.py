@@ -95,7 +95,7 @@ class Rotation(Schema):
     has_chosen_order: bool
     """Whether named people serve in the order of a coordinator's list, instead of the balanced order."""
     own_next_turn_at: AwareDatetime | None
-    """When the caller's next turn is planned to start, which may be after all of `turns`."""
+    """When the caller's next turn is planned to start, which may be after all of `turns`, or an estimate."""
     own_next_turn_label: str | None
     recurrence_label: str
     order_explanation: list[str]

@@ -35,6 +35,7 @@ from bot.framework.inbox import InboxItem
 from bot.framework.undo import render_undoable_change
 from bot.i18n import (
     Bold,
+    Code,
     LazyText,
     Plural,
     ShortDateTime,
@@ -86,6 +87,10 @@ from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnSta
 MAX_TURNS_SHOWN: Final = 4
 """The number of turns that the overview of a rotation names."""
 _MAX_AVAILABILITY_NOTES: Final = 5
+_CHOSEN_ORDER_HINT = Text(
+    "They serve in the order of the list, unless you choose the balanced order with {option}.",
+    option=Code("balanced:yes"),
+)
 _OFFERED_TURNS_STAY = Text("Turns that have been offered or accepted keep their holders.")
 _NOBODY = Text("not yet assigned")
 
@@ -125,6 +130,8 @@ def format_next_turn(turn: NextTurn, timezone: str = "") -> Text:
     day = ShortDay(turn.starts_at, timezone)
     if turn.is_later:
         return Text("None of the turns up to {day} is planned for you.", day=day)
+    if turn.is_estimate:
+        return Text("Your next turn is expected around {day}.", day=day)
     return Text("Your next turn is planned for {day}.", day=day)
 
 
@@ -132,6 +139,8 @@ def format_next_role_and_day(turn: NextTurn) -> Text:
     """Format the role and the first day of the viewer's next turn."""
     if turn.is_later:
         return Text("None planned up to {day}", day=ShortDay(turn.starts_at))
+    if turn.is_estimate:
+        return Text("{role} around {day}", role=format_role_label(turn.role), day=ShortDay(turn.starts_at))
     return Text("{role} from {day}", role=format_role_label(turn.role), day=ShortDay(turn.starts_at))
 
 
@@ -677,6 +686,8 @@ def render_rotation_started(rotation: Rotation, turns: Sequence[Turn], *, has_st
         text = Text("{started} No one is available to take a turn yet.", started=label)
         if has_stakeholders:
             text = Text("{started} Members must first choose a stakeholder group.", started=text)
+    if rotation.has_chosen_order and has_several_holders:
+        text = Text("{text} {hint}", text=text, hint=_CHOSEN_ORDER_HINT)
     list_item = ListItem(
         rotation.short_id, verbatim_text(rotation.role), describe_recurrence(rotation), rotation.created_at
     )
@@ -694,6 +705,8 @@ def render_rotation_edited(
     lines = [schedule]
     if pool:
         lines.append(Text("Participants: {names}.", names=join_and(*pool)))
+    if rotation.has_chosen_order and len(pool) > 1:
+        lines.append(_CHOSEN_ORDER_HINT)
     if not rotation.announces_handovers:
         lines.append(Text("New facilitators are not announced in the channel."))
     blocks: list[Block] = [StatusLine(Text("Updated:"), format_title(rotation.role)), Paragraph(join_lines(*lines))]
@@ -811,7 +824,7 @@ def make_rotation_list_item(rotation: Rotation, schedule: LazyText) -> ListItem:
 def list_order_rules(state: RotationState, *, is_parallel: bool) -> list[LazyText]:
     """List the rules that decide this rotation's order. `is_parallel` says whether the group has others."""
     rules: list[LazyText] = []
-    if state.rotation.participants:
+    if state.rotation.has_chosen_order:
         rules.append(Text("The participants take turns in the order in which a coordinator has listed them."))
     else:
         rules += _list_balancing_rules(state)

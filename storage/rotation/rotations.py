@@ -96,6 +96,8 @@ class Rotation(Model, table=True):
     series: Series = series_column()
     follows_meetings: bool = False
     """Whether a turn starts with each meeting. The series is then daily, and says on which days meetings count."""
+    balances_named_people: bool = False
+    """Whether named participants serve in the balanced order, instead of that of their list."""
     reordered_at: datetime | None = datetime_column(default=None, nullable=True)
     """When an edit last put the named participants in a new order, which begins a new round."""
     turn_sharing: TurnSharingRule = enum_column(TurnSharingRule)
@@ -124,8 +126,13 @@ class Rotation(Model, table=True):
 
     @property
     def participant_numbers(self) -> tuple[int, ...]:
-        """The numbers of the participants who were named for it, in the order in which they serve."""
+        """The numbers of the participants who were named for it, in the order of their list."""
         return tuple(link.participant_number for link in self.participants)
+
+    @property
+    def has_chosen_order(self) -> bool:
+        """Whether the turns follow a coordinator's list."""
+        return bool(self.participants) and not self.balances_named_people
 
     @property
     def stakeholder_group_ids(self) -> frozenset[int]:
@@ -216,6 +223,12 @@ def schedule_replanning_after_change(session: Session, event: AuditEvent) -> Non
     if event.kind.startswith(_REPLANNING_AUDIT_PREFIXES):
         schedule = partial(schedule_replanning, session, event.group_id, event.created_at)
         session.defer_call((REPLAN_JOB, event.group_id), schedule)
+
+
+def cancel_replanning(session: Session, oldest: Rotation) -> None:
+    """Cancel the pending runs for a group that has just been replanned, given its oldest rotation."""
+    REPLAN_JOB.cancel(session, oldest)
+    session.cancel_deferred_call((REPLAN_JOB, oldest.group_id))
 
 
 def schedule_replanning_for_person(session: Session, person_id: int, now: datetime) -> None:

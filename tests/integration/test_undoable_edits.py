@@ -51,6 +51,7 @@ EDITS = {
         'rotation skip R-1 "14 dec"',
         "rotation edit R-1 pool:none",
         'rotation edit R-1 pool:"@dan, @cleo, @ben"',
+        "rotation edit R-1 balanced:yes",
         'rotation assign T-1 @dan reason:"Agreed"',
         "rotation end R-1",
     ],

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-from datetime import datetime, time, timedelta
+from datetime import date, datetime, time, timedelta
 from enum import Enum
 from typing import Final
 
-from bot.dates.series import Breaks
+from bot.dates.series import Breaks, find_break
 from bot.dates.timezones import local_to_utc, to_local_date
 from bot.models.notifications import make_default_schedule
 from storage.rotation.pools import PoolMember
@@ -18,14 +17,27 @@ CONFIRMATION_NOTICE_PERIOD: Final = timedelta(days=7)
 DAY: Final = timedelta(days=1)
 
 
+def get_notice_start(starts_at: datetime, timezone: str, holidays: Breaks) -> datetime:
+    """Return when the notice period of a turn begins. The group's holidays do not count towards it."""
+    instant = starts_at
+    for _ in range(CONFIRMATION_NOTICE_PERIOD.days):
+        instant -= DAY
+        while find_break(holidays, to_local_date(instant, timezone)):
+            instant -= DAY
+    return instant
+
+
+def _is_working_day(day: date, timezone: str, holidays: Breaks) -> bool:
+    return find_break(holidays, day) is None and make_default_schedule(timezone).is_working_day(day)
+
+
 def get_working_day_before(starts_at: datetime, days: int, timezone: str, holidays: Breaks) -> datetime:
     """Return the start of the local day `days` days before a turn, in UTC.
 
     If that day falls on a weekend or in the group's holiday, the last working day before it is used.
     """
-    schedule = replace(make_default_schedule(timezone), holidays=holidays)
     day = to_local_date(starts_at, timezone) - days * DAY
-    while not schedule.is_working_day(day):
+    while not _is_working_day(day, timezone, holidays):
         day -= DAY
     return local_to_utc(datetime.combine(day, time()), timezone)
 
@@ -36,9 +48,8 @@ def get_time_to_ask_backup(starts_at: datetime, asked_at: datetime, timezone: st
     This is two days before the turn, but at least a day after the holder was asked, and on a working day. A holiday
     that leaves no such time before the turn is ignored, or nobody would be asked.
     """
-    schedule = replace(make_default_schedule(timezone), holidays=holidays)
     request_at = max(get_working_day_before(starts_at, 2, timezone, holidays), asked_at + DAY)
-    while not schedule.is_working_day(to_local_date(request_at, timezone)):
+    while not _is_working_day(to_local_date(request_at, timezone), timezone, holidays):
         request_at += DAY
     if holidays and request_at >= starts_at:
         return get_time_to_ask_backup(starts_at, asked_at, timezone, ())

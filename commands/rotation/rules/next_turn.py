@@ -4,15 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import datetime, timedelta
 from itertools import islice
 from typing import Final, NamedTuple
 
+from commands.rotation.rules.order import PastTurn, estimate_turns_before
 from commands.rotation.rules.plan import RotationState, plan_rotations
 
 _NEAR_TURNS: Final = 20
 _FAR_TURNS: Final = 100
 """How many further turns are planned, first and at most. The cost grows with their square."""
+_MAX_WAIT: Final = timedelta(days=100 * 365)
 
 
 class NextTurn(NamedTuple):
@@ -22,6 +24,8 @@ class NextTurn(NamedTuple):
     starts_at: datetime
     is_later: bool = False
     """Whether none of the foreseeable turns is theirs. `starts_at` is then the start of the last of those."""
+    is_estimate: bool = False
+    """Whether the date comes from their place in the queue, because a plan that far ahead would take too long."""
 
 
 def find_next_turns(states: Sequence[RotationState], number: int, now: datetime) -> dict[str, NextTurn]:
@@ -44,7 +48,27 @@ def find_next_turns(states: Sequence[RotationState], number: int, now: datetime)
         if waiting:
             found |= _forecast(states, waiting, number, count, now)
         waiting = [state for state in waiting if found[state.rotation.key].is_later]
+    for state in states:
+        key = state.rotation.key
+        if key in found and found[key].is_later:
+            found[key] = _estimate(state, number, found[key].starts_at, now) or found[key]
     return found
+
+
+def _estimate(state: RotationState, number: int, planned_until: datetime, now: datetime) -> NextTurn | None:
+    """Estimate a participant's first turn after those that were planned. Return None if the schedule ends before."""
+    upcoming = state.upcoming_turns
+    past = state.served_turns
+    past += (PastTurn(turn.starts_at, state.make_future_turn(turn, now).holders) for turn in upcoming)
+    member = state.members_by_number[number]
+    count = estimate_turns_before(state.reachable_pool_members, state.order_options, past, member)
+    mean_length = sum((turn.ends_at - turn.starts_at for turn in upcoming), timedelta()) / len(upcoming)
+    if count * mean_length > _MAX_WAIT:
+        return None
+    # Half a turn less finds the nearest start.
+    earliest = max(upcoming[-1].ends_at + (count - 0.5) * mean_length, planned_until + datetime.resolution)
+    period = next(state.schedule.iterate_periods(member.find_absence_end(earliest) or earliest), None)
+    return NextTurn(state.rotation.role, period.starts_at, is_estimate=True) if period else None
 
 
 def _forecast(

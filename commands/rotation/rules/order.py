@@ -51,6 +51,10 @@ class OrderOptions:
     reordered_at: datetime | None = None
     """Turns before this time do not count for the rounds of that list."""
 
+    def get_lot(self, name: str) -> bytes:
+        """Return a reproducible tie-break key."""
+        return sha256(f"{self.tiebreak_seed}|{name}".encode()).digest()
+
 
 class HolderChanges(NamedTuple):
     """How a turn has changed hands."""
@@ -160,6 +164,37 @@ def choose_backup(
         busy_later=[],
     )
     return _Planner(members, options).choose_backup(turn, context, turn.holders)
+
+
+def estimate_turns_before(
+    members: Sequence[PoolMember], options: OrderOptions, past: Sequence[PastTurn], member: PoolMember
+) -> int:
+    """Estimate how many turns pass between `past` and a member's next one, without planning them.
+
+    This is their place in the queue of their region, times the interval at which that region serves.
+    """
+    last_served_at = {holder.participant_number: turn.starts_at for turn in past for holder in turn.holders}
+    if options.listed_numbers:
+        numbers = _get_numbers(members)
+        queue = [number for number in options.listed_numbers if number in numbers]
+        interval = 1.0
+    else:
+        peers = [other for other in members if other.stakeholder_id == member.stakeholder_id]
+        queue = [other.participant_number for other in peers if other.region == member.region]
+        queue.sort(key=lambda number: options.get_lot(f"participant {number}"))
+        interval = _estimate_interval(members, options, member.stakeholder_id) * len({peer.region for peer in peers})
+    queue.sort(key=lambda number: last_served_at.get(number, _NEVER))
+    return int((queue.index(member.participant_number) + 0.5) * interval / options.holders_per_turn)
+
+
+def _estimate_interval(members: Sequence[PoolMember], options: OrderOptions, group: StakeholderKey) -> float:
+    """Return the mean number of seats from one that a stakeholder group holds to its next."""
+    sizes = Counter(member.stakeholder_id for member in members)
+    if options.sharing_rule is TurnSharingRule.EQUAL or len(sizes) == 1:
+        return len(sizes)
+    # No group serves twice in a row, so none has more turns than all others together.
+    weights = {key: min(size, len(members) - size) for key, size in sizes.items()}
+    return sum(weights.values()) / weights[group]
 
 
 def _get_stakeholder_ids(holders: Iterable[TurnHolder]) -> frozenset[StakeholderKey]:
@@ -314,7 +349,7 @@ class _Planner:
         return _choose_lowest(
             candidates,
             load_by_key.__getitem__,
-            lambda group: self._get_lot(f"stakeholder {group}"),
+            lambda group: self._options.get_lot(f"stakeholder {group}"),
         )
 
     def _choose_region(
@@ -336,7 +371,9 @@ class _Planner:
         ]
         candidates = _list_lowest(candidates, lambda region: load_by_key[region][0])
         candidates = _list_unreserved(candidates, reserved, len(self._groups) * len(pools))
-        return _choose_lowest(candidates, load_by_key.__getitem__, lambda region: self._get_lot(f"region {region}"))
+        return _choose_lowest(
+            candidates, load_by_key.__getitem__, lambda region: self._options.get_lot(f"region {region}")
+        )
 
     def _choose_member(
         self,
@@ -348,7 +385,7 @@ class _Planner:
     ) -> int:
         pool = self._regions[group][region]
         if pool not in self._by_lot:
-            self._by_lot[pool] = sorted(pool, key=lambda number: self._get_lot(f"participant {number}"))
+            self._by_lot[pool] = sorted(pool, key=lambda number: self._options.get_lot(f"participant {number}"))
         by_lot = self._by_lot[pool]
         round_length = len(self._groups) * len(self._regions[group]) * len(pool)
         have_turns = {holder.participant_number for _, holder in served}
@@ -365,10 +402,6 @@ class _Planner:
         )
         candidates = _list_unreserved(candidates, reserved, round_length)
         return min(candidates, key=load_by_key.__getitem__)
-
-    def _get_lot(self, name: str) -> bytes:
-        """Return a reproducible tie-break key."""
-        return sha256(f"{self._options.tiebreak_seed}|{name}".encode()).digest()
 
 
 def _avoid_relieved(available: AvailableNumbersByStakeholder, context: _TurnContext) -> AvailableNumbersByStakeholder:

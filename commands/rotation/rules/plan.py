@@ -70,7 +70,7 @@ class RotationState:
             sharing_rule=self.rotation.turn_sharing,
             holders_per_turn=self.rotation.holders_per_turn,
             tiebreak_seed=self.rotation.tiebreak_seed,
-            listed_numbers=self.rotation.participant_numbers,
+            listed_numbers=self.rotation.participant_numbers if self.rotation.has_chosen_order else (),
             reordered_at=self.rotation.reordered_at,
         )
 
@@ -181,7 +181,9 @@ def plan_rotations(states: Sequence[RotationState], now: datetime) -> dict[str, 
     """
     plans = {}
     earlier: list[_Timeline] = []
-    ordered = sorted(states, key=lambda state: (not state.rotation.participants, -state.schedule.estimate_turn_days()))
+    ordered = sorted(
+        states, key=lambda state: (not state.rotation.has_chosen_order, -state.schedule.estimate_turn_days())
+    )
     unfinished = [_StoredTurn.from_turn(turn) for state in states for turn in state.turns if turn.is_unfinished]
     for position, state in enumerate(ordered, 1):
         upcoming = {

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from commands.context import Context
-from commands.rotation.rules.confirmation import CONFIRMATION_NOTICE_PERIOD
+from commands.rotation.rules.confirmation import get_notice_start
 from commands.rotation.rules.plan import RotationState, list_serving_assignees
 from commands.rotation.rules.schedule import MeetingSchedule, TurnPeriod, TurnSchedule, match_turns_to_periods
 from storage import audit
@@ -82,13 +82,15 @@ def _list_periods(
         if turn.state == TurnStatus.ASSIGNED
         or (turn.is_upcoming and schedule.make_period(turn.starts_at).ends_at == turn.ends_at)
     )
-    horizon = max([now + CONFIRMATION_NOTICE_PERIOD + datetime.resolution, *kept])
+    horizon = max(kept, default=now)
     periods: list[TurnPeriod] = []
     future_count = 0
     for period in schedule.iterate_periods(earliest):
         periods.append(period)
         future_count += period.starts_at > now
-        if future_count == MAX_UPCOMING_TURNS or (future_count >= MIN_UPCOMING_TURNS and period.starts_at >= horizon):
+        notice_start = get_notice_start(period.starts_at, schedule.timezone, schedule.holidays)
+        is_far_enough = period.starts_at >= horizon and notice_start > now
+        if future_count == MAX_UPCOMING_TURNS or (future_count >= MIN_UPCOMING_TURNS and is_far_enough):
             break
     if earliest == now and schedule.includes(now) and not isinstance(schedule, MeetingSchedule):
         # A turn that waited for the end of a pause starts at once if the pause is lifted.

@@ -86,6 +86,8 @@ def _parse_settings(ctx: Context, command: EditRotation) -> RotationSettings:
         settings = replace(settings, series=replace(settings.series, first_day=first_day))
     if command.announce is not None:
         settings = replace(settings, announces_handovers=command.announce)
+    if command.balanced is not None:
+        settings = replace(settings, balances_named_people=command.balanced)
     if command.pool:
         stakeholder_ids, numbers = resolve_pool(ctx, () if command.pool is CLEARED else command.pool)
         settings = replace(settings, stakeholder_group_ids=stakeholder_ids, participant_numbers=numbers)
@@ -94,13 +96,15 @@ def _parse_settings(ctx: Context, command: EditRotation) -> RotationSettings:
     elif command.platform_role:
         role = platform_role.resolve_platform_role(ctx, command.platform_role)
         settings = replace(settings, platform_role=role)
-    if _is_reordered(rotation.participant_numbers, settings.participant_numbers):
+    if _is_reordered(rotation, settings):
         settings = replace(settings, reordered_at=ctx.now)
     return settings
 
 
-def _is_reordered(old: Sequence[int], new: Sequence[int]) -> bool:
-    """Return whether a list of people is new, or differs by more than additions and removals."""
+def _is_reordered(rotation: Rotation, settings: RotationSettings) -> bool:
+    """Return whether a chosen order is new, or differs by more than additions and removals."""
+    old = rotation.participant_numbers if rotation.has_chosen_order else ()
+    new = () if settings.balances_named_people else settings.participant_numbers
     kept = [number for number in new if number in old]
     return bool(new) and (not kept or kept != sorted(kept, key=old.index))
 
@@ -195,6 +199,7 @@ def _save_settings(ctx: Context, rotation: Rotation, settings: RotationSettings,
 
     rotation.series = settings.series
     rotation.follows_meetings = settings.follows_meetings
+    rotation.balances_named_people = settings.balances_named_people
     rotation.reordered_at = settings.reordered_at
     rotation.role = settings.role
     rotation.turn_sharing = settings.turn_sharing

@@ -68,6 +68,7 @@ def make_rotation(ctx: Context, command: CreateRotation) -> tuple[Rotation, Turn
         series=series,
         follows_meetings=follows_meetings,
         announces_handovers=command.announce,
+        balances_named_people=command.balanced,
         turn_sharing=command.share,
         holders_per_turn=command.holders,
         created_at=ctx.now,
@@ -149,6 +150,8 @@ def start_rotation(ctx: Context, rotation: Rotation, immediate: TurnPeriod | Non
     if rotation.participants:  # Names in the facts could not be erased.
         facts["pool"] = []
         facts["people"] = [*rotation.participant_numbers]
+    if rotation.balances_named_people:
+        facts["balances_named_people"] = True
     if rotation.follows_meetings:
         facts["follows_meetings"] = True
     audit.log_event(ctx, RotationAudit.CREATED, rotation, facts)

@@ -21,6 +21,7 @@ from commands.rotation.notifications import notify_of_changed_turns
 from commands.rotation.rules.confirmation import (
     CONFIRMATION_NOTICE_PERIOD,
     find_time_to_tell_coordinators,
+    get_notice_start,
     get_time_to_ask_backup,
     has_vacancy,
     is_away_for_turn,
@@ -111,16 +112,25 @@ def mark_planned_turn_as_assigned(ctx: Context, turn: Turn) -> None:
 
 
 def _schedule_next_run(ctx: Context, oldest: Rotation, states: Sequence[RotationState]) -> None:
-    rotations.REPLAN_JOB.cancel(ctx.tx, oldest)
+    rotations.cancel_replanning(ctx.tx, oldest)
     unfinished = [(state, turn) for state in states for turn in state.turns if turn.is_unfinished]
     times = (instant for state, turn in unfinished for instant in _list_change_times(state, turn, ctx.now))
     if due_at := min((instant for instant in times if instant and instant > ctx.now), default=None):
         rotations.REPLAN_JOB.schedule(ctx.tx, oldest, due_at)
 
 
+def _get_offer_time(turn: Turn) -> datetime:
+    """Return when a planned turn is offered.
+
+    An offer fixes the holders, so one that a new holiday brings forward waits until that can no longer be undone.
+    """
+    notice_start = get_notice_start(turn.starts_at, turn.group.timezone, turn.group.holidays)
+    return min(max(notice_start, turn.changed_at + UNDO_PERIOD), turn.starts_at - CONFIRMATION_NOTICE_PERIOD)
+
+
 def _list_change_times(state: RotationState, turn: Turn, now: datetime) -> Iterator[datetime | None]:
     """Yield the times at which a turn may need attention although nobody has acted."""
-    yield from (turn.starts_at - CONFIRMATION_NOTICE_PERIOD, turn.starts_at, turn.ends_at)
+    yield from (_get_offer_time(turn), turn.starts_at, turn.ends_at)
     yield find_time_to_tell_coordinators(turn, now)
     for holder in turn.holders:
         if turn.state == TurnStatus.ASSIGNED and holder.state == AssigneeStatus.AWAITING_CONFIRMATION:
@@ -179,7 +189,6 @@ def _apply_assignment(ctx: Context, turn: Turn, assignment: PlannedAssignment) -
     tx = ctx.tx
     now = ctx.now
     is_planned = turn.state == TurnStatus.PLANNED
-    is_offered = not is_planned or turn.starts_at - CONFIRMATION_NOTICE_PERIOD <= now
     stored = tuple(
         TurnHolder(holder.participant_number, holder.stakeholder_id, holder.region) for holder in turn.holders
     )
@@ -188,6 +197,7 @@ def _apply_assignment(ctx: Context, turn: Turn, assignment: PlannedAssignment) -
     if is_planned and stored != assignment.holders:
         turns.cancel_swap_requests(tx, turn.id)
         turn.mark_changed(now)
+    is_offered = not is_planned or _get_offer_time(turn) <= now
     if is_planned and (is_offered or stored != assignment.holders):
         turn.assignments.clear()
         added = list(assignment.holders)

@@ -72,10 +72,48 @@ async def test_foreseen_turn_comes_true(world: World) -> None:
     assert f"Your next turn is planned for {day:%a} {day.day} {day:%b}." in foreseen
 
 
-async def test_opt_outs_in_one_command_replan_once(world: World) -> None:
+@pytest.mark.parametrize(
+    ("name", "line"),
+    [("zed", "/rotation optout R-1 @ana @ben"), ("ben", "/away until 20 dec"), ("ben", "/group leave")],
+)
+async def test_command_replans_once(world: World, name: str, line: str) -> None:
     people, _ = await start_rotation(world)
-    await people["zed"].send('/rotation create "scribe" "every monday"')
+    await people["zed"].send('/rotation create "scribe" "every monday" pool:"@ben, @ana, @dan"')
     with record_statements() as statements:
-        await people["zed"].send("/rotation optout R-1 @ana @ben")
+        await people[name].send(line)
     pool_reads = [sql for sql in statements if "JOIN rotation_opt_out" in sql and "membership.number = ?" not in sql]
     assert len(pool_reads) == 1
+
+
+async def test_named_people_can_serve_in_the_balanced_order(world: World) -> None:
+    ana, *_ = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": CIVIL})
+    await ana.send('/rotation create "scribe" "every monday" starts:"21 dec" pool:"@ana, @ben, @cleo" balanced:yes')
+    assert (await list_turn_holders(world))[:6].count("cleo") == 3
+    assert "in the order of the list" in (await ana.send("/rotation edit R-1 balanced:no")).text
+    assert (await list_turn_holders(world))[:6] == ["ana", "ben", "cleo"] * 2
+
+
+async def test_member_of_a_large_pool_sees_an_estimate(world: World) -> None:
+    ana, *_ = await create_group(world, members={"ana": GOVERNMENT})
+    mentions = [f"@m{number}" for number in range(105)]
+    batches = [mentions[start : start + 15] for start in range(0, 105, 15)]
+    await ana.send("/member import " + " | ".join(f"{mention}, {CIVIL}" for mention in mentions))
+    await ana.send(f'/rotation create "scribe" "every monday" pool:"{" ".join(batches[0])}"')
+    for batch in batches[1:]:
+        await ana.send(f"/rotation add R-1 {' '.join(batch)}")
+    assert "expected around Mon 4 Dec 2028" in (await world.get_actor("m104").send("/rotation show")).text
+
+
+async def test_first_turn_after_a_holiday_is_settled_before_it(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/rotation create "scribe" "every monday" pool:"@ben, @cleo, @dan"')
+    planned = await list_turn_holders(world)
+    await ana.send("/group pause 7 dec to 3 jan")
+    await ana.click("Undo")
+    assert (await list_turn_holders(world))[:6] == planned
+
+    await ana.send("/group pause 7 dec to 3 jan")
+    before = await world.advance(days=5)
+    assert any("Can you serve as scribe from Mon 4 Jan" in text for text in before.list_dms("ben"))
+    assert any("Mon 4 Jan" in text for text in before.list_dms("cleo"))
+    assert not (await world.advance(days=28)).list_dms("cleo")

@@ -21,6 +21,7 @@ from commands.rotation.rules.order import (
     OrderOptions,
     PastTurn,
     PlannedAssignment,
+    estimate_turns_before,
     plan_turns,
 )
 from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule
@@ -503,3 +504,13 @@ def test_relieved_member_is_never_next(sizes: list[int], seed: str, count: int, 
     past.append(PastTurn(given_up.starts_at, following.holders, HolderChanges((number,), frozenset({number}))))
     (planned,) = plan_turns(people, options, past, [FutureTurn(starts_at=following.starts_at)])
     assert planned.holders != given_up.holders
+
+
+@given(sizes=GROUP_SIZES, seed=SEEDS)
+def test_estimated_turn_is_within_a_round_of_the_planned_one(sizes: list[int], seed: str) -> None:
+    people = make_pool(*sizes)
+    options = OrderOptions(tiebreak_seed=seed)
+    planned = [slot.holders[0].participant_number for slot in simulate_turns(people, options, len(sizes) * max(sizes))]
+    for member in people:
+        estimate = estimate_turns_before(people, options, [], member)
+        assert abs(estimate - planned.index(member.participant_number)) < len(sizes)
