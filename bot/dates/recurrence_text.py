@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from bot.dates.rrule import LAST_IN_MONTH, MONDAY_TO_FRIDAY, Frequency, RRule
-from bot.i18n import LazyText, Plural, Text, TextList, TimezoneCity, join_and
+from bot.i18n import InTimezone, LazyText, Plural, Text, TextList, TimezoneCity, join_and
 
 WEEKDAY_NAMES: Final = (
     Text("Monday"),
@@ -36,11 +36,16 @@ _SUNDAY_TO_THURSDAY: Final = (0, 1, 2, 3, 6)
 """The working week of many countries, from Algeria to Oman."""
 
 
-def describe_rule(rule: RRule) -> LazyText:
-    """Describe a rule as part of a sentence: "every 2 weeks on Tuesday at 14:00"."""
+def describe_rule(rule: RRule, owner_timezone: str | None = None) -> LazyText:
+    """Describe a rule as part of a sentence: "every 2 weeks on Tuesday at 14:00".
+
+    A rule's own time zone is always named. That of its owner is named to readers who have another.
+    """
     description = _describe_frequency(rule)
     if rule.timezone:
         description = Text("{recurrence} {zone}", recurrence=description, zone=TimezoneCity(rule.timezone))
+    elif owner_timezone and rule.freq is not Frequency.HOURLY:
+        description = Text("{recurrence}", recurrence=InTimezone(description, owner_timezone))
     if rule.month_day_clamped_to_month_end:
         return Text("{recurrence} (or on the last day of shorter months)", recurrence=description)
     if rule.skips_months_or_years:

@@ -202,16 +202,14 @@ class Series:
         occurrence = self.find_next_by_rule(self._get_start(day, timezone) - datetime.resolution, timezone)
         return occurrence is not None and self.get_day(occurrence, timezone) == day <= (self.last_day or date.max)
 
-    def describe(self, today: date, *, named_timezone: str = "") -> LazyText:
+    def describe(self, today: date, timezone: str | None) -> LazyText:
         """Describe the series as part of a sentence: "every Monday at 09:00, until Mon 1 Mar".
 
         Args:
             today: Breaks that end before this day are left out.
-            named_timezone: The owner's time zone, if it must be named because the reader has another.
+            timezone: The owner's time zone, for readers who have another. None is for a rule that names its own.
         """
-        rule = self.recurrence.parsed_rule
-        text = describe_rule(rule if self.is_hourly else replace(rule, timezone=self._get_timezone(named_timezone)))
-        return self.describe_limits(text, today)
+        return self.describe_limits(describe_rule(self.recurrence.parsed_rule, timezone), today)
 
     def describe_limits(self, text: LazyText, today: date) -> LazyText:
         """Add the last day, and the breaks from `today` on, to the description of a rule."""

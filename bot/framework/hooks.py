@@ -94,6 +94,9 @@ calendar_events_hook: Final = ExtensionPoint[Callable[[Any, int, datetime], Iter
 meeting_dates_hook: Final = ExtensionPoint[Callable[[Any, GroupProfile, datetime], Mapping[datetime, int | None]]]()
 """`(tx, group, now)`: the numbers of the next meetings by their start, in order. Later ones of a series have None."""
 
+cancelled_meetings_hook: Final = ExtensionPoint[Callable[[Any, int], frozenset[int]]]()
+"""`(tx, group_id)`: the numbers of the meetings that were cancelled, before or after their start."""
+
 minutes_lines_hook: Final = ExtensionPoint[Mapping[str, Callable[[Any, int, str, str], MinutesLine | None]]]()
 """By kind of audit entry, `(tx, group_id, short_id, actor_name)`: its line in a meeting's minutes. Never a vote."""
 

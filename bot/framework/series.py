@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import date
+from datetime import datetime
 from typing import Annotated, Final
 
 from bot.dates.series import (
@@ -111,9 +111,10 @@ class SeriesEdit(Command):
         return [name for name in SERIES_FIELDS if getattr(self, name)]
 
 
-def add_series_subtitle(form: Form, series: Series, today: date) -> Form:
+def add_series_subtitle(form: Form, series: Series, now: datetime, timezone: str) -> Form:
     """Show the current schedule above a form. Its fields stay empty, so that only what is typed changes."""
-    subtitle = Text("Repeats {recurrence}. Fill in only what you want to change.", recurrence=series.describe(today))
+    recurrence = series.describe(series.get_day(now, timezone), timezone)
+    subtitle = Text("Repeats {recurrence}. Fill in only what you want to change.", recurrence=recurrence)
     if form.is_full:
         never = (Suggestion("never", Text("No last day")),) if series.last_day else ()
         form = form.update_field("until", field_type=FieldType.DAY, hint=None, choices=never)

@@ -126,6 +126,14 @@ class TimezoneCity:
 
 
 @frozen
+class InTimezone:
+    """A schedule with times of day, followed by the city of their time zone if the recipient has another."""
+
+    content: TextArg
+    timezone: str
+
+
+@frozen
 class StakeholderName:
     """The name of a stakeholder group. Standard names are translated: "société civile" to "civil society"."""
 
@@ -219,6 +227,7 @@ TextArg = (
     | AccountRef
     | ChannelRef
     | TimezoneCity
+    | InTimezone
     | Code
     | Bold
     | Changed

@@ -303,7 +303,7 @@ def _skip_days(argument: _DayArgument[T], series: Series, timezone: str) -> Seri
             text = Text(
                 "There is nothing to skip on {day}. The series repeats {recurrence}.",
                 day=format_day(days.first),
-                recurrence=series.describe(today),
+                recurrence=series.describe(today, timezone),
             )
             raise argument.make_error(text)
     return add_breaks(series, added, today, field=argument.field)

@@ -25,6 +25,7 @@ from bot.i18n import (
     Code,
     Deadline,
     DueDate,
+    InTimezone,
     LazyText,
     Link,
     LongDate,
@@ -298,6 +299,8 @@ def _render_argument(arg: TextArg, locale: UserLocale, markup: Markup) -> str:
         case TimezoneCity():
             city_name = format_timezone(arg.timezone, locale)
             return _isolate_direction(city_name, markup.render_user_text(city_name), locale)
+        case InTimezone():
+            return _render_argument(_name_timezone(arg, locale), locale, markup)
         case StakeholderName():
             name = sanitize_text(_translate_stakeholder(arg.name, locale.language))
             return _isolate_direction(name, markup.render_user_text(name), locale)
@@ -314,6 +317,12 @@ def _render_argument(arg: TextArg, locale: UserLocale, markup: Markup) -> str:
             return markup.render_trusted_text(catalog.format_number(arg, locale.language), locale)
         case _:
             assert_never(arg)
+
+
+def _name_timezone(arg: InTimezone, locale: UserLocale) -> TextArg:
+    if arg.timezone == locale.timezone:
+        return arg.content
+    return Text("{recurrence} {zone}", recurrence=arg.content, zone=TimezoneCity(arg.timezone))
 
 
 def _translate_stakeholder(name: str, language: str) -> str:

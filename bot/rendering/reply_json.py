@@ -64,6 +64,7 @@ _TYPES_BY_TAG: Final[Mapping[str, type]] = {
     "date": i18n.LongDate,
     "by": i18n.Deadline,
     "city": i18n.TimezoneCity,
+    "zone": i18n.InTimezone,
     "stakeholder": i18n.StakeholderName,
     "quoted": i18n.Quoted,
     "badge": i18n.Badge,

@@ -196,7 +196,17 @@ def _add_next_occurrence(ctx: Context, item: ActionItem) -> None:
         suspending_decision_id=item.suspending_decision_id,
     )
     item.series = None
-    _save_new_item(ctx, following, [assignee.number for assignee in item.assignees if assignee.membership])
+    assignees = [assignee.number for assignee in item.assignees if assignee.membership]
+    if item.assignees and not assignees:
+        assignees = _list_successors(ctx, item)
+    _save_new_item(ctx, following, assignees)
+
+
+def _list_successors(ctx: Context, item: ActionItem) -> list[int]:
+    """List who gets an action item that has lost all its assignees: its creator, or else a coordinator."""
+    creator = memberships.find_by_number(ctx.tx, item.group_id, item.creator_number)
+    successors = [creator] if creator else memberships.list_coordinators(ctx.tx, item.group_id)[:1]
+    return [member.participant_number for member in successors]
 
 
 def _take_back_series(ctx: Context, item: ActionItem) -> None:
@@ -490,9 +500,7 @@ def remove_assignee(ctx: Context, item: ActionItem, participant: int) -> None:
         end_item(ctx, item, ActionItemStatus.CANCELLED)
         return
     if not assignees:
-        creator = memberships.find_by_number(ctx.tx, item.group_id, item.creator_number)
-        successors = [creator] if creator else memberships.list_coordinators(ctx.tx, item.group_id)[:1]
-        assignees = [member.participant_number for member in successors]
+        assignees = _list_successors(ctx, item)
     set_assignees(ctx, item, assignees, ActionItemAudit.DECLINED, assigner=participant)
     _end_if_all_done(ctx, item)
 

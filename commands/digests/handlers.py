@@ -120,7 +120,8 @@ def subscribe_to_digest(ctx: Context, command: SubscribeToDigest) -> Reply:
         subscriptions.add_subscription(ctx.tx, ctx.group.id, ctx.person_id)
     schedule = get_personal_schedule(ctx.tx, ctx.group.id)
     state = reach.get_member_states(ctx.tx, ctx.group.id, ctx.now, [ctx.person_id])[ctx.person_id]
-    return views.render_subscribed(ctx.group, schedule.recurrence, is_reachable=state.is_notified, is_new=is_new)
+    recurrence = views.describe_series(schedule.series, ctx.group, ctx.now)
+    return views.render_subscribed(ctx.group, recurrence, is_reachable=state.is_notified, is_new=is_new)
 
 
 @router.command()

@@ -8,7 +8,6 @@ from datetime import datetime
 from functools import partial
 
 from bot.blocks import Block, Breakdown, Button, ButtonRow, Heading, ListItem, Paragraph, StatusLine, Tone
-from bot.dates.recurrence import Recurrence
 from bot.dates.series import (
     Series,
     list_remaining_breaks,
@@ -204,7 +203,7 @@ def format_schedule(recurrence: LazyText | None) -> LazyText:
 
 def describe_series(series: Series | None, group: GroupProfile, now: datetime) -> LazyText | None:
     """Describe a digest's schedule with its breaks, unless it is turned off."""
-    return series.describe(series.get_day(now, group.timezone)) if series else None
+    return series.describe(series.get_day(now, group.timezone), group.timezone) if series else None
 
 
 def make_break_buttons(group: GroupProfile, audience: DigestAudience, series: Series, now: datetime) -> list[Button]:
@@ -253,10 +252,10 @@ def render_schedule_confirmation(
     return Reply.from_text(join_lines(*texts))
 
 
-def render_subscribed(group: GroupProfile, recurrence: Recurrence | None, *, is_reachable: bool, is_new: bool) -> Reply:
+def render_subscribed(group: GroupProfile, recurrence: LazyText | None, *, is_reachable: bool, is_new: bool) -> Reply:
     """Confirm a subscription, and say when the digest arrives or why it will not."""
     undo = undo_buttons_for(UnsubscribeFromDigest, group.id)
-    delivery = format_schedule(recurrence.describe() if recurrence else None)
+    delivery = format_schedule(recurrence)
     if not is_reachable:
         delivery = Text("It will not arrive while Convenor cannot send you direct messages. Check your settings.")
     return Reply.from_parts(

@@ -37,7 +37,7 @@ class PollPosted:
 
     poll: Poll
     audience: Forecast | NotEmailed
-    series: Series | None = None
+    recurrence: PollRecurrence | None = None
     quorum_reduction: QuorumReduction | None = None
     prompts: Sequence[Block] = ()
     """What other features ask the proposer."""

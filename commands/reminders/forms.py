@@ -41,7 +41,7 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     form = _customize_audience_field(ctx, form).with_initial_values({"text": reminder.text})
     if reminder.series is not None:
         form = form.update_field("when", blank_label=Text("Only once, if you pick a date"))
-        return add_series_subtitle(form, reminder.series, reminder.series.get_day(ctx.now, reminder.timezone))
+        return add_series_subtitle(form, reminder.series, ctx.now, reminder.timezone)
     form = form.with_initial_values({"when": format_time_field(ctx, reminder)})
     return form.remove_fields(*(name for name in SERIES_FIELDS if not arguments.get(name)))
 

@@ -51,7 +51,7 @@ def add_reminder(ctx: Context, command: AddReminder) -> Reply:
     """Add a reminder, and say when it will reach whom."""
     ctx = _choose_group(ctx, command)
     reminder = services.add_reminder(ctx, command)
-    return views.render_added(reminder, ctx.locale.timezone, ctx.now).followed_by(render_delivery_notes(ctx, reminder))
+    return views.render_added(reminder, ctx.now).followed_by(render_delivery_notes(ctx, reminder))
 
 
 def _choose_group(ctx: Context, command: AddReminder) -> Context:
@@ -72,7 +72,7 @@ def list_reminders(ctx: Context, command: ListReminders) -> Reply:
     contexts = iter_group_contexts(ctx) if ctx.group_or_none is None else (ctx,)
     entries = [entry for group_ctx in contexts for entry in _iter_entries(group_ctx)]
     entries.sort(key=lambda entry: entry.reminder.due_at or ctx.now)
-    return views.render_reminder_list(entries, ctx.locale.timezone, ctx.now)
+    return views.render_reminder_list(entries, ctx.now)
 
 
 def _iter_entries(ctx: Context) -> Iterator[views.ListEntry]:
@@ -89,7 +89,7 @@ def undo_reminder_change(ctx: Context, saved: ReminderChange) -> Reply:
     reminder = services.undo_change(ctx, saved)
     if reminder.due_at is None:
         return Reply.from_text(Text("“{text}” will not be sent again.", text=reminder.text))
-    reply = views.render_next_due_time(reminder, ctx.locale.timezone, ctx.now)
+    reply = views.render_next_due_time(reminder, ctx.now)
     return reply.followed_by(render_delivery_notes(ctx, reminder))
 
 
@@ -107,9 +107,7 @@ def edit_reminder(ctx: Context, command: EditReminder) -> Reply:
     if ctx.is_typed_command and command == EditReminder(reminder=reminder):
         raise FormRequired(EditReminder.path, {"reminder": ENTITY_KEY_PREFIX + reminder.key})
     change = services.edit_reminder(ctx, command)
-    reply = views.render_edited(
-        reminder, change.before, ctx.locale.timezone, ctx.now, _offer_undo(ctx, command, change)
-    )
+    reply = views.render_edited(reminder, change.before, ctx.now, _offer_undo(ctx, command, change))
     return reply.followed_by(render_delivery_notes(ctx, reminder))
 
 
@@ -122,7 +120,7 @@ def snooze_reminder(ctx: Context, command: SnoozeReminder) -> Reply:
     """
     reminder = command.reminder
     change = services.snooze_reminder(ctx, reminder, command.until)
-    reply = views.render_next_due_time(reminder, ctx.locale.timezone, ctx.now, _offer_undo(ctx, command, change))
+    reply = views.render_next_due_time(reminder, ctx.now, _offer_undo(ctx, command, change))
     return reply.followed_by(render_delivery_notes(ctx, reminder))
 
 

@@ -59,9 +59,7 @@ def get_reminder_schedule(
                 **dict(_to_schema(ctx, row)),
                 author=authors[row.author_number],
                 sent_at=row.fired_at if row.id in due else None,
-                recurrence_label=ctx.localize(views.format_schedule(row, ctx.locale.timezone, ctx.now))
-                if row.series
-                else None,
+                recurrence_label=ctx.localize(views.format_schedule(row, ctx.now)) if row.series else None,
                 responses=list_allowed_actions(ctx, _list_response_buttons(row)) if row.id in due else [],
                 actions=_list_actions(ctx, row) if row.due_at else [],
             )

@@ -87,12 +87,11 @@ def _make_response_buttons(reminder: Reminder) -> ButtonRow:
     return ButtonRow(tuple(replace(button, screen_reader_context=verbatim_text(reminder.text)) for button in buttons))
 
 
-def format_schedule(reminder: Reminder, viewer_timezone: str, now: datetime) -> LazyText:
+def format_schedule(reminder: Reminder, now: datetime) -> LazyText:
     """Describe when a reminder fires. A series names its time zone if it is not the viewer's."""
     if reminder.series is None:
         return _format_next_time(reminder)
-    named_timezone = "" if reminder.timezone == viewer_timezone else reminder.timezone
-    return reminder.series.describe(reminder.series.get_day(now, reminder.timezone), named_timezone=named_timezone)
+    return reminder.series.describe(reminder.series.get_day(now, reminder.timezone), reminder.timezone)
 
 
 def _format_next_time(reminder: Reminder) -> LazyText:
@@ -114,39 +113,37 @@ def _render_message_link(reminder: Reminder) -> Footnote | None:
     return Footnote(_format_message_link(reminder.message_url)) if reminder.message_url else None
 
 
-def render_added(reminder: Reminder, viewer_timezone: str, now: datetime) -> Reply:
+def render_added(reminder: Reminder, now: datetime) -> Reply:
     """Render the confirmation of a new reminder, whose Undo button cancels it."""
     undo = undo_buttons_for(partial(CancelReminder, reminder=reminder), reminder.group_id)
     return Reply.from_parts(
-        _render_schedule(reminder, viewer_timezone, now, undo),
+        _render_schedule(reminder, now, undo),
         list_item=ListItem(reminder.short_id, verbatim_text(reminder.text), Text("Reminder"), now),
     )
 
 
-def render_edited(
-    reminder: Reminder, before: ReminderSnapshot, viewer_timezone: str, now: datetime, undo: Sequence[Button]
-) -> Reply:
+def render_edited(reminder: Reminder, before: ReminderSnapshot, now: datetime, undo: Sequence[Button]) -> Reply:
     """Render the confirmation of an edit, which points out if it has ended a series."""
     warning = None
     if before.series is not None and reminder.series is None:
         warning = Text("This reminder no longer repeats.")
-    return Reply.from_parts(warning, _render_schedule(reminder, viewer_timezone, now, undo))
+    return Reply.from_parts(warning, _render_schedule(reminder, now, undo))
 
 
-def _render_schedule(reminder: Reminder, viewer_timezone: str, now: datetime, undo: Sequence[Button]) -> list[Part]:
+def _render_schedule(reminder: Reminder, now: datetime, undo: Sequence[Button]) -> list[Part]:
     return [
-        _render_confirmation(reminder, format_schedule(reminder, viewer_timezone, now)),
+        _render_confirmation(reminder, format_schedule(reminder, now)),
         _render_message_link(reminder),
         _render_next_occurrence(reminder),
         ButtonRow([*undo, make_edit_button(reminder)]),
     ]
 
 
-def render_next_due_time(reminder: Reminder, viewer_timezone: str, now: datetime, undo: Sequence[Button] = ()) -> Reply:
+def render_next_due_time(reminder: Reminder, now: datetime, undo: Sequence[Button] = ()) -> Reply:
     """Render the due time of a snoozed or restored reminder, and its series if it has one."""
     repetition = None
     if reminder.series is not None:
-        repetition = Footnote(Text("Repeats {recurrence}.", recurrence=format_schedule(reminder, viewer_timezone, now)))
+        repetition = Footnote(Text("Repeats {recurrence}.", recurrence=format_schedule(reminder, now)))
     return Reply.from_parts(_render_confirmation(reminder, _format_next_time(reminder)), repetition, ButtonRow(undo))
 
 
@@ -235,21 +232,21 @@ class ListEntry:
     """Who set it and for whom, if it is a reminder for others."""
 
 
-def render_reminder_list(entries: Sequence[ListEntry], viewer_timezone: str, now: datetime) -> Reply:
+def render_reminder_list(entries: Sequence[ListEntry], now: datetime) -> Reply:
     """Render as many upcoming reminders as fit into a message, in the given order."""
     if not entries:
         return Reply.from_text(Text("You have no reminders."))
     parts: list[Part] = [Heading(Text("My reminders"))]
     for entry in entries[:MAX_REMINDERS_PER_MESSAGE]:
-        parts += _render_list_entry(entry, viewer_timezone, now)
+        parts += _render_list_entry(entry, now)
     if len(entries) > MAX_REMINDERS_PER_MESSAGE:
         parts.append(Text("Some reminders are not shown."))
     return Reply.from_parts(parts)
 
 
-def _render_list_entry(entry: ListEntry, viewer_timezone: str, now: datetime) -> Iterator[Part]:
+def _render_list_entry(entry: ListEntry, now: datetime) -> Iterator[Part]:
     reminder = entry.reminder
-    schedule = format_schedule(reminder, viewer_timezone, now)
+    schedule = format_schedule(reminder, now)
     yield Paragraph(Text("“{text}” is due {due}.", text=reminder.text, due=schedule))
     yield _render_message_link(reminder)
     yield _render_next_occurrence(reminder)

@@ -124,7 +124,7 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     rotation = arguments.get("rotation")
     if rotation is None:
         return form
-    form = add_series_subtitle(form, rotation.series, rotation.series.get_day(ctx.now, ctx.group.timezone))
+    form = add_series_subtitle(form, rotation.series, ctx.now, ctx.group.timezone)
     if rotation.follows_meetings:
         form = replace(form, subtitle=describe_schedule(ctx, rotation))
     if not form.is_full:

@@ -50,8 +50,11 @@ def load_states(ctx: Reader, group: GroupProfile, selected: Sequence[Rotation]) 
     schedules = load_schedules(ctx, group, selected)
     members = pools.get_pools(ctx.tx, selected, ctx.now)
     stored = get_turns_by_rotation(ctx.tx, group.id)
+    get_cancelled = ctx.registry.find_hook(hooks.cancelled_meetings_hook)
+    has_meetings = any(turn.meeting_number for rotation in selected for turn in stored[rotation.id])
+    cancelled = get_cancelled(ctx.tx, group.id) if get_cancelled and has_meetings else frozenset()
     return [
-        RotationState(rotation, schedule, pool, stored[rotation.id])
+        RotationState(rotation, schedule, pool, stored[rotation.id], cancelled_meeting_numbers=cancelled)
         for rotation, schedule, pool in zip(selected, schedules, members, strict=True)
     ]
 
@@ -100,7 +103,7 @@ def describe_schedule(ctx: Context, rotation: Rotation) -> LazyText:
             "A new turn starts {recurrence}.",
             recurrence=rotation.series.describe_limits(views.describe_recurrence(rotation), today),
         )
-    recurrence = rotation.series.describe(today, named_timezone="" if timezone == ctx.locale.timezone else timezone)
+    recurrence = rotation.series.describe(today, timezone)
     text = Text("A new turn starts {recurrence}.", recurrence=recurrence)
     if holidays := list_remaining_breaks(ctx.group.holidays, today):
         return Text("{schedule} The group is paused {period}.", schedule=text, period=describe_breaks(holidays))

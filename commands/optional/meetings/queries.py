@@ -231,7 +231,9 @@ def _make_list_item(ctx: Context, meeting: Meeting) -> MeetingListItem:
         state_label=ctx.localize(_STATE_LABELS[meeting.state]),
         starts_at=meeting.starts_at,
         duration_minutes=meeting.duration_minutes,
-        recurrence_label=ctx.localize(meeting.series.describe(to_local_date(ctx.now, ctx.group.timezone)))
+        recurrence_label=ctx.localize(
+            meeting.series.describe(to_local_date(ctx.now, ctx.group.timezone), ctx.group.timezone)
+        )
         if meeting.series
         else None,
         series=make_series_details(meeting.series) if meeting.series else None,

@@ -102,7 +102,7 @@ def customize_series_form(ctx: Context, arguments: Mapping[str, Any], form: Form
     if poll is None:
         return form
     recurrence = require_can_edit_series(ctx, poll)
-    return add_series_subtitle(form, recurrence.series, recurrence.series.get_day(ctx.now, recurrence.timezone))
+    return add_series_subtitle(form, recurrence.series, ctx.now, recurrence.timezone)
 
 
 def customize_reassign_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:

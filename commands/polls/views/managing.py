@@ -73,7 +73,7 @@ def describe_schedule(schedule: SeriesSchedule, now: datetime) -> list[LazyText]
     series = schedule.recurrence.series
     today = series.get_day(now, schedule.recurrence.timezone)
     return [
-        Text("Repeats {recurrence}.", recurrence=series.describe(today)),
+        Text("Repeats {recurrence}.", recurrence=series.describe(today, schedule.recurrence.timezone)),
         Text("The next round of this poll opens {opens}.", opens=RelativeTime(schedule.next_opens_at)),
     ]
 

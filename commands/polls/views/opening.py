@@ -105,8 +105,10 @@ def _describe_vote(posted: PollPosted) -> LazyText:
     if not poll.is_check_in:
         lines.append(card.summarize_opening_rule(poll))
     lines.append(_format_voting_period(poll))
-    if posted.series and not posted.quorum_reduction:
-        lines.append(Text("Repeats {recurrence}.", recurrence=posted.series.describe(posted.series.first_day)))
+    if posted.recurrence and not posted.quorum_reduction:
+        series = posted.recurrence.series
+        schedule = series.describe(series.first_day, posted.recurrence.timezone)
+        lines.append(Text("Repeats {recurrence}.", recurrence=schedule))
     if poll.is_check_in:
         lines.append(CHECK_IN_DECIDES_NOTHING_NOTICE)
     if limit := labels.format_choice_limit(poll):

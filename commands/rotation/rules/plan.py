@@ -43,6 +43,7 @@ class RotationState:
     turns: list[Turn]
     preview_periods: Sequence[TurnPeriod] = ()
     """The periods of further turns to plan, which are not stored."""
+    cancelled_meeting_numbers: frozenset[int] = frozenset()
 
     @property
     def reachable_pool_members(self) -> list[PoolMember]:
@@ -56,11 +57,13 @@ class RotationState:
 
     @property
     def served_turns(self) -> list[PastTurn]:
-        """The running and finished turns, with those who served in them."""
+        """The running and finished turns, with those who served in them. That of a cancelled meeting is left out."""
         return [
             PastTurn(turn.starts_at, self._make_holders(served), _describe_changes(turn))
             for turn in self.turns
-            if turn.state in (TurnStatus.RUNNING, TurnStatus.ENDED) and (served := list_serving_assignees(turn))
+            if turn.state in (TurnStatus.RUNNING, TurnStatus.ENDED)
+            and turn.meeting_number not in self.cancelled_meeting_numbers
+            and (served := list_serving_assignees(turn))
         ]
 
     @property

@@ -23,6 +23,7 @@ from commands.rotation.lookup import resolve_pool
 from commands.rotation.rules.role_input import MeetingPhrase, apply_start_hour
 from commands.rotation.rules.schedule import TurnPeriod
 from commands.rotation.selectors import (
+    describe_schedule,
     load_schedules,
 )
 from commands.rotation.services import platform_role
@@ -121,10 +122,7 @@ def require_can_add(ctx: Context, rotation: Rotation, *, allows_duplicate: bool)
         )
     duplicate = next((other for other in active if normalize_name(other.role) == normalize_name(rotation.role)), None)
     if duplicate is not None and not allows_duplicate:
-        text = Text(
-            "A rotation for this role already exists. A new turn starts {recurrence}.",
-            recurrence=views.describe_recurrence(duplicate),
-        )
+        text = Text("A rotation for this role already exists. {schedule}", schedule=describe_schedule(ctx, duplicate))
         anyway = Text("Start another rotation"), "yes"
         raise CommandError(
             text,

@@ -38,6 +38,7 @@ from bot.i18n import (
     Code,
     Deadline,
     DueDate,
+    InTimezone,
     LazyText,
     Link,
     LongDate,
@@ -98,6 +99,7 @@ ARGS: st.SearchStrategy[TextArg] = st.recursive(
     lambda args: st.one_of(
         make_message_strategy(args),
         args.map(Bold),
+        st.builds(InTimezone, args, TEXT),
         args.map(Quoted),
         make_message_strategy(args).map(Badge),
         args.map(lambda arg: Link(arg, CARD)),
@@ -201,6 +203,7 @@ def test_strategies_cover_every_block_and_argument_type() -> None:
         Plural,
         TextList,
         TimezoneCity,
+        InTimezone,
         StakeholderName,
         Quoted,
         Badge,

@@ -129,7 +129,7 @@ def schedule_meeting(ctx: Context, command: ScheduleMeeting) -> Reply:
         event_address=find_permitted_event_address(ctx),
     )
     ctx.emit_event(MeetingDatesChanged(meeting.group_id))
-    confirmation = cards.render_scheduling_confirmation(meeting, group.name, _find_overlap(upcoming, meeting))
+    confirmation = cards.render_scheduling_confirmation(meeting, group, _find_overlap(upcoming, meeting))
     return Reply(
         (*confirmation, *_render_planned_emails(ctx, meeting)),
         list_item=cards.render_list_item(meeting, group.name),
@@ -422,7 +422,7 @@ def customize_series_form(ctx: Context, arguments: Mapping[str, Any], form: Form
     meeting: Meeting | None = arguments.get("meeting")
     if meeting is None or meeting.series is None:
         return form
-    return add_series_subtitle(form, meeting.series, meeting.series.get_day(ctx.now, ctx.group.timezone))
+    return add_series_subtitle(form, meeting.series, ctx.now, ctx.group.timezone)
 
 
 @router.command(guards={"meeting": require_can_edit_series}, customize_form=customize_series_form)
@@ -487,7 +487,7 @@ def _apply_edit(ctx: Context, meeting: Meeting, after: MeetingSnapshot, reason: 
     notified_count = _save_edit(ctx, meeting, after, reason)
     overlap = _find_overlap(meetings.list_upcoming(ctx.tx, ctx.group.id, MAX_PLANNED_MEETINGS), meeting)
     undo = _make_undo_buttons(ctx, EditMeeting, before, meeting, rsvps)
-    blocks = cards.render_edit_confirmation(before, meeting, ctx.group.name, reason, notified_count, overlap, undo)
+    blocks = cards.render_edit_confirmation(before, meeting, ctx.group, reason, notified_count, overlap, undo)
     if notified_count:
         blocks += _render_change_forecast(ctx, meeting, min(before.starts_at, meeting.starts_at))
     return Reply(blocks)

@@ -67,3 +67,12 @@ async def test_rotation_needs_a_meeting_and_waits_for_the_next(world: World) -> 
     await world.advance(days=3)
     await ana.send('/meet "9 dec 15:00"')
     assert await describe_plan(world) == "cleo 9 Dec"
+
+
+async def test_turn_does_not_count_if_its_meeting_is_cancelled_afterwards(world: World) -> None:
+    ana = await start_rotation(world)
+    await world.advance(days=3)
+    await ana.send("/meeting cancel M-1 confirmed:yes")
+    assert await describe_plan(world) == "ben 3 Dec, ben 17 Dec, cleo 31 Dec"
+    await ana.click("Undo")
+    assert await describe_plan(world) == PLAN
