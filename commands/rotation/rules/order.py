@@ -302,7 +302,9 @@ class _Planner:
         chosen: Sequence[TurnHolder],
     ) -> TurnHolder | None:
         """Return the first available member in the order. Busy members are chosen only as a last resort."""
-        available = _exclude(available, busy) or available
+        free = _exclude(available, busy)
+        if free and not self._would_stall_list(free, context):
+            available = free
         if not available:
             return None
         available = _avoid_relieved(available, context)
@@ -313,6 +315,12 @@ class _Planner:
         group = self._choose_group(available, context, _get_stakeholder_ids(chosen), served)
         region = self._choose_region(group, available[group], context, served)
         return TurnHolder(self._choose_member(group, region, available[group], context, served), group, region)
+
+    def _would_stall_list(self, free: AvailableNumbersByStakeholder, context: _TurnContext) -> bool:
+        """Return whether avoiding busy members would leave a chosen order with only the previous holders."""
+        if not (self._options.listed_numbers and context.earlier):
+            return False
+        return not _exclude(free, _get_numbers(context.earlier[-1].holders))
 
     def _choose_group(
         self,

@@ -74,7 +74,7 @@ async def test_foreseen_turn_comes_true(world: World) -> None:
 
 @pytest.mark.parametrize(
     ("name", "line"),
-    [("zed", "/rotation optout R-1 @ana @ben"), ("ben", "/away until 20 dec"), ("ben", "/group leave")],
+    [("zed", "/rotation optout R-1 @ana @ben"), ("ben", "/away until 20 dec"), ("ben", "/member leave")],
 )
 async def test_command_replans_once(world: World, name: str, line: str) -> None:
     people, _ = await start_rotation(world)
@@ -96,7 +96,7 @@ async def test_named_people_can_serve_in_the_balanced_order(world: World) -> Non
 async def test_member_of_a_large_pool_sees_an_estimate(world: World) -> None:
     ana, *_ = await create_group(world, members={"ana": GOVERNMENT})
     mentions = [f"@m{number}" for number in range(105)]
-    batches = [mentions[start : start + 15] for start in range(0, 105, 15)]
+    batches = [mentions[start : start + 10] for start in range(0, 105, 10)]
     await ana.send("/member import " + " | ".join(f"{mention}, {CIVIL}" for mention in mentions))
     await ana.send(f'/rotation create "scribe" "every monday" pool:"{" ".join(batches[0])}"')
     for batch in batches[1:]:
@@ -117,3 +117,10 @@ async def test_first_turn_after_a_holiday_is_settled_before_it(world: World) -> 
     assert any("Can you serve as scribe from Mon 4 Jan" in text for text in before.list_dms("ben"))
     assert any("Mon 4 Jan" in text for text in before.list_dms("cleo"))
     assert not (await world.advance(days=28)).list_dms("cleo")
+
+
+async def test_clash_does_not_give_one_person_on_a_list_every_turn(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/rotation create "guide" "every month" starts:today pool:@ben')
+    await ana.send('/rotation create "host" "every monday" pool:"@cleo, @ben"')
+    assert (await list_turn_holders(world, 2))[:4] == ["cleo", "ben"] * 2
