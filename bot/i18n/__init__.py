@@ -258,6 +258,8 @@ def map_text_args(message: LazyText, transform: Callable[[TextArg], TextArg]) ->
                 return type(arg)(visit(arg.content))
             case Changed():
                 return Changed(visit(arg.content), arg.is_inserted)
+            case InTimezone():
+                return InTimezone(visit(arg.content), arg.timezone)
             case Badge():
                 return Badge(map_text_args(arg.content, transform))
             case Link():
