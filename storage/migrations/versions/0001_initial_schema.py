@@ -630,6 +630,7 @@ def upgrade() -> None:
         sa.Column("role", sa.String(), nullable=False),
         sa.Column("series", sa.Text(), nullable=False),
         sa.Column("follows_meetings", sa.Boolean(), nullable=False),
+        sa.Column("balances_named_people", sa.Boolean(), nullable=False),
         sa.Column("reordered_at", UtcDateTime(), nullable=True),
         sa.Column(
             "turn_sharing",
