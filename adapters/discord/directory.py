@@ -57,6 +57,8 @@ class _DirectoryEntry:
     name: str
     is_bot: bool = False
     is_forum: bool = False
+    viewer_ids: frozenset[str] | None = None
+    """The roles and users who may learn a channel's name, or None if the whole guild may."""
 
 
 class DiscordDirectory:
@@ -86,7 +88,8 @@ class DiscordDirectory:
         included = _parse_resolved(resolved)
         await self._fetch_names([key for key in mentions if key not in included][:MAX_LOOKUPS_PER_REQUEST], guild_id)
         entries = {key: included.get(key) or self._cache.get((guild_id, key), _DirectoryEntry("")) for key in mentions}
-        return _replace_mentions(request, entries)
+        hidden = [key for key, entry in entries.items() if not _can_see_name(request, key[1], entry)]
+        return _replace_mentions(request, entries | dict.fromkeys(hidden, _DirectoryEntry("")))
 
     async def _add_forum_info(self, request: Request) -> Request:
         """Add the forum's name to a request from a forum post, and mark the channel as accepting only posts."""
@@ -228,7 +231,11 @@ class DiscordDirectory:
                 case "#":
                     channel = client.get_channel(int(entity_id)) or await client.fetch_channel(int(entity_id))
                     name = sanitize_text(getattr(channel, "name", None) or "")
-                    entry = _DirectoryEntry(name, is_forum=isinstance(channel, discord.ForumChannel))
+                    entry = _DirectoryEntry(
+                        name,
+                        is_forum=isinstance(channel, discord.ForumChannel),
+                        viewer_ids=_find_viewer_ids(channel, guild_id),
+                    )
                 case "@&":
                     roles = await _list_roles(client, guild_id) if guild_id else ()
                     entry = _DirectoryEntry(
@@ -246,6 +253,26 @@ class DiscordDirectory:
         if len(self._cache) >= MAX_CACHED_NAMES:
             self._cache.clear()
         self._cache[guild_id, key] = entry
+
+
+def _find_viewer_ids(channel: object, guild_id: str) -> frozenset[str] | None:
+    """Return the roles and users of a guild who are admitted to a channel, or None if it is not private."""
+    if isinstance(channel, discord.Thread) and not channel.is_private():
+        channel = channel.parent
+    if not isinstance(channel, discord.abc.GuildChannel) or str(channel.guild.id) != guild_id:
+        return frozenset()
+    can_view = {str(target.id): overwrite.view_channel for target, overwrite in channel.overwrites.items()}
+    if can_view.get(guild_id) is not False:  # @everyone has the guild's id.
+        return None
+    return frozenset(target_id for target_id, is_allowed in can_view.items() if is_allowed)
+
+
+def _can_see_name(request: Request, entity_id: str, entry: _DirectoryEntry) -> bool:
+    """Return whether the author may learn a name. Anybody can type the id of a channel that only the bot sees."""
+    if entry.viewer_ids is None or entity_id in (request.channel.channel, request.channel.thread):
+        return True
+    member = request.platform_info.member_status
+    return member is not None and not entry.viewer_ids.isdisjoint((member.account.user, *member.role_ids))
 
 
 async def _add_holders(

@@ -20,7 +20,6 @@ from bot.blocks import Button, ButtonRow, ButtonStyle
 from bot.engine.addressed_messages import GREETING_PATH, read_addressed_message
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError
-from bot.framework.signature import GROUP_PARAM
 from bot.i18n import Code, Text
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, Response
 from bot.rendering.formatter import sanitize_text
@@ -79,7 +78,8 @@ async def _has_public_reply(engine: Engine[Any], request: Request) -> bool:
         prepared = await engine.parse_request(request)
     except CommandError:
         return False
-    return prepared.signature.path in _PUBLIC_PATHS and GROUP_PARAM not in prepared.raw_arguments
+    # With arguments, the bot would repeat the author's words, or quote a glossary that only members may read.
+    return prepared.signature.path in _PUBLIC_PATHS and not (prepared.raw_arguments or prepared.errors)
 
 
 async def fetch_clicked_request(

@@ -45,6 +45,7 @@ async def test_only_people_who_address_the_bot_are_answered(ana: DiscordUser) ->
     ]
     assert "Hello!" in get_text(await say(ana, "Has anybody tried @Convenor yet?"))
     assert "/poll open" in get_text(await say(ana, "@Convenor, help"))
+    assert "free prizes" not in get_text(await say(ana, "@Convenor help free prizes"))
     assert "type any command here" in get_text(await say(ana, "hi", private=True))
     assert "You will be reminded" in get_text(await say(ana, "remind me tomorrow to call", private=True))
     assert not any(list_answers(ana, message_id) for message_id in ignored)
@@ -80,3 +81,19 @@ async def test_reminders_link_to_their_message_or_thread(discord_bot: DiscordHar
     link = f"[Original message](<https://discord.com/channels/{ana.guild_id}"
     expected = (f"{link}/{ana.parent_id}/", f"{link}/555>)", "#tea")
     await ana.server.wait_until(lambda: all(text in str(ana.server.messages) for text in expected))
+
+
+async def test_channel_is_named_only_to_those_who_can_see_it(ana: DiscordUser) -> None:
+    view = str(discord.Permissions.view_channel.flag)
+    closed = {"id": ana.guild_id, "type": 0, "allow": "0", "deny": view}
+    admitted = {"id": ana.user_id, "type": 1, "allow": view, "deny": "0"}
+    for channel_id, name, overwrites in (
+        ("71", "news", []),
+        ("72", "board", [closed]),
+        ("73", "ours", [closed, admitted]),
+    ):
+        channel = {"id": channel_id, "guild_id": ana.guild_id, "type": 0, "position": 1, "name": name}
+        await ana.server.send_unvalidated_event("CHANNEL_CREATE", channel | {"permission_overwrites": overwrites})
+    reply = await ana.run_command("remind", text="Read <#71> <#72> <#73>", when="tomorrow")
+    assert [name for name in ("news", "board", "ours") if name in reply.text] == ["news", "ours"]
+    assert "#71" in get_text(await say(ana, 'remind "Read <#71>" tomorrow', private=True))
