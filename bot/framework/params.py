@@ -87,6 +87,8 @@ class BaseParam:
     """Its unquoted words may look like `name:value`, as the scores in a vote do. The handler must check them."""
     is_keyword_only: bool = False
     """A line must give it as `name:value`, because a value without a name would be taken for another parameter."""
+    other_names: tuple[str, ...] = ()
+    """The names that other bots give it, which a line may use too: `message:` for `text:`. Never listed."""
     is_clearable: bool = False
     """Whether its value can be `CLEARED`: by typing "none", by emptying a prefilled field, or by null in the API."""
     syntax: ValueSyntax | None = None

@@ -277,6 +277,7 @@ class CommandSignature:
         names = (
             _translate_names(tuple(self.params_by_name)).get(fold_case_and_accents(name), ""),
             *to_english_keywords(fold_case_and_accents(name)),
+            *(param.name for param in self.params if name in param.type.other_names),
         )
         return next((self.params_by_name[name] for name in names if name in self.params_by_name), None)
 

@@ -31,7 +31,7 @@ def convert_numbers_to_ids(
     """
     if any(_is_id_of(signature, token, letter) for token in tokens):
         return tokens, True
-    takes_number = _takes_number(signature)
+    takes_number = _takes_number(signature, tokens)
     unnamed = join_tokens_as_typed([token for token in tokens if not token.name])
     if signature.command.confirm.ends_entity and not takes_number and _NUMBERS.fullmatch(unnamed):
         ids = [make_id_token(letter, number) for number in NUMBER_PATTERN.findall(unnamed)]
@@ -56,12 +56,13 @@ def make_id_token(letter: str, number: str) -> Token:
     return Token(short_id, short_id)
 
 
-def _takes_number(signature: CommandSignature) -> bool:
+def _takes_number(signature: CommandSignature, tokens: Sequence[Token]) -> bool:
     """Return whether a number may be another argument, such as an option. A page number needs its name."""
+    named = {token.name for token in tokens}
     return any(
         param.syntax in (ValueSyntax.NUMBER, ValueSyntax.WORDS) and not isinstance(param.type, EntityParam)
         for param in signature.positional_params
-        if param.required or not signature.command.read_only
+        if param.name not in named and (param.required or not signature.command.read_only)
     )
 
 

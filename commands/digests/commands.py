@@ -54,9 +54,9 @@ class ScheduleDigest(Command):
     aliases = (
         "digest {every}",
         "digest set",
-        "digest off every:never",
-        "digest stop every:never",
-        "digest disable every:never",
+        "digest off {to} every:never",
+        "digest stop {to} every:never",
+        "digest disable {to} every:never",
     )
     description = Text("Change how often the digest is sent")
     title = Text("Digest schedule")
@@ -104,7 +104,15 @@ class ResumeDigest(Command):
 
 class ShowDigest(Command):
     path = "digest show"
-    aliases = ("manage digest", "digest now", "digest preview", "digest today")
+    aliases = (
+        "manage digest",
+        "digest now",
+        "digest preview",
+        "digest today",
+        "digest send",
+        "digest this week",
+        "digest last week",
+    )
     title = Text("Digest")
     description = Text("View a summary of recent activity")
     permission = Permission.OBSERVER
@@ -128,6 +136,7 @@ class SubscribeToDigest(Command):
 
 class UnsubscribeFromDigest(Command):
     path = "digest unsubscribe"
+    aliases = ("digest off", "digest stop", "digest disable", "digest mute")
     description = Text("End your subscription to the digest")
     permission = Permission.OBSERVER
     example = "/digest unsubscribe"

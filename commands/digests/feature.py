@@ -18,7 +18,7 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="digest",
-    aliases=("summary",),
+    aliases=("summary", "recap"),
     description=Text("Digests of the group’s activity"),
     resources=queries.RESOURCES,
     commands=collect_handlers(handlers.router),

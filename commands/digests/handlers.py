@@ -126,9 +126,10 @@ def subscribe_to_digest(ctx: Context, command: SubscribeToDigest) -> Reply:
 
 @router.command()
 def unsubscribe_from_digest(ctx: Context, command: UnsubscribeFromDigest) -> Reply:
-    """End the caller's subscription."""
+    """End the caller's subscription. A coordinator has none, and is offered the digests to turn off."""
     if ctx.is_coordinator:
-        return views.render_coordinator_subscription(ctx.group.id)
+        active = [audience for audience in DigestAudience if services.find_series(ctx, ScheduleAudience(audience))]
+        return views.render_coordinator_subscription(ctx.group.id, active)
     was_subscribed = subscriptions.is_subscribed(ctx.tx, ctx.group.id, ctx.person_id)
     if was_subscribed:
         subscriptions.delete_subscription(ctx.tx, ctx.group.id, ctx.person_id)

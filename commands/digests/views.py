@@ -12,9 +12,10 @@ from bot.dates.series import (
     Series,
     list_remaining_breaks,
 )
-from bot.framework.calls import button_for, undo_buttons_for
+from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.email_updates import link_title_to_entity_page
 from bot.framework.inbox import InboxItem
+from bot.framework.params import CLEARED
 from bot.framework.series import format_days_argument, format_removal_label
 from bot.framework.summaries import SummaryItem
 from bot.i18n import Bold, LazyText, Plural, ShortDateTime, ShortDay, Text, TimezoneCity, join_and, verbatim_text
@@ -274,7 +275,14 @@ def render_unsubscribed(group: GroupProfile, *, was_subscribed: bool) -> Reply:
     return Reply.from_text(text, make_subscription_button(group.id, is_subscribed=False))
 
 
-def render_coordinator_subscription(group_id: int) -> Reply:
-    """Explain why a coordinator can neither subscribe nor unsubscribe."""
+def render_coordinator_subscription(group_id: int, active: Sequence[DigestAudience] = ()) -> Reply:
+    """Explain why a coordinator can neither subscribe nor unsubscribe, with a button to stop each `active` digest."""
     text = Text("Coordinators receive the digest without a subscription. You can change its schedule, or turn it off.")
-    return Reply.from_text(text, button_for(Text("Digest schedule"), ScheduleDigest, group_id))
+    labels = {
+        DigestAudience.CHANNEL: Text("Turn off in the channel"),
+        DigestAudience.COORDINATORS: Text("Turn off private digests"),
+    }
+    buttons = [
+        button_for(labels[to], partial(ScheduleDigest, every=unparsed(CLEARED.value), to=to), group_id) for to in active
+    ]
+    return Reply.from_text(text, *buttons, button_for(Text("Digest schedule"), ScheduleDigest, group_id))

@@ -41,11 +41,14 @@ NEW_TIME_PARAM = DateTimeParam(
     rescheduled_attribute="snooze_from",
 )
 """Another time for a reminder: "15:00" keeps its day, and "friday" keeps its time."""
-_TEXT_PARAM = TextParam(description=Text("the text of the reminder"), label=Text("Subject"))
+_TEXT_PARAM = TextParam(
+    description=Text("the text of the reminder"), label=Text("Subject"), other_names=("message", "content", "what")
+)
 _SCHEDULE_PARAM = TextParam(
     description=Text("the time or schedule, such as friday 15:00 or every tuesday"),
     label=Text("Date and time"),
     max_length=150,
+    other_names=("time", "date"),
     syntax=ValueSyntax.SCHEDULE,
 )
 _AUDIENCE_DESCRIPTION = Text("who to remind: me, group, members, a stakeholder group or a rotation")
@@ -62,7 +65,7 @@ AUDIENCE_KEYWORDS = ChoiceParam(
             AudienceKeyword.GROUP,
             (
                 "all, all members, everybody, everyone, @everyone, @here, @channel, us, here, channel, team, home,"
-                " us all, all of us, all the members"
+                " us all, all of us, all the members, the team, the group, the channel, this channel"
             ),
         ),
     ),
@@ -73,12 +76,13 @@ _AUDIENCE_PARAM = EntityParam(
     label=Text("Who?"),
     syntax=ValueSyntax.PEOPLE,
     keywords=AUDIENCE_KEYWORDS,
+    other_names=("who", "user", "channel"),
 )
 
 
 class AddReminder(Command):
     path = "reminder add"
-    aliases = ("remind me to:me", "remindme to:me", "reminder set", "reminder {when}")
+    aliases = ("remind me to:me", "remindme to:me", "timer to:me", "reminder set", "reminder {when}")
     title = Text("New reminder")
     description = Text("Set a reminder for yourself, other members or the group")
     permission = Permission.OBSERVER
@@ -177,7 +181,7 @@ class CompleteReminder(ReminderCommand):
 
 class CancelReminder(ReminderCommand):
     path = "reminder cancel"
-    aliases = ("remind cancel", "reminder stop")
+    aliases = ("remind cancel", "reminder stop", "reminder clear", "reminder cancel all", "reminder delete all")
     title = Text("Stop")
     description = Text("Cancel a reminder")
     example = "/reminder cancel N-1"

@@ -352,7 +352,11 @@ class SwapTurn(Command):
     turn: Annotated[Turn, _TURN_PARAM]
     who: Annotated[
         PersonRef,
-        PersonParam(description=Text("the member to swap with, such as @ben"), label=Text("Swap with")),
+        PersonParam(
+            description=Text("the member to swap with, such as @ben"),
+            label=Text("Swap with"),
+            hint=Text("You can swap only your own turn. A coordinator can assign any turn."),
+        ),
     ]
     for_: Annotated[
         Turn | None,

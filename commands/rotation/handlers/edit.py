@@ -37,7 +37,9 @@ def edit_rotation(ctx: Context, command: EditRotation) -> Reply:
     return confirm_edit(ctx, rotation, editing.edit_rotation(ctx, command))
 
 
-@router.command(guards={"rotation": require_active_rotation})
+@router.command(
+    guards={"rotation": require_active_rotation}, is_implied_target=partial(passes_guard, require_active_rotation)
+)
 def pause_rotation(ctx: Context, command: PauseRotation) -> Reply:
     """Set a rotation's pause from two dates, for which a form can offer pickers.
 
@@ -52,7 +54,9 @@ def pause_rotation(ctx: Context, command: PauseRotation) -> Reply:
         raise invalid_argument_error("until", error.text, offers_edit=True) from error
 
 
-@router.command(guards={"rotation": require_active_rotation})
+@router.command(
+    guards={"rotation": require_active_rotation}, is_implied_target=partial(passes_guard, require_active_rotation)
+)
 def skip_turn(ctx: Context, command: SkipTurn) -> Reply:
     """Skip the turn that starts on a day of the caller's calendar, or else the one that includes that day.
 

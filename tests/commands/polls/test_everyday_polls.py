@@ -71,7 +71,7 @@ async def test_voters_add_a_limited_number_of_options(world: World) -> None:
         await ben.send(f"/poll add P-1 {option}")
     assert "ben added “Spam”." in get_card(world)
     await ben.send("/poll remove P-1 Tapas", expect="refusal")
-    await ana.submit_form(await ana.open_form("/poll remove P-1"), option="#6")
+    await ana.submit_form(await ana.open_form("/poll remove option P-1"), option="#6")
     assert "Spam" not in get_card(world)
     assert "1 of 3" in get_card(world)
     assert "at most 3" in (await ben.send("/poll add P-1 Rice", expect="refusal")).text
