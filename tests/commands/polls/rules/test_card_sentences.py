@@ -60,6 +60,14 @@ def read_conditions(card: str, result: PollResult) -> list[bool]:
     return [is_met(found) for pattern, is_met in conditions.items() for found in re.findall(pattern, card)]
 
 
+def make_ballot(rules: PollRules, options: tuple[str, ...], random: Random) -> str:
+    """Return a vote in its stored form. Most are in favour."""
+    if rules.method in (VotingMethod.APPROVAL, VotingMethod.RANKED):
+        keys = random.sample(list_choices(rules, options)[: len(options)], random.randint(1, len(options)))
+        return (">" if rules.method is VotingMethod.RANKED else "|").join(keys)
+    return random.choice((*list_choices(rules, options), *rules.method.traits.choices_in_favor * 3))
+
+
 def play_poll(policy: PollPolicy, method: str, random: Random) -> tuple[str, PollResult]:
     """Return the sentences of a poll's card, and its result if up to half of the members respond."""
     roll = [RollSize(name, size, size) for name in "abcd" for size in [random.randint(1, 4)]]
@@ -68,11 +76,10 @@ def play_poll(policy: PollPolicy, method: str, random: Random) -> tuple[str, Pol
     if policy.decision_quorum:
         rules = with_decision_quorum(rules, policy.decision_quorum, total.eligible_count)
         rules = replace(rules, decision_quorum=rules.lowest_decision_quorum)
-    options = ("A", "B") if rules.method.has_custom_options else ()
-    choices = (*list_choices(rules, options), *rules.method.traits.choices_in_favor * 3)
+    options = ("A", "B", "C") if rules.method.has_custom_options else ()
     seats = [size.stakeholder_name for size in roll for _ in range(size.eligible_count)]
     voters = random.sample(seats, random.randint(0, len(seats) // 2 + 1))
-    votes = Counter((name, random.choice(choices)) for name in voters)
+    votes = Counter((name, make_ballot(rules, options, random)) for name in voters)
     quorum = count_quorum(rules, total, rules.decision_quorum)
     sentences = join_sentences(
         *summarize_decision_rule(rules, roll, quorum, is_multipart=False), format_silence_notice(rules, quorum)
@@ -96,3 +103,18 @@ def test_card_never_contradicts_the_outcome(name: str) -> None:
             assert result.has_passed == is_met, (card, result.overall_row)
         else:
             assert is_met or not result.has_passed, (card, result.overall_row)
+
+
+@pytest.mark.parametrize("name", POLICIES)
+def test_card_with_own_options_never_contradicts_the_winner(name: str) -> None:
+    policy, random = POLICIES[name], Random(0)
+    methods = [method for method in policy.methods if method in ("choice", "approval", "ranked")]
+    for method in methods * 60:
+        card, result = play_poll(policy, method, random)
+        is_met = all(read_conditions(card, result))
+        assert is_met or not result.has_passed, (card, result.overall_row)
+        (_, second, most) = sorted((result.overall_row.count(key), key) for key in ("#1", "#2", "#3"))
+        if "most votes wins" in card and result.has_passed:
+            assert result.winner_keys == (most[1],), (card, result.overall_row)
+        if "most votes wins." in card:
+            assert result.has_passed == (is_met and most[0] > second[0]), (card, result.overall_row)
