@@ -79,3 +79,28 @@ async def test_long_difference_is_read_before_the_vote_is_kept(world: World) -> 
     assert "Keep my vote" not in message
     await ben.click("Read the changes")
     await ben.click("Keep my vote")
+
+
+async def test_comment_on_a_draft_is_announced_and_cannot_become_an_objection(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/poll open "Fund travel?" draft:yes')
+    await world.advance(minutes=1)
+    assert "1 comment. Proposed by" in str(await ben.send('/comment P-1 "Add visas"'))
+    assert "This is a draft" in (await ana.send("/comment escalate O-1", expect="refusal")).text
+    assert "ben commented: Add visas" in (await world.advance(days=1)).list_dms("ana")[0]
+    await ana.send("/member role @ben facilitator")
+    await ana.send("/poll reassign P-1 @ben")
+    assert "ana shared this draft" in (await ben.send("/poll P-1")).text
+
+
+async def test_holiday_lengthens_the_vote_on_a_draft_once(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/group pause "3 dec to 4 dec"')
+    await ana.send('/poll open "Fund travel?" draft:yes')
+    assert "until Thu 10 Dec" in (await ana.send("/poll start P-1")).text
+
+
+async def test_channel_is_told_when_a_quick_draft_opens(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/poll open "Where?" options:"Lima, Oslo" draft:yes')
+    assert "Voting on “Where?” (P-1) is open" in (await ana.send("/poll start P-1")).get_post()

@@ -6,7 +6,7 @@ import pytest
 
 from bot.models.interactions import Form
 from tests.support.database.verification import assert_verified
-from tests.support.harness import World
+from tests.support.harness import World, make_app_with_quotas
 from tests.support.scenarios.groups import create_group
 
 LUNCH = '/poll "Lunch?" Noodles, Tapas'
@@ -81,3 +81,23 @@ async def test_starting_points_keep_their_meaning_under_published_rules(world: W
         form = world.last_response
         assert isinstance(form, Form)
         assert confirmation in (await ana.submit_form(form, question=label, options=options)).text
+
+
+async def test_reopening_cannot_flood_the_channel(world: World) -> None:
+    _, ben, *_ = await create_group(world)
+    await ben.send('/poll open "Where?" options:"Lima, Oslo"')
+    world.app_factory = make_app_with_quotas
+    await world.restart()
+    for _attempt in range(6):
+        await ben.send("/poll close P-1", expect="any")
+        reply = await ben.send("/poll reopen P-1", expect="any")
+    assert "daily limit" in reply.text
+
+
+async def test_reopened_poll_is_not_reported_as_posted_late(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/poll open "Where?" options:"Lima, Oslo" closes:"in 1 day"')
+    await world.advance(days=2)
+    await ana.send("/poll reopen P-1")
+    await world.advance(minutes=5)
+    assert "posted late" not in (await ana.send("/inbox")).text

@@ -16,6 +16,7 @@ from storage import audit
 from storage.account import delivery_log, notifications
 from storage.audit_kinds import CommentAudit
 from storage.db import short_ids
+from storage.engine import outbox
 from storage.objections.objections import Objection, ObjectionKind, ObjectionStatus
 from storage.polls.polls import Poll
 
@@ -62,6 +63,7 @@ def post_comment(ctx: Context, poll: Poll, text: str, thread: Sequence[Objection
         parent_id=thread[0].id if thread else None,
     )
     ctx.tx.save(comment)
+    _refresh_comment_count(ctx, poll)
     notified = {poll.proposer_number, *(earlier.author_number for earlier in thread)} - {author}
     person_ids = notifications.list_person_ids_for_participants(ctx.tx, poll.group_id, notified)
     delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now)
@@ -90,6 +92,7 @@ def delete_comment(ctx: Context, comment: Objection) -> None:
     """Remove a comment from the discussion. Its replies stay."""
     audit.log_event(ctx, CommentAudit.DELETED, comment)
     comment.state = ObjectionStatus.WITHDRAWN
+    _refresh_comment_count(ctx, comment.poll)
 
 
 def restore_comment(ctx: Context, comment: Objection) -> None:
@@ -98,3 +101,9 @@ def restore_comment(ctx: Context, comment: Objection) -> None:
         raise undo_conflict_error()
     audit.log_event(ctx, CommentAudit.RESTORED, comment)
     comment.state = ObjectionStatus.POSTED
+    _refresh_comment_count(ctx, comment.poll)
+
+
+def _refresh_comment_count(ctx: Context, poll: Poll) -> None:
+    if poll.is_draft:  # No other card counts the comments of a discussion.
+        outbox.refresh_cards(ctx.tx, "poll card", poll.key)

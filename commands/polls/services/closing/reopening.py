@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import Final
 
+from bot.framework.quotas import require_remaining_quota
 from bot.models.audit_chain import format_timestamp
 from bot.models.delivery_log import Speed
 from commands.context import Context
@@ -12,6 +13,7 @@ from commands.polls.models import POLL_CARD_KIND, RESULT_EMAIL_KEY_PREFIX
 from commands.polls.selectors.working_days import make_group_calendar
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing_jobs import schedule_closing_jobs
+from commands.polls.services.opening.quotas import REOPENING_QUOTA, require_open_poll_quota
 from storage.account import change_notices, delivery_log, notifications
 from storage.audit_kinds import PollAudit
 from storage.engine import outbox
@@ -25,6 +27,8 @@ REOPENED_POLL_DURATION: Final = timedelta(days=1)
 
 def reopen_closed_poll(ctx: Context, poll: Poll) -> None:
     """Reopen a poll with its votes. If its deadline has passed, it gets a new one, which can be extended."""
+    require_open_poll_quota(ctx)
+    require_remaining_quota(ctx, REOPENING_QUOTA)
     if poll.closes_at <= ctx.now:
         calendar = make_group_calendar(ctx.group, ctx.now)
         poll.closes_at = calendar.add(ctx.now, REOPENED_POLL_DURATION)
