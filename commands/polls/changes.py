@@ -80,6 +80,7 @@ class EditPreview:
     invalidated_count: int
     restored_count: int
     open_objection_count: int
+    closes_at: datetime
     forecast: Forecast
     is_correction: bool
     """Whether it qualifies as a spelling correction."""

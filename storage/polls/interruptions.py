@@ -3,21 +3,24 @@
 from datetime import datetime, timedelta
 from typing import Final
 
-import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
+from bot.models.polls.poll_rules import sum_roll_sizes
 from storage.db.base import Model, datetime_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine.outbox import JobType
 from storage.groups.tables import GroupChannel, address_prefix_condition
+from storage.polls import ballots, poll_changes
 from storage.polls.polls import IS_TOP_LEVEL_CONDITION, Poll
-from storage.polls.states import PollStatus
+from storage.polls.states import PollChangeKind, PollStatus
 
 MAX_IGNORED_OUTAGE: Final = timedelta(hours=1)
+MAX_RECALL_DELAY: Final = timedelta(days=1)
 HEARTBEAT_INTERVAL: Final = timedelta(minutes=5)
 
 RESUME_POLL_JOB: Final = JobType[Poll]("poll resume", "poll")
+_OPEN_BINDING_POLLS = select(Poll).where(Poll.state == PollStatus.OPEN, col(Poll.is_binding), IS_TOP_LEVEL_CONDITION)
 
 
 class Heartbeat(Model, table=True):
@@ -38,22 +41,39 @@ def resume_after_downtime(session: Session, now: datetime) -> None:
     """Schedule the open binding polls to get back the time since the last heartbeat, and record a new one."""
     seen_at = session.exec(select(Heartbeat.seen_at).where(Heartbeat.id == 1).with_for_update()).first()
     if seen_at is not None and now - seen_at > MAX_IGNORED_OUTAGE:
-        _resume_polls(session, seen_at, now)
+        for poll in session.exec(_OPEN_BINDING_POLLS).all():
+            _resume_poll(session, poll, seen_at, now)
     record_heartbeat(session, now)
 
 
 def resume_after_outage(session: Session, address_prefix: str, started_at: datetime, now: datetime) -> None:
     """Schedule the open binding polls of the groups on a platform to continue, now that it is available again."""
     is_affected = address_prefix_condition(col(GroupChannel.address), address_prefix)
-    _resume_polls(session, started_at, now, col(Poll.group_id).in_(select(GroupChannel.group_id).where(is_affected)))
-
-
-def _resume_polls(session: Session, since: datetime, now: datetime, *conditions: sa.ColumnElement[bool]) -> None:
-    is_long = now - since > MAX_IGNORED_OUTAGE
-    query = select(Poll).where(Poll.state == PollStatus.OPEN, col(Poll.is_binding), IS_TOP_LEVEL_CONDITION, *conditions)
-    if not is_long:  # These have only waited to be counted.
+    query = _OPEN_BINDING_POLLS.where(col(Poll.group_id).in_(select(GroupChannel.group_id).where(is_affected)))
+    if now - started_at <= MAX_IGNORED_OUTAGE:  # These have only waited to be counted.
         query = query.where(Poll.closes_at <= now)
     for poll in session.exec(query).all():
-        if is_long:
-            poll.interrupted_at = min(since, poll.interrupted_at or since)
-        RESUME_POLL_JOB.schedule(session, poll, since)  # Before the notifications, which state the deadline.
+        limit = find_recall_delay_limit(session, poll)
+        _resume_poll(session, poll, started_at if limit is None else max(started_at, now - limit), now)
+
+
+def find_recall_delay_limit(session: Session, poll: Poll) -> timedelta | None:
+    """Return how long a platform's outage may still delay a recall, or None if the poll is treated like any other.
+
+    Its subject may be able to disable the bot. There is no limit until half of the voters have voted, because the
+    subject could otherwise defeat the recall by keeping them away.
+    """
+    if poll.motion is None or poll.motion.recall is None:
+        return None
+    turnout = ballots.count_turnout(session, poll.id, secret=poll.rules.is_secret)
+    if 2 * sum(turnout.values()) < sum_roll_sizes(poll.roll_sizes).eligible_count:
+        return None
+    if any(change.kind is PollChangeKind.TIME_RESTORED for change in poll_changes.list_changes(session, poll.id)):
+        return timedelta()
+    return MAX_RECALL_DELAY
+
+
+def _resume_poll(session: Session, poll: Poll, since: datetime, now: datetime) -> None:
+    if now - since > MAX_IGNORED_OUTAGE:
+        poll.interrupted_at = min(since, poll.interrupted_at or since)
+    RESUME_POLL_JOB.schedule(session, poll, since)  # Before the notifications, which state the deadline.

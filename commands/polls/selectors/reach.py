@@ -24,7 +24,7 @@ from storage.session import UnitOfWork
 
 @frozen
 class RollReach:
-    """The voters of a poll who have not been notified or have not joined, and how messages get to them."""
+    """The voters of a poll who have yet to be notified, to join or to confirm a vote, and how messages get to them."""
 
     voters: Sequence[RollContact]
     doubtful: Mapping[int, MemberReach]
@@ -36,11 +36,14 @@ class RollReach:
         return voter.is_member and not voter.is_away and (reach is None or reach.state.is_notified)
 
     def list_unnotified(self, *, is_final: bool) -> list[UnnotifiedVoter]:
-        """List those who have not been notified. In the final count, it is too late for all of them."""
+        """List those who have not been notified. In the final count, it is too late for all of them.
+
+        Until then, those with an outdated vote are counted as having to confirm it.
+        """
         return [
             UnnotifiedVoter(voter.stakeholder, voter.has_taken_part, not is_final and self.can_notify(voter))
             for voter in self.voters
-            if not voter.is_notified
+            if not voter.is_notified and (is_final or not voter.has_outdated_vote)
         ]
 
     def is_cut_off(self, row: ResultRow) -> bool:
@@ -82,6 +85,13 @@ class LiveTurnout:
     reach: RollReach | None = None
     last_call_until: datetime | None = None
     """The deadline that a last call has set, or would set."""
+
+    def count_outdated_votes(self, row: ResultRow) -> int:
+        """Count the votes in a row that an edit has invalidated. Its reach has those voters among the notified."""
+        if self.reach is None or row.reach is None:
+            return 0
+        count = sum(voter.has_outdated_vote for voter in self.reach.voters if voter.stakeholder == row.stakeholder_name)
+        return min(count, row.reach.notified_count)  # Objecting to an item is turnout in its multipart poll.
 
 
 def get_live_turnout(ctx: Context, poll: Poll, rows: Sequence[ResultRow]) -> LiveTurnout:

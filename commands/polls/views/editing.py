@@ -75,7 +75,7 @@ def render_edit_preview(preview: EditPreview) -> Reply:
             Text(
                 "Those affected will be notified by {time}, and can respond until {closes}.",
                 time=ShortDateTime(max(preview.forecast.times.values())),
-                closes=ShortDateTime(poll.closes_at),
+                closes=ShortDateTime(preview.closes_at),
             )
         )
     parts += preview.forecast.format_warnings()

@@ -175,10 +175,22 @@ def make_reminder_follow_up(
 
 
 def render_heard(
-    poll: Poll, rows: Sequence[ResultRow], last_call_until: datetime | None, follow_ups: Sequence[FollowUp]
+    poll: Poll,
+    rows: Sequence[ResultRow],
+    outdated_count: int,
+    last_call_until: datetime | None,
+    follow_ups: Sequence[FollowUp],
 ) -> list[Part]:
     """Render who has been heard in an open poll, for a chat."""
     parts: list[Part] = [charts.make_turnout_chart(rows)]
+    if outdated_count:
+        parts.append(
+            Plural(
+                "{n} vote will not count until it is confirmed.",
+                "{n} votes will not count until they are confirmed.",
+                n=outdated_count,
+            )
+        )
     if pending := sum(row.reach.pending_count for row in rows if row.reach):
         parts.append(Plural("{n} member is still to be notified.", "{n} members are still to be notified.", n=pending))
     parts.append(format_last_call(poll, rows, last_call_until))

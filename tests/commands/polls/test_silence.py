@@ -9,6 +9,8 @@ import pytest
 from sqlmodel import select
 
 from storage.members.invitations import InviteeEmail
+from storage.polls.polls import Poll
+from storage.services.outages import Outage
 from tests.support.chat.flaky_gateway import make_outage_error
 from tests.support.database.verification import assert_verified
 from tests.support.scenarios.chat_and_email import ChatAndEmailWorld, open_chat_and_email_world
@@ -28,6 +30,14 @@ async def tea(pooled_database_url: str) -> AsyncIterator[ChatAndEmailWorld]:
 async def vote(tea: ChatAndEmailWorld, poll: str, choice: str = "yes") -> None:
     for name in ("ana", "ben", "cleo"):
         await tea.send(name, f"/vote {poll} {choice}")
+
+
+async def record_outage(tea: ChatAndEmailWorld, started_at: datetime) -> None:
+    """Record an outage of the chat that is not probed again, which would take a step for every five minutes."""
+    outage = Outage(
+        address_prefix="console:", started_at=started_at, tried_at=started_at, delay_seconds=10**8, reason=""
+    )
+    await tea.world.app.store.write(lambda tx: tx.add(outage))
 
 
 async def show(tea: ChatAndEmailWorld, arguments: str, name: str = "ana") -> str:
@@ -123,6 +133,7 @@ async def test_binding_poll_is_not_counted_while_its_platform_is_down(tea: ChatA
     tea.chat.outage = make_outage_error()
     await tea.send("ana", '/poll "Adopt?" closes:"in 1 hour"')
     await tea.world.advance(minutes=70)
+    assert "owed more time" in (await tea.world.get_actor("ana").send("/poll close P-1", expect="refusal")).text
     tea.chat.outage = None
     await tea.world.advance(minutes=10)
     assert "Closes Tuesday 1 December 2026, 12:1" in await show(tea, "P-1")
@@ -132,3 +143,44 @@ async def test_round_that_opens_late_does_not_lengthen_the_next(tea: ChatAndEmai
     await tea.send("ana", '/poll "Fine?" every:"every wednesday 10:00" closes:"wednesday 12:00"')
     await tea.simulate_downtime(timedelta(days=2))
     assert "Closes Wednesday 9 December 2026, 12:00" in await show(tea, "P-2")
+
+
+async def test_platform_that_was_lost_long_ago_holds_up_no_poll(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll "Adopt?" closes:"in 1 hour"')
+    long_ago = datetime(2026, 11, 1, tzinfo=UTC)
+    await record_outage(tea, long_ago)
+    await tea.world.advance(minutes=61)
+    assert "Last call" in await show(tea, "P-1")
+
+
+@pytest.mark.parametrize(("voters", "is_counted"), [(("ben",), False), (("ben", "cleo", "gus"), True)])
+async def test_disabling_the_bot_neither_stalls_nor_defeats_a_recall(
+    tea: ChatAndEmailWorld, voters: tuple[str, ...], is_counted: bool
+) -> None:
+    await tea.world.advance(days=15)
+    await tea.send("ben", "/member recall @ana")
+    for name in voters:
+        await tea.send(name, "/vote P-1 yes")
+    opens_at, closes_at = await tea.world.read_db(lambda tx: tx.exec(select(Poll.opens_at, Poll.closes_at)).one())
+    await record_outage(tea, opens_at)
+    await tea.world.advance(days=(closes_at - opens_at).days + 2)
+    assert ("Closes" not in await show(tea, "P-1", "ben")) == is_counted
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize(("settings", "edited"), [("", "P-1"), ('items:"Budget | Venue"', "P-1.1")])
+async def test_amendment_in_the_last_call_leaves_as_long_to_confirm(
+    tea: ChatAndEmailWorld, settings: str, edited: str
+) -> None:
+    ana = tea.world.get_actor("ana")
+    await ana.send(f'/poll "Adopt?" closes:"in 1 day" {settings}')
+    await vote(tea, "P-1")
+    await tea.world.advance(days=3)
+    assert "until Wed 9 Dec" in (await ana.send(f'/poll edit {edited} text:"With annex"', expect="refusal")).text
+    await ana.click("Publish version 2")
+    await ana.send(f"/vote {edited} yes")
+    details = await show(tea, edited)
+    assert "Closes Wednesday 9 December" in details
+    assert "2 votes will not count until they are confirmed." in details
+    assert "1 to confirm" in await fetch_page_as(ana, f"/tea/{edited}")
+    await assert_verified(tea.world)

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
-
 from bot.models.audit_chain import AuditValue
 from bot.models.polls.poll_rules import LastCall
 from commands.context import Context
 from commands.polls.models import CLOSE_POLL_JOB, NEW_DEADLINE_MESSAGE_KIND
 from commands.polls.rules.silence import LAST_CALL_PERIOD
 from commands.polls.selectors.details import list_awaited_groups
+from commands.polls.selectors.overdue import find_end_of_wait
 from commands.polls.selectors.working_days import get_poll_calendar
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import add_working_time, move_deadline
@@ -20,10 +19,6 @@ from storage.members import people
 from storage.polls import poll_changes
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
-from storage.services import outages
-
-MAX_OUTAGE_WAIT = timedelta(days=7)
-"""How long a count waits for an outage to end. Without a limit, disabling the bot would stop a recall for good."""
 
 
 def start_last_call(ctx: Context, poll: Poll) -> bool:
@@ -40,10 +35,10 @@ def start_last_call(ctx: Context, poll: Poll) -> bool:
 
 def wait_for_platform(ctx: Context, poll: Poll) -> bool:
     """Put off the count of a binding poll while its group's platform is unavailable, and return whether it did."""
-    limit = poll.closes_at + MAX_OUTAGE_WAIT
-    if not poll.is_binding or ctx.now >= limit or not outages.affects_group(ctx.tx, poll.group_id, poll.closes_at):
+    until = find_end_of_wait(ctx, poll)
+    if until is None:
         return False
-    CLOSE_POLL_JOB.schedule(ctx.tx, poll, limit)
+    CLOSE_POLL_JOB.schedule(ctx.tx, poll, until)
     return True
 
 

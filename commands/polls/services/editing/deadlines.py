@@ -14,6 +14,7 @@ from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from commands.context import Context
 from commands.polls.commands import ExtendPoll
+from commands.polls.rules.silence import LAST_CALL_PERIOD
 from commands.polls.selectors.charter_limits import (
     DEFAULT_MIN_TIME_OPEN_AFTER_EDIT,
     get_min_time_open_after_edit,
@@ -74,6 +75,18 @@ def keep_open_for(ctx: Context, poll: Poll, period: timedelta) -> Mapping[str, A
     """Move the deadline if less than `period` of working time is left, and return any facts for the audit entry."""
     until = add_working_time(ctx, poll, ctx.now, period)
     return move_deadline(ctx, poll, until) if until > poll.closes_at else {}
+
+
+def get_deadline_for_new_votes(ctx: Context, poll: Poll) -> datetime:
+    """Return the deadline of an open poll or item, if an amendment were to invalidate votes now.
+
+    The voters then get as long as a last call if that is used up. A late amendment could otherwise turn a
+    stakeholder group that voted against into a silent one, which is left out of the count.
+    """
+    parent = polls.get_parent_poll(ctx.tx, poll)
+    if parent.last_call is None:
+        return parent.closes_at
+    return max(parent.closes_at, add_working_time(ctx, parent, ctx.now, LAST_CALL_PERIOD))
 
 
 def postpone_deadline_for_objection(ctx: Context, poll: Poll) -> None:

@@ -13,7 +13,7 @@ from commands.context import Context
 from commands.polls.changes import EditConflict, EditPreview
 from commands.polls.commands import EditPoll
 from commands.polls.selectors.forecasts import forecast_for_roll
-from commands.polls.services.editing.deadlines import require_time_to_read_edit
+from commands.polls.services.editing.deadlines import get_deadline_for_new_votes, require_time_to_read_edit
 from commands.polls.services.editing.option_changes import can_keep_votes
 from commands.polls.services.editing.revisions import Revision, list_corrected_words, parse_revision
 from commands.polls.services.vote_invalidation import compute_edit_effect, has_votes_or_signatures
@@ -52,6 +52,7 @@ def review_edit(ctx: Context, command: EditPoll) -> EditConflict | EditPreview |
         invalidated_count=effect.invalidated_vote_count,
         restored_count=effect.valid_vote_count,
         open_objection_count=len(objections.summarize_objections(ctx.tx, poll.id).open_short_ids),
+        closes_at=get_deadline_for_new_votes(ctx, poll) if effect.invalidated_vote_count else poll.closes_at,
         forecast=forecast_for_roll(ctx, poll, Speed.AT_ONCE),
         is_correction=_is_correction(ctx, poll, revision),
         draft_key=_save_input(ctx, command),

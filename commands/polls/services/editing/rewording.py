@@ -15,7 +15,11 @@ from commands.polls.commands import EditPoll
 from commands.polls.selectors.forecasts import forecast_edit
 from commands.polls.selectors.quorum import apply_decision_quorum
 from commands.polls.services import vote_invalidation
-from commands.polls.services.editing.deadlines import require_time_to_read_edit
+from commands.polls.services.editing.deadlines import (
+    get_deadline_for_new_votes,
+    move_deadline,
+    require_time_to_read_edit,
+)
 from commands.polls.services.editing.option_changes import can_keep_votes, change_options
 from commands.polls.services.editing.revisions import Revision, list_corrected_words, parse_revision
 from commands.polls.services.opening.recurring import find_next_round
@@ -74,6 +78,8 @@ def _amend(ctx: Context, poll: Poll, revision: Revision) -> EditEffect:
         restores_earlier_text=effect.valid_vote_count > 0,
     )
     facts = _store_revision(ctx.tx, poll, revision)
+    if effect.invalidated_vote_count and (until := get_deadline_for_new_votes(ctx, poll)) > poll.closes_at:
+        facts |= move_deadline(ctx, polls.get_parent_poll(ctx.tx, poll), until, adds_voting_time=False)
     vote_invalidation.record_edit(ctx, poll, effect, PollChangeKind.AMENDED, edit, facts, revision.reason)
     return effect
 
