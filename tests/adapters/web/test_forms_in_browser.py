@@ -61,7 +61,7 @@ async def test_options_survive_another_method_and_an_error(
         await page.get_by_role("button", name="Remove: lima", exact=True).press("Enter")
         await expect(page.locator("#preview")).to_contain_text("Paris, France")
         await journey.press("Post poll")
-        await expect(page.get_by_role("radio", name="Paris, France")).to_be_visible()
+        await expect(page.get_by_role("button", name="Paris, France")).to_be_visible()
 
 
 async def test_enter_moves_to_the_next_option_instead_of_posting(chair: WebClient, browser: Browser) -> None:
