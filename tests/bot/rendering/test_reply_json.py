@@ -35,6 +35,7 @@ from bot.errors import ErrorCode, FieldError
 from bot.i18n import (
     Badge,
     Bold,
+    Changed,
     Code,
     Deadline,
     DueDate,
@@ -99,6 +100,7 @@ ARGS: st.SearchStrategy[TextArg] = st.recursive(
     lambda args: st.one_of(
         make_message_strategy(args),
         args.map(Bold),
+        st.builds(Changed, args, st.booleans()),
         st.builds(InTimezone, args, TEXT),
         args.map(Quoted),
         make_message_strategy(args).map(Badge),
@@ -198,6 +200,7 @@ def test_strategies_cover_every_block_and_argument_type() -> None:
         ChannelRef,
         Code,
         Bold,
+        Changed,
         Link,
         Text,
         Plural,
