@@ -18,7 +18,7 @@ async def open_poll(world: World, arguments: str) -> list[Actor]:
 
 @pytest.mark.parametrize("votes", ["after", "never"])
 async def test_ballot_cannot_exceed_five_dots(world: World, votes: str) -> None:
-    ana, ben = await open_poll(world, f"Access, Skills, Languages method:dots votes:{votes}")
+    ana, ben = await open_poll(world, f"Access, Skills, Languages method:dots binding:yes votes:{votes}")
     assert "You have 5 dots to distribute" in format_response(Reply(world.get_message("Which topic?").blocks))
     assert "You have 5 dots and used 15." in (await ben.send("/vote 5, 5, 5", expect="prompt")).text
     assert "0 of 2 voted" in format_response(Reply(world.get_message("Which topic?").blocks))
@@ -27,7 +27,7 @@ async def test_ballot_cannot_exceed_five_dots(world: World, votes: str) -> None:
 
 
 async def test_one_option_can_get_the_whole_budget(world: World) -> None:
-    ana, ben = await open_poll(world, "Access, Skills method:dots budget:12")
+    ana, ben = await open_poll(world, "Access, Skills method:dots budget:12 binding:yes")
     assert "Your dots: Access 12" in (await ben.send("/vote 12, 0")).text
     await ana.send("/vote 2, 7")
     await world.advance(days=8)
