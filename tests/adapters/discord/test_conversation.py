@@ -88,7 +88,7 @@ async def test_channel_is_named_only_to_those_who_can_see_it(ana: DiscordUser) -
     closed = {"id": ana.guild_id, "type": 0, "allow": "0", "deny": view}
     admitted = {"id": ana.user_id, "type": 1, "allow": view, "deny": "0"}
     for channel_id, name, overwrites in (
-        ("71", "news", []),
+        ("71", "news", [admitted]),
         ("72", "board", [closed]),
         ("73", "ours", [closed, admitted]),
     ):

@@ -220,6 +220,16 @@ async def test_member_gets_the_digest_while_subscribed(world: World) -> None:
     assert [len(list_digests(week, name)) for name in ("ana", "ben", "cleo", "dan")] == [1, 1, 0, 0]
 
 
+async def test_digest_off_asks_a_coordinator_which_digest(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send("/digest schedule weekly to:channel")
+    await ana.send("/digest off")
+    await ana.click("Turn off in the channel")
+    remaining = (await ana.send("/digest off")).text
+    assert "Turn off private digests" in remaining
+    assert "Turn off in the channel" not in remaining
+
+
 async def test_channel_gets_the_digest_until_it_is_turned_off(world: World) -> None:
     ana, *_ = await create_group(world)
     await open_weekly_poll(ana, "Tea?", "in 9 days")
