@@ -365,10 +365,10 @@ class Engine(Generic[T]):
 
     async def _suggest_commands(self, request: Request, unknown: UnknownNameError) -> CommandError:
         """Make the error for a line that names no command, with a button for each similar line that would work."""
-        similar = await asyncio.to_thread(self.parser.parse_similar_lines, request, unknown.tokens)
+        unlisted_paths = await self.load_unlisted_paths(request)
+        similar = await asyncio.to_thread(self.parser.parse_similar_lines, request, unknown.tokens, unlisted_paths)
         # A mistyped vote must not be stored in the draft of another command.
         similar = [prepared for prepared in similar if drafts.has_secret_params(prepared.signature)] or similar
-        unlisted_paths = await self.load_unlisted_paths(request)
         listed = [prepared for prepared in similar if prepared.signature.path not in unlisted_paths]
         usable = await self.store.read(lambda tx: prompts.select_usable(partial(self._make_prompt_context, tx), listed))
         error = self.parser.finder.make_error(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from typing import Any, Final, Generic
@@ -160,10 +160,12 @@ class CommandParser(Generic[T]):
             )
             raise CommandError(text, ErrorCode.MALFORMED) from error
 
-    def parse_similar_lines(self, request: Request, tokens: Sequence[Token]) -> list[PreparedCommand[T]]:
+    def parse_similar_lines(
+        self, request: Request, tokens: Sequence[Token], unlisted_paths: Collection[str]
+    ) -> list[PreparedCommand[T]]:
         """Parse the lines that tokens without a command may mean, and return those without errors, nearest first."""
         parsed = []
-        for line in self.finder.suggest_lines(tokens):
+        for line in self.finder.suggest_lines(tokens, unlisted_paths):
             with suppress(CommandError):
                 prepared = self._parse_line(replace(request, line=line.rstrip()))
                 if not (prepared.errors or prepared.signature.command.hidden):
