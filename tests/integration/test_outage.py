@@ -48,13 +48,14 @@ async def test_outage_is_reported_and_messages_are_delivered_once_afterwards(wor
     world.simulation.recorder = platform = OutageGateway(on_change=world.simulation.recorder.on_change)
     await world.restart()
     ana, ben, cleo, _ = await create_group(world)
-    await ana.send('/poll open "Adopt the draft?" closes:"in 2 hours"')
+    # Binding polls would get the lost time back, which changes their cards again.
+    await ana.send('/poll open "Adopt the draft?" closes:"in 2 hours" binding:no')
     await ana.send('/remind group "in 1 hour" "Bring the minutes"')
     await ana.send('/remind group "in 90 minutes" "Water the plants"')
 
     platform.down = True
     assert (await ben.click("Yes", on="P-1")).posts == []
-    opened = await ana.send('/poll open "Meet weekly?" closes:"in 2 weeks"')
+    opened = await ana.send('/poll open "Meet weekly?" closes:"in 2 weeks" binding:no')
     assert (
         "Console is not responding. The message will be posted as soon as the service is available again."
         in opened.text
@@ -74,7 +75,7 @@ async def test_outage_is_reported_and_messages_are_delivered_once_afterwards(wor
     weekly, catch_up = sorted(post.text for post in posts if not post.is_edited)
     assert "Meet weekly?" in weekly
     assert catch_up.startswith("These messages could not be posted here earlier:")
-    for text in ("Bring the minutes", "Water the plants", "Adopt the draft?\n✓ Passed,"):
+    for text in ("Bring the minutes", "Water the plants", "Adopt the draft?\nIn favour, 2 to 0."):
         assert catch_up.count(text) == 1
     assert "is not responding" not in (await ana.send("/inbox")).text
 
