@@ -58,6 +58,7 @@ async def determine_rough_consensus(world: World, *rules: str) -> list[Actor]:
 
 async def test_outcome_card_and_announcement_match_expected_views(world: World) -> None:
     await determine_rough_consensus(world)
+    silence = "**Private sector did not vote.** Its only member was notified."
     assert_matches_view(
         "outcome-card",
         world.get_message("P-1"),
@@ -65,9 +66,12 @@ async def test_outcome_card_and_announcement_match_expected_views(world: World) 
         name="ana",
         until="Mon 15 Feb 2027",
         id="P-1",
-        replacements={"10 of 12": "3 of 4"},
+        replacements={"10 of 12": "3 of 4", "**Youth did not vote.** Its 2 members were notified.": silence},
     )
-    assert render_notation(world.get_message("Rough consensus.")) == [PROPOSAL, "✓ **Rough consensus.**"]
+    assert render_notation(world.get_message("Rough consensus.")) == [
+        PROPOSAL,
+        f"✓ **Rough consensus.** Determined by ana. This outcome can be challenged until Mon 15 Feb 2027. {silence}",
+    ]
     assert RATIONALE in (await world.get_actor("dan").click("Details", on="P-1")).text
 
 
