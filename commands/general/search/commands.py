@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from bot.framework.commands import Command, Page, Permission
+from bot.framework.commands import Command, FormSpec, Page, Permission
 from bot.framework.params import TextParam
 from bot.i18n import Text
 
@@ -18,6 +18,7 @@ class Search(Command):
     read_only = True
     long_running = True
     example = "/search community networks"
+    form = FormSpec(Text("Search"), ("text",))
     entry_points = (Page("search"),)
 
     text: Annotated[str, TextParam(description=Text("the words to search for"), max_length=200)] = ""
