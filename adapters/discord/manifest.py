@@ -76,7 +76,6 @@ _ROWS: Final = (
     _Row("poll list", optional=("state", "search")),
     _Row("poll show", required=("poll",)),
     _Row("poll extend", required=("poll", "until", "reason")),
-    _Row("poll remind", required=("poll",)),
     _Row("poll close", required=("poll",)),
     _Row("poll cancel", required=("poll",), optional=("reason",)),
     _Row("vote", path="poll vote", required=("poll",), optional=("choice", "reason")),

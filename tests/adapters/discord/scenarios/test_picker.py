@@ -108,7 +108,7 @@ async def test_facilitator_without_discord_permissions_completes_a_turn(
     await ben.run_line('objection respond O-1 "Section 2 names them" resolution:changed')
     await cho.run_line("objection resolve O-1")
     await simulation.advance(days=1)
-    await ben.run_command("poll remind", poll="P-1")
+    await ben.run_line("poll remind P-1")
     for member in (ana, ben, cho):
         await member.run_command("vote", poll="P-1", choice="yes")
     await ben.run_command("poll close", poll="P-1")
