@@ -109,6 +109,7 @@ async def test_public_result_email_is_safe_to_forward(site: Site) -> None:
     assert "Next steps: Book the room. Assigned to ana, due Mon 21 Dec" in text
     assert "You can forward this email, because it links to a" in text
     assert "You voted" not in text
+    assert "Your vote:" not in text
     public, stop = re.findall(r"http\S+", text)
     assert public == f"{site.url}/harmattan/D-1"
     assert set(re.findall(r'href="([^"]+)"', get_html_body(email))) == {public, stop, f"{site.url}/account"}

@@ -158,6 +158,6 @@ async def test_guests_cannot_impersonate_members_or_convenor(site: Site) -> None
     chat = " ".join((await ana.send("/comments P-1")).text.split())
     assert "Ada ⟦guest⟧, ICANN ⟦unverified⟧: No. > Response from ana: Right. > Resolved." in chat
     page = await site.make_client().get("/harmattan/P-1", **BYPASS_CACHE)
-    assert '<bdi>Ada</bdi>\n<span class="badge ">guest</span>' in page.text
+    assert '<bdi>Ada</bdi></b>\n<span class="badge ">guest</span>' in page.text
     assert '<bdi>ICANN</bdi> <span class="badge ">unverified</span>' in page.text
     assert 'class="reply"' not in page.text, "the forged response stays inside the comment"

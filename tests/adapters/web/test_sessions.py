@@ -86,9 +86,10 @@ async def make_link_for_kofi(ana: Actor) -> tuple[str, str]:
 async def read_poll(browser: WebClient) -> str:
     """Return the poll's page, after checking that its form preselects nothing that the page does not say."""
     text = (await submit_command(browser, "poll show", poll="P-1")).visible_text
-    assert ("Your vote:" in (await browser.get("/harmattan/P-1")).visible_text) == ("You voted" in text)
+    page = await browser.get("/harmattan/P-1")
+    assert ("Your vote:" in page.visible_text) == ("Your vote:" in text)
     form = await browser.get("/ask/poll.vote?poll=P-1")
-    assert "You voted" in text or " checked" not in form.text
+    assert "Your vote:" in text or not re.search('You voted| checked|aria-current="true"', page.text + form.text)
     return text
 
 
@@ -104,7 +105,7 @@ async def test_link_for_member_with_address_is_sent_only_to_that_address(site: S
     assert reply.text == "A sign-in link is being emailed to Kaja. No one else will receive it."
     (email,) = (await collect_emails(site)).values()
     assert email["To"] == KAJA
-    assert "You voted no." in await read_poll(await sign_in(site, get_email_link(email)))
+    assert "Your vote: No" in await read_poll(await sign_in(site, get_email_link(email)))
     assert (
         "has already been sent to Kaja today"
         in (await group.ana.send('/account link who:"Kaja"', expect="refusal")).text
@@ -123,7 +124,7 @@ async def test_link_for_member_with_address_is_sent_only_to_that_address(site: S
     # An import identifies people by address, so this invites a second member with the same name.
     await group.ana.send(f'/member import "Kaja <{THIEF}>, civil society" send:yes')
     namesake = await sign_in(site, get_email_link((await collect_emails(site))[THIEF]))
-    assert "You voted" not in await read_poll(namesake)
+    assert "Your vote:" not in await read_poll(namesake)
 
 
 @pytest.mark.parametrize("by_code", [False, True])
@@ -138,7 +139,7 @@ async def test_delegated_link_neither_reads_nor_changes_a_secret_vote(site: Site
     if by_code:
         await spy.click("Open my inbox", await spy.get("/in"), code=code)
     text = await read_poll(spy)
-    assert ("Your secret vote has been recorded." in text, "You voted" in text) == (True, False)
+    assert ("Your secret vote has been recorded." in text, "Your vote:" in text) == (True, False)
     for choice in ("yes", "no", "-"):
         assert (
             FINAL in (await submit_command(spy, "poll vote", poll="P-1", choice=choice, expect="refusal")).visible_text
@@ -193,7 +194,7 @@ async def test_an_attached_address_neither_reads_nor_changes_an_earlier_secret_v
     await submit_command(kofi, "poll vote", poll="P-1", choice="no")
     await ana.send(line)
     mailbox = await sign_in(site, get_email_link((await collect_emails(site))[THIEF]))
-    assert "You voted" not in await read_poll(mailbox)
+    assert "Your vote:" not in await read_poll(mailbox)
     assert (
         FINAL in (await submit_command(mailbox, "poll vote", poll="P-1", choice="yes", expect="refusal")).visible_text
     )
@@ -201,8 +202,8 @@ async def test_an_attached_address_neither_reads_nor_changes_an_earlier_secret_v
 
     await ana.send('/poll open "Later?" votes:secret')
     await submit_command(mailbox, "poll vote", poll="P-2", choice="yes")
-    assert "You voted yes." in (await submit_command(mailbox, "poll show", poll="P-2")).visible_text
-    assert "You voted" not in await read_poll(mailbox)
+    assert "Your vote: Yes" in (await submit_command(mailbox, "poll show", poll="P-2")).visible_text
+    assert "Your vote:" not in await read_poll(mailbox)
 
 
 async def test_coordinator_cannot_use_delegated_access_in_own_recall(site: Site) -> None:
@@ -385,7 +386,7 @@ async def test_a_coordinator_erases_a_member_who_has_no_account(site: Site, has_
 async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> None:
     group, kaja = await make_group(site), site.make_client()
     await kaja.click("No", await kaja.get(group.invitation))
-    assert "You voted no." in await read_poll(kaja)
+    assert "Your vote: No" in await read_poll(kaja)
     assert "Your vote: No" in (await kaja.get(group.invitation)).visible_text
 
     forwarded = site.make_client()
@@ -402,7 +403,7 @@ async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> No
         assert (
             response.status,
             bool(re.search("You voted|Your vote:", response.visible_text)),
-            " checked" in response.text,
+            bool(re.search(' checked|aria-current="true"', response.text)),
         ) == (
             200,
             False,
@@ -426,7 +427,7 @@ async def test_a_forwarded_unused_link_shows_no_secret_vote_before_the_member_is
     thief = await sign_in(site, group.invitation)
     await thief.click("Use this address", await thief.get("/account"), mail=THIEF)
     for browser in (thief, await sign_in(site, get_email_link(site.mail_server.take_emails()[-1]))):
-        assert "You voted" not in await read_poll(browser)
+        assert "Your vote:" not in await read_poll(browser)
         assert (
             "unsubmitted forms and undo history" not in (await submit_command(browser, "privacy export")).visible_text
         )
@@ -435,7 +436,7 @@ async def test_a_forwarded_unused_link_shows_no_secret_vote_before_the_member_is
 
     await submit_command(thief, "settings", messages="weekly")
     assert [email["To"] for email in site.mail_server.take_emails()] == [KAJA]
-    assert "You voted no." in await read_poll(thief)
+    assert "Your vote: No" in await read_poll(thief)
 
 
 async def test_no_command_reveals_another_members_secret_vote(site: Site) -> None:
