@@ -36,7 +36,7 @@ async def test_member_shares_offers_and_votes_in_the_browser(site: Site) -> None
     await amina.click("Submit vote", await amina.get("/harmattan/P-1"), **{"f-choice 1": "#1=4"})
     await ana.send("/vote 2, 3")
     await site.world.advance(days=8)
-    assert "6 points" in (await amina.get("/harmattan/P-1")).visible_text
+    assert "Access 6, Skills 3." in (await amina.get("/harmattan/P-1")).visible_text
 
 
 async def test_application_shares_offers_and_votes(site: Site) -> None:
