@@ -159,6 +159,18 @@ class RandomHistory:
             await self.world.world.advance_to(max(until, self.now))
             gateway.outage = self._failing = None
         await self.world.world.advance_to(max(target, self.now))
+        self._read_restored_deadlines()
+
+    def _read_restored_deadlines(self) -> None:
+        """Adopt the deadlines that were announced for the polls that lost time in an outage."""
+        for poll in (task for task in self.tasks if task.kind == "poll"):
+            announcement = f"“{poll.title}?” ({poll.short_id}) now closes"
+            for post in self.world.list_messages(poll.channel, announcement):
+                deadline = _read_time(
+                    post.text.partition(announcement)[2], self.timezones[poll.channel], poll.created_at
+                )
+                if deadline > poll.deadline:
+                    poll.deadline, poll.moved_at = deadline, post.received_at
 
     async def _send(self, name: str, line: str, channel: str, *, expect: Expectation = "success") -> str:
         result = await self.world.send(name, line, channel, expect=expect)
@@ -218,17 +230,6 @@ class RandomHistory:
         )
         return [candidate for candidate in times if self.now <= candidate <= self.end]
 
-    def _read_time(self, confirmation: str, name: str) -> datetime:
-        """Return the first time that a confirmation names, interpreted in its reader's time zone."""
-        match = re.search(r"(\d{1,2} [A-Z][a-z]{2})(?: \d{4})?, (\d\d:\d\d)", confirmation)
-        assert match, confirmation
-        timezone = ZoneInfo(self.settings[name][-1].timezone)
-        candidates = (
-            datetime.strptime(f"{match[1]} {year} {match[2]}", "%d %b %Y %H:%M").replace(tzinfo=timezone)
-            for year in (self.now.year, self.now.year + 1)
-        )
-        return next(candidate for candidate in candidates if candidate > self.now).astimezone(UTC)
-
     def _count_tasks(self, kind: str, channel: str) -> int:
         return sum(task.kind == kind and task.channel == channel for task in self.tasks)
 
@@ -252,7 +253,11 @@ class RandomHistory:
         text = await self._send(name, f'/reminder add "{title}" "{when}"{option}', channel, expect="any")
         if text:
             schedule = ({weekday}, time_of_day) if when.startswith("every") else None
-            times = self._list_times(timezone, *schedule) if schedule else [self._read_time(text, name)]
+            times = (
+                self._list_times(timezone, *schedule)
+                if schedule
+                else [_read_time(text, self.settings[name][-1].timezone, self.now)]
+            )
             short_id = f"N-{1 + sum(reminder.channel == channel for reminder in self.reminders)}"
             self.reminders.append(
                 PromisedReminder(title, short_id, name, channel, channel if for_group else name, times, schedule)
@@ -396,3 +401,14 @@ class RandomHistory:
             self.script.append(
                 f"{self.now:%a %d %b %H:%M} {'mail' if is_email else 'chat'} down until {until:%a %d %b %H:%M}"
             )
+
+
+def _read_time(text: str, timezone: str, after: datetime) -> datetime:
+    """Return the first time that a text names, in its reader's time zone. `after` settles the year."""
+    match = re.search(r"(\d{1,2} [A-Z][a-z]{2})(?: \d{4})?, (\d\d:\d\d)", text)
+    assert match, text
+    candidates = (
+        datetime.strptime(f"{match[1]} {year} {match[2]}", "%d %b %Y %H:%M").replace(tzinfo=ZoneInfo(timezone))
+        for year in (after.year, after.year + 1)
+    )
+    return next(candidate for candidate in candidates if candidate > after).astimezone(UTC)
