@@ -4,7 +4,7 @@ MONTH = """
 ana: /group create "Eau et forêts" language:fr zone:Paris rules:balanced
 ana: /join communauté technique
 ben: /join société civile
-chloe: /join gouvernement
+chloe: /join pouvoirs publics
 dia: /join secteur privé
 eva: /join société civile
 gil: /join secteur privé role:observer
@@ -41,12 +41,12 @@ ben: /poll P-1 edit "Envoyer le rapport lundi ?" confirmed:yes
 chloe: /inbox
 chloe: press "Oui" on P-1
 ben: /poll P-1 remind
-ben: /poll "Où se réunir ?" Nairobi, Genève, Lima closes:vendredi binding:yes
+ben: /poll "Où se réunir ?" Nairobi, Genève, Lima closes:vendredi
 eva: press "Genève" on P-2
 ben: /poll "Quels jours ?" lundi, mardi, jeudi method:approval closes:vendredi
 eva: press "Choisir des réponses" on P-3
 eva: /vote P-3 lundi, jeudi
-ben: /poll "Dans quel ordre ?" Prix, Accès, Écoles method:ranked binding:yes closes:vendredi
+ben: /poll "Dans quel ordre ?" Prix, Accès, Écoles method:ranked closes:vendredi
 eva: press "Classer les réponses" on P-4
 eva: /vote P-4 Accès, Prix
 ben: /poll "Quel sujet ?" Prix, Accès, Écoles method:score closes:vendredi
@@ -55,7 +55,7 @@ eva: /vote P-5 5 0 3
 ben: /poll "Quand ?" "5 janvier 14:00", "6 janvier 23:00" method:availability closes:vendredi
 eva: press "Choisir des horaires" on P-6
 eva: /vote P-6 1
-ben: /poll "Qui anime ?" Ben, Eva votes:secret binding:yes closes:vendredi
+ben: /poll "Qui anime ?" Ben, Eva votes:secret closes:vendredi
 eva: press "Eva" on P-7
 ben: /poll "Adopter le plan ?" method:consent closes:vendredi
 chloe: press "D’accord" on P-8
