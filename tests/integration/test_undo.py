@@ -114,7 +114,7 @@ async def test_undo_after_an_objection_offers_to_withdraw_it(world: World) -> No
     assert (await ben.click("Withdraw")).text.startswith("Withdrawn.")
 
 
-@pytest.mark.parametrize(("change", "button"), [("", "Details"), ("done", "Reopen"), ("until monday", "Details")])
+@pytest.mark.parametrize(("change", "button"), [("", "Details"), ("done", "Reopen")])
 async def test_undo_of_an_action_item_change_expires_after_a_day(world: World, change: str, button: str) -> None:
     await create_group(world, members=MEMBERS, stakeholders="none")
     ana = world.get_actor("ana")
@@ -126,6 +126,15 @@ async def test_undo_of_an_action_item_change_expires_after_a_day(world: World, c
         (await ana.click("Undo", expect="refusal")).text
         == f"This action can no longer be undone. The 24-hour limit for undoing this change has passed.\n[1] {button}"
     )
+
+
+async def test_undo_of_an_action_item_edit_expires_after_an_hour(world: World) -> None:
+    ana, *_ = await create_group(world, members=MEMBERS, stakeholders="none")
+    await ana.send('/action "Buy tea" friday')
+    await ana.send("/action A-1 until monday")
+    await world.advance(hours=1)
+    refusal = await ana.click("Undo", expect="refusal")
+    assert refusal.text == "This action can no longer be undone. The one-hour limit for undoing this action has passed."
 
 
 async def test_typed_undo_names_the_change_and_asks_first(world: World) -> None:
