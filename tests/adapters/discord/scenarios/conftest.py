@@ -2,11 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Iterator
 
 import pytest
+from discord.webhook.async_ import async_context
 
 from tests.adapters.discord.simulation import Member, Simulation, open_simulation
+
+
+@pytest.fixture(autouse=True)
+def restore_webhook_adapter() -> Iterator[None]:
+    """Remove SimCord's adapter, which pytest-asyncio leaves behind if a teardown fails. Later tests would time out."""
+    adapter = async_context.get()
+    yield
+    async_context.set(adapter)
 
 
 @pytest.fixture
