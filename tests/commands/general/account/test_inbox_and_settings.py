@@ -100,8 +100,11 @@ async def test_unmatched_help_topic_points_to_the_command_list(world: World) -> 
     assert "/help" in rejected.text
 
 
-async def test_bare_noun_shows_its_help(world: World) -> None:
-    assert "/member join" in (await world.get_actor("ana").send("/member")).text
+async def test_bare_noun_shows_its_list(world: World) -> None:
+    ana = world.get_actor("ana")
+    await ana.send("/group create Tea")
+    assert (await ana.send("/member")).text == (await ana.send("/member list")).text
+    assert "/member join" in (await ana.send("/help member")).text
 
 
 # Settings
