@@ -84,7 +84,9 @@ async def test_recall_is_not_applied_if_the_successor_has_left(world: World) -> 
 @pytest.mark.parametrize(("members", "needed"), [(100, 50), (101, 15)])
 async def test_recall_in_a_large_group_uses_the_normal_quorum(world: World, members: int, needed: int) -> None:
     _, ben, *_ = await import_electorate(world, "ben", *(f"m{number}" for number in range(members - 2)))
-    assert f"0 of {members} voted. The quorum is {needed}." in (await ben.send("/member recall @ana")).get_post()
+    card = (await ben.send("/member recall @ana")).get_post()
+    assert f"if at least {needed} members vote." in card
+    assert f"0 of {members} voted." in card
 
 
 async def test_coordinator_by_platform_role_keeps_office_when_the_mapping_is_removed(world: World) -> None:
