@@ -685,8 +685,8 @@ async def test_removing_the_bot_does_not_count_as_blocking_it(tea: ChatAndEmailW
 
 async def test_nothing_is_lost_or_repeated_when_a_platform_is_down_for_days(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/action add "Draft" who:@ben')
-    await tea.send("ana", '/poll open "Too late?" closes:"3 december 12:00"')
-    await tea.send("ana", '/poll open "In time?" closes:"5 december 12:00"')
+    await tea.send("ana", '/poll open "Too late?" closes:"3 december 12:00" binding:no')
+    await tea.send("ana", '/poll open "In time?" closes:"5 december 12:00" binding:no')
     await tea.send("ben", '/remind "Agenda" wednesday')
     await tea.send("ben", '/remind "Report" wednesday to:group')
     tea.chat.outage = make_outage_error()
