@@ -38,7 +38,7 @@ def make_command_mentions(*, synced: bool = True) -> CommandMentions:
         ("/action assign A-1 who:Kaja", "</convenor:78> `command:action assign A-1 who:Kaja`"),
         ("/group create", "</setup:75>"),
         ("/privacy", "</convenor:78> `command:privacy`"),
-        ("/member", "`/member`"),
+        ("/member", "</member list:76>"),
         ("/wg account link", "`/wg account link`"),
         ('group:"Tea party"', "`group:Tea party`"),
         ("/poll shwo P-1", "`/poll shwo P-1`"),
