@@ -218,6 +218,7 @@ class Command:
         title: The title of the form and the label in menus. Defaults to `description`.
         example: A line that works, for the help.
         aliases: Other paths that people may type, optionally with arguments: "comment kind:comment". Never listed.
+            One that ends with "?" may mean something else, so the user reviews the command first.
             One such as "rotation remove {who}" applies only if the line has a value for that parameter.
         hidden: Only buttons and adapters are meant to use it, so the help does not list it.
         permission: The role that the caller needs.

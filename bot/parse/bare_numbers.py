@@ -13,12 +13,19 @@ from bot.parse.tokenizer import Token, join_tokens_as_typed
 
 NUMBER_PATTERN: Final = re.compile(r"#?([0-9]{1,9}):?")
 _NUMBERS: Final = re.compile(r"#?[0-9]{1,9}(?:(?:, ?| |,? and )#?[0-9]{1,9})+")
+_FINAL_NUMBER: Final = re.compile(r".+ (?:on|in) #?([0-9]{1,3})")
+"""The end of `vote yes on 1`. A longer number is more likely a year."""
+
+
+def may_have_bare_id(tokens: Sequence[Token]) -> bool:
+    """Return whether the arguments begin or end with a number that may be an id."""
+    return bool(NUMBER_PATTERN.match(tokens[0].raw) or _FINAL_NUMBER.fullmatch(join_tokens_as_typed(tokens[-3:])))
 
 
 def convert_numbers_to_ids(
     signature: CommandSignature, tokens: Sequence[Token], letter: str, *, needs_id: bool
 ) -> tuple[Sequence[Token], bool]:
-    """Turn the numbers with which a command's arguments begin into ids, unless they mean something else.
+    """Turn the numbers with which a command's arguments begin or end into ids, unless they mean something else.
 
     Args:
         signature: A command that acts on an entity.
@@ -36,6 +43,9 @@ def convert_numbers_to_ids(
     if signature.command.confirm.ends_entity and not takes_number and _NUMBERS.fullmatch(unnamed):
         ids = [make_id_token(letter, number) for number in NUMBER_PATTERN.findall(unnamed)]
         return [*ids, *(token for token in tokens if token.name)], True
+    final = _FINAL_NUMBER.fullmatch(join_tokens_as_typed(tokens[-3:]))
+    if final and takes_number and not needs_id and not any(token.name for token in tokens):
+        return [*tokens[:-1], make_id_token(letter, final[1])], False
     first, *rest = tokens
     number = NUMBER_PATTERN.fullmatch(first.raw)
     if number is None:

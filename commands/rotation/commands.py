@@ -285,6 +285,8 @@ class ShowRotation(Command):
         "rotation schedule",
         "whose turn",
         "who is next",
+        "who's next",
+        "who’s next",
         "who is facilitating",
         "who is chairing",
         "who is on call",

@@ -465,7 +465,7 @@ class LeaveGroup(Command):
     path = "member leave"
     survives_role_loss = True
     min_auth = AuthLevel.LINK
-    aliases = ("join none",)
+    aliases = ("join none", "leave?", "group leave?")
     title = Text("Leave group")
     form = FormSpec(title)
     description = Text("Leave the group")
