@@ -151,6 +151,7 @@ def ask_with_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Respo
     form = make_form(ctx, prepared)
     is_complete = not (prepared.missing_param_names or prepared.errors or any(field.error for field in form.fields))
     prefers_button = ctx.request.needs_review or not ctx.request.platform_info.has_forms
+    prefers_button |= not prepared.signature.declared_params  # Discord refuses a modal without fields.
     if is_complete and prefers_button and not prepared.is_unambiguous:
         return _ask_for_review(ctx, prepared, form)
     return replace(

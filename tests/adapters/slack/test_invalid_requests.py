@@ -279,3 +279,11 @@ async def test_check_command_reports_token_problems(slack: FakeSlack, tmp_path: 
     )
     assert "Check the connection of this machine" in output
     assert BOT_TOKEN not in output
+
+
+async def test_inexact_command_without_parameters_is_confirmed_by_button(slack: FakeSlack, bot: BotProcess) -> None:
+    await bot.start()
+    await bot.wait_until_connected()
+    ana, ben = (add_slack_user(slack, make_socket_transport(slack), name) for name in ("ana", "ben"))
+    await set_up_channel(ana, ben)
+    assert "After leaving" in (await ben.run_command("leave")).block_text
