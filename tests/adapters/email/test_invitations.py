@@ -221,7 +221,8 @@ async def test_stakeholder_group_with_only_invitees_still_counts(site: Site) -> 
     _, emails = await send_invitations(site, ana)
     browser = site.make_client()
     await browser.click("Yes", await browser.get(get_email_link(emails[HLA])))
-    assert (await site.world.advance(days=7)).get_poll_outcome().startswith("No result.")
+    assert "to hear from civil society" in (await site.world.advance(days=7)).get_poll_outcome()
+    assert (await site.world.advance(days=3)).get_poll_outcome().startswith("No result.")
 
 
 async def test_invitee_can_correct_their_profile(site: Site) -> None:
