@@ -174,7 +174,7 @@ async def test_every_command_is_reachable_by_buttons(world: World) -> None:
         (ana, '/poll open "Where?" Nairobi, Geneva', None),
         (ana, "/vote P-3 Nairobi", None),
         (ben, "/vote P-3 Geneva", None),
-        (ana, '/poll open "When?" May, June binding:yes', None),
+        (ana, '/poll open "When?" May, June', None),
         *((member, "/vote P-4 May", None) for member in (ana, ben, cleo, dan)),
         (eve, "/vote P-4 May", ana),
         (ana, "/group settings joining:approved", None),
