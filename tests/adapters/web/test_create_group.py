@@ -120,7 +120,7 @@ async def test_new_installation_reaches_first_vote_without_commands(
             assert "Your role: facilitator, Government" in get_email_text(emails["zawadi@gov.example"])
             voted = await kaja.click("Yes", await kaja.get(get_email_link(emails[KAJA])))
             assert "You voted yes." in voted.visible_text
-            assert "Turnout 1 of 4 members voted." in (await ana.get("/harmattan-committee/P-1")).visible_text
+            assert "Who has been heard 1 of 4 voted" in (await ana.get("/harmattan-committee/P-1")).visible_text
             withdrawn = await kaja.click("Withdraw vote", voted)
 
         async with program.run("Web pages: "):
