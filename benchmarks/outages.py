@@ -36,7 +36,7 @@ SLACK = ChannelRef("slack", TEAM, "C0TEA")
 DISCORD = ChannelRef("discord", payloads.GUILD_ID, payloads.CHANNEL_ID)
 PEOPLE = ("ana", "ben", "cleo")
 POLL_COUNT = 4
-"""The number of polls that close during the outage, and of reminders that become due."""
+"""The number of reminders and of non-binding polls that become due during the outage. A binding poll would wait."""
 LEAD_TIME = timedelta(hours=1)
 REPEAT_NOTICE = "This may be a duplicate"
 _MARKUP = re.compile(r"[*_]|^(-#|###) ", re.MULTILINE)
@@ -153,7 +153,7 @@ async def simulate_outage(url: str, duration: timedelta, mode: OutageMode) -> Fa
             await bot.run_command(name, "/member join government")
         for number in range(POLL_COUNT):
             due = (LEAD_TIME + duration * (number + 1) / (POLL_COUNT + 1)) // timedelta(minutes=1) + 1
-            await bot.run_command("ana", f'/poll open "Question {number}?" closes:"in {due} minutes"')
+            await bot.run_command("ana", f'/poll open "Question {number}?" binding:no closes:"in {due} minutes"')
             await bot.run_command("ana", f'/remind group "in {due} minutes" "Errand {number}"')
         await bot.advance(LEAD_TIME)
         await bot.start_outage(mode)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from typing import Generic
+from typing import Generic, cast
 
 import discord
 
@@ -48,8 +48,9 @@ class DiscordMemberEvents(Generic[T]):
 
     def report_invitation(self, guild: discord.Guild) -> None:
         """Have a new guild greeted in its system channel, or else in the first one in which the bot may post."""
+        member = cast("discord.Member | None", guild.me)  # It is None until the member is cached.
         for channel in sorted(guild.text_channels, key=lambda channel: channel != guild.system_channel):
-            if channel.permissions_for(guild.me or guild.default_role).send_messages and not channel.is_news():
+            if channel.permissions_for(member or guild.default_role).send_messages and not channel.is_news():
                 self._submit_request("group greet", ChannelRef(PLATFORM, str(guild.id), str(channel.id)), {})
                 return
 

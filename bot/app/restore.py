@@ -19,6 +19,7 @@ from storage.engine import outbox, vault
 from storage.groups import groups
 from storage.integrations import recipients, tokens
 from storage.members import people
+from storage.polls.interruptions import record_heartbeat
 from storage.services import health, restore_check, verification
 from storage.services.restore_check import find_last_audit_entry_time
 
@@ -127,6 +128,8 @@ def _revoke_access(tx: UnitOfWork, now: datetime) -> int:
 
 async def _restore_groups(app: App, since: datetime, on_progress: ProgressCallback) -> int:
     """Restore and notify all groups, and return their number."""
+    # Restarting a poll gives it more time, so the time since the backup must not count as downtime too.
+    await app.store.write(lambda tx: record_heartbeat(tx, app.clock.now()))
     await app.recover_unfinished_work()
     await app.store.write(lambda tx: outbox.mark_unposted_cards_uncertain(tx, app.clock.now()))
     group_ids = await app.store.read(groups.list_group_ids)

@@ -59,7 +59,7 @@ async def test_poll_that_closed_after_the_backup_is_voted_on_again(world: World)
     assert "The audit log is intact" in (await ana.send("/audit verify")).text
     for actor in (ana, ben, cleo):
         await actor.send("/vote P-1 yes")
-    result = await world.advance(days=3)
+    result = await world.advance(days=5)  # Three working days, and the weekend.
     assert "Green tea?\n✓ Passed (after a repeat vote)." in result.get_post()
 
 
@@ -174,7 +174,7 @@ async def test_postgresql_dump_is_rejected_until_restore_is_run(databases: Datab
     await world.simulation.open()
     assert "Please vote again in 1 poll affected by this loss." in (await world.advance(seconds=0)).get_post()
     assert "P-101" in (await ana.send('/poll "White tea?" closes:"in 9 days"')).get_post()
-    assert "Green tea?\nNo result (after a repeat vote)." in " ".join((await world.advance(days=4)).posts)
+    assert "Green tea?\nNo result (after a repeat vote)." in " ".join((await world.advance(days=6)).posts)
     await world.simulation.close()
 
 

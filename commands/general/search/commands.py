@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from bot.framework.commands import Command, FormSpec, Page, Permission
+from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Page, Permission
 from bot.framework.params import TextParam
 from bot.i18n import Text
 
@@ -19,6 +19,6 @@ class Search(Command):
     long_running = True
     example = "/search community networks"
     form = FormSpec(Text("Search"), ("text",))
-    entry_points = (Page("search"),)
+    entry_points = (MenuItem(Menu.MORE), Page("search"))
 
     text: Annotated[str, TextParam(description=Text("the words to search for"), max_length=200)] = ""

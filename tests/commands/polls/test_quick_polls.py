@@ -88,10 +88,11 @@ async def test_reopening_cannot_flood_the_channel(world: World) -> None:
     await ben.send('/poll open "Where?" options:"Lima, Oslo"')
     world.app_factory = make_app_with_quotas
     await world.restart()
+    replies = []
     for _attempt in range(6):
         await ben.send("/poll close P-1", expect="any")
-        reply = await ben.send("/poll reopen P-1", expect="any")
-    assert "daily limit" in reply.text
+        replies.append(await ben.send("/poll reopen P-1", expect="any"))
+    assert "daily limit" in replies[-1].text
 
 
 async def test_reopened_poll_is_not_reported_as_posted_late(world: World) -> None:

@@ -267,7 +267,7 @@ def test_absent_member_is_not_chosen() -> None:
 
 def test_turn_is_unassigned_if_nobody_is_available() -> None:
     people = [make_member(1, 1)._replace(absences=((START, START + DAY),))]
-    assert plan_turns(people, OrderOptions(), [], [FutureTurn(starts_at=START)]) == (PlannedAssignment((), 0),)
+    assert plan_turns(people, OrderOptions(), [], [FutureTurn(starts_at=START)]) == (PlannedAssignment((), None),)
 
 
 @settings(max_examples=4)

@@ -37,7 +37,8 @@ def choose_time(ctx: Context, command: ChoosePollTime) -> TimeChosen:
     index = _get_option_number(ctx, poll, command.time) - 1
     if parse_time_slot_option(poll.options[index]) <= ctx.now:
         raise invalid_argument_error("time", Text("That time has already passed. Choose a later one."))
-    if poll.has_event:
+    is_change = poll.has_event
+    if is_change:
         _change_time(ctx, poll, index)
         return TimeChosen(poll.options[index], None, None, forecast_chosen_time(ctx, poll), is_change=True)
     find_meeting = ctx.registry.find_hook(scheduled_meeting_hook)
