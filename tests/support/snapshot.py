@@ -10,7 +10,7 @@ Example:
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Hashable, Mapping
+from collections.abc import Awaitable, Callable, Hashable, Iterable, Mapping
 from contextlib import AbstractContextManager
 from datetime import datetime
 from functools import wraps
@@ -133,14 +133,18 @@ def find_cached_state(world: World) -> WorldState | None:
     if not _has_default_users(world.simulation.users):
         return None
     state = _read_state(world)
-    is_initial = not state.message_count and pool.read_rows() == pool.initial_rows
+    is_initial = not state.message_count and _freeze_rows(pool.initial_rows) == state.rows
     return state if is_initial or state in _STATES_AFTER_SETUPS else None
 
 
 def _read_state(world: World) -> WorldState:
-    tables = ACTIVE_POOLS[world.url].read_rows()
-    rows = frozenset((name, tuple(rows)) for name, rows in tables.items())
+    rows = _freeze_rows(ACTIVE_POOLS[world.url].read_rows())
     return WorldState(world.now, world.simulation.recorder._sequence, rows)
+
+
+def _freeze_rows(tables: Mapping[str, Iterable[Hashable]]) -> Hashable:
+    # Starting the application records a heartbeat, which must not stop set-ups from being cached.
+    return frozenset((name, tuple(rows)) for name, rows in tables.items() if name != "heartbeat")
 
 
 def _has_default_users(users: ConsoleUsers) -> bool:
