@@ -160,7 +160,7 @@ async def simulate_outage(url: str, duration: timedelta, mode: OutageMode) -> Fa
         for number in range(POLL_COUNT):
             for name in PEOPLE[1:]:
                 await bot.run_command(name, f"/poll vote P-{number + 1} yes")
-        await bot.run_command("ana", '/poll open "Opened meanwhile?" closes:"in 30 days"')
+        await bot.run_command("ana", '/poll open "Opened meanwhile?" binding:no closes:"in 30 days"')
         text = await bot.run_command("ana", '/poll open "Opened later?" closes:"in 30 days"')
         assert "is not responding" in text
         await bot.advance(duration)
@@ -174,7 +174,7 @@ async def simulate_outage(url: str, duration: timedelta, mode: OutageMode) -> Fa
 def _count_outcomes(texts: list[str]) -> FaultCounts:
     """Count the expected messages that are missing from a channel or duplicated without a notice."""
     expected = [f"Errand {number}" for number in range(POLL_COUNT)]
-    expected += [f"Question {number}?\n✓ Passed, " for number in range(POLL_COUNT)]
+    expected += [f"Question {number}?\nIn favour, " for number in range(POLL_COUNT)]
     counts = Counter(
         {phrase: sum(text.count(phrase) for text in texts if REPEAT_NOTICE not in text) for phrase in expected}
     )
@@ -189,7 +189,7 @@ def _count_outcomes(texts: list[str]) -> FaultCounts:
             [
                 text
                 for text in texts
-                if text.startswith(question) and "Passed, " not in text and REPEAT_NOTICE not in text
+                if text.startswith(question) and "In favour, " not in text and REPEAT_NOTICE not in text
             ]
         )
     return FaultCounts(len(expected) + len(cards), len(lost), sum(max(times - 1, 0) for times in counts.values()))

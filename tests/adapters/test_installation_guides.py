@@ -6,13 +6,13 @@ import asyncio
 import re
 import subprocess
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 from pathlib import Path
 
 from adapters.discord.manifest import LINE_COMMAND
 from bot.errors import CommandError
 from tests.adapters.discord import payloads
-from tests.adapters.discord.fake_server import FakeDiscord
+from tests.adapters.discord.fake_server import TIMEOUT_SECONDS, FakeDiscord
 from tests.adapters.discord.native_commands import get_command_mentions, get_manifest
 from tests.adapters.discord.test_process import get_message
 from tests.adapters.discord.users import DiscordUser
@@ -88,8 +88,11 @@ async def test_discord_guide_leads_to_a_poll(tmp_path: Path) -> None:
             "channels": [{"id": ana.channel_id, "type": 0, "name": "tea", "position": 0}],
         }
         del guild["unavailable"]  # This tells an invitation from the end of an outage.
-        await server.send_unvalidated_event("GUILD_CREATE", guild)
-        await server.wait_until(lambda: bool(server.messages))
+        async with asyncio.timeout(TIMEOUT_SECONDS):
+            while not server.messages:  # discord.py can miss a guild that arrives just as it finishes connecting.
+                await server.send_unvalidated_event("GUILD_CREATE", guild)
+                with suppress(TimeoutError):
+                    await server.wait_until(lambda: bool(server.messages), timeout_seconds=2)
         form = await ana.click(steps["Create a group"].split("**")[1], get_message(server, "Hello!"))
         assert "has been created" in (await ana.submit_modal(form, zone="Nairobi")).text
         await ana.run_command("poll open", question="Green tea?")

@@ -24,8 +24,8 @@ SLOW_COMMANDS = {
     "member show",
 }
 """Slow commands whose buttons do not depend on the group's state. Only the first exploration runs them."""
-TYPED_ONLY_COMMANDS = {"undo", "meeting edit", "agenda show", "poll recuse"}
-"""The typed equivalents of the buttons **Undo**, **Edit**, **Details** and **Declare interest**."""
+TYPED_ONLY_COMMANDS = {"undo", "meeting edit", "agenda show", "poll recuse", "hello"}
+"""The typed equivalents of the buttons **Undo**, **Edit**, **Details** and **Declare interest**, and a greeting."""
 INVITATION_COMMANDS = {"member invitation", "member reinvite", "member accept", "member decline", "member claim"}
 EMAIL_COMMANDS = {"account email", "email show", "email reply", "comment confirm", "group allow"}
 """Commands that are offered only by email or concern mailing lists."""
