@@ -30,9 +30,8 @@ from storage.db.base import copy_row
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people, sync_requests
-from storage.polls import office_votes, poll_items, poll_series, secret_ballots, voter_rolls
+from storage.polls import binding_polls, office_votes, poll_items, poll_series, secret_ballots, voter_rolls
 from storage.polls.alternates import AvailableAlternate
-from storage.polls.binding_polls import AMENDMENT_BINDING_POLL_KIND
 from storage.polls.office_votes import OfficeRoll
 from storage.polls.poll_series import PollRecurrence
 from storage.polls.polls import Poll
@@ -191,6 +190,6 @@ def apply_opening_plan(poll: Poll, plan: OpeningPlan) -> None:
     if plan.rules.decision_quorum > sum_roll_sizes(plan.roll_sizes).eligible_count:
         poll.is_binding = False
     # A vote on amendments must end before the poll that it amends, which has its own last call.
-    keeps_deadline = is_about_office_or_rules(poll) or poll.purpose == AMENDMENT_BINDING_POLL_KIND
+    keeps_deadline = is_about_office_or_rules(poll) or poll.purpose == binding_polls.AMENDMENT_BINDING_POLL_KIND
     if plan.charter.policy.last_call and poll.is_binding and not (poll.is_open_call or keeps_deadline):
         poll.rules = replace(poll.rules, has_last_call=True)
