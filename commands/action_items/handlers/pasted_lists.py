@@ -6,11 +6,11 @@ import re
 from dataclasses import replace
 from typing import Final
 
-from bot.blocks import Button, ButtonRow, ButtonStyle, StatusLine
+from bot.blocks import ButtonRow, ButtonStyle, StatusLine
 from bot.dates.predicates import resembles_date_word
 from bot.errors import CommandError, ErrorCode, invalid_argument_error, require_valid_fields
 from bot.framework import drafts
-from bot.framework.buttons import CONTINUE_DRAFT_PATH, make_edit_draft_button
+from bot.framework.buttons import make_continue_button, make_edit_draft_button
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.router import CommandRouter
 from bot.framework.signature import GROUP_PARAM, SKIP_CONFIRMATION_PARAM, get_signature
@@ -107,7 +107,7 @@ def _make_preview(ctx: Context, command: ImportActionItems, pasted: list[PastedI
     arguments = {"items": command.items, GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}"}
     key = drafts.save_draft(ctx, signature, arguments, [(SKIP_CONFIRMATION_PARAM, f"{ENTITY_KEY_PREFIX}yes")])
     label = Plural("Add {n} action item", "Add {n} action items", n=len(pasted))
-    add = Button(label, CONTINUE_DRAFT_PATH, (("draft", key),), ButtonStyle.PRIMARY)
+    add = make_continue_button(label, key, style=ButtonStyle.PRIMARY)
     edit = make_edit_draft_button(Text("Edit"), drafts.save_draft(ctx, signature, arguments))
     return Reply.from_parts(
         Text("Check the list. Nothing has been saved yet."),

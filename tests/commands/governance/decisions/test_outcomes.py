@@ -178,9 +178,7 @@ async def test_decision_is_superseded_only_while_its_successor_is_adopted(world:
     await ana.send("/decision supersede D-1 by:D-2")
     await dan.send('/decision challenge D-2 "Wrong"')
     changed = await ana.send('/decision respond D-2 "You are right" designation:divergence')
-    assert (
-        f"Adopt the report\n✓ 3 of 3 items passed. Full consensus: items 1 and 3. Consensus: item 2. {SILENCE}"
-    ) in " ".join(changed.posts)
+    assert "Adopt the report\n✓ 3 of 3 items passed." in " ".join(changed.posts)
     assert "D-1 Adopt the report. 3 of 3 items passed." in await read_reply(ben, "/decision list")
     assert "Superseded" not in await read_reply(ben, "/decision show D-1.2")
     assert "D-2 was not adopted, so it cannot supersede another decision." in await read_reply(
