@@ -50,9 +50,9 @@ EDITS = {
         'rotation pause R-1 until:"20 dec"',
         'rotation skip R-1 "14 dec"',
         "rotation edit R-1 pool:none",
-        'rotation edit R-1 pool:"@dan, @cleo, @ben"',
+        'rotation edit R-1 pool:"@cleo, @ben, @dan"',  # The first turn is offered already, and stays.
         "rotation edit R-1 balanced:yes",
-        'rotation assign T-1 @dan reason:"Agreed"',
+        'rotation assign T-1 @ben reason:"Agreed"',
         "rotation end R-1",
     ],
     "/digest show": [
@@ -82,7 +82,7 @@ async def add_items(world: World) -> list[Actor]:
         '/action done A-3 "Booked"',
         '/remind "Tea" "every friday until 1 march"',
         '/remind "Call" "in 5 minutes"',
-        '/rotation create "chair" "every monday until 22 dec" pool:"@ben, @cleo, @dan"',
+        '/rotation create "chair" "every monday until 22 dec" pool:"@cleo, @dan, @ben"',
     ):
         await ana.send(line)
     await world.advance(minutes=10)
