@@ -123,6 +123,7 @@ def upgrade() -> None:
         ),
         sa.Column("created_at", UtcDateTime(), nullable=False),
         sa.Column("join_limit_lifted_until", UtcDateTime(), nullable=True),
+        sa.Column("checklist_hidden_at", UtcDateTime(), nullable=True),
         sa.Column("module_names", sa.Text(), nullable=False),
         sa.Column("audit_seq", sa.Integer(), nullable=False),
         sa.Column("audit_hash", sa.String(), nullable=False),
