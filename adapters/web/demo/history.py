@@ -8,7 +8,8 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, Final
 
-from adapters.console.users import MAIN_CHANNEL, ConsoleUsers, make_console_channel
+from adapters.console.users import ConsoleUsers, make_console_channel
+from adapters.web.demo.chat import DemoChat
 from bot.addresses import AccountRef
 from bot.engine.dispatcher import Engine
 from bot.models.interactions import Reply
@@ -26,6 +27,7 @@ HISTORY_END: Final = datetime(2027, 1, 12, 10, tzinfo=UTC)
 """The time at which the visitor arrives."""
 GROUP_ADDRESS: Final = "rural-access"
 COORDINATOR: Final = "Amina"
+CHANNEL: Final = make_console_channel(COORDINATOR, f"#{GROUP_ADDRESS}")
 FULL_NAMES: Final = {
     name.split()[0]: name
     for name in (
@@ -52,6 +54,7 @@ def make_web_account(user_name: str) -> AccountRef:
 
 async def play_history(
     engine: Engine[Any],
+    chat: DemoChat,
     run_until: Callable[[datetime], Awaitable[None]],
     on_progress: Callable[[float], None],
 ) -> None:
@@ -59,6 +62,7 @@ async def play_history(
 
     Args:
         engine: The engine, with an empty database and a clock that is at `HISTORY_START`.
+        chat: Receives what the members type. A line without a leading slash is an ordinary message.
         run_until: Moves the clock to a time, and runs the jobs and sends the messages that are due by then.
         on_progress: Receives the share of the script that is done, from 0 to 1.
 
@@ -71,16 +75,19 @@ async def play_history(
         if row.startswith("at "):
             await run_until(datetime.fromisoformat(row.removeprefix("at ")).replace(tzinfo=UTC))
         else:
-            names, _, command = row.partition(": ")
+            names, _, line = row.partition(": ")
             # Simultaneous commands share a commit.
-            await asyncio.gather(*(_run_command(engine, users, name, command) for name in names.split()))
+            await asyncio.gather(*(_send_line(engine, chat, users, name, line) for name in names.split()))
         on_progress(number / len(rows))
 
 
-async def _run_command(engine: Engine[Any], users: ConsoleUsers, name: str, command: str) -> None:
-    request = users.make_command_request(name, command, make_console_channel(name, MAIN_CHANNEL))
-    response = await engine.handle(request)
+async def _send_line(engine: Engine[Any], chat: DemoChat, users: ConsoleUsers, name: str, line: str) -> None:
+    if not line.startswith("/"):
+        chat.add_text(name, CHANNEL, line)
+        return
+    response = await engine.handle(users.make_command_request(name, line, CHANNEL))
+    chat.add_command(name, CHANNEL, line, response)
     if not isinstance(response, Reply):
-        raise HistoryError(f"{name}: {command}\nThe command is incomplete.")
+        raise HistoryError(f"{name}: {line}\nThe command is incomplete.")
     if not response.is_successful:
-        raise HistoryError(f"{name}: {command}\n{render_plain_reply(response, response.locale)}")
+        raise HistoryError(f"{name}: {line}\n{render_plain_reply(response, response.locale)}")

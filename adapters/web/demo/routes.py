@@ -24,9 +24,10 @@ from adapters.common.links.claims import SessionClaims
 from adapters.common.links.sessions import SessionCookies, is_same_origin
 from adapters.common.links.signing import LinkSigner
 from adapters.console.simulation import advance_clock
-from adapters.console.users import MAIN_CHANNEL, ConsoleUsers, make_console_account, make_console_channel
-from adapters.web.demo.history import COORDINATOR, FULL_NAMES, GROUP_ADDRESS, make_web_account
-from adapters.web.demo.messages import DemoChat, DemoMailbox, StoredEmail
+from adapters.console.users import ConsoleUsers, make_console_account
+from adapters.web.demo.chat import DemoChat
+from adapters.web.demo.history import CHANNEL, COORDINATOR, FULL_NAMES, GROUP_ADDRESS, make_web_account
+from adapters.web.demo.mailbox import DemoMailbox, StoredEmail
 from adapters.web.demo.tour import GROUP_PATH, TOUR_POLL, TOUR_POLL_PATH, TOUR_STEPS, TourStep
 from adapters.web.http.server import SECURITY_HEADERS
 from adapters.web.routes.guides import API_GUIDE_URL_PATH, SERVER_SETUP_GUIDE_URL_PATH
@@ -181,7 +182,6 @@ class DemoPages:
             return
         async with self._lock:
             await advance_clock(self.clock, self._scheduler, _TIME_PER_REQUEST)
-            self._chat.gateway.pop_changed_messages()
         session = await self._sessions.find_session(http_request.headers)
         names = (name for name in FULL_NAMES if session and session.account == make_web_account(name))
         query = urlencode({name: value for name, value in get_query(http_request).items() if name != "flash"})
@@ -207,7 +207,7 @@ class DemoPages:
         }
 
     def _make_command_request(self, name: str, line: str) -> Request:
-        return self._users.make_command_request(name, line, make_console_channel(name, MAIN_CHANNEL))
+        return self._users.make_command_request(name, line, CHANNEL)
 
     # Values for the templates
 
@@ -233,16 +233,14 @@ class DemoPages:
         direct = ChannelRef.for_private_conversation(make_console_account(self.user_name))
         messages = [
             message
-            for message in self._chat.gateway.messages.values()
-            if not message.channel.is_private or message.channel == direct
+            for message in self._chat.messages.values()
+            if message.blocks and message.ref.channel in (CHANNEL, direct)
         ]
         entries = [
             ChatEntry(
-                self._chat.posted_at[message.ref],
-                self._make_renderer(locale, card=str(message.ref)).render_blocks(
-                    to_chat_blocks(message.content.blocks)
-                ),
-                message.channel.is_private,
+                message.posted_at,
+                self._make_renderer(locale, card=str(message.ref)).render_blocks(to_chat_blocks(message.blocks)),
+                message.ref.channel.is_private,
             )
             for message in messages[-MAX_CHAT_MESSAGES:]
         ]
@@ -292,10 +290,10 @@ class DemoPages:
     async def _advance_to_next_post(self) -> None:
         """Run scheduled jobs until one of them posts in the channel."""
         limit = self.clock.now() + _MAX_LOOKAHEAD
-        known = set(self._chat.posted_at)
+        known = set(self._chat.messages)
         while (due_at := await self._scheduler.find_next_due_time()) is not None and due_at <= limit:
             await advance_clock(self.clock, self._scheduler, due_at - self.clock.now())
-            if any(not ref.channel.is_private for ref in self._chat.posted_at.keys() - known):
+            if any(not ref.channel.is_private for ref in self._chat.messages.keys() - known):
                 return
 
     async def _start_tour_step(self, fields: FormFields) -> fastapi.Response:

@@ -1,4 +1,4 @@
-"""The demo's chat and mailbox, which keep what the application sends."""
+"""The demo's mailbox, which keeps the emails that the application sends."""
 
 from __future__ import annotations
 
@@ -12,24 +12,11 @@ from typing import Final
 from pydantic import BaseModel
 
 from adapters.common.links.signing import LinkSigner
-from adapters.console.gateway import RecordedMessage, RecordingGateway
 from adapters.email.gateway import EmailGateway
-from bot.addresses import MessageRef
-from bot.models.interactions import MessageContent, Reply, UserLocale
 from bot.ports import Clock, T
-from bot.rendering.reply_json import deserialize_reply, serialize_reply
 from bot.settings import Settings
 
 MAX_EMAILS: Final = 20
-
-
-class StoredMessage(BaseModel):
-    """A chat message in a form that can be saved."""
-
-    ref: str
-    posted_at: datetime
-    blocks: str
-    """The output of `serialize_reply`."""
 
 
 class StoredEmail(BaseModel):
@@ -41,35 +28,6 @@ class StoredEmail(BaseModel):
     recipient: str
     subject: str
     html: str
-
-
-class DemoChat:
-    """The chat, with the time at which each message was posted."""
-
-    def __init__(self, clock: Clock, history: Iterable[StoredMessage] = ()) -> None:
-        self.gateway = RecordingGateway(on_change=self._record_time)
-        self.posted_at: dict[MessageRef, datetime] = {}
-        self._clock = clock
-        for stored in history:
-            ref = MessageRef.parse(stored.ref)
-            content = MessageContent(tuple(deserialize_reply(stored.blocks).blocks), UserLocale())
-            number = self.gateway.allocate_sequence_number()
-            self.gateway.messages[ref] = RecordedMessage(ref, content, number)
-            self.posted_at[ref] = stored.posted_at
-
-    def _record_time(self, message: RecordedMessage) -> None:
-        self.posted_at.setdefault(message.ref, self._clock.now())
-
-    def dump_messages(self) -> list[StoredMessage]:
-        """Return all messages, oldest first."""
-        return [
-            StoredMessage(
-                ref=str(ref),
-                posted_at=self.posted_at[ref],
-                blocks=serialize_reply(Reply(message.content.blocks)),
-            )
-            for ref, message in self.gateway.messages.items()
-        ]
 
 
 class DemoMailbox(EmailGateway[T]):
