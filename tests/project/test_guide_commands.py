@@ -1,6 +1,6 @@
 """Every command that the documentation shows outside a conversation is run. test_docs.py plays the conversations.
 
-- Ana enters each chat command in the group that `guide_commands.play` sets up, and it must be accepted.
+- Amina enters each chat command in the group that `guide_commands.play` sets up, and it must be accepted.
   A command's name without arguments may also open its form, or be refused in that group.
   If an example needs another person or situation, or shows a mistake, add a paragraph to that script.
 - Each `convenor` command line runs in its own copy of a small installation, and must succeed.
@@ -46,7 +46,7 @@ CODE = sorted({code for document in DOCUMENTS for code in iter_code(document)})
 SCRIPT = Path(__file__).with_name("guide_commands.play")
 NOT_COMMANDS = {
     "/command …",
-    "/as ana",
+    "/as amina",
     "/invite @Convenor",
     "/healthz",
     "/readyz",
@@ -74,14 +74,14 @@ def list_paragraphs() -> list[CodeBlock]:
 
 
 async def find_problem(world: World, line: str) -> str | None:
-    """Enter a command as Ana, and return the reply unless it is acceptable."""
-    ana = world.get_actor("ana")
-    result = await ana.send(line, expect="any")
+    """Enter a command as Amina, and return the reply unless it is acceptable."""
+    amina = world.get_actor("amina")
+    result = await amina.send(line, expect="any")
     if line.replace("/wg ", "/") in COMMAND_NAMES:  # A guide may name a command that does not apply here.
         is_broken = result.error_code in (ErrorCode.UNKNOWN_COMMAND, ErrorCode.INTERNAL_ERROR)
         return result.text if is_broken else None
     if result.error_code is ErrorCode.INCOMPLETE and parse_line(line).needs_confirmation:
-        result = await ana.send(f"{line} confirmed:yes", expect="any")
+        result = await amina.send(f"{line} confirmed:yes", expect="any")
     return None if result.ok else result.text
 
 
@@ -150,7 +150,7 @@ PLACEHOLDERS = {
     "FROM TO": "sqlite:///convenor.db sqlite:///new.db",
     "postgresql://convenor@db.example.org/convenor": "sqlite:///new.db",
     'sqlite:////old/convenor.db "$CONVENOR_DATABASE_URL"': "sqlite:///convenor.db sqlite:///new.db",
-    "--mail ADDRESS": "--mail ana@example.org",
+    "--mail ADDRESS": "--mail amina@example.org",
     "CHANNEL": "C0123456789",
     "channels/…/…": f"channels/{payloads.GUILD_ID}/{payloads.CHANNEL_ID}",
     "/data/": "",
@@ -162,16 +162,16 @@ PLACEHOLDERS = {
 INCOMPLETE_LINES = {
     "copy-database": "copy-database FROM TO",
     "count": "count FILE --rule NAME",
-    "export": "export 'Tea WG' --out group.db",
+    "export": "export 'Rural Access WG' --out group.db",
     "verify": "verify record.json",
 }
 """Subcommands that a guide only names, although they need arguments."""
 _GROUP_SCRIPT = """
-ana: /group create "Tea WG"
-ana: /member add @ben government
-ana: /group settings public:yes address:tea
+amina: /group create "Rural Access WG"
+amina: /member add @ivo government
+amina: /group settings public:yes address:rural-access
 +3d
-ana: /action "Book a room" @ben friday
+amina: /action "Book a room" @ivo friday
 """
 
 
@@ -179,7 +179,7 @@ async def download_audit_log(database: Path) -> str:
     world = World(f"sqlite:///{database}")
     await world.simulation.open()
     try:
-        return (await fetch_public_page(PublicPages(world.app.engine, ""), "/tea/record.json")).text
+        return (await fetch_public_page(PublicPages(world.app.engine, ""), "/rural-access/record.json")).text
     finally:
         await world.simulation.close()
 
@@ -190,7 +190,7 @@ def installation(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("installation")
     run_play_script(_GROUP_SCRIPT, folder, "--database", "sqlite:///convenor.db", "--start", "2025-01-06T09:00Z")
     backup = run_convenor("backup", "earlier.db", folder=folder, CONVENOR_SECRET_KEY=SECRET)
-    export = run_convenor("export", "Tea WG", "--out", "exported.db", folder=folder, CONVENOR_SECRET_KEY=SECRET)
+    export = run_convenor("export", "Rural Access WG", "--out", "exported.db", folder=folder, CONVENOR_SECRET_KEY=SECRET)
     assert (backup.returncode, export.returncode) == (0, 0)
     shutil.copy(folder / "convenor.db", folder / "download.db")  # The download moves the clock forward.
     audit_log = asyncio.run(download_audit_log(folder / "download.db"))
@@ -198,9 +198,9 @@ def installation(tmp_path_factory: pytest.TempPathFactory) -> Path:
         "record.json": audit_log,
         "older.json": audit_log,
         "transfer-key.txt": re.findall(r"\bkey-\S{22}", export.stdout)[0],
-        "majority.play": "ana: /group create Tea\n",
-        "names.txt": "ana\nben\ncleo\n",
-        "board.blt": '2 1\n2 1 2 0\n1 2 0\n0\n"Ana"\n"Ben"\n"Board"\n',
+        "majority.play": "amina: /group create Tea\n",
+        "names.txt": "amina\nben\ncleo\n",
+        "board.blt": '2 1\n2 1 2 0\n1 2 0\n0\n"Amina"\n"Ben"\n"Board"\n',
     }
     for name, text in files.items():
         (folder / name).write_text(text, encoding="utf-8")

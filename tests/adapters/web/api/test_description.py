@@ -116,7 +116,7 @@ async def test_examples_in_the_guide_work(site: Site, tmp_path: Path) -> None:
         variables["POLL"] = responses[1]["id"] if responses[1:] else ""
     _, _, _, poll, polls, action_item = responses
     assert poll["own_vote"]["ballot"] == {"type": "choice", "choice": "#1"}
-    assert (polls["items"][0]["question"], action_item["assignees"][0]["name"]) == ("Which tea?", "ana")
+    assert (polls["items"][0]["question"], action_item["assignees"][0]["name"]) == ("Where do we meet?", "ana")
 
 
 async def test_generated_client_opens_a_poll_votes_and_reads_the_result(site: Site, tmp_path: Path) -> None:
