@@ -31,13 +31,13 @@ CHANNEL: Final = make_console_channel(COORDINATOR, f"#{GROUP_ADDRESS}")
 FULL_NAMES: Final = {
     name.split()[0]: name
     for name in (
-        *("Amina Diallo", "Luz Vega", "Priya Nair", "Eva Blau", "Zawadi Mushi"),
+        *("Amina Diallo", "Luz Vega", "Priya Nair", "Eva Blau"),
         *("Farid Haddad", "Ivo Marin", "Nia Kamara", "Omar Said"),
         *("Ada Okafor", "Tomas Berg", "Rui Paz"),
         *("Kwabena Mensah", "Sam Whitlock", "Hana Ito", "Lin Zhao"),
     )
 }
-"""The members, by the user name that they have in the chat."""
+"""The members, by the user name that they have in the chat. One more, Zawadi Mushi, has no account."""
 EMAIL_MEMBERS: Final = ("Farid", "Ivo", "Tomas")
 """The members who receive email instead of direct messages."""
 _SCRIPT_PATH: Final = Path(__file__).with_name("history.txt")
