@@ -25,7 +25,7 @@ from bot.rendering.text_width import PAGE_WIDTH, display_width, pad_to_width
 from bot.system import VirtualClock
 
 DEMO_SCRIPT_PATH = Path(__file__).with_name("demo.txt")
-DEMO_START_TIME = datetime(2027, 3, 1, 9, 0, tzinfo=UTC)
+DEMO_START_TIME = datetime(2027, 1, 4, 9, 0, tzinfo=UTC)
 PRIVATE_REPLY_CHANNEL_NAME = "me"
 """The channel name with which an excerpt selects the private reply to a command."""
 

@@ -48,6 +48,7 @@ async def test_demo_lasts_under_a_minute_and_fits_78_columns(pooled_database_url
     await run_demo(build, VirtualClock(DEMO_START_TIME), output.append, pauses=True, bold=False, sleep=sleep)
     assert 25 < sum(pauses) < 60
     lines = "".join(output).split("\n")
+    assert "".join(output).count("Your week in") == 1
     assert max(map(display_width, lines)) <= 78
     assert ["", ""] not in [lines[index : index + 2] for index in range(len(lines) - 1)]
 
