@@ -1,6 +1,7 @@
 """Every command that the documentation shows outside a conversation is run. test_docs.py plays the conversations.
 
-- Amina enters each chat command in the group that `guide_commands.play` sets up, and it must be accepted.
+- test_guide_tasks.py types the chat commands of the README and the five core guides into the demo.
+- Amina enters each other chat command in the group that `guide_commands.play` sets up, and it must be accepted.
   A command's name without arguments may also open its form, or be refused in that group.
   If an example needs another person or situation, or shows a mistake, add a paragraph to that script.
 - Each `convenor` command line runs in its own copy of a small installation, and must succeed.
@@ -33,7 +34,7 @@ from tests.adapters.discord.fake_server import FakeDiscord
 from tests.adapters.discord.native_commands import list_registered_commands
 from tests.adapters.slack.fake_server import APP_TOKEN, BOT_TOKEN, FakeSlack
 from tests.support.chat.parsing import SIGNATURES, parse_line
-from tests.support.docs.documents import DOCUMENTS, CodeBlock, iter_code, play_block
+from tests.support.docs.documents import DEMO_DOCUMENTS, DOCUMENTS, CodeBlock, iter_code, play_block
 from tests.support.harness import World
 from tests.support.processes.program import get_free_port, run_convenor, run_play_script, start_piped_program
 from tests.support.snapshot import WorldSnapshot
@@ -113,7 +114,8 @@ async def world(pooled_database_url: str) -> AsyncIterator[World]:
 
 @pytest.mark.sqlite
 async def test_chat_commands_are_accepted(world: World) -> None:
-    examples = find_chat_commands(CODE)
+    documents = set(DOCUMENTS).difference(DEMO_DOCUMENTS)
+    examples = find_chat_commands([code for document in documents for code in iter_code(document)])
     setup, *paragraphs = list_paragraphs()
     await play_block(world.simulation, setup, SCRIPT)
     start = WorldSnapshot(world)
@@ -190,7 +192,9 @@ def installation(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("installation")
     run_play_script(_GROUP_SCRIPT, folder, "--database", "sqlite:///convenor.db", "--start", "2025-01-06T09:00Z")
     backup = run_convenor("backup", "earlier.db", folder=folder, CONVENOR_SECRET_KEY=SECRET)
-    export = run_convenor("export", "Rural Access WG", "--out", "exported.db", folder=folder, CONVENOR_SECRET_KEY=SECRET)
+    export = run_convenor(
+        "export", "Rural Access WG", "--out", "exported.db", folder=folder, CONVENOR_SECRET_KEY=SECRET
+    )
     assert (backup.returncode, export.returncode) == (0, 0)
     shutil.copy(folder / "convenor.db", folder / "download.db")  # The download moves the clock forward.
     audit_log = asyncio.run(download_audit_log(folder / "download.db"))

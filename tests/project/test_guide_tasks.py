@@ -1,31 +1,29 @@
-"""Every task of the guides works as written. tests/support/docs/guide_tasks.py describes their form.
+"""The examples of the README and the core guides work in a fresh demo, as printed and in order.
 
-The chat commands are given to the engine. The adapters' own tests show how commands reach it.
+The visitor is Amina, until a guide says "switch to NAME". tests/support/docs/guide_tasks.py describes a task's form.
 """
 
 from __future__ import annotations
 
+import logging
 import re
+from collections.abc import AsyncIterator
 from pathlib import Path
 
 import pytest
+from aiohttp import ClientSession, CookieJar
 from playwright.async_api import expect
 
 from adapters.discord.manifest import LINE_COMMAND, OptionKind
+from bot.frozen import frozen
 from tests.adapters.discord.native_commands import get_manifest
-from tests.support.chat.parsing import parse_line
-from tests.support.docs.guide_tasks import (
-    GUIDES,
-    OVERVIEW_PATH,
-    create_guide_group,
-    follow_step,
-    list_tasks,
-    open_guide_group,
-)
-from tests.support.harness import Actor, World
-from tests.support.snapshot import cached_setup
+from tests.support.docs.documents import DEMO_DOCUMENTS, TASK, read_prose
+from tests.support.docs.guide_tasks import GUIDES, follow_step, list_tasks
 from tests.support.web.browser import Browser
-from tests.support.web.site import Site
+
+_INSTRUCTION = re.compile(r"`(/[^`]+)`|switch to ([A-Z]\w+)")
+_FORM_EXAMPLES = {"/wg poll"}
+"""The examples that are meant to open a form."""
 
 
 def convert_discord_command(command: str) -> str:
@@ -43,20 +41,61 @@ def convert_discord_command(command: str) -> str:
     return " ".join([f"/{spec.signature.path}", *(f'{key}:"{value}"' for key, value in values.items())])
 
 
+@frozen
+class Visitor:
+    """A visitor of the demo, and the log in which the engine reports the outcome of each command."""
+
+    client: ClientSession
+    log: pytest.LogCaptureFixture
+
+    async def type_line(self, line: str) -> None:
+        """Type a command into the chat, and assert that it is carried out without a further question."""
+        self.log.clear()
+        await self._submit("chat", line=line)
+        outcomes = [vars(record)["outcome"] for record in self.log.records if record.msg == "command"]
+        assert outcomes == ["form" if line in _FORM_EXAMPLES else "ok"], line
+
+    async def follow_document(self, document: Path) -> None:
+        """Type a document's inline commands, and those that its tasks give for Slack."""
+        instructions = _INSTRUCTION.findall(TASK.sub(r"`\g<slack>`", read_prose(document)))
+        assert instructions
+        for line, user_name in instructions:
+            if user_name:
+                await self._submit("user", user=user_name)
+            else:
+                await self.type_line(line)
+
+    async def _submit(self, control: str, **fields: str) -> None:
+        async with self.client.post(f"/demo/{control}", data=fields, allow_redirects=False) as response:
+            assert response.status == 303
+
+
 @pytest.fixture
-@cached_setup
-async def ana(world: World) -> Actor:
-    await create_guide_group(world)
-    return world.get_actor("Ana")
+async def visitor(demo_url: str, caplog: pytest.LogCaptureFixture) -> AsyncIterator[Visitor]:
+    caplog.set_level(logging.INFO, "bot.engine.dispatcher")
+    async with ClientSession(demo_url, cookie_jar=CookieJar(unsafe=True)) as client:
+        await (await client.get("/", allow_redirects=False)).read()
+        yield Visitor(client, caplog)
 
 
-@pytest.mark.parametrize("platform", ["slack", "discord"])
+async def test_examples_work_from_the_readme_to_the_last_guide(visitor: Visitor) -> None:
+    for document in DEMO_DOCUMENTS:
+        await visitor.follow_document(document)
+
+
 @pytest.mark.parametrize("guide", GUIDES, ids=lambda guide: guide.stem)
-async def test_chat_commands_are_accepted(guide: Path, platform: str, ana: Actor) -> None:
-    for task in list_tasks(guide):
-        line = task.slack if platform == "slack" else convert_discord_command(task.discord)
-        confirmation = " confirmed:yes" if parse_line(line).needs_confirmation else ""
-        await ana.send(line + confirmation)
+async def test_guide_works_by_itself(guide: Path, visitor: Visitor) -> None:
+    if guide in DEMO_DOCUMENTS:
+        await visitor.follow_document(guide)
+    else:
+        for task in list_tasks(guide):
+            await visitor.type_line(task.slack)
+
+
+async def test_commands_for_discord_are_carried_out(visitor: Visitor) -> None:
+    for guide in GUIDES:
+        for task in list_tasks(guide):
+            await visitor.type_line(convert_discord_command(task.discord))
 
 
 @pytest.mark.parametrize(
@@ -67,10 +106,10 @@ async def test_chat_commands_are_accepted(guide: Path, platform: str, ana: Actor
     ],
     ids=lambda guide: guide.stem,
 )
-async def test_browser_steps_succeed(guide: Path, site: Site, browser: Browser) -> None:
-    async with open_guide_group(site, browser) as page:
+async def test_browser_steps_succeed(guide: Path, demo_url: str, browser: Browser) -> None:
+    async with browser.open_page(width=1440) as page:
         for task in list_tasks(guide):
-            await page.goto(site.url + OVERVIEW_PATH)
+            await page.goto(demo_url)
             for step in task.steps:
                 await follow_step(page, step)
             await expect(page.locator("dialog[open], #failure, #error, .error"), task.slack).to_have_count(0)

@@ -81,12 +81,11 @@ def compute_luminance(colour: str) -> float:
 
 
 async def test_page_is_captured_in_light_and_dark_mode(
-    browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    demo_url: str, browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """`python -m scripts.docs.pictures.web` does this for each of its pages."""
     monkeypatch.setattr(web, "PICTURES_DIR", tmp_path)
-    async with web.serve_public_group() as group:
-        await web.take_screenshots(browser, "decision", f"{group}/D-1")
+    await web.take_screenshots(browser, "decision", demo_url + web.DECISION_PATH, script=web.REMOVE_DEMO_CONTROLS)
     day, night = ((tmp_path / f"decision{end}.webp").read_bytes() for end in ("", "-dark"))
     assert day[8:12] == b"WEBP"
     assert day != night

@@ -34,8 +34,8 @@ async def open_preview(browser: Browser, content: MessageContent) -> AsyncIterat
         assert client.user is not None
         await client.user.edit(username="Convenor")
         guild = env.create_guild()
-        channel = guild.create_text_channel("internet-access")
-        viewer = guild.add_member(env.create_user("ana"))
+        channel = guild.create_text_channel("rural-access")
+        viewer = guild.add_member(env.create_user("amina"))
         await env.advance_time((START_TIME - discord.utils.snowflake_time(channel.id)).total_seconds())
         await client.get_partial_messageable(channel.id).send(view=render_card(content, 1).make_view())
         async with (

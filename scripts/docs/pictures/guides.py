@@ -1,4 +1,4 @@
-"""Generator of the guides' screenshots, which it takes while it follows their steps in the browser.
+"""Generator of the guides' screenshots, which it takes while it follows their steps in the demo.
 
 A picture whose name ends in "-form" shows its task before the last step. Any other shows the result.
 Run it with `.venv/bin/python -m scripts.docs.pictures.guides`. Install the font Inter first.
@@ -12,10 +12,11 @@ from tempfile import TemporaryDirectory
 
 from playwright.async_api import Page, async_playwright
 
-from scripts.docs.pictures.web import fit_viewport, save_screenshots
-from tests.support.docs.guide_tasks import GUIDES, OVERVIEW_PATH, Task, follow_step, list_tasks, open_guide_group
+from bot.app.demo import DemoSite, get_or_seed_demo
+from scripts.docs.pictures.web import REMOVE_DEMO_CONTROLS, fit_viewport, save_screenshots
+from tests.support.docs.guide_tasks import GUIDES, Task, follow_step, list_tasks
+from tests.support.processes.program import get_free_port
 from tests.support.web.browser import Browser, run_chromium
-from tests.support.web.site import open_site
 
 _WIDTH = 1200
 _DIALOG_HEIGHT = 780
@@ -26,8 +27,10 @@ async def _picture_task(page: Page, task: Task) -> None:
     name = task.picture or ""
     await page.set_viewport_size({"width": _WIDTH, "height": _DIALOG_HEIGHT})
     pictured_step = task.steps[-2 if name.endswith("-form") else -1]
+    await page.evaluate(REMOVE_DEMO_CONTROLS)
     for step in task.steps:
         await follow_step(page, step)
+        await page.evaluate(REMOVE_DEMO_CONTROLS)
         if name and step is pictured_step:
             await page.mouse.move(0, 0)
             await page.evaluate("scrollTo(0, 0)")
@@ -37,18 +40,16 @@ async def _picture_task(page: Page, task: Task) -> None:
 
 
 async def _take_screenshots(chromium_url: str, folder: Path) -> None:
+    seed = await get_or_seed_demo(folder, lambda share: None)
     async with async_playwright() as driver:
         browser = Browser(await driver.chromium.connect_over_cdp(chromium_url))
         for guide in GUIDES:
             tasks = list_tasks(guide)
             while tasks and tasks[-1].picture is None:
                 tasks.pop()
-            async with (
-                open_site(f"sqlite:///{folder}/{guide.stem}.db") as site,
-                open_guide_group(site, browser) as page,
-            ):
+            async with DemoSite(seed, get_free_port()) as demo, browser.open_page() as page:
                 for task in tasks:
-                    await page.goto(site.url + OVERVIEW_PATH)
+                    await page.goto(demo.url)
                     await _picture_task(page, task)
 
 

@@ -29,13 +29,13 @@ SETUP_COMMANDS = {
     "ru": (
         '/group create "Доступ в сельских районах" language:ru zone:Moscow rules:balanced',
         "/group settings public:yes address:group",
-        "/member import @Анна, government | @Борис, civil society | @Вера, private sector",
+        "/member import @Иво, government | @Лус, civil society | @Ада, private sector",
         '/poll open "Отправить проект доклада правлению?" closes:"in 7 days"',
     ),
     "ar": (
         '/group create "النفاذ إلى الإنترنت في الريف" language:ar zone:Cairo rules:balanced',
         "/group settings public:yes address:group",
-        "/member import @أمينة, government | @باسم, civil society | @جميلة, private sector",
+        "/member import @فريد, government | @إيفا, civil society | @توماس, private sector",
         '/poll open "هل نرسل مسودة التقرير إلى المجلس؟" closes:"in 7 days"',
     ),
 }
@@ -51,7 +51,7 @@ async def serve_localized_site(language: str) -> AsyncIterator[str]:
             if line.startswith("/poll"):
                 # The group becomes public only after a waiting period.
                 await simulation.advance_time(timedelta(hours=49))
-            result = await simulation.send_command("ana", line, MAIN_CHANNEL)
+            result = await simulation.send_command("Amina", line, MAIN_CHANNEL)
             assert result.is_successful, f"{line}\n{result.text}"
         assert isinstance(simulation.app, App)
         async with make_page_server(PublicPages(simulation.app.engine, "https://forum.example.org")) as server:

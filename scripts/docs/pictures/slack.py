@@ -44,13 +44,15 @@ async def _make_sample_blocks() -> tuple[list[Json], ...]:
     """Return the Slack blocks of a poll card with votes, the pinned card and the new-poll modal."""
     async with open_simulation() as simulation:
         card = await create_sample_poll(simulation)
-        request = simulation.users.make_command_request("ana", "/poll open", make_console_channel("ana", MAIN_CHANNEL))
+        request = simulation.users.make_command_request(
+            "Amina", "/poll open", make_console_channel("Amina", MAIN_CHANNEL)
+        )
         info = replace(request.platform_info, can_refresh_forms=True)
         form = await simulation.app.engine.handle(replace(request, platform_info=info))
         assert isinstance(form, Form)
         modal = render_form_modal(form, ModalOrigin(""))
-        await simulation.send_command("ana", '/action add "Book the interpreters" who:@ben due:friday', MAIN_CHANNEL)
-        await simulation.send_command("ana", '/action add "Translate the summary" who:@esra due:monday', MAIN_CHANNEL)
+        await simulation.send_command("Amina", '/action add "Book the interpreters" who:@Luz due:friday', MAIN_CHANNEL)
+        await simulation.send_command("Amina", '/action add "Translate the summary" who:@Omar due:monday', MAIN_CHANNEL)
         pinned = next(message.content for message in simulation.recorder.messages.values() if message.content.is_pinned)
         modal_blocks = [{"type": "header", "text": modal["title"]}, *modal["blocks"]]
         return *(render_post_pages(content, 1)[0].blocks for content in (card, pinned)), modal_blocks

@@ -119,16 +119,22 @@ async def open_simulation() -> AsyncIterator[Simulation]:
 
 
 async def create_sample_poll(simulation: Simulation) -> MessageContent:
-    """Create a group with a poll in which four members have voted, and return the poll's card."""
+    """Create the demo's group with the README's poll, in which nine members have voted, and return its card."""
     for command in (
-        '/group create "Internet Access WG" rules:balanced',
-        "/member import @ana, technical community | @ben, government | @chloe, government | @diego, private sector",
-        "/member import @esra, private sector | @femi, civil society | @gita, civil society",
-        '/poll open "Send the draft report to the board?" closes:"in 7 days"',
+        '/group create "Rural Access WG" rules:balanced',
+        '/charter propose balanced overrides:"visibility=open" confirmed:yes',
+        '/member join "civil society"',
+        '/member add @Luz @Priya @Eva @Zawadi "civil society"',
+        "/member add @Farid @Ivo @Nia @Omar government",
+        '/member add @Ada @Tomas @Rui "private sector"',
+        '/member add @Kwabena @Sam @Hana @Lin "technical community"',
+        '/poll "Publish the pilot report?" friday',
     ):
-        await simulation.send_command("ana", command, MAIN_CHANNEL)
-    for name in ("ana", "ben", "chloe", "diego"):
-        await simulation.click_button(name, "Yes", "P-1")
+        result = await simulation.send_command("Amina", command, MAIN_CHANNEL)
+        assert result.is_successful, f"{command}\n{result.text}"
+    for name in ("Amina", "Luz", "Priya", "Ivo", "Nia", "Ada", "Sam", "Hana"):
+        await simulation.send_command(name, "/vote P-1 yes", MAIN_CHANNEL)
+    await simulation.send_command("Lin", "/vote P-1 no", MAIN_CHANNEL)
     return next(message.content for message in simulation.recorder.messages.values() if "P-1" in message.text)
 
 

@@ -1,7 +1,7 @@
 """Read the tasks of the guides, and follow their steps in a browser.
 
-A task is a list with the items "Slack", "Discord" and "Browser". Ana carries out a guide's tasks in order, in the group
-of `guide_group.play`. These phrases are steps in the browser, and all other words are ignored:
+A task is a list with the items "Slack", "Discord" and "Browser". A guide's tasks are carried out in order, in the demo.
+These phrases are steps in the browser, and all other words are ignored:
 
 - `**Label**` selects a button, link, choice or collapsed section.
 - `**Label** to "value"` fills in a field. Dates have no year, so that they stay valid: "Friday, 18:00".
@@ -13,31 +13,22 @@ from __future__ import annotations
 import re
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from datetime import UTC, datetime
 from pathlib import Path
 
 from playwright.async_api import Locator, Page, expect
 
+from adapters.web.demo.history import HISTORY_END
 from bot.dates import DayBoundary
 from bot.frozen import frozen
 from bot.models.interactions import UserLocale
 from bot.parse.dates import parse_instant
-from tests.support.docs.documents import DOCUMENTS, ROOT, TASK, CodeBlock, play_block
-from tests.support.harness import World
-from tests.support.web.browser import Browser
-from tests.support.web.journey import open_journey
-from tests.support.web.page_crawl import sign_in_as
-from tests.support.web.site import Site
+from tests.support.docs.documents import DOCUMENTS, TASK
 
 GUIDES = [document for document in DOCUMENTS if TASK.search(document.read_text(encoding="utf-8"))]
-OVERVIEW_PATH = "/~1"
-_GROUP_SCRIPT = ROOT / "tests" / "data" / "guide_group.play"
 _STEP = re.compile(r'\*\*(.+?)\*\*(?: to "(.+?)")?|\b[Oo]pen "(.+?)"')
 _PICTURE = re.compile(r'\s*<picture>\n.*\n<img src="../pictures/([\w-]+)\.webp"')
 _DATE_FORMATS = {"date": "%Y-%m-%d", "datetime-local": "%Y-%m-%dT%H:%M"}
 """How a browser writes a value, by the type of its input."""
-_NOW = datetime(2026, 12, 8, 9, tzinfo=UTC)
-"""The time at the end of the group's script."""
 
 
 @frozen
@@ -70,20 +61,6 @@ def list_tasks(guide: Path) -> list[Task]:
     return tasks
 
 
-async def create_guide_group(world: World) -> None:
-    """Create the group that the guides describe. It has no modules."""
-    world.app.engine.registry.initial_modules = frozenset()
-    await play_block(world.simulation, CodeBlock("play", _GROUP_SCRIPT.read_text(encoding="utf-8"), 1), _GROUP_SCRIPT)
-
-
-@asynccontextmanager
-async def open_guide_group(site: Site, browser: Browser) -> AsyncIterator[Page]:
-    """Create the guides' group, and provide a page on which Ana is signed in."""
-    await create_guide_group(site.world)
-    async with open_journey(browser, await sign_in_as(site, "Ana"), OVERVIEW_PATH) as journey:
-        yield journey.page
-
-
 async def follow_step(page: Page, step: Step) -> None:
     """Carry out a step in the open dialog or menu, or else on the page, and wait for the response."""
     scope = page.locator("dialog[open], :popover-open, body:not(:has(dialog[open], :popover-open))")
@@ -111,7 +88,7 @@ async def _fill_field(fields: Locator, value: str) -> None:
             await fields.nth(index).fill(row)
         return
     if kind in _DATE_FORMATS:
-        value = parse_instant(value, UserLocale("en"), _NOW, DayBoundary.START).strftime(_DATE_FORMATS[kind])
+        value = parse_instant(value, UserLocale("en"), HISTORY_END, DayBoundary.START).strftime(_DATE_FORMATS[kind])
     async with _expect_refresh(field):
         if kind == "select-one":
             option = field.locator("option:enabled", has_text=re.compile(f"^{re.escape(value)}")).first
