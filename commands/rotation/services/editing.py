@@ -255,7 +255,7 @@ def get_period_to_skip(ctx: Context, rotation: Rotation, instant: datetime) -> T
 
 
 def skip_period(ctx: Context, rotation: Rotation, period: TurnPeriod, reason: str) -> SkippedPeriod:
-    """Add the first day of a turn to its rotation's skipped days.
+    """Add the first day of a turn to its rotation's breaks.
 
     Raises:
         CommandError: The rotation has too many breaks.

@@ -1,4 +1,4 @@
-"""Editing a rotation while it runs: its schedule, skipped days, pauses and participants."""
+"""Editing a rotation while it runs: its schedule, breaks and participants."""
 
 from __future__ import annotations
 
