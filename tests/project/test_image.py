@@ -163,7 +163,6 @@ async def test_container(container_image: Image) -> None:
     await assert_vote_survives_restart_and_backup(container_image)
 
 
-@pytest.mark.fuzz
 @pytest.mark.timeout(TIMEOUT_SECONDS)
 async def test_dockerfile_steps_in_a_sandbox(sandbox_image: Image) -> None:
     await assert_vote_survives_restart_and_backup(sandbox_image)
