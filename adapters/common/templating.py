@@ -74,7 +74,7 @@ def get_macro(environment: Environment, template: str, name: str) -> Callable[..
     return macro
 
 
-def _finalize(value: object) -> object:
+def _finalize_output(value: object) -> object:
     """Translate a text that a template prints, or sanitise a string, which a user may have written."""
     if type(value) is str:
         return _OUTSIDE_ISOLATE_MARKS.sub(lambda match: sanitize_text(match[0]), value)
@@ -133,7 +133,7 @@ def create_environment(*packages: str) -> Environment:
         loader=ChoiceLoader([PackageLoader(package) for package in (*packages, "adapters.common")]),
         autoescape=True,
         undefined=StrictUndefined,
-        finalize=_finalize,
+        finalize=_finalize_output,
         trim_blocks=True,
         lstrip_blocks=True,
         auto_reload=False,

@@ -33,18 +33,18 @@ def describe_registered_command_diff(
 
 def _index_commands(commands: Iterable[Mapping[str, Any]]) -> dict[tuple[int, str], Any]:
     """Map each command's type and name to its normalised payload."""
-    return {(int(command.get("type", 1)), str(command["name"])): _normalize(command) for command in commands}
+    return {(int(command.get("type", 1)), str(command["name"])): _normalize_payload(command) for command in commands}
 
 
-def _normalize(value: Any) -> Any:
+def _normalize_payload(value: Any) -> Any:
     """Drop empty and uncompared fields and sort lists of integers, so that payloads can be compared."""
     match value:
         case {"name": _}:
-            fields = {key: _normalize(value[key]) for key in _COMPARED_FIELDS if value.get(key)}
+            fields = {key: _normalize_payload(value[key]) for key in _COMPARED_FIELDS if value.get(key)}
             # Permissions are sent as a number, and come back as a string.
             return fields | {"default_member_permissions": str(value.get("default_member_permissions"))}
         case list():
-            values = [_normalize(item) for item in value]
+            values = [_normalize_payload(item) for item in value]
             return sorted(values) if all(isinstance(item, int) for item in values) else values
         case _:
             return value

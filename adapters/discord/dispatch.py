@@ -100,7 +100,7 @@ class InteractionDispatcher(Generic[T]):
         arguments.pop(option.param.name, None)
         request = _make_request(info, RequestSource.SLASH, arguments, path=spec.signature.path)
         request = await self.directory.resolve_mentions(request, info.raw_data.get("resolved"))
-        prefix = sanitize_text(_unquote(_format_option_value(text)))
+        prefix = sanitize_text(_unquote_value(_format_option_value(text)))
         suggestions = await suggest_autocomplete_values(self._engine, request, option.param.name, prefix)
         return responses.render_autocomplete_choices(interaction, suggestions)
 
@@ -258,7 +258,7 @@ def parse_slash_command(info: InteractionInfo, spec: SlashCommandSpec, values: M
 def _convert_option_values(spec: SlashCommandSpec, values: Mapping[str, Any]) -> dict[str, str]:
     """Convert option values to the engine's arguments, by parameter name."""
     return {
-        option.param.name: _unquote(_format_option_value(value))
+        option.param.name: _unquote_value(_format_option_value(value))
         for option in spec.options
         if (value := values.get(option.name.default)) is not None
     }
@@ -274,7 +274,7 @@ def _format_option_value(value: Any) -> str:
             return str(value)
 
 
-def _unquote(value: str) -> str:
+def _unquote_value(value: str) -> str:
     """Strip the quotes around a whole value, which users copy from examples."""
     try:
         tokens = tokenize_line(value)

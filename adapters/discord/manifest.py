@@ -302,7 +302,7 @@ def _plan_context_menus(signatures: Iterable[CommandSignature]) -> list[ContextM
 # Translations
 
 
-def _localize(translate: Callable[[str], str]) -> Localized:
+def _localize_for_all_locales(translate: Callable[[str], str]) -> Localized:
     languages = dict.fromkeys(map_locales_to_languages().values())
     return Localized({language: translate(language) for language in languages})
 
@@ -313,16 +313,16 @@ def _localize_text(text: LazyText, max_length: int = limits.MAX_COMMAND_DESCRIPT
         line = " ".join(format_text(text, UserLocale(language), PLAIN_MARKUP).split())
         return truncate_text(line, max_length) or "…"
 
-    return _localize(format_line)
+    return _localize_for_all_locales(format_line)
 
 
 def _localize_command_name(name: str) -> Localized:
-    return _localize(lambda language: _to_name(translate_command_word(name, language)))
+    return _localize_for_all_locales(lambda language: _to_name(translate_command_word(name, language)))
 
 
 @cache
 def _localize_option_name(name: str) -> Localized:
-    return _localize(lambda language: _to_name(translate_text(f"{name}:", language).removesuffix(":")))
+    return _localize_for_all_locales(lambda language: _to_name(translate_text(f"{name}:", language).removesuffix(":")))
 
 
 def _to_name(text: str) -> str:

@@ -64,13 +64,13 @@ class HttpModeHandler:
         if request.method != "POST":
             return Response(status_code=405)
         if not self._has_valid_signature(body, request.headers):
-            return _reject(401, "not signed")
+            return _reject_request(401, "not signed")
         if not _is_slack_payload(body, request.headers.get("content-type", "")):
-            return _reject(400, "malformed")
+            return _reject_request(400, "malformed")
         try:
             return await AsyncSlackRequestHandler(app).handle(request)
         except BOLT_PAYLOAD_ERRORS:
-            return _reject(400, "malformed")
+            return _reject_request(400, "malformed")
 
     def _has_valid_signature(self, body: bytes, headers: Mapping[str, str]) -> bool:
         try:
@@ -95,6 +95,6 @@ def _is_slack_payload(body: bytes, content_type: str) -> bool:
     return isinstance(payload, dict) and isinstance(payload.get("type"), str)
 
 
-def _reject(status: int, reason: str) -> Response:
+def _reject_request(status: int, reason: str) -> Response:
     log.warning("refused: %s", reason, extra={"action": "slack_request_refused"})
     return PlainTextResponse(reason, status)

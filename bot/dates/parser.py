@@ -459,8 +459,10 @@ class _PhraseResolver:
     def _iter_next_occurrences(self, hours: tuple[timedelta, ...], parts: Mapping[str, str]) -> Iterator[datetime]:
         """Yield the next occurrence of each time. A part of the day is the next one to begin."""
         if "part" in parts and not parts.keys() & {*TIME_REGEX_GROUP_NAMES, "bare"}:
-            has_begun = self._local_now >= _combine(self._today, timedelta(hours=HOURS_BY_DAY_PART[parts["part"]][1]))
-            yield _combine(self._today + timedelta(has_begun), hours[0])
+            has_begun = self._local_now >= _combine_day_and_time(
+                self._today, timedelta(hours=HOURS_BY_DAY_PART[parts["part"]][1])
+            )
+            yield _combine_day_and_time(self._today + timedelta(has_begun), hours[0])
             return
         if re.fullmatch(EARLY_MORNING_TIME_PATTERN, parts.get("clock", "")) and not parts.keys() & {
             "part",
@@ -468,7 +470,7 @@ class _PhraseResolver:
         }:
             hours = (*hours, *(hour + timedelta(hours=12) for hour in hours))
         for hour in hours:
-            local_times = (_combine(self._today + timedelta(ahead), hour) for ahead in range(3))
+            local_times = (_combine_day_and_time(self._today + timedelta(ahead), hour) for ahead in range(3))
             yield next(local for local in local_times if self._to_utc(local) > self._now)
 
     def _keep_future(self, local_times: tuple[datetime, ...]) -> tuple[datetime, ...]:
@@ -481,7 +483,7 @@ class _PhraseResolver:
         return local_to_utc(local, self._timezone, second_occurrence=self._is_end)
 
     def _make_candidate(self, local: datetime) -> tuple[str, datetime]:
-        if local == _combine(local.date(), self._get_default_time()):
+        if local == _combine_day_and_time(local.date(), self._get_default_time()):
             return local.date().isoformat(), self._to_utc(local)
         spelling = local.isoformat(" ", "auto" if local.second or local.microsecond else "minutes")
         return spelling, self._to_utc(local)
@@ -491,8 +493,8 @@ class _PhraseResolver:
 
 
 def _combine_all(days: tuple[date, ...], hours: tuple[timedelta, ...]) -> tuple[datetime, ...]:
-    return tuple(_combine(day, hour) for day in days for hour in hours)
+    return tuple(_combine_day_and_time(day, hour) for day in days for hour in hours)
 
 
-def _combine(day: date, since_midnight: timedelta) -> datetime:
+def _combine_day_and_time(day: date, since_midnight: timedelta) -> datetime:
     return datetime.combine(day, time()) + since_midnight

@@ -223,7 +223,7 @@ def to_grammar_terms(normalized: str, language: str, *, is_expected: bool = Fals
         normalized = re.sub(rf"(?<={_LETTER} )([01]?\d|2[0-3])-([0-5]\d)$", r"\1:\2", normalized)
     if is_expected and keywords.is_month_always_first:  # In Chinese, 12.15 is a date but 15.30 is a time.
         normalized = re.sub(r"^(1[0-2]|0?[1-9])\.([12]\d|3[01]|0?[1-9])$", r"\1/\2", normalized)
-    words = _tokenize(
+    words = _tokenize_phrase(
         (re.sub(_IGNORED_PUNCTUATION, " ", normalized) if is_expected else normalized).replace("'", " "),
         spellings,
         keywords,
@@ -280,7 +280,7 @@ def _apply_rewrites(text: str, keywords: KeywordTable, *, is_expected: bool) -> 
     return text
 
 
-def _tokenize(normalized: str, spellings: Mapping[str, str], keywords: KeywordTable) -> list[str] | None:
+def _tokenize_phrase(normalized: str, spellings: Mapping[str, str], keywords: KeywordTable) -> list[str] | None:
     """Split a phrase into words and numbers, or return None if it has a character that no date has."""
     tokens: list[str] = []
     for word in normalized.split():

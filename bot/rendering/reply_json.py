@@ -112,7 +112,7 @@ def serialize_reply(reply: Reply) -> str:
 
     If the reply has `blocks_for_repeated_request`, those replace its blocks.
     """
-    return _serialize(
+    return _serialize_parts(
         tuple(reply.blocks_for_repeated_request or reply.blocks),
         reply.error_code,
         reply.field_errors,
@@ -122,7 +122,7 @@ def serialize_reply(reply: Reply) -> str:
 
 
 @lru_cache(maxsize=256)  # Everyone who votes the same way in a poll gets the same reply.
-def _serialize(
+def _serialize_parts(
     reply_blocks: tuple[blocks.Block, ...],
     error_code: ErrorCode | None,
     errors: tuple[FieldError, ...],
@@ -130,8 +130,8 @@ def _serialize(
     *,
     is_user_erased: bool,
 ) -> str:
-    packed = [_pack(reply_blocks), error_code, _pack(tuple((error.field, error.text) for error in errors))]
-    return _encode([*packed, is_user_erased, _pack(list_item)] if is_user_erased or list_item else packed)
+    packed = [_pack_value(reply_blocks), error_code, _pack_value(tuple((error.field, error.text) for error in errors))]
+    return _encode([*packed, is_user_erased, _pack_value(list_item)] if is_user_erased or list_item else packed)
 
 
 def deserialize_reply(serialized: str) -> Reply:
@@ -143,36 +143,36 @@ def deserialize_reply(serialized: str) -> Reply:
     try:
         packed_blocks, error_code, packed_errors, *rest = _decode(serialized)
         is_user_erased, packed_item = rest or (False, None)
-        errors = tuple(FieldError(field, message) for field, message in _unpack(packed_errors))
+        errors = tuple(FieldError(field, message) for field, message in _unpack_value(packed_errors))
         error_code = None if error_code is None else ErrorCode(error_code)
         return Reply(
-            _unpack(packed_blocks),
+            _unpack_value(packed_blocks),
             error_code,
             errors,
-            list_item=_unpack(packed_item),
+            list_item=_unpack_value(packed_item),
             is_user_erased=is_user_erased,
         )
     except (LookupError, TypeError, AttributeError) as error:
         raise ValueError(f"not a serialised reply: {serialized[:80]!r}") from error
 
 
-def _pack(value: Any) -> Any:
+def _pack_value(value: Any) -> Any:
     cls = type(value)
     if cls in _ENCODERS_BY_TYPE:
         tag, get_fields = _ENCODERS_BY_TYPE[cls]
         # Most fields are strings. This runs for every vote, so they skip the recursive call.
-        return [tag, *[item if type(item) is str else _pack(item) for item in get_fields(value)]]
+        return [tag, *[item if type(item) is str else _pack_value(item) for item in get_fields(value)]]
     if cls is MappingProxyType:
-        return {name: _pack(item) for name, item in value.items()}
+        return {name: _pack_value(item) for name, item in value.items()}
     return value  # Strings, numbers, None, booleans, and enums based on them.
 
 
-def _unpack(packed: Any) -> Any:
+def _unpack_value(packed: Any) -> Any:
     if isinstance(packed, list):
         tag, *fields = packed
-        return _DECODERS_BY_TAG[tag](*map(_unpack, fields))
+        return _DECODERS_BY_TAG[tag](*map(_unpack_value, fields))
     if isinstance(packed, dict):
-        return {name: _unpack(item) for name, item in packed.items()}
+        return {name: _unpack_value(item) for name, item in packed.items()}
     return packed
 
 

@@ -310,7 +310,7 @@ def undo_change(ctx: Context, item: ActionItem, change: ItemChange) -> None:
     if ctx.membership.participant_number in returning:
         _retract_undone_edit(ctx, item, ActionItemAudit.DECLINED)
     if item.ended_at is not None and before.ended_at is None:
-        _reopen(ctx, item)
+        _mark_as_open(ctx, item)
     if before.dates.series is not None and action_items.find_next_occurrence(ctx.tx, item.id):
         raise undo_conflict_error()
     _apply_snapshot(ctx, item, before)
@@ -424,13 +424,13 @@ def reopen_item(ctx: Context, item: ActionItem) -> None:
         parts = set()
     elif caller in parts:
         parts = {caller}
-    _reopen(ctx, item, parts)
+    _mark_as_open(ctx, item, parts)
     for assignee in item.pending_assignees:
         if assignee.membership is None and not item.is_mediation:
             remove_assignee(ctx, item, assignee.number)
 
 
-def _reopen(ctx: Context, item: ActionItem, parts: Collection[int] = ()) -> None:
+def _mark_as_open(ctx: Context, item: ActionItem, parts: Collection[int] = ()) -> None:
     before = _list_responsible(item)
     if item.ended_at is not None:
         ctx.emit_event(ActionItemReopening(item))

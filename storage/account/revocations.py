@@ -27,7 +27,7 @@ class Revocation(Model, table=True):
     revoked_at: datetime = datetime_column()
 
 
-def _hash(account: AccountRef) -> str:
+def _hash_account(account: AccountRef) -> str:
     return sha256(str(account).encode()).hexdigest()
 
 
@@ -37,7 +37,7 @@ def revoke_account_links_and_sessions(
     """End the links of an account, and by default its sessions and calendar subscriptions."""
     session.exec(
         upsert(session, Revocation),
-        params={"account_hash": _hash(account), "includes_sessions": includes_sessions, "revoked_at": now},
+        params={"account_hash": _hash_account(account), "includes_sessions": includes_sessions, "revoked_at": now},
     )
 
 
@@ -50,7 +50,7 @@ def revoke_for_everyone(session: Session, now: datetime) -> None:
 
 def find_revoked_at(session: Session, account: AccountRef, *, is_link: bool) -> datetime | None:
     """Return the time up to which the links, or else the sessions, of an account are revoked."""
-    subjects = _hash(account), _EVERYONE
+    subjects = _hash_account(account), _EVERYONE
     query = select(Revocation.revoked_at).where(col(Revocation.account_hash).in_(subjects))
     if not is_link:
         query = query.where(Revocation.includes_sessions)

@@ -134,7 +134,7 @@ _CONNECTION_SQLSTATES = ("08", "28", "3D", "53300", "57P")
 
 def to_storage_error(error: BaseException) -> StorageError | None:
     """Return the `StorageError` for a driver's exception, or None unless an operator can fix its cause."""
-    error = _unwrap(error)
+    error = _unwrap_error(error)
     module = type(error).__module__.partition(".")[0]
     if module not in ("sqlite3", "psycopg", "sqlalchemy"):
         return None
@@ -160,19 +160,19 @@ def _is_connection_error(error: BaseException) -> bool:
     return isinstance(error, psycopg.OperationalError)
 
 
-def _unwrap(error: BaseException) -> BaseException:
+def _unwrap_error(error: BaseException) -> BaseException:
     """Return the driver's own exception, if SQLAlchemy has wrapped one."""
     return (error.orig or error) if isinstance(error, DBAPIError) else error
 
 
 def is_postgresql_error(error: BaseException) -> bool:
     """Return whether an exception comes from the PostgreSQL driver."""
-    return type(_unwrap(error)).__module__.startswith("psycopg")
+    return type(_unwrap_error(error)).__module__.startswith("psycopg")
 
 
 def is_deadlock(error: BaseException) -> bool:
     """Return whether PostgreSQL aborted the transaction to resolve a deadlock."""
-    return getattr(_unwrap(error), "sqlstate", None) == "40P01"
+    return getattr(_unwrap_error(error), "sqlstate", None) == "40P01"
 
 
 def is_retryable(error: BaseException) -> bool:
@@ -183,7 +183,7 @@ def is_retryable(error: BaseException) -> bool:
     """
     if isinstance(error, StaleDataError):
         return True
-    error = _unwrap(error)
+    error = _unwrap_error(error)
     state = getattr(error, "sqlstate", None)
     return is_postgresql_error(error) and (
         state in ("40001", "23505")

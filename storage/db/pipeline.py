@@ -61,14 +61,14 @@ def enable_pipelines(engine: sa.Engine) -> None:
     def execute(cursor: Any, sql: str, parameters: Any, context: Any) -> bool:
         # Plain SQL, such as BEGIN and COMMIT, has no plan that would be worth preparing.
         prepare = None if context.compiled else False
-        return _run(context, partial(cursor.execute, sql, parameters, prepare=prepare))
+        return _run_statement(context, partial(cursor.execute, sql, parameters, prepare=prepare))
 
     @sa.event.listens_for(engine, "do_executemany")
     def execute_many(cursor: Any, sql: str, parameters: Any, context: Any) -> bool:
-        return _run(context, partial(cursor.executemany, sql, parameters))
+        return _run_statement(context, partial(cursor.executemany, sql, parameters))
 
 
-def _run(context: Any, execute: Callable[[], object]) -> bool:
+def _run_statement(context: Any, execute: Callable[[], object]) -> bool:
     """Run a statement and return True, or return False to leave it to SQLAlchemy."""
     pipeline = context.execution_options.get("statement_pipeline")
     if pipeline is not None:

@@ -41,7 +41,7 @@ class ApiToken(Model, table=True):
     """Accurate to a minute. None: it was never used."""
 
 
-def _hash(secret: str) -> str:
+def _hash_secret(secret: str) -> str:
     # A token has 128 random bits, so a fast hash without a salt is enough.
     return sha256(secret.encode()).hexdigest()
 
@@ -58,7 +58,13 @@ def add_token(
 ) -> None:
     """Store a token. Only the hash of `secret` is kept."""
     token = ApiToken(
-        key=key, account=account, name=name, hash=_hash(secret), created_at=now, scope=scope, expires_at=expires_at
+        key=key,
+        account=account,
+        name=name,
+        hash=_hash_secret(secret),
+        created_at=now,
+        scope=scope,
+        expires_at=expires_at,
     )
     session.add(token)
 
@@ -68,7 +74,7 @@ def find_token_grant(session: Session, secret: str, now: datetime) -> TokenGrant
     query = (
         select(ApiToken)
         .join(Account, col(Account.ref) == ApiToken.account)
-        .where(ApiToken.hash == _hash(secret), ApiToken.expires_at > now)
+        .where(ApiToken.hash == _hash_secret(secret), ApiToken.expires_at > now)
     )
     if (token := session.exec(query).first()) is None:
         return None

@@ -34,7 +34,7 @@ class ParticipantAuditEntry:
     subject: str
 
 
-def _concerns(group_id: int, number: int) -> sa.ColumnElement[bool]:
+def _concerns_participant_condition(group_id: int, number: int) -> sa.ColumnElement[bool]:
     """Return the condition that an audit entry is by or about a participant."""
     # Quotes within typed text are escaped, so this matches only the fact itself.
     fact = f'"participant":{number}'
@@ -44,7 +44,7 @@ def _concerns(group_id: int, number: int) -> sa.ColumnElement[bool]:
 
 def select_audit_subjects(group_id: int, number: int) -> sa.Select[str]:
     """Return a query for the subjects, such as short ids, of the audit entries by or about a participant."""
-    return select(AuditEntry.subject).where(_concerns(group_id, number))
+    return select(AuditEntry.subject).where(_concerns_participant_condition(group_id, number))
 
 
 def iter_participant_values(session: Session, group_id: int, number: int) -> Iterator[HashedValue]:
@@ -62,7 +62,7 @@ def iter_participant_values(session: Session, group_id: int, number: int) -> Ite
             AuditEntry,
             (col(PersonalValue.group_id) == AuditEntry.group_id) & (col(PersonalValue.seq) == AuditEntry.seq),
         )
-        .where(_concerns(group_id, number))
+        .where(_concerns_participant_condition(group_id, number))
         .order_by(col(PersonalValue.seq), col(PersonalValue.field))
     )
     for row in session.exec(query).all():
@@ -83,7 +83,7 @@ def belongs_to_participant(body: dict[str, Any], field: str, number: int) -> boo
 def list_participant_entries(session: Session, group_id: int, number: int) -> list[ParticipantAuditEntry]:
     """List the audit entries by or about a participant, in order."""
     query = select(AuditEntry.seq, AuditEntry.created_at, AuditEntry.kind, AuditEntry.subject).where(
-        _concerns(group_id, number)
+        _concerns_participant_condition(group_id, number)
     )
     return [ParticipantAuditEntry(*row) for row in session.exec(query.order_by(col(AuditEntry.seq))).all()]
 

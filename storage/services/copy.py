@@ -232,7 +232,7 @@ def copy_rows(
         _copy_id_counter(source, target, table)
     if target.dialect.name == "postgresql":
         # Without statistics, the first queries would be planned for empty tables.
-        target.exec_driver_sql(f"ANALYZE {', '.join(_quote(target, table) for table in tables)}")
+        target.exec_driver_sql(f"ANALYZE {', '.join(_quote_table_name(target, table) for table in tables)}")
     elif dangling := target.exec_driver_sql("PRAGMA foreign_key_check").first():
         raise StorageError(
             StorageErrorKind.DAMAGED,
@@ -281,7 +281,7 @@ def _copy_id_counter(source: sa.Connection, target: sa.Connection, table: sa.Tab
     column = table.autoincrement_column
     if column is None:
         return
-    names = {"table": table.name, "quoted": _quote(target, table), "column": column.name}
+    names = {"table": table.name, "quoted": _quote_table_name(target, table), "column": column.name}
     counter = (
         "SELECT seq FROM sqlite_sequence WHERE name = :table"
         if source.dialect.name == "sqlite"
@@ -298,5 +298,5 @@ def _copy_id_counter(source: sa.Connection, target: sa.Connection, table: sa.Tab
         target.execute(sa.text("INSERT INTO sqlite_sequence VALUES (:table, :last_id)"), values)
 
 
-def _quote(connection: sa.Connection, table: sa.Table) -> str:
+def _quote_table_name(connection: sa.Connection, table: sa.Table) -> str:
     return connection.dialect.identifier_preparer.format_table(table)

@@ -92,7 +92,7 @@ def verify_group(connection: sa.Connection, group_id: int, *, is_for_operator: b
 
     Unless the report `is_for_operator`, it does not name a voter whom their poll still hides from members.
     """
-    name = _quote(connection.scalar(sa.select(_GROUP_TABLE.c.name).where(_GROUP_TABLE.c.id == group_id)))
+    name = _quote_value(connection.scalar(sa.select(_GROUP_TABLE.c.name).where(_GROUP_TABLE.c.id == group_id)))
     logged = _LoggedRows()
     log = _verify_log(connection, group_id, None, logged)
     if isinstance(log, AuditLogDamage):
@@ -121,7 +121,7 @@ def _read_rows(connection: sa.Connection, query: _Query, **params: int) -> Gener
             yield dict(zip(names, row, strict=True))
 
 
-def _quote(value: object) -> str:
+def _quote_value(value: object) -> str:
     """Return a stored value as a short line without control characters."""
     return "".join(char if char.isprintable() else " " for char in str(value)[:_MAX_QUOTED_LENGTH])
 
@@ -326,7 +326,7 @@ def _reports_tie(body: Mapping[str, Any]) -> bool:
 
 
 def _format_poll_id(poll: Mapping[str, Any]) -> str:
-    return _quote(format_short_id("P", poll["number"], poll["item_number"]))
+    return _quote_value(format_short_id("P", poll["number"], poll["item_number"]))
 
 
 # The tables
@@ -418,8 +418,8 @@ class _Comparison:
                     "{row}: {column} is {stored}, but the audit log has {logged}.",
                     row=row,
                     column=Code(name),
-                    stored=_quote(value),
-                    logged=_quote(logged[name]),
+                    stored=_quote_value(value),
+                    logged=_quote_value(logged[name]),
                 )
             else:
                 text = Text("{row}: {column} differs from the audit log.", row=row, column=Code(name))
@@ -452,7 +452,9 @@ class _Comparison:
         number = member.get("number") if is_named else None
         short_id = _format_poll_id(poll) if "number" in poll else "P-?"
         name = self._name_participant(values.get("participant_number", values.get("participant", number)))
-        return audited.describe(RowSubject(short_id, name, {column: _quote(value) for column, value in values.items()}))
+        return audited.describe(
+            RowSubject(short_id, name, {column: _quote_value(value) for column, value in values.items()})
+        )
 
     def _find_row(self, table: sa.Table, row_id: object) -> Mapping[str, Any]:
         """Return a poll or a membership as the log has it, or else as it is stored. It is empty if there is none."""
@@ -467,4 +469,4 @@ class _Comparison:
         if not isinstance(number, int):
             return Text("someone")
         name = self._connection.scalar(audit.select_participant_name(self._group_id, number))
-        return f"{_quote(name)} (#{number})" if name else f"#{number}"
+        return f"{_quote_value(name)} (#{number})" if name else f"#{number}"

@@ -22,7 +22,7 @@ def make_button_url(links: LinkSigner, personal_url: str, button: Button, locale
     """Build the URL of the page that shows a button's entity, form or confirmation. Opening it executes nothing."""
     payload = encode_payload(button.path, button.values)
     label = format_plain_text(button.label, locale)
-    signature = _sign(links, personal_url.rpartition("/")[2], payload, label)
+    signature = _sign_button(links, personal_url.rpartition("/")[2], payload, label)
     return f"{personal_url}?{urlencode({'button': payload, 'label': label, 'signature': signature})}"
 
 
@@ -30,11 +30,13 @@ def find_linked_button(links: LinkSigner, token: str, query: Mapping[str, str]) 
     """Return the button that a personal link's query names, or None if it names none or was altered."""
     payload = query.get("button", "")
     label = query.get("label", "")
-    if not hmac.compare_digest(query.get("signature", "").encode(), _sign(links, token, payload, label).encode()):
+    if not hmac.compare_digest(
+        query.get("signature", "").encode(), _sign_button(links, token, payload, label).encode()
+    ):
         return None
     path, arguments = decode_payload(payload)
     return Button(verbatim_text(label), path, tuple(arguments.items()))
 
 
-def _sign(links: LinkSigner, token: str, payload: str, label: str) -> str:
+def _sign_button(links: LinkSigner, token: str, payload: str, label: str) -> str:
     return links.make_keyed_digest(urlencode({"token": token, "button": payload, "label": label}))

@@ -47,15 +47,15 @@ def _hash_entities(signature: CommandSignature, arguments: Mapping[str, str]) ->
         for name in entity_params
         if arguments.get(name)
     )
-    return {_hash(arguments, key) for key in keys}
+    return {_hash_target(arguments, key) for key in keys}
 
 
 def _hash_targets(signature: CommandSignature, arguments: Mapping[str, str]) -> set[str]:
     """Return the hashes of the command's entities, or else one of its path and parameter names."""
-    return _hash_entities(signature, arguments) or {_hash(arguments, f"{signature.path} {sorted(arguments)}")}
+    return _hash_entities(signature, arguments) or {_hash_target(arguments, f"{signature.path} {sorted(arguments)}")}
 
 
-def _hash(arguments: Mapping[str, str], target: str) -> str:
+def _hash_target(arguments: Mapping[str, str], target: str) -> str:
     return sha256(f"{arguments.get(GROUP_PARAM, '').removeprefix(ENTITY_KEY_PREFIX)} {target}".encode()).hexdigest()[:8]
 
 

@@ -81,7 +81,7 @@ def is_same_origin(headers: Mapping[str, str]) -> bool:
     return origin == "null" or origin.partition("://")[2] == headers.get("host")
 
 
-def _unquote(escaped: bytes) -> str:
+def _unquote_field(escaped: bytes) -> str:
     """Decode a percent-encoded field name or value.
 
     This uses the quoted-printable decoder of `binascii`, which is 40 times as fast as urllib. A hostile
@@ -107,7 +107,7 @@ def parse_form_fields(http_request: Request) -> tuple[tuple[str, str], ...]:
         FieldTooLongError: A field exceeds the size limit.
     """
     try:
-        return tuple((_unquote(name), _unquote(value)) for name, value in _split_fields(http_request))
+        return tuple((_unquote_field(name), _unquote_field(value)) for name, value in _split_fields(http_request))
     except ValueError as error:
         raise BadSignatureError from error
 
@@ -158,7 +158,7 @@ class SessionCookies:
     async def verify_form_token(self, http_request: Request) -> PageClaims:
         """Verify a form's origin and token, but not its session. It raises the errors of `verify_submission`."""
         try:
-            token = next((_unquote(value) for name, value in _split_fields(http_request) if name == b"once"), "")
+            token = next((_unquote_field(value) for name, value in _split_fields(http_request) if name == b"once"), "")
         except ValueError as error:
             raise BadSignatureError from error
         page, signed_at = self._links.verify(PageClaims, token)

@@ -130,7 +130,7 @@ class MailboxWatcher:
                 if mailbox.client.response("EXISTS")[1] != [None]:
                     continue  # An email arrived meanwhile, and the server will not announce it again.
                 if supports_idle:
-                    _idle(mailbox)
+                    _wait_for_data(mailbox)
                 else:
                     self._stopping.wait(MAILBOX_POLLING_INTERVAL_SECONDS)
 
@@ -187,7 +187,7 @@ def wait_for_and_delete_email(url: str, message_id: str, timeout_seconds: float)
     return True
 
 
-def _idle(mailbox: BaseMailBox) -> None:
+def _wait_for_data(mailbox: BaseMailBox) -> None:
     """Wait in IDLE until the server sends data.
 
     The library's `idle.wait` would lose a line that arrives in two pieces.

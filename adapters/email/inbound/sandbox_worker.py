@@ -18,7 +18,7 @@ MAX_MEMORY_BYTES: Final = 512 * 1024 * 1024
 """The address space limit of the whole process."""
 
 
-def _serve(own_address: str, cpu_seconds: float) -> None:
+def _parse_emails(own_address: str, cpu_seconds: float) -> None:
     """Parse emails from standard input until it ends."""
     os.nice(10)
     with suppress(ValueError):  # macOS does not support this limit.
@@ -40,4 +40,4 @@ def _serve(own_address: str, cpu_seconds: float) -> None:
 
 
 if __name__ == "__main__":
-    _serve(sys.argv[1], float(sys.argv[2]))
+    _parse_emails(sys.argv[1], float(sys.argv[2]))

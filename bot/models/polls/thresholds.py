@@ -94,7 +94,7 @@ class Threshold:
         Raises:
             InvalidFractionError: The text is malformed or out of range.
         """
-        amount = _normalize(text)
+        amount = _normalize_input(text)
         match = re.fullmatch(_NUMERIC_THRESHOLD, amount) or compile_localized_pattern(_THRESHOLD).fullmatch(amount)
         if match is None:
             raise InvalidFractionError(text, FractionErrorCode.SYNTAX)
@@ -117,7 +117,7 @@ def parse_share(text: str) -> Fraction:
     Raises:
         InvalidFractionError: The text is malformed or out of range.
     """
-    share = _parse_fraction(text, _normalize(text))
+    share = _parse_fraction(text, _normalize_input(text))
     if not is_valid_share(share):
         raise InvalidFractionError(text, FractionErrorCode.OUT_OF_RANGE)
     return share
@@ -155,7 +155,7 @@ MAJORITY: Final = Threshold(_HALF, must_exceed=True)
 """A simple majority: more than half of the votes for and against (Robert's Rules). This is the default."""
 
 
-def _normalize(text: str) -> str:
+def _normalize_input(text: str) -> str:
     """Normalise case, whitespace and characters such as `½`. Overlong text becomes "", which is invalid."""
     return " ".join(unicodedata.normalize("NFKC", text).casefold().split()) if len(text) <= _MAX_INPUT_LENGTH else ""
 

@@ -26,7 +26,7 @@ def customize_search_form(ctx: Context, arguments: Mapping[str, Any], form: Form
 
 
 @router.command(customize_form=customize_search_form)
-def search(ctx: Context, command: Search) -> Reply:
+def search_records(ctx: Context, command: Search) -> Reply:
     """Show the caller the best results."""
     words = matching.parse_words(command.text)
     if not words:

@@ -146,15 +146,15 @@ _REQUIRING_QUORUM: Final = ("full consensus", "consensus", "strong support but s
 
 def find_designation_by_name(raw: str, designations: Sequence[str]) -> str | None:
     """Return the designation that the input names in full or by prefix, or None without a unique match."""
-    query = _normalize(raw)
-    exact = [designation for designation in designations if _normalize(designation) == query]
+    query = _normalize_words(raw)
+    exact = [designation for designation in designations if _normalize_words(designation) == query]
     matches = exact or [
-        designation for designation in designations if query and _normalize(designation).startswith(query)
+        designation for designation in designations if query and _normalize_words(designation).startswith(query)
     ]
     return matches[0] if len(matches) == 1 else None
 
 
-def _normalize(raw: str) -> str:
+def _normalize_words(raw: str) -> str:
     return " ".join(raw.casefold().replace("-", " ").replace("_", " ").split())
 
 

@@ -29,7 +29,7 @@ def sync_objection_with_vote(ctx: Context, event: VoteChanged) -> LazyText | Non
     if reason is None:
         if event.old_objection_reason is None or objection is None or objection.state not in UNRESOLVED_STATUSES:
             return None
-        settling.withdraw(ctx, objection)
+        settling.withdraw_objection(ctx, objection)
         return Text("Your objection has been withdrawn.")
     anonymous.require_no_anonymous_objection(ctx, poll, participant)
     if objection is not None and objection.state == ObjectionStatus.OVERRULED:
@@ -41,7 +41,7 @@ def sync_objection_with_vote(ctx: Context, event: VoteChanged) -> LazyText | Non
         return None
     submission = Submission(reason, objection.remedy if objection else "")
     objection = objection or raising.make_objection(ctx, poll, participant, ObjectionKind.OBJECTION)
-    raising.publish(ctx, poll, objection, submission)
+    raising.publish_objection(ctx, poll, objection, submission)
     return confirmations.format_objection_posted(reason, raising.describe_response_request(ctx, poll, participant))
 
 
@@ -52,7 +52,7 @@ def void_ineligible_members_objections(ctx: Context, event: MembersRemoved) -> N
     for participant in event.participant_numbers:
         for objection in objections.list_unresolved_for_participant(ctx.tx, ctx.group.id, participant):
             if objection.author_number == participant:
-                settling.void(ctx, objection)
+                settling.void_objection(ctx, objection)
             else:
                 objections.set_support(ctx.tx, objection, participant, is_withdrawn=True)
                 outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)

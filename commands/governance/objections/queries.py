@@ -114,7 +114,7 @@ def list_objections(ctx: Context, command: ShowPoll, filters: Filters) -> schema
     return schemas.Discussion(
         timeline=[_convert_timeline_entry(ctx, groups, poll, entry) for entry in timeline],
         items=[
-            _convert(ctx, groups, row, supporters, available_buttons.list_objection_buttons(ctx, row), replies)
+            _make_read_model(ctx, groups, row, supporters, available_buttons.list_objection_buttons(ctx, row), replies)
             for row in raised + newest[:PAGE_SIZE]
         ],
         next_cursor=str(newest[PAGE_SIZE - 1].number) if len(newest) > PAGE_SIZE else None,
@@ -160,7 +160,7 @@ def _list_text_changes(ctx: Context, groups: StakeholderGroupIndex, poll: Poll) 
                 (ctx.localize_optional(old) or "", ctx.localize_optional(new) or "") for old, new in change.passages
             ],
             comments=[
-                _convert(ctx, groups, comment, (), available_buttons.list_objection_buttons(ctx, comment))
+                _make_read_model(ctx, groups, comment, (), available_buttons.list_objection_buttons(ctx, comment))
                 for comment in change.comments
             ],
         )
@@ -174,7 +174,7 @@ def get_objection(ctx: Context, command: ShowObjection) -> schemas.Objection:
     supporters = objections.list_supporters(ctx.tx, row.poll_id)
     buttons = available_buttons.list_buttons_with_edit(ctx, row)
     replies = comments.list_replies(ctx.tx, [row])
-    return _convert(ctx, StakeholderGroupIndex(ctx), row, supporters, buttons, replies)
+    return _make_read_model(ctx, StakeholderGroupIndex(ctx), row, supporters, buttons, replies)
 
 
 def get_disposition(ctx: Context, command: ShowCommentDisposition, filters: Filters) -> schemas.Disposition:
@@ -186,7 +186,7 @@ def get_disposition(ctx: Context, command: ShowCommentDisposition, filters: Filt
     rows = comments.list_ordered_by_poll_item(tx, poll.id, DISPOSITION_PAGE_SIZE + 1, after_number=filters.cursor)
     counts = comments.count_comments(tx, poll.id)
     return schemas.Disposition(
-        items=[_convert(ctx, groups, row) for row in rows[:DISPOSITION_PAGE_SIZE]],
+        items=[_make_read_model(ctx, groups, row) for row in rows[:DISPOSITION_PAGE_SIZE]],
         next_cursor=str(rows[DISPOSITION_PAGE_SIZE - 1].number) if rows[DISPOSITION_PAGE_SIZE:] else None,
         hidden=_list_hidden_comments(ctx, poll.id),
         total=counts.comment_count,
@@ -206,7 +206,7 @@ def _list_hidden_comments(ctx: Context, poll_id: int) -> list[schemas.HiddenComm
     ]
 
 
-def _convert(
+def _make_read_model(
     ctx: Context,
     groups: StakeholderGroupIndex,
     row: Objection,
@@ -227,7 +227,7 @@ def _convert(
         is_discussion=row.is_discussion,
         parent_id=row.parent.short_id if row.parent else None,
         replies=[
-            _convert(ctx, groups, reply, (), available_buttons.list_objection_buttons(ctx, reply))
+            _make_read_model(ctx, groups, reply, (), available_buttons.list_objection_buttons(ctx, reply))
             for reply in replies
             if reply.parent_id == row.id
         ],

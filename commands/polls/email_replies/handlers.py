@@ -134,7 +134,7 @@ def _process_reply(ctx: Context, email: TrackedEmail, command: ReceiveReply) -> 
         return views.render_email_revoked(), False
     with use_input_languages(*list_all_input_languages()):
         if not command.sender and command.text.partition("\n")[0].strip(" .!").casefold() in _UNSUBSCRIBE_KEYWORDS:
-            return _unsubscribe(ctx, email), False
+            return _unsubscribe_recipient(ctx, email), False
     candidates = (polls.find_in_any_group(ctx.tx, key) for key in email.poll_keys)
     poll, text = _select_poll([poll for poll in candidates if poll is not None], command.text)
     if poll is None:
@@ -209,7 +209,7 @@ def _cast_email_vote(ctx: Context, poll: Poll, choice: str, reason: str, digest:
     return views.render_vote_counted(poll, choice, reason, names[0] if names else "")
 
 
-def _unsubscribe(ctx: Context, email: TrackedEmail) -> Reply:
+def _unsubscribe_recipient(ctx: Context, email: TrackedEmail) -> Reply:
     button = parse_button(Text("Unsubscribe"), email.unsubscribe_command)
     arguments = dict(button.values)
     member_ctx = _make_account_context(ctx, email.account, int(arguments["group"]) if "group" in arguments else None)

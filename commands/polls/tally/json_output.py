@@ -109,7 +109,7 @@ def serialize_tally(election: BallotSet, rule: str, tally: Tally) -> dict[str, A
         "ranking": tally.ranking,
         "notes": tally.notes,
     }
-    return {name: _serialize(value, election.option_names) for name, value in data.items()}
+    return {name: _serialize_value(value, election.option_names) for name, value in data.items()}
 
 
 def serialize_vote_count(value: VoteCount) -> int | str:
@@ -123,7 +123,7 @@ def serialize_vote_count(value: VoteCount) -> int | str:
     return f"{'-' if value < 0 else ''}{integer_part}.{decimals:0{_DECIMAL_PLACES}}".rstrip("0")
 
 
-def _serialize(value: Any, names: Sequence[str | int]) -> Any:
+def _serialize_value(value: Any, names: Sequence[str | int]) -> Any:
     match value:
         case OptionIndex():
             return names[value]
@@ -132,13 +132,13 @@ def _serialize(value: Any, names: Sequence[str | int]) -> Any:
         case Text() | Plural():
             return format_plain_text(value, UserLocale())
         case tuple():
-            return [_serialize(item, names) for item in value]
+            return [_serialize_value(item, names) for item in value]
         case Mapping():
-            return {str(_serialize(key, names)): _serialize(item, names) for key, item in value.items()}
+            return {str(_serialize_value(key, names)): _serialize_value(item, names) for key, item in value.items()}
         case _ if is_dataclass(value):
             keys = _JSON_KEYS.get(type(value), {})
             return {
-                keys.get(field.name, field.name): _serialize(getattr(value, field.name), names)
+                keys.get(field.name, field.name): _serialize_value(getattr(value, field.name), names)
                 for field in fields(value)
             }
         case _:

@@ -91,7 +91,7 @@ def _run_count(profile: PreferenceProfile, valid_ballots: _Ballots, tie_breaker:
             )
             with_surplus.remove(option)
             share = Fraction(max_votes - quota) / max_votes
-            transfer((tiers, number, _truncate(share * value)) for tiers, number, value in piles.pop(option))
+            transfer((tiers, number, _truncate_decimals(share * value)) for tiers, number, value in piles.pop(option))
             votes[option] = quota
             end_round(RoundAction.TRANSFER_SURPLUS, (option,))
         else:
@@ -103,5 +103,5 @@ def _run_count(profile: PreferenceProfile, valid_ballots: _Ballots, tie_breaker:
     return state.make_tally()
 
 
-def _truncate(value: Fraction) -> Fraction:
+def _truncate_decimals(value: Fraction) -> Fraction:
     return Fraction(int(value * _PRECISION), _PRECISION)

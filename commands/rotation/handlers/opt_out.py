@@ -18,7 +18,7 @@ from commands.rotation.permissions import (
 )
 from commands.rotation.replies import confirm_edit
 from commands.rotation.services import editing, participation
-from commands.rotation.services.planning import replanning
+from commands.rotation.services.planning import replan_on_exit
 from storage.members import memberships
 from storage.rotation.rotations import Rotation
 
@@ -38,7 +38,7 @@ def opt_out_of_rotation(ctx: Context, command: OptOutOfRotation) -> Reply:
     rotation = command.rotation
     members = [get_pool_member(ctx, rotation, number) for number in _list_named_numbers(ctx, command)]
     added = [member for member in members if command.rejoin and not member.is_in_pool]
-    with replanning(ctx):
+    with replan_on_exit(ctx):
         changes = {
             member: participation.set_opt_out(ctx, rotation, member, rejoin=command.rejoin)
             for member in members

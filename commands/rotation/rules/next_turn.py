@@ -46,16 +46,16 @@ def find_next_turns(states: Sequence[RotationState], number: int, now: datetime)
                 waiting.append(state)
     for count in (_NEAR_TURNS, _FAR_TURNS):
         if waiting:
-            found |= _forecast(states, waiting, number, count, now)
+            found |= _forecast_turns(states, waiting, number, count, now)
         waiting = [state for state in waiting if found[state.rotation.key].is_later]
     for state in states:
         key = state.rotation.key
         if key in found and found[key].is_later:
-            found[key] = _estimate(state, number, found[key].starts_at, now) or found[key]
+            found[key] = _estimate_next_turn(state, number, found[key].starts_at, now) or found[key]
     return found
 
 
-def _estimate(state: RotationState, number: int, planned_until: datetime, now: datetime) -> NextTurn | None:
+def _estimate_next_turn(state: RotationState, number: int, planned_until: datetime, now: datetime) -> NextTurn | None:
     """Estimate a participant's first turn after those that were planned. Return None if the schedule ends before."""
     upcoming = state.upcoming_turns
     past = state.served_turns
@@ -71,7 +71,7 @@ def _estimate(state: RotationState, number: int, planned_until: datetime, now: d
     return NextTurn(state.rotation.role, period.starts_at, is_estimate=True) if period else None
 
 
-def _forecast(
+def _forecast_turns(
     states: Sequence[RotationState], waiting: Sequence[RotationState], number: int, count: int, now: datetime
 ) -> dict[str, NextTurn]:
     """Plan `count` further turns of the `waiting` rotations, and look for the participant in them."""

@@ -251,7 +251,7 @@ class _Planner:
         while len(holders) < self._options.holders_per_turn:
             available = self._find_available(turn, holders)
             if turn.is_assigned:
-                available = _restrict(available, turn.backup_participant_number) or available
+                available = _restrict_to_participant(available, turn.backup_participant_number) or available
             next_holder = self._choose_holder(
                 turn.starts_at, available, turn.busy_participant_numbers, context, holders
             )
@@ -267,9 +267,9 @@ class _Planner:
         An assigned turn keeps its backup for as long as they can serve.
         """
         available = self._find_available(turn, holders)
-        if turn.is_assigned and _restrict(available, turn.backup_participant_number):
+        if turn.is_assigned and _restrict_to_participant(available, turn.backup_participant_number):
             return turn.backup_participant_number
-        available = _exclude(available, turn.busy_participant_numbers) or available
+        available = _exclude_participants(available, turn.busy_participant_numbers) or available
         available = _avoid_relieved(available, context)
         if not self._options.listed_numbers:
             own_groups = _get_stakeholder_ids(holders)
@@ -291,7 +291,7 @@ class _Planner:
             if not member.can_serve_at(turn.starts_at)
         }
         numbers = {holder.participant_number for holder in chosen}
-        return _exclude(self._groups, turn.excluded_participant_numbers | away | numbers)
+        return _exclude_participants(self._groups, turn.excluded_participant_numbers | away | numbers)
 
     def _choose_holder(
         self,
@@ -302,7 +302,7 @@ class _Planner:
         chosen: Sequence[TurnHolder],
     ) -> TurnHolder | None:
         """Return the first available member in the order. Busy members are chosen only as a last resort."""
-        free = _exclude(available, busy)
+        free = _exclude_participants(available, busy)
         if free and not self._would_stall_list(free, context):
             available = free
         if not available:
@@ -320,7 +320,7 @@ class _Planner:
         """Return whether avoiding busy members would leave a chosen order with only the previous holders."""
         if not (self._options.listed_numbers and context.earlier):
             return False
-        return not _exclude(free, _get_numbers(context.earlier[-1].holders))
+        return not _exclude_participants(free, _get_numbers(context.earlier[-1].holders))
 
     def _choose_group(
         self,
@@ -415,7 +415,7 @@ class _Planner:
 def _avoid_relieved(available: AvailableNumbersByStakeholder, context: _TurnContext) -> AvailableNumbersByStakeholder:
     if not context.earlier:
         return available
-    return _exclude(available, context.earlier[-1].changes.relieved_numbers) or available
+    return _exclude_participants(available, context.earlier[-1].changes.relieved_numbers) or available
 
 
 def _choose_from_list(
@@ -455,13 +455,17 @@ def _list_original_holders(turn: PastTurn | FutureTurn) -> Sequence[int]:
     return turn.changes.original_numbers or [holder.participant_number for holder in turn.holders]
 
 
-def _exclude(available: AvailableNumbersByStakeholder, numbers: frozenset[int]) -> AvailableNumbersByStakeholder:
+def _exclude_participants(
+    available: AvailableNumbersByStakeholder, numbers: frozenset[int]
+) -> AvailableNumbersByStakeholder:
     if not numbers:
         return available
     return {group: remaining for group, members in available.items() if (remaining := members - numbers)}
 
 
-def _restrict(available: AvailableNumbersByStakeholder, number: int | None) -> AvailableNumbersByStakeholder:
+def _restrict_to_participant(
+    available: AvailableNumbersByStakeholder, number: int | None
+) -> AvailableNumbersByStakeholder:
     if number is None:
         return {}
     return {group: frozenset({number}) for group, members in available.items() if number in members}

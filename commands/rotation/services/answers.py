@@ -11,7 +11,7 @@ from commands.context import Context
 from commands.rotation.lookup import get_pool_member
 from commands.rotation.permissions import require_can_serve, require_not_assigned
 from commands.rotation.rules.confirmation import TurnOfferKind, has_vacancy, list_replaceable_holders, needs_cover
-from commands.rotation.services.planning import mark_planned_turn_as_assigned, replanning
+from commands.rotation.services.planning import mark_planned_turn_as_assigned, replan_on_exit
 from storage import audit
 from storage.account import change_notices, notifications
 from storage.audit_kinds import TurnAudit
@@ -41,7 +41,7 @@ def confirm_own_turn(ctx: Context, turn: Turn, holder: TurnAssignment) -> None:
             )
         )
     audit.log_event(ctx, TurnAudit.ACCEPTED, turn)
-    with replanning(ctx):
+    with replan_on_exit(ctx):
         mark_planned_turn_as_assigned(ctx, turn)
         holder.set_state(AssigneeStatus.CONFIRMED, ctx.now)
 
@@ -58,7 +58,7 @@ def take_over_turn(ctx: Context, turn: Turn, kind: TurnOfferKind) -> None:
     audit.log_event(
         ctx, TurnAudit.TAKEN_OVER, turn, {"previous": [holder.participant_number for holder in replaced], "new": number}
     )
-    with replanning(ctx):
+    with replan_on_exit(ctx):
         for former in replaced:
             status = _STATUS_AFTER_COVER[former.state] if kind is TurnOfferKind.BACKUP else AssigneeStatus.UNAVAILABLE
             turns.release_assignee(ctx.tx, turn, former, status, ctx.now)
@@ -79,7 +79,7 @@ def decline_turn(ctx: Context, turn: Turn, kind: TurnOfferKind, reason: str) -> 
     audit_kind = TurnAudit.SWAP_DECLINED if kind is TurnOfferKind.SWAP else TurnAudit.DECLINED
     audit_seq = audit.log_event(ctx, audit_kind, turn, reason=reason)
     is_asked_as_backup = turn.backup_number == number and needs_cover(turn, ctx.now)
-    with replanning(ctx):
+    with replan_on_exit(ctx):
         if kind is TurnOfferKind.SWAP:
             assert turn.swap_requester_number is not None
             requester = notifications.list_person_ids_for_participants(tx, turn.group_id, [turn.swap_requester_number])

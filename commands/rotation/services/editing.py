@@ -36,7 +36,7 @@ from commands.rotation.selectors import (
 from commands.rotation.services import platform_role
 from commands.rotation.services.dates import add_turn, call_off_turn, reschedule_turn
 from commands.rotation.services.lifecycle import find_immediate_period, require_meeting_to_follow
-from commands.rotation.services.planning import replanning
+from commands.rotation.services.planning import replan_on_exit
 from storage import audit
 from storage.audit_kinds import RotationAudit, TurnAudit
 from storage.rotation import pools, rotations, turns
@@ -55,7 +55,7 @@ def edit_rotation(ctx: Context, command: EditRotation) -> RotationEdit:
     settings = _parse_settings(ctx, command)
     _require_role_permission(ctx, read_settings(rotation), settings)
     has_new_start = settings.series.first_day != rotation.series.first_day
-    with replanning(ctx):
+    with replan_on_exit(ctx):
         edit = _save_settings(ctx, rotation, settings)
         if command.every:
             require_meeting_to_follow(ctx, rotation)
@@ -131,7 +131,7 @@ def undo_edit(ctx: Context, saved: RotationEdit) -> Rotation:
     restored = replace(current, **replaced)
     if not restored.has_same_role_holders(current):
         _require_role_permission(ctx, saved.before, restored)
-    with replanning(ctx):
+    with replan_on_exit(ctx):
         _save_settings(ctx, rotation, restored)
         if "platform_role" in replaced and restored.platform_role and _has_holder_outside_pool(ctx, rotation):
             platform_role.require_can_choose_holders(ctx, restored.platform_role)
@@ -166,7 +166,7 @@ def _restore_periods(ctx: Context, rotation: Rotation, saved: RotationEdit) -> N
 
 
 def add_to_pool(ctx: Context, rotation: Rotation, members: Sequence[PoolMember]) -> RotationEdit:
-    """Add members to the end of the order of a rotation among named people. Call it within `replanning`.
+    """Add members to the end of the order of a rotation among named people. Call it within `replan_on_exit`.
 
     Raises:
         CommandError: The caller is not a coordinator, or the rotation is limited to other stakeholder groups.
@@ -190,7 +190,7 @@ def add_to_pool(ctx: Context, rotation: Rotation, members: Sequence[PoolMember])
 
 
 def _save_settings(ctx: Context, rotation: Rotation, settings: RotationSettings, reason: str = "") -> RotationEdit:
-    """Store a rotation's settings, and log those that differ. Call it within `replanning`."""
+    """Store a rotation's settings, and log those that differ. Call it within `replan_on_exit`."""
     before = read_settings(rotation)
     require_change(before, settings, describe_schedule(ctx, rotation))
     periods = {turn.id: TurnPeriod(turn.starts_at, turn.ends_at) for turn in list_remaining_turns(ctx.tx, rotation)}
@@ -268,7 +268,7 @@ def skip_period(ctx: Context, rotation: Rotation, period: TurnPeriod, reason: st
         turn for turn in list_remaining_turns(ctx.tx, rotation) if series.get_day(turn.starts_at, timezone) == day
     ]
     holder_numbers = {number for turn in skipped_turns for number in turn.holder_numbers}
-    with replanning(ctx):
+    with replan_on_exit(ctx):
         edit = _save_settings(ctx, rotation, replace(read_settings(rotation), series=series), reason)
         for turn in skipped_turns:
             audit.log_event(ctx, TurnAudit.SKIPPED, turn, reason=reason)

@@ -28,7 +28,7 @@ from commands.rotation.selectors import (
 )
 from commands.rotation.services import platform_role
 from commands.rotation.services.dates import add_turn
-from commands.rotation.services.planning import replanning
+from commands.rotation.services.planning import replan_on_exit
 from storage import audit, reminders
 from storage.account import change_notices, notifications
 from storage.audit_kinds import RotationAudit
@@ -153,7 +153,7 @@ def start_rotation(ctx: Context, rotation: Rotation, immediate: TurnPeriod | Non
     if rotation.follows_meetings:
         facts["follows_meetings"] = True
     audit.log_event(ctx, RotationAudit.CREATED, rotation, facts)
-    with replanning(ctx):
+    with replan_on_exit(ctx):
         if immediate:
             add_turn(ctx, rotation, immediate)
 
@@ -203,7 +203,7 @@ def end_rotation(ctx: Context, rotation: Rotation, reason: str) -> RotationEndin
     saved = EndedRotation(rotation.id, seq, [(turn.id, turn.state, turn.ends_at) for turn in stopped])
     asked = {number for turn in stopped if turn.state != TurnStatus.PLANNED for number in turn.holder_numbers}
     asked |= {turn.backup_number for turn in stopped if turn.backup_number is not None}
-    with replanning(ctx):
+    with replan_on_exit(ctx):
         rotation.has_ended = True
     platform_role.sync_platform_roles(ctx, rotation.group_id)
 
@@ -231,7 +231,7 @@ def resume_rotation(ctx: Context, saved: EndedRotation) -> None:
     ):
         raise undo_conflict_error()
     audit.log_event(ctx, RotationAudit.RESUMED, rotation)
-    with replanning(ctx):
+    with replan_on_exit(ctx):
         rotation.has_ended = False
         for turn_id, state, ends_at in saved.turns:
             turn = turns.get_by_id(tx, turn_id)

@@ -14,7 +14,7 @@ from commands.rotation.lookup import get_member_available_for_turn, get_pool_mem
 from commands.rotation.models import OptOutChange
 from commands.rotation.permissions import require_can_serve, require_not_assigned, require_unfinished_turn
 from commands.rotation.rules.confirmation import list_replaceable_holders
-from commands.rotation.services.planning import mark_planned_turn_as_assigned, replanning
+from commands.rotation.services.planning import mark_planned_turn_as_assigned, replan_on_exit
 from storage import audit
 from storage.account import change_notices, notifications
 from storage.audit_kinds import RotationAudit, TurnAudit
@@ -56,7 +56,7 @@ def override_turn(ctx: Context, turn: Turn, who: PersonRef, replaces: PersonRef 
         new_number=member.participant_number,
         former_states={holder.participant_number: holder.state for holder in former},
     )
-    with replanning(ctx):
+    with replan_on_exit(ctx):
         mark_planned_turn_as_assigned(ctx, turn)
         for holder in former:
             turns.release_assignee(ctx.tx, turn, holder, AssigneeStatus.OVERRIDDEN, ctx.now)
@@ -80,7 +80,7 @@ def undo_override(ctx: Context, saved: TurnOverride) -> Turn:
         item.entity_key == turn.key for item in notifications.list_notified_items(ctx.tx, person_id)
     )
     facts: dict[str, AuditValue] = {"previous": [saved.new_number]}
-    with replanning(ctx):
+    with replan_on_exit(ctx):
         for number, state in saved.former_states.items():
             member = get_pool_member(ctx, turn.rotation, number)
             require_can_serve(ctx, turn, member)
@@ -114,7 +114,7 @@ def _list_replaced_holders(ctx: Context, turn: Turn, person: PersonRef | None) -
 def set_opt_out(ctx: Context, rotation: Rotation, member: PoolMember, *, rejoin: bool) -> OptOutChange:
     """Opt a member out of a rotation, or back in. Upcoming turns that were offered to them pass to the backups.
 
-    Call it within `replanning`.
+    Call it within `replan_on_exit`.
 
     Raises:
         CommandError: They are not in its pool, or nothing would change.

@@ -1,6 +1,6 @@
 """Replanning: the one place where turns are offered, started and covered.
 
-A handler changes a rotation or a turn within `replanning`, which then derives everything else from the new state.
+A handler changes a rotation or a turn within `replan_on_exit`, which then derives everything else from the new state.
 A turn that is only planned follows the order. Once it is offered, it stays with its holders while they can serve.
 """
 
@@ -47,7 +47,7 @@ from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnSta
 
 
 @contextmanager
-def replanning(ctx: Context) -> Iterator[None]:
+def replan_on_exit(ctx: Context) -> Iterator[None]:
     """Replan the context's group after the changes in a block, and tell everybody whose duties differ then."""
     before = make_roster(turns.list_unfinished(ctx.tx, ctx.group.id))
     yield

@@ -15,7 +15,7 @@ from commands.rotation.lookup import get_member_available_for_turn, get_pool_mem
 from commands.rotation.models import AcceptedSwap
 from commands.rotation.permissions import require_can_serve, require_not_assigned
 from commands.rotation.selectors import list_swappable_turns
-from commands.rotation.services.planning import mark_planned_turn_as_assigned, replanning
+from commands.rotation.services.planning import mark_planned_turn_as_assigned, replan_on_exit
 from storage import audit
 from storage.audit_kinds import TurnAudit
 from storage.rotation import turns
@@ -47,7 +47,7 @@ def request_swap(ctx: Context, turn: Turn, who: PersonRef, return_turn: Turn | N
     offer = requester, member.participant_number, other.id if other else None
     pending = turn.swap_requester_number, turn.swap_partner_number, turn.swap_turn_id
     require_change(pending, offer, views.format_swap_requested(member.name, is_exchange=other is not None))
-    with replanning(ctx):
+    with replan_on_exit(ctx):
         turn.swap_requester_number, turn.swap_partner_number, turn.swap_turn_id = offer
         turn.mark_changed(ctx.now)
     return member
@@ -91,7 +91,7 @@ def accept_swap(ctx: Context, turn: Turn) -> AcceptedSwap:
     audit.log_event(
         ctx, TurnAudit.SWAPPED, turn, {"previous": requester, "new": number, "for": other.short_id if other else ""}
     )
-    with replanning(ctx):
+    with replan_on_exit(ctx):
         _hand_over(ctx, turn, their_assignment, number, AssigneeStatus.SWAPPED if other else AssigneeStatus.HANDED_OVER)
         if other is not None and own_assignment is not None:
             _hand_over(ctx, other, own_assignment, requester, AssigneeStatus.SWAPPED)

@@ -9,7 +9,7 @@ import pytest
 
 from adapters.discord.command_mentions import CommandMentions
 from adapters.discord.directory import DiscordDirectory
-from adapters.discord.dispatch import _unquote
+from adapters.discord.dispatch import _unquote_value
 from adapters.discord.markup import DiscordMarkup, NotificationMarkup
 from bot.addresses import AccountRef, ChannelRef
 from bot.i18n import Code, Text
@@ -73,7 +73,7 @@ def test_command_is_plain_text_where_mention_is_unavailable() -> None:
     ],
 )
 def test_enclosing_quotes_are_stripped(raw: str, expected: str) -> None:
-    assert _unquote(raw) == expected
+    assert _unquote_value(raw) == expected
 
 
 RESOLVED: Any = {

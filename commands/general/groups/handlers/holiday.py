@@ -111,12 +111,12 @@ def _set_holidays(ctx: Context, holidays: Breaks) -> Reply:
         lines.append(Text("Notifications wait for up to 14 days, unless a deadline comes first."))
     if list_holidays(ctx) != days:
         lines.append(format_holidays(list_holidays(ctx)))
-    delivery = _announce(ctx, seq, days, is_added=bool(added))
+    delivery = _announce_holiday(ctx, seq, days, is_added=bool(added))
     buttons = [*make_undo_buttons(ctx, PauseGroup, HolidayChange(before, holidays)), *make_removal_buttons(ctx)]
     return Reply.from_parts(*lines, *delivery, *render_button_row(buttons))
 
 
-def _announce(ctx: Context, seq: int, days: Breaks, *, is_added: bool) -> tuple[Block, ...]:
+def _announce_holiday(ctx: Context, seq: int, days: Breaks, *, is_added: bool) -> tuple[Block, ...]:
     """Tell the channels and the members without a chat, and say when those members hear of it."""
     group = ctx.group
     for channel in groups.list_channel_addresses(ctx.tx, group.id):

@@ -116,9 +116,9 @@ def _request_alternate(ctx: Context, caller: Member, other: Member, until: datet
         earlier.ended_at = ctx.now
         replaced = memberships.find_by_number(tx, ctx.group.id, earlier.stand_in.number)
         if replaced and replaced.id != other.id and earlier.accepted_at and not earlier.has_lapsed(ctx.now):
-            _log(ctx, MemberAudit.ALTERNATE_ENDED, caller, replaced, earlier.proxy_until)
+            _log_stand_in(ctx, MemberAudit.ALTERNATE_ENDED, caller, replaced, earlier.proxy_until)
     alternates.add_request(tx, caller.id, other.id, ctx.now, until)
-    _log(ctx, MemberAudit.ALTERNATE_REQUESTED, caller, other, until)
+    _log_stand_in(ctx, MemberAudit.ALTERNATE_REQUESTED, caller, other, until)
     delivery_log.schedule_notification_planning(tx, other.person_id, ctx.now)
     text = Text("{name} has been asked to be your alternate.", name=other.name)
     if until is not None:
@@ -126,7 +126,9 @@ def _request_alternate(ctx: Context, caller: Member, other: Member, until: datet
     return Reply.from_parts(text, *forecast.make_forecast(ctx, [other.person_id], Speed.AT_ONCE).render())
 
 
-def _log(ctx: Context, kind: MemberAudit, member: Member, stand_in: Member, proxy_until: datetime | None) -> None:
+def _log_stand_in(
+    ctx: Context, kind: MemberAudit, member: Member, stand_in: Member, proxy_until: datetime | None
+) -> None:
     facts: dict[str, AuditValue] = {"alternate": stand_in.participant_number}
     if proxy_until is not None:
         facts["proxy_until"] = format_timestamp(proxy_until)
@@ -261,7 +263,7 @@ def _answer_request(ctx: Context, caller: Member, other: Member, *, accepted: bo
         )
     if not accepted:
         request.ended_at = ctx.now
-        _log(ctx, MemberAudit.ALTERNATE_DECLINED, other, caller, until)
+        _log_stand_in(ctx, MemberAudit.ALTERNATE_DECLINED, other, caller, until)
         return Reply.from_text(
             Text("You have declined to hold a proxy for {name}.", name=other.name)
             if until
@@ -273,7 +275,7 @@ def _answer_request(ctx: Context, caller: Member, other: Member, *, accepted: bo
     elif reason := _explain_proxy_refusal(ctx, other, caller):
         raise CommandError(reason)
     request.accepted_at = ctx.now
-    _log(ctx, MemberAudit.ALTERNATE_ACCEPTED, other, caller, until)
+    _log_stand_in(ctx, MemberAudit.ALTERNATE_ACCEPTED, other, caller, until)
     if until is None:
         text = Text(
             "You are now the alternate for {name}. In future polls, you will vote when they cannot.",
@@ -314,7 +316,7 @@ def _end_arrangement(ctx: Context, caller: Member, other: Member) -> Reply:
         if current is None or current.alternate_membership_id != stand_in.id:
             continue
         current.ended_at = ctx.now
-        _log(ctx, MemberAudit.ALTERNATE_ENDED, member, stand_in, current.proxy_until)
+        _log_stand_in(ctx, MemberAudit.ALTERNATE_ENDED, member, stand_in, current.proxy_until)
         if current.proxy_until:
             return Reply.from_text(
                 Text("{name} no longer holds a proxy for {other}.", name=stand_in.name, other=member.name)

@@ -73,7 +73,7 @@ def customize_removal_form(ctx: Context, known: Mapping[str, Any], form: Form) -
 
 def undo_removal(ctx: Context, saved: Removal) -> Reply:
     """Reinstate everybody whom one command removed."""
-    return _reinstate(ctx, saved.membership_ids)
+    return _reinstate_members(ctx, saved.membership_ids)
 
 
 @router.command(customize_form=customize_removal_form, undo=undo_removal)
@@ -261,10 +261,10 @@ def reinstate_members(ctx: Context, command: ReinstateMembers) -> Reply:
     Raises:
         CommandError: One of them is a member again already, or a seat limit leaves no room.
     """
-    return _reinstate(ctx, [member.id for member in command.who])
+    return _reinstate_members(ctx, [member.id for member in command.who])
 
 
-def _reinstate(ctx: Context, membership_ids: Sequence[MembershipId]) -> Reply:
+def _reinstate_members(ctx: Context, membership_ids: Sequence[MembershipId]) -> Reply:
     if len(membership_ids) > BATCH_SIZE:
         raise StepsRequired(partial(_reinstate_in_batches, membership_ids))
     return views.render_reinstated(_restore_memberships(ctx, membership_ids))

@@ -42,7 +42,7 @@ MAX_ANSWERS_PER_POLL: Final = 30
     customize_form=customize_disclosure_form,
     render_overview_without_arguments=show_pending_questions,
 )
-def disclose(ctx: Context, command: Disclose) -> Reply:
+def submit_disclosure(ctx: Context, command: Disclose) -> Reply:
     """Save the caller's answer to a question, in place of their earlier one."""
     question = command.question
     poll = command.poll

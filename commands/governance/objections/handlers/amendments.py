@@ -39,7 +39,7 @@ def accept_amendment(ctx: Context, command: AcceptAmendment) -> Reply:
             text,
             buttons=(button_for(Text("Details"), partial(ShowObjection, objection=objection), objection.group_id),),
         )
-    return amendments.accept(ctx, objection)
+    return amendments.accept_amendment(ctx, objection)
 
 
 @router.command(

@@ -68,14 +68,14 @@ def confirm_emailed_comment(ctx: Context, command: ConfirmEmailedComment) -> Rep
 
 def undo_hide_comment(ctx: Context, saved: Hiding) -> Reply:
     """Restore all comments that were hidden together."""
-    moderating.unhide(ctx, saved)
+    moderating.unhide_comment(ctx, saved)
     return Reply.from_text(Text("The comment is visible again."))
 
 
 @router.command(guards={"objection": permissions.require_can_hide}, undo=undo_hide_comment)
 def hide_comment(ctx: Context, command: HideComment) -> Reply:
     """Hide an abusive comment and all identical ones. Their number and the reason remain public."""
-    hiding = moderating.hide(ctx, command.objection, command.text)
+    hiding = moderating.hide_comment(ctx, command.objection, command.text)
     undo = make_undo_buttons(ctx, HideComment, hiding)
     return public_comments.render_comments_hidden(command.objection, len(hiding.old_statuses), command.text, undo)
 
@@ -83,6 +83,6 @@ def hide_comment(ctx: Context, command: HideComment) -> Reply:
 @router.command(guards={"objection": permissions.require_can_escalate_comment})
 def escalate_comment_to_objection(ctx: Context, command: EscalateCommentToObjection) -> Reply:
     """Turn a non-voter's comment into a blocking objection in their name."""
-    moderating.escalate(ctx, command.objection)
+    moderating.escalate_comment(ctx, command.objection)
     name = format_participant(command.objection.author)
     return Reply.from_text(Text("The comment from {name} will now be treated as an objection.", name=name))

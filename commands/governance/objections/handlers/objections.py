@@ -54,7 +54,7 @@ def show_proposals_to_object_to(ctx: Context) -> Reply | None:
 )
 def raise_objection(ctx: Context, command: RaiseObjection) -> Reply:
     """Raise an objection or add a comment, or reword the caller's existing one."""
-    receipt = raising.submit(ctx, command)
+    receipt = raising.submit_objection(ctx, command)
     # Someone who used the form has just seen the remedy there.
     remedy = command.resolve if ctx.is_typed_command else ""
     return confirmations.render_receipt(receipt, command.text, remedy)
@@ -79,7 +79,7 @@ def respond_to_objection(ctx: Context, command: RespondToObjection) -> Reply:
         require_change((objection.response, objection.resolution), (command.text, command.resolution))
     if objection.is_public_comment:
         return public_comments.render_response_sent(responding.respond_to_comments(ctx, command), command.text)
-    responding.respond(ctx, objection, command.text, command.resolution)
+    responding.respond_to_objection(ctx, objection, command.text, command.resolution)
     reply = confirmations.render_response_sent(objection, command.text)
     return reply.followed_by(_render_author_forecast(ctx, objection))
 
@@ -89,7 +89,7 @@ def respond_to_objection(ctx: Context, command: RespondToObjection) -> Reply:
 )
 def maintain_objection(ctx: Context, command: MaintainObjection) -> Reply:
     """Keep the caller's objection open after a response."""
-    return confirmations.render_maintained(responding.maintain(ctx, command.objection))
+    return confirmations.render_maintained(responding.maintain_objection(ctx, command.objection))
 
 
 def undo_objection_settlement(ctx: Context, saved: Settlement) -> Reply:
@@ -105,7 +105,7 @@ def undo_objection_settlement(ctx: Context, saved: Settlement) -> Reply:
 def resolve_objection(ctx: Context, command: ResolveObjection) -> Reply:
     """Mark the caller's objection as resolved, withdraw their objecting vote, and invite them to vote again."""
     objection = command.objection
-    settlement = settling.resolve(ctx, objection)
+    settlement = settling.resolve_objection(ctx, objection)
     vote_buttons = settling.release_vote(ctx, objection)
     return confirmations.render_resolved(objection, vote_buttons, _make_author_undo_buttons(ctx, command, settlement))
 
@@ -121,7 +121,7 @@ def withdraw_objection(ctx: Context, command: WithdrawObjection) -> Reply:
     if not permissions.is_author(ctx, objection):
         responding.withdraw_support(ctx, objection)
         return confirmations.render_support_withdrawn(objection)
-    settlement = settling.withdraw(ctx, objection)
+    settlement = settling.withdraw_objection(ctx, objection)
     vote_buttons = settling.release_vote(ctx, objection)
     return confirmations.render_withdrawn(objection, vote_buttons, _make_author_undo_buttons(ctx, command, settlement))
 
@@ -135,7 +135,7 @@ def undo_overrule_objection(ctx: Context, saved: Settlement) -> Reply:
 def overrule_objection(ctx: Context, command: OverruleObjection) -> Reply:
     """Overrule an objection as a neutral facilitator, and notify its author of the reason."""
     objection = command.objection
-    settlement = settling.overrule(ctx, objection, command.text)
+    settlement = settling.overrule_objection(ctx, objection, command.text)
     undo = make_undo_buttons(ctx, OverruleObjection, settlement)
     return confirmations.render_overruled(objection, command.text, _render_author_forecast(ctx, objection), undo)
 

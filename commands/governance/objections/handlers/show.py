@@ -58,7 +58,7 @@ def render_objections_for_poll_details(ctx: Context, poll: Poll) -> RelatedDetai
                     blocks.append(Footnote(Text("Objection")))
                 buttons = discussion.list_thread_buttons(objection, replies)
                 buttons += available_buttons.list_objection_buttons(ctx, objection)
-                blocks += _render(objection, supporters, buttons, show_item_number=poll.item_count > 0)
+                blocks += _render_objection(objection, supporters, buttons, show_item_number=poll.item_count > 0)
             case PollEvent() as event:
                 blocks.append(Footnote(event.text))
             case vote:
@@ -77,11 +77,11 @@ def show_objection(ctx: Context, command: ShowObjection) -> Reply:
     supporters = objections.list_supporters(ctx.tx, objection.poll_id)
     blocks: list[Block] = []
     for entry in list_thread(ctx.tx, objection):
-        blocks += _render(entry, supporters, available_buttons.list_buttons_with_edit(ctx, entry))
+        blocks += _render_objection(entry, supporters, available_buttons.list_buttons_with_edit(ctx, entry))
     return Reply.from_parts(blocks, list_item=cards.make_objection_list_item(objection))
 
 
-def _render(
+def _render_objection(
     objection: Objection,
     supporters: Sequence[ObjectionSupporter],
     buttons: Sequence[Button],

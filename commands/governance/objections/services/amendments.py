@@ -73,10 +73,10 @@ def _record_response(ctx: Context, objection: Objection, text: LazyText, resolut
     Call this before editing the item, so that nobody is asked to make the edit again.
     """
     responding.record_response(ctx, objection, _format_for_group(ctx, text), resolution)
-    responding.notify(ctx, lookup.find_author_participant_number(ctx, objection))
+    responding.notify_participant(ctx, lookup.find_author_participant_number(ctx, objection))
 
 
-def accept(ctx: Context, objection: Objection) -> Reply:
+def accept_amendment(ctx: Context, objection: Objection) -> Reply:
     """Replace an item's text with an objection's wording, and record that as the response."""
     item = objection.poll
     opening.require_time_to_read_edit(ctx.tx, ctx.now, item)

@@ -15,7 +15,7 @@ from storage.objections.objections import Objection, ObjectionKind, ObjectionSta
 from storage.polls.states import PollStatus
 
 
-def hide(ctx: Context, comment: Objection, reason: str) -> Hiding:
+def hide_comment(ctx: Context, comment: Objection, reason: str) -> Hiding:
     """Hide a comment and all unanswered ones with the same text."""
     seq = moderation.record_hiding(
         ctx,
@@ -31,7 +31,7 @@ def hide(ctx: Context, comment: Objection, reason: str) -> Hiding:
     return Hiding(comment.key, seq, old_statuses)
 
 
-def unhide(ctx: Context, saved: Hiding) -> None:
+def unhide_comment(ctx: Context, saved: Hiding) -> None:
     """Restore all comments that were hidden together."""
     tx = ctx.tx
     comment = objections.find_by_key(tx, ctx.group.id, saved.comment_key)
@@ -44,7 +44,7 @@ def unhide(ctx: Context, saved: Hiding) -> None:
     outbox.refresh_cards(tx, "poll card", comment.poll.key.partition(".")[0])
 
 
-def escalate(ctx: Context, comment: Objection) -> None:
+def escalate_comment(ctx: Context, comment: Objection) -> None:
     """Turn a comment into an objection and notify its author. The deadline of an open poll may be extended."""
     audit.log_event(ctx, ObjectionAudit.ESCALATED, comment)
     if comment.is_discussion:

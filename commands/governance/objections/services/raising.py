@@ -40,7 +40,7 @@ from storage.polls import alternates, voter_rolls, voters
 from storage.polls.polls import Poll
 
 
-def submit(ctx: Context, command: RaiseObjection) -> SubmissionReceipt:
+def submit_objection(ctx: Context, command: RaiseObjection) -> SubmissionReceipt:
     """Raise an objection or add a comment, or reword the caller's existing one. A discussion takes any number."""
     if rules.is_comment_requested(command.poll, command.kind):
         return _submit_comment(ctx, command)
@@ -86,7 +86,7 @@ def _object_by_name(
         return maintained
 
     objection = earlier or make_objection(ctx, poll, author, ObjectionKind.OBJECTION)
-    publish(ctx, poll, objection, submission)
+    publish_objection(ctx, poll, objection, submission)
     if is_vote:
         voting.cast_objection_vote(ctx, poll, command.text)
     return ObjectionPosted(objection, describe_response_request(ctx, poll, author), vote_notice)
@@ -109,7 +109,7 @@ def _object_anonymously(
     elif maintained := _maintain_if_repeated(ctx, objection, submission):
         return maintained
 
-    publish(ctx, poll, objection, submission)
+    publish_objection(ctx, poll, objection, submission)
     settings = notifications.find_settings(ctx.tx, ctx.person_id)
     return AnonymousObjectionPosted(objection, is_author_reachable=settings is None or settings.is_reachable(ctx.now))
 
@@ -131,7 +131,7 @@ def _submit_comment(ctx: Context, command: RaiseObjection) -> CommentPosted | Di
         require_change(Submission.from_objection(earlier), submission)
 
     comment = earlier or make_objection(ctx, poll, author, rules.get_comment_kind(poll))
-    publish(ctx, poll, comment, submission)
+    publish_objection(ctx, poll, comment, submission)
     delays_outcome = not poll.is_open_call and determination.is_determined_by_person(poll)
     return CommentPosted(comment, describe_response_request(ctx, poll, author), delays_outcome=delays_outcome)
 
@@ -154,7 +154,7 @@ def _maintain_if_repeated(
     current = Submission.from_objection(earlier)
     if submission == current and earlier.state == ObjectionStatus.ANSWERED:
         permissions.require_can_maintain(ctx, earlier)
-        return responding.maintain(ctx, earlier)
+        return responding.maintain_objection(ctx, earlier)
     require_change(current, submission)
     return None
 
@@ -189,7 +189,7 @@ def find_comment_to_reword(ctx: Context, poll: Poll, author: int | None) -> Obje
 def make_objection(
     ctx: Context, poll: Poll, author: int, kind: ObjectionKind, *, is_anonymous: bool = False
 ) -> Objection:
-    """Build an objection or a comment with the group's next number. `publish` gives it a text and stores it."""
+    """Build an objection or a comment with the group's next number. `publish_objection` gives it a text and stores it."""
     return Objection(
         key=ctx.generate_key(),
         group_id=poll.group_id,
@@ -211,7 +211,7 @@ def _get_stakeholder(ctx: Context, poll: Poll, author: int) -> str:
     return ctx.membership_or_none.stakeholder if ctx.membership_or_none else ""
 
 
-def publish(ctx: Context, poll: Poll, objection: Objection, submission: Submission) -> None:
+def publish_objection(ctx: Context, poll: Poll, objection: Objection, submission: Submission) -> None:
     """Store the first or a new text of an objection or a comment, and ask for a response.
 
     The poll's card is updated, and a late objection may extend the deadline.

@@ -27,7 +27,7 @@ from storage.objections.objections import Objection, ObjectionStatus, ResponseDi
 from storage.polls import polls
 
 
-def respond(ctx: Context, objection: Objection, text: str, resolution: ResponseDisposition) -> None:
+def respond_to_objection(ctx: Context, objection: Objection, text: str, resolution: ResponseDisposition) -> None:
     """Record a response and notify the author. If they wrote on a mailing list, it is sent there too."""
     record_response(ctx, objection, text, resolution)
     if objection.mailing_list_post:
@@ -89,12 +89,12 @@ def respond_to_comments(ctx: Context, command: RespondToObjection) -> CommentsAn
     return CommentsAnswered(poll, answered, remaining, unanswered[0] if unanswered else None)
 
 
-def maintain(ctx: Context, objection: Objection) -> ObjectionMaintained:
+def maintain_objection(ctx: Context, objection: Objection) -> ObjectionMaintained:
     """Reopen the caller's objection after a response, so that it needs another response."""
     audit.log_event(ctx, ObjectionAudit.MAINTAINED, objection, actor=objection.author_number)
     objection.state = ObjectionStatus.OPEN
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
-    notify(ctx, objection.poll.proposer_number, actor=objection.author_number)
+    notify_participant(ctx, objection.poll.proposer_number, actor=objection.author_number)
     is_member = ctx.membership_or_none is not None and ctx.membership.role is not Role.OBSERVER
     return ObjectionMaintained(objection, can_request_mediation=is_member and not objection.is_anonymous)
 
@@ -127,7 +127,7 @@ def withdraw_support(ctx: Context, objection: Objection) -> None:
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
 
 
-def notify(ctx: Context, participant: int | None, *, actor: int | None = None) -> None:
+def notify_participant(ctx: Context, participant: int | None, *, actor: int | None = None) -> None:
     """Plan the notifications of a participant, unless there is none or they are the actor."""
     if participant is not None and participant != actor:
         delivery_log.schedule_participant_notification_planning(ctx.tx, ctx.group.id, [participant], ctx.now)
@@ -135,4 +135,6 @@ def notify(ctx: Context, participant: int | None, *, actor: int | None = None) -
 
 def notify_author(ctx: Context, objection: Objection) -> None:
     """Tell an objection's real author, even an anonymous one, what the caller has done."""
-    notify(ctx, lookup.find_author_participant_number(ctx, objection), actor=ctx.membership.participant_number)
+    notify_participant(
+        ctx, lookup.find_author_participant_number(ctx, objection), actor=ctx.membership.participant_number
+    )

@@ -20,38 +20,38 @@ from storage.polls import alternates, voters
 from storage.polls.states import PollStatus
 
 
-def resolve(ctx: Context, objection: Objection) -> Settlement:
+def resolve_objection(ctx: Context, objection: Objection) -> Settlement:
     """End an objection because its author is satisfied, and notify whoever responded."""
     audit.log_event(ctx, ObjectionAudit.RESOLVED, objection, actor=objection.author_number)
-    responding.notify(ctx, objection.responder_number, actor=objection.author_number)
+    responding.notify_participant(ctx, objection.responder_number, actor=objection.author_number)
     _notify_objectors(ctx, objection)
-    return _settle(ctx, objection, ObjectionStatus.RESOLVED)
+    return _settle_objection(ctx, objection, ObjectionStatus.RESOLVED)
 
 
-def withdraw(ctx: Context, objection: Objection) -> Settlement:
+def withdraw_objection(ctx: Context, objection: Objection) -> Settlement:
     """End an objection at its author's request."""
     audit.log_event(ctx, ObjectionAudit.WITHDRAWN, objection, actor=objection.author_number)
     _notify_objectors(ctx, objection)
-    return _settle(ctx, objection, ObjectionStatus.WITHDRAWN)
+    return _settle_objection(ctx, objection, ObjectionStatus.WITHDRAWN)
 
 
-def void(ctx: Context, objection: Objection) -> None:
+def void_objection(ctx: Context, objection: Objection) -> None:
     """End an objection whose author was never entitled to join."""
     audit.log_event(ctx, ObjectionAudit.VOIDED, objection)
     _notify_objectors(ctx, objection)
-    _settle(ctx, objection, ObjectionStatus.WITHDRAWN)
+    _settle_objection(ctx, objection, ObjectionStatus.WITHDRAWN)
 
 
-def overrule(ctx: Context, objection: Objection, reason: str) -> Settlement:
+def overrule_objection(ctx: Context, objection: Objection, reason: str) -> Settlement:
     """End an objection by the caller's ruling, and notify its author."""
     seq = audit.log_event(ctx, ObjectionAudit.OVERRULED, objection, ruling=reason)
     responding.notify_author(ctx, objection)
     objection.ruled_by = memberships.get_participant(ctx.tx, ctx.group.id, ctx.membership.participant_number)
     objection.ruling_seq = seq
-    return _settle(ctx, objection, ObjectionStatus.OVERRULED)
+    return _settle_objection(ctx, objection, ObjectionStatus.OVERRULED)
 
 
-def _settle(ctx: Context, objection: Objection, state: ObjectionStatus) -> Settlement:
+def _settle_objection(ctx: Context, objection: Objection, state: ObjectionStatus) -> Settlement:
     settlement = Settlement(objection.key, objection.state, was_poll_open=objection.poll.state == PollStatus.OPEN)
     objection.state = state
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
@@ -82,7 +82,7 @@ def reinstate_own(ctx: Context, saved: Settlement) -> Objection:
         if voting.is_objection_a_vote(poll):
             voting.cast_objection_vote(ctx, poll, objection.text)
     audit.log_event(ctx, ObjectionAudit.RESTORED, objection, actor=objection.author_number)
-    _reinstate(ctx, objection, saved.old_state)
+    _reinstate_objection(ctx, objection, saved.old_state)
     return objection
 
 
@@ -96,7 +96,7 @@ def reinstate_overruled(ctx: Context, saved: Settlement) -> Objection:
         if voter is not None and voter.choice not in (None, "", "object"):
             raise undo_conflict_error()  # The author has since cast a different vote.
     seq = audit.log_event(ctx, ObjectionAudit.RESTORED, objection, audit.make_affected_facts(ctx, [author]))
-    _reinstate(ctx, objection, saved.old_state)
+    _reinstate_objection(ctx, objection, saved.old_state)
     if not objection.is_anonymous:
         person_ids = notifications.list_person_ids_for_participants(ctx.tx, objection.group_id, [author])
         change_notices.add_change_notice(ctx, seq, objection.text, person_ids)
@@ -116,7 +116,7 @@ def _require_reinstatable(ctx: Context, saved: Settlement, *settled_as: Objectio
     return objection
 
 
-def _reinstate(ctx: Context, objection: Objection, state: ObjectionStatus) -> None:
+def _reinstate_objection(ctx: Context, objection: Objection, state: ObjectionStatus) -> None:
     poll = objection.poll
     objection.restore_status(state)
     if not objection.is_comment and poll.state == PollStatus.OPEN:

@@ -122,19 +122,19 @@ def render_resolved(objection: Objection, vote_buttons: Sequence[Button], undo: 
         prompt = Text("Marked as resolved. Do you now agree with the proposal?")
     else:
         prompt = Text("Marked as resolved. Thank you.")
-    return Reply.from_parts(prompt, _quote(objection), ButtonRow([*vote_buttons, *undo]))
+    return Reply.from_parts(prompt, _quote_objection(objection), ButtonRow([*vote_buttons, *undo]))
 
 
 def render_withdrawn(objection: Objection, vote_buttons: Sequence[Button], undo: Sequence[Button]) -> Reply:
     """Confirm that an objection is withdrawn."""
-    return Reply.from_parts(Text("Withdrawn."), _quote(objection), ButtonRow([*vote_buttons, *undo]))
+    return Reply.from_parts(Text("Withdrawn."), _quote_objection(objection), ButtonRow([*vote_buttons, *undo]))
 
 
 def render_support_withdrawn(objection: Objection) -> Reply:
     """Confirm that the caller no longer supports an objection."""
     undo = undo_buttons_for(partial(SupportObjection, objection=objection), objection.group_id)
     status = Text("You have withdrawn your support for this objection.")
-    return Reply.from_parts(render_undoable_change(status, _quote(objection), buttons=undo))
+    return Reply.from_parts(render_undoable_change(status, _quote_objection(objection), buttons=undo))
 
 
 def render_overruled(objection: Objection, reason: str, delivery: Sequence[Block], undo: tuple[Button, ...]) -> Reply:
@@ -143,18 +143,18 @@ def render_overruled(objection: Objection, reason: str, delivery: Sequence[Block
     return Reply.from_parts(
         Text("The objection has been overruled. {name} can read your ruling and reasons.", name=name),
         delivery,
-        render_undoable_change(Text("Objection:"), _quote(objection), reason, undo),
+        render_undoable_change(Text("Objection:"), _quote_objection(objection), reason, undo),
     )
 
 
 def render_reinstated(objection: Objection) -> Reply:
     """Confirm that the settlement of an objection or a comment has been undone."""
     if objection.is_comment:
-        return Reply.from_text(Text("The comment has been reinstated: {text}", text=_quote(objection)))
-    return Reply.from_text(Text("The objection has been reinstated: {text}", text=_quote(objection)))
+        return Reply.from_text(Text("The comment has been reinstated: {text}", text=_quote_objection(objection)))
+    return Reply.from_text(Text("The objection has been reinstated: {text}", text=_quote_objection(objection)))
 
 
-def _quote(objection: Objection) -> LazyText:
+def _quote_objection(objection: Objection) -> LazyText:
     return format_text_or_erased_placeholder(objection.text)
 
 

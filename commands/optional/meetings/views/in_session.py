@@ -233,7 +233,7 @@ class RunningMeetingView:
                 Text(
                     "{n}. {topic}",
                     n=self._get_item_number(item),
-                    topic=_truncate(format_item_title(item), item.text),
+                    topic=_truncate_label(format_item_title(item), item.text),
                 ),
                 str(self._get_item_number(item)),
             )
@@ -265,7 +265,7 @@ def _format_speaker(speech: Speech) -> LazyText:
     return with_badge(name, Text("point of order")) if speech.is_point_of_order else name
 
 
-def _truncate(name: LazyText, text: str) -> LazyText:
+def _truncate_label(name: LazyText, text: str) -> LazyText:
     return verbatim_text(f"{text[:_MAX_LABEL_LENGTH].rstrip()}…") if len(text) > _MAX_LABEL_LENGTH else name
 
 

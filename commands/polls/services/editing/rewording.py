@@ -50,7 +50,7 @@ def edit_poll(
     if keeps_other_votes:
         return change_options(ctx, poll, options, command.reason)
 
-    effect = _correct_spelling(ctx, poll, revision) if revision.is_correction else _amend(ctx, poll, revision)
+    effect = _correct_spelling(ctx, poll, revision) if revision.is_correction else _amend_question(ctx, poll, revision)
     return PollEdited(
         poll=poll,
         is_correction=revision.is_correction,
@@ -62,7 +62,7 @@ def edit_poll(
     )
 
 
-def _amend(ctx: Context, poll: Poll, revision: Revision) -> EditEffect:
+def _amend_question(ctx: Context, poll: Poll, revision: Revision) -> EditEffect:
     """Store a new question, on which voters have to vote again."""
     edited = revision.preview(poll)
     if poll.state == PollStatus.OPEN:
