@@ -83,7 +83,10 @@ async def send_message_response(message: discord.Message, response: Response, vi
             lambda: message.channel.send(view=view, files=_make_files(response), nonce=str(message.id))
         )
     except discord.Forbidden:
-        text = Text("Convenor may not post where you mentioned it. Use {command} there.", command=Code("/convenor"))
+        text = Text(
+            "Convenor does not have permission to post in the channel where you mentioned it. Use {command} there.",
+            command=Code("/convenor"),
+        )
         await message.author.send(
             view=render_blocks((Paragraph(text),), response.locale, NO_COMMAND_MENTIONS).make_view()
         )

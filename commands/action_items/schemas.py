@@ -133,7 +133,7 @@ class DueDateChange(Schema):
     created_at: AwareDatetime
     due_at: AwareDatetime | None
     extension_days: int | None
-    """Null unless the deadline was moved to a later day."""
+    """Null unless the due date was moved to a later day."""
 
 
 class ActionItemDetails(ActionItem):

@@ -68,7 +68,7 @@ async def test_author_is_told_if_the_bot_may_not_answer(discord_bot: DiscordHarn
     await discord_bot.run_pending()
     ana.server.faults.append(InjectedFault("/channels", 403, body={"code": 50013, "message": ""}, method="POST"))
     await send_message(ana, "@Convenor hi")
-    await ana.server.wait_until(lambda: "may not post where" in str(ana.server.messages))
+    await ana.server.wait_until(lambda: "does not have permission to post" in str(ana.server.messages))
 
 
 async def test_reminders_link_to_their_message_or_thread(discord_bot: DiscordHarness, ana: DiscordUser) -> None:

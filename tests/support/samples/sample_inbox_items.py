@@ -39,7 +39,7 @@ POLL = InboxItem(
 )
 ACTION = InboxItem(
     Text("“{action}” was due {overdue}.", action=VALUES["text2"], overdue=DueDate(OVERDUE_AT)),
-    make_buttons("action done", "a", "Mark as done", "Extend deadline"),
+    make_buttons("action done", "a", "Mark as done", "Extend due date"),
     due_at=OVERDUE_AT,
     web_link_target="A-1",
 )
