@@ -32,7 +32,7 @@ from bot.blocks import (
     StatusLine,
     Table,
     find_details_button,
-    render_button_row,
+    to_blocks,
 )
 from bot.framework.pagination import make_pagination_buttons
 from bot.models.interactions import ChannelAlert, MessageContent, UserLocale
@@ -121,7 +121,7 @@ def get_reply_page_with_buttons(
         blocks_left -= len(parts)
     page = min(page, len(pages))
     buttons = make_pagination_buttons(draft, page, len(pages))
-    return (*_merge_rows(pages[page - 1]), *render_button_row(buttons))
+    return to_blocks([*_merge_rows(pages[page - 1]), ButtonRow(buttons)])
 
 
 def _split_rows(block: Block) -> Iterator[Block]:

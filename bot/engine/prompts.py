@@ -12,7 +12,7 @@ from datetime import UTC
 from typing import Final
 
 from bot.addresses import AccountRef
-from bot.blocks import Block, Button, ButtonRow, Paragraph, render_button_row
+from bot.blocks import Button, ButtonRow, Paragraph
 from bot.engine.forms import generate_form, make_group_choice_form
 from bot.errors import CommandError, ErrorCode
 from bot.framework import drafts
@@ -235,10 +235,8 @@ def offer_corrections(ctx: CommandContext[T], reply: Reply, prepared: PreparedCo
                 UNBOUND_WORDS_ARGUMENT: prepared.unbound_words
             }
         buttons.append(make_edit_draft_button(Text("Edit"), drafts.save_draft(ctx, signature, arguments)))
-    blocks: list[Block] = [*reply.blocks]
-    if prepared.request.line and prepared.errors:
-        blocks.append(render_usage(signature))
-    return replace(reply, blocks=(*blocks, *render_button_row(buttons)))
+    usage = render_usage(signature) if prepared.request.line and prepared.errors else None
+    return reply.followed_by(usage, ButtonRow(buttons))
 
 
 def select_usable(

@@ -19,7 +19,7 @@ from typing import Any, Final
 
 from pydantic import TypeAdapter
 
-from bot.blocks import Block, Button, Paragraph, StatusLine, render_button_row
+from bot.blocks import Block, Button, ButtonRow, StatusLine, to_blocks
 from bot.errors import CommandError
 from bot.framework.buttons import (
     make_undo_buttons_for_path,
@@ -53,11 +53,8 @@ def render_undoable_change(
         reason: The reason that the caller gave, or "".
         buttons: What can be done next, usually **Undo**.
     """
-    reason_blocks = (
-        (Paragraph(Text("Reason: {reason}", reason=format_text_or_erased_placeholder(reason))),) if reason else ()
-    )
-    row = tuple(buttons)
-    return StatusLine(label, subject), *reason_blocks, *render_button_row(row)
+    reason_line = Text("Reason: {reason}", reason=format_text_or_erased_placeholder(reason)) if reason else None
+    return to_blocks([StatusLine(label, subject), reason_line, ButtonRow(buttons)])
 
 
 def make_undo_buttons(ctx: CommandContext[T], command: type[Command], state: object) -> tuple[Button, ...]:

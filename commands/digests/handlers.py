@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.blocks import render_button_row
+from bot.blocks import ButtonRow
 from bot.dates.series import (
     Series,
 )
@@ -87,7 +87,7 @@ def _change_series(ctx: Context, audience: ScheduleAudience, series: Series | No
     buttons = list(make_undo_buttons(ctx, ScheduleDigest, change))
     if series is not None:
         buttons += views.make_break_buttons(ctx.group, DigestAudience(audience), series, ctx.now)
-    return _confirm_schedule(ctx, schedule).followed_by(render_button_row(buttons))
+    return _confirm_schedule(ctx, schedule).followed_by(ButtonRow(buttons))
 
 
 def _confirm_schedule(ctx: Context, schedule: DigestSchedule) -> Reply:

@@ -16,7 +16,6 @@ from bot.blocks import (
     Heading,
     Paragraph,
     StatusLine,
-    render_button_row,
 )
 from bot.framework.calls import SELECTED, button_for, select_for, undo_buttons_for
 from bot.framework.modules import Module
@@ -214,12 +213,7 @@ def render_group_settings(group: GroupProfile, seat_limits: LazyText | None) -> 
 def render_saved_settings(rows: Iterable[tuple[LazyText, LazyText]], undo_buttons: Sequence[Button]) -> Reply:
     """Render the label and new value of each setting that was changed."""
     lines = [Text("{label}: {value}", label=label, value=value) for label, value in rows]
-    return Reply(
-        (
-            StatusLine(Text("Saved:"), join_lines(*lines)),
-            *render_button_row(undo_buttons),
-        )
-    )
+    return Reply.from_parts(StatusLine(Text("Saved:"), join_lines(*lines)), ButtonRow(undo_buttons))
 
 
 # Channels
@@ -272,11 +266,11 @@ def render_channel_list(
                 open_form=True,
             )
         )
-    blocks += render_button_row(buttons)
+    blocks.append(ButtonRow(buttons))
     if options := tuple((channel.label, channel.button_key) for channel in channels):
         remove = partial(ManageChannels, change=ChannelChangeChoice.REMOVE, channel=SELECTED)
         blocks.append(select_for(Text("Remove a channel"), remove, group.id, options))
-    return Reply(tuple(blocks))
+    return Reply.from_parts(blocks)
 
 
 # Notices

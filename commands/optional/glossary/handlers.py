@@ -10,7 +10,7 @@ from typing import Any, Final
 
 from pydantic import BaseModel
 
-from bot.blocks import Block, Button, ButtonRow, FieldList, Footnote, Heading, Paragraph, StatusLine, render_button_row
+from bot.blocks import Block, Button, ButtonRow, FieldList, Footnote, Heading, Paragraph, StatusLine
 from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.framework.calls import button_for
 from bot.framework.feature import passes_guard
@@ -255,7 +255,7 @@ def show_glossary(ctx: Context, command: ListGlossaryEntries) -> Reply:
         buttons.append(
             button_for(Text("Next", context="page"), partial(ListGlossaryEntries, page=command.page + 1), group.id)
         )
-    return Reply((*blocks, *render_button_row(buttons)))
+    return Reply.from_parts(*blocks, ButtonRow(buttons))
 
 
 def make_entry_buttons(ctx: Context, entry: GlossaryEntry) -> tuple[Button, ...]:
@@ -299,7 +299,7 @@ def show_library(ctx: Context, command: ListResources) -> Reply:
         buttons.append(
             button_for(Text("Next", context="page"), partial(ListResources, page=command.page + 1), group_id)
         )
-    return Reply((*blocks, *render_button_row(buttons)))
+    return Reply.from_parts(*blocks, ButtonRow(buttons))
 
 
 def format_contributor(resource: GlossaryEntry, group_id: int) -> LazyText:

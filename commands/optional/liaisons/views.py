@@ -21,7 +21,7 @@ from bot.blocks import (
     Paragraph,
     StatusLine,
     Tone,
-    render_button_row,
+    to_blocks,
 )
 from bot.framework.calls import SELECTED, button_for, select_for
 from bot.frozen import frozen
@@ -263,11 +263,13 @@ def render_request(view: LiaisonRequestView, buttons: Sequence[Button]) -> tuple
         Text("{day}: {text}", day=ShortDay(event.event.created_at, timezone), text=format_event(view, event))
         for event in events
     )
-    return (
-        Heading(verbatim_text(view.request_text)),
-        _render_status_line(view),
-        *map(Paragraph, history),
-        *render_button_row(buttons),
+    return to_blocks(
+        [
+            Heading(verbatim_text(view.request_text)),
+            _render_status_line(view),
+            *map(Paragraph, history),
+            ButtonRow(buttons),
+        ]
     )
 
 
@@ -287,11 +289,13 @@ def render_request_change_confirmation(
 ) -> tuple[Block, ...]:
     """Render the confirmation of a change: the saved text and the new status."""
     quoted = (Paragraph(Text("Saved: “{reason}”", reason=text)),) if text else ()
-    return (
-        StatusLine(label, verbatim_text(ensure_full_stop(view.excerpt))),
-        *quoted,
-        *render_button_row(buttons),
-        Footnote(format_status(view), view.side.short_id),
+    return to_blocks(
+        [
+            StatusLine(label, verbatim_text(ensure_full_stop(view.excerpt))),
+            *quoted,
+            ButtonRow(buttons),
+            Footnote(format_status(view), view.side.short_id),
+        ]
     )
 
 

@@ -106,11 +106,11 @@ def update_personal_settings(ctx: Context, command: UpdatePersonalSettings) -> R
         if command.quiet:
             saved.append(Text("Quiet days are set to “{days}”.", days=format_quiet_days(wanted.schedule)))
     if language is not None:
-        people.get_person_row(ctx.tx, person_id).language = language
+        ctx.tx.get_one(people.Person, person_id).language = language
         name = get_native_language_name(negotiate_language(language or ctx.locale.language))
         saved.append(Text("Your language is now {language}.", language=name))
     if timezone is not None:
-        people.get_person_row(ctx.tx, person_id).timezone = timezone
+        ctx.tx.get_one(people.Person, person_id).timezone = timezone
         ctx.emit_event(PersonTimezoneChanged(person_id))
         locale = resolve_locale(
             replace(ctx.person, timezone=timezone),

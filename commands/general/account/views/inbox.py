@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Heading, Paragraph, render_button_row
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Heading, Paragraph, to_blocks
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
@@ -142,7 +142,7 @@ def render_chat_item(item: InboxItem) -> tuple[Block, ...]:
     buttons = tuple(
         replace(button, screen_reader_context=button.screen_reader_context or item.text) for button in item.buttons
     )
-    return (Paragraph(item.text), *render_button_row(buttons))
+    return to_blocks([Paragraph(item.text), ButtonRow(buttons)])
 
 
 def _render_group(group: GroupActivity) -> Iterator[Block]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.blocks import Block, render_button_row
+from bot.blocks import Block, ButtonRow
 from bot.dates.series import (
     Breaks,
     list_remaining_breaks,
@@ -113,7 +113,7 @@ def _set_holidays(ctx: Context, holidays: Breaks) -> Reply:
         lines.append(format_holidays(list_holidays(ctx)))
     delivery = _announce_holiday(ctx, seq, days, is_added=bool(added))
     buttons = [*make_undo_buttons(ctx, PauseGroup, HolidayChange(before, holidays)), *make_removal_buttons(ctx)]
-    return Reply.from_parts(*lines, *delivery, *render_button_row(buttons))
+    return Reply.from_parts(*lines, *delivery, ButtonRow(buttons))
 
 
 def _announce_holiday(ctx: Context, seq: int, days: Breaks, *, is_added: bool) -> tuple[Block, ...]:

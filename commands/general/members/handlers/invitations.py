@@ -231,7 +231,7 @@ def add_person_with_email(ctx: Context, name: str, address: str, language: str =
     person_id = ctx.tx.get_or_create_person(account, name, ctx.now)
     assert ctx.web_links is not None, "email delivery was checked"
     ctx.web_links.save_email_address(ctx.tx, account, address)
-    people.get_person_row(ctx.tx, person_id).language = language
+    ctx.tx.get_one(people.Person, person_id).language = language
     return person_id
 
 

@@ -16,7 +16,6 @@ from bot.blocks import (
     Heading,
     Paragraph,
     StatusLine,
-    render_button_row,
 )
 from bot.framework.buttons import (
     make_cancel_button,
@@ -476,7 +475,7 @@ def render_member_list(
         blocks.append(ButtonRow((button_for(Text("Add people"), AddMembers, group.id), invite)))
     options = ((verbatim_text(member.name), f"#{member.participant_number}") for member in members)
     blocks.append(select_for(Text("Choose a member"), partial(ShowMember, who=SELECTED), group.id, options))
-    return Reply((*blocks, *render_button_row(page_buttons)))
+    return Reply.from_parts(*blocks, ButtonRow(page_buttons))
 
 
 _MEMBERS = Text("Members")
@@ -675,15 +674,13 @@ def render_own_membership(
         *((button_for(Text("Resign"), ResignOffice, group.id),) if can_resign else ()),
         *make_change_and_leave_buttons(group, can_change_stakeholder=can_change_stakeholder),
     )
-    return Reply(
-        (
-            Heading(Text("My membership")),
-            Paragraph(join_lines(description, *_format_term(member))),
-            FieldList(tuple(rows)),
-            *_render_contacts(disclosed),
-            *render_button_row(disclosed.buttons),
-            ButtonRow(buttons),
-        )
+    return Reply.from_parts(
+        Heading(Text("My membership")),
+        Paragraph(join_lines(description, *_format_term(member))),
+        FieldList(tuple(rows)),
+        *_render_contacts(disclosed),
+        ButtonRow(disclosed.buttons),
+        ButtonRow(buttons),
     )
 
 
@@ -714,8 +711,7 @@ def render_absences(
     if consequences and len(texts) == 1:
         texts = [Text("{absence} {turn}", absence=texts[0], turn=consequences[0])]
         consequences = consequences[1:]
-    paragraphs = tuple(map(Paragraph, (*texts, *consequences)))
-    return Reply((*paragraphs, *render_button_row(buttons)))
+    return Reply.from_parts(texts, consequences, ButtonRow(buttons))
 
 
 def _format_absence(since: datetime | None, until: datetime, name: str) -> LazyText:

@@ -15,7 +15,6 @@ from bot.blocks import (
     Heading,
     Paragraph,
     StatusLine,
-    render_button_row,
 )
 from bot.framework.buttons import make_cancel_button
 from bot.framework.calls import SELECTED, button_for, select_for, unparsed
@@ -209,20 +208,18 @@ def render_preset(
         )
         buttons.append(read)
     summary = Paragraph(describe_decision_rule(charter)), Paragraph(quorum_text)
-    return Reply(
-        (
-            Heading(format_charter_title(charter)),
-            *(render_full_charter(charter, quorum_text) if in_full else summary),
-            select_for(
-                Text("Browse other rules"),
-                partial(ShowCharter, preset=SELECTED),
-                group.id,
-                options,
-                selected=charter.preset,
-            ),
-            *render_button_row(buttons),
-            Footnote(Text("Your group’s current decision rules: {rules}.", rules=format_charter_title(current))),
-        )
+    return Reply.from_parts(
+        Heading(format_charter_title(charter)),
+        *(render_full_charter(charter, quorum_text) if in_full else summary),
+        select_for(
+            Text("Browse other rules"),
+            partial(ShowCharter, preset=SELECTED),
+            group.id,
+            options,
+            selected=charter.preset,
+        ),
+        ButtonRow(buttons),
+        Footnote(Text("Your group’s current decision rules: {rules}.", rules=format_charter_title(current))),
     )
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, render_button_row
+from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, to_blocks
 from bot.framework.feature import RelatedDetails
 from bot.i18n import LazyText, Text
 from bot.models.disclosures import DisclosureQuestion
@@ -68,10 +68,12 @@ def get_poll_details(ctx: Context, poll: Poll) -> RelatedDetails:
     loaded = load_poll_disclosures(ctx, poll)
     buttons = tuple(make_disclose_button(question, poll.group_id, poll.key) for question in loaded.answerable_questions)
     return RelatedDetails(
-        (
-            *views.render_proposer_answers(loaded.proposer_answers),
-            *views.render_jurisdictions(loaded.jurisdictions, shows_authors=ctx.membership_or_none is not None),
-            *views.render_poll_contacts(loaded.contacts),
-            *render_button_row(buttons),
+        to_blocks(
+            [
+                *views.render_proposer_answers(loaded.proposer_answers),
+                *views.render_jurisdictions(loaded.jurisdictions, shows_authors=ctx.membership_or_none is not None),
+                *views.render_poll_contacts(loaded.contacts),
+                ButtonRow(buttons),
+            ]
         )
     )
