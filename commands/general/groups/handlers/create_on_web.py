@@ -56,7 +56,7 @@ def make_context_for_new_group_page(ctx: Context, name: str) -> Context:
     address = next(
         candidate
         for candidate in _generate_slugs(name)
-        if groups.find_by_channel(ctx.tx, _make_page_channel(candidate)) is None
+        if groups.find_by_channel(ctx.tx, ChannelRef.for_page(candidate)) is None
     )
     # Invitations show the sender's address.
     if (
@@ -65,7 +65,7 @@ def make_context_for_new_group_page(ctx: Context, name: str) -> Context:
         and not ctx.web_links.read_email_address(ctx.tx, ctx.account)
     ):
         ctx.web_links.save_email_address(ctx.tx, ctx.account, ctx.request.platform_info.email)
-    return replace(ctx, request=replace(ctx.request, channel=_make_page_channel(address)))
+    return replace(ctx, request=replace(ctx.request, channel=ChannelRef.for_page(address)))
 
 
 def _require_can_create(ctx: Context) -> None:
@@ -80,10 +80,6 @@ def _require_can_create(ctx: Context) -> None:
                 n=solo_count,
             )
         )
-
-
-def _make_page_channel(address: str) -> ChannelRef:
-    return ChannelRef.for_page(address)
 
 
 def _generate_slugs(name: str) -> Iterator[str]:

@@ -47,11 +47,6 @@ from storage.offices.seat_limits import SeatLimit, list_seat_limits, replace_sea
 router = CommandRouter()
 
 
-def require_no_field_errors(errors: Sequence[FieldError]) -> None:
-    """Raise a `CommandError` that carries all the field errors, if there are any."""
-    require_valid_fields(errors)
-
-
 def validate_group_name(ctx: Context, name: str, group_id: int | None = None) -> list[FieldError]:
     """Return the errors in a group name, ignoring a clash with the group `group_id` itself.
 
@@ -164,7 +159,7 @@ def update_group_settings(ctx: Context, command: UpdateGroupSettings) -> Reply:
                 ),
             )
         )
-    require_no_field_errors(errors)
+    require_valid_fields(errors)
     is_public = group.public_from is not None
     changes_visibility = command.public not in (None, is_public) or address != group.slug
     if not changes and stakeholder_plan is None and limits is None and not changes_visibility:
@@ -346,7 +341,7 @@ def _resolve_page_slug(ctx: Context, command: UpdateGroupSettings, errors: list[
     if ctx.request.source is RequestSource.CLICK:
         raise FormRequired(UpdateGroupSettings.path, ctx.request.arguments)
     wanted = (command.address or group.slug or make_page_slug(group.name)).casefold()
-    owner = groups.find_by_channel(ctx.tx, _make_page_channel(wanted))
+    owner = groups.find_by_channel(ctx.tx, ChannelRef.for_page(wanted))
     is_available = is_valid_page_slug(wanted) and (owner is None or owner.id == group.id)
     if not is_available and not command.address:
         return f"group-{group.id}"  # No address was given, so fall back instead of failing.
@@ -359,14 +354,6 @@ def _resolve_page_slug(ctx: Context, command: UpdateGroupSettings, errors: list[
             FieldError("address", Text("Another group already uses this page address. Choose a different one."))
         )
     return wanted
-
-
-def _make_page_channel(address: str) -> ChannelRef:
-    """Return the channel address of a group's web page.
-
-    A group keeps every page channel that it ever had, so old URLs redirect and no other group can take them.
-    """
-    return ChannelRef.for_page(address)
 
 
 def _update_visibility(ctx: Context, address: str, *, public: bool) -> LazyText:
@@ -389,7 +376,8 @@ def _update_visibility(ctx: Context, address: str, *, public: bool) -> LazyText:
         return Text("none", context="public page")
     if address != group.slug:
         _save_setting(ctx, "address", address)
-        groups.add_channel(tx, group.id, _make_page_channel(address), ctx.now)
+        # A group keeps its earlier addresses, so old URLs redirect and no other group can take them.
+        groups.add_channel(tx, group.id, ChannelRef.for_page(address), ctx.now)
     return Text("{address}, public from {day}", address=address, day=ShortDay(public_from))
 
 

@@ -189,7 +189,7 @@ def find_comment_to_reword(ctx: Context, poll: Poll, author: int | None) -> Obje
 def make_objection(
     ctx: Context, poll: Poll, author: int, kind: ObjectionKind, *, is_anonymous: bool = False
 ) -> Objection:
-    """Build an objection or a comment with the group's next number. `publish_objection` gives it a text and stores it."""
+    """Build an objection or a comment with the group's next number, for `publish_objection` to fill and store."""
     return Objection(
         key=ctx.generate_key(),
         group_id=poll.group_id,

@@ -146,7 +146,7 @@ def list_footnotes(ctx: Context, period: ReportingPeriod) -> Iterable[LazyText]:
 
 def _list_result_lines(context: SummaryContext[UnitOfWork]) -> Iterable[LazyText]:
     """Yield one line for each decision and each consultation."""
-    for item in statistics.list_summary_items_in_section(context, SummarySection.IMPLEMENTATION):
+    for item in context.registry.list_summary_items(SummarySection.IMPLEMENTATION, context):
         yield Text(
             "{id} {question} {result}",
             id=" ".join(item.agenda_short_ids),

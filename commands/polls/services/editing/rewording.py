@@ -28,7 +28,6 @@ from commands.polls.views.editing import make_confirm_options_error
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus
-from storage.session import UnitOfWork
 
 
 def edit_poll(
@@ -77,7 +76,7 @@ def _amend_question(ctx: Context, poll: Poll, revision: Revision) -> EditEffect:
         item_number=poll.item_number,
         restores_earlier_text=effect.valid_vote_count > 0,
     )
-    facts = _store_revision(ctx.tx, poll, revision)
+    facts = _store_revision(poll, revision)
     if effect.invalidated_vote_count and (until := get_deadline_for_new_votes(ctx, poll)) > poll.closes_at:
         facts |= move_deadline(ctx, polls.get_parent_poll(ctx.tx, poll), until, adds_voting_time=False)
     vote_invalidation.record_edit(ctx, poll, effect, PollChangeKind.AMENDED, edit, facts, revision.reason)
@@ -95,12 +94,12 @@ def _correct_spelling(ctx: Context, poll: Poll, revision: Revision) -> EditEffec
     edit = PollEdit(
         previous_values=revision.previous_values, item_number=poll.item_number, corrected_words=tuple(words)
     )
-    facts = _store_revision(ctx.tx, poll, revision)
+    facts = _store_revision(poll, revision)
     vote_invalidation.record_edit(ctx, poll, effect, PollChangeKind.CORRECTED, edit, facts, revision.reason)
     return effect
 
 
-def _store_revision(tx: UnitOfWork, poll: Poll, revision: Revision) -> dict[str, AuditValue]:
+def _store_revision(poll: Poll, revision: Revision) -> dict[str, AuditValue]:
     """Assign the new texts and rules, and return the facts for the audit entry."""
     poll.sqlmodel_update({**revision.texts, "rules": revision.rules})
     if revision.previous_values:
