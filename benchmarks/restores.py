@@ -1,4 +1,4 @@
-"""Restoring a backup taken at a random point, to check that no poll result changes silently."""
+"""Restoring a backup taken at a random point, to check that it keeps its votes and changes no result silently."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.polls.views.result import make_outcome_from_vote_count
 from storage.db.database import Database
-from storage.polls import polls
+from storage.polls import ballots, polls
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, InteractionResult, World
@@ -23,9 +23,9 @@ from tests.support.scenarios.groups import CIVIL, create_group
 NAMES = ("ana", "ben", "cleo", "dan", "eve")
 STEPS = 30
 """The number of actions in a round. The backup is taken between two of them."""
-REVOTE_SUFFIX = " (after a repeat vote)"
+_SUFFIX = r" \(after a (?:repeat vote|server failure)\)"
 _OUTCOMES = "Passed|Rejected|In favour|Against|Tie|No result"
-_RESULT = re.compile(rf"^(Number \d+\?)\n(?:[✓✗!–] )?({_OUTCOMES})({re.escape(REVOTE_SUFFIX)})?[.,:]", re.MULTILINE)
+_RESULT = re.compile(rf"^(Number \d+\?)\n(?:[✓✗!–] )?({_OUTCOMES})({_SUFFIX})?[.,:]", re.MULTILINE)
 RandomRange = Callable[[float, float], float]
 """A function that returns a random number between two bounds."""
 
@@ -37,10 +37,10 @@ def make_seeded_rng(seed: str) -> RandomRange:
 
 
 async def simulate_restores(folder: Path, times: int, rng: RandomRange) -> FaultCounts:
-    """Restore a backup in each of several rounds, and count what happens to the announced results.
+    """Restore a backup in each of several rounds, and count what happens to the announced results and named votes.
 
-    A result is lost if it changed without a notice, and repeated if it was announced again without the
-    revote suffix.
+    A result is lost if it changed without a notice, and repeated if it was announced again without saying
+    why. A named vote is lost if the backup counts it and the restored database does not.
     """
     counts = ZERO_COUNTS
     for index in range(times):
@@ -63,11 +63,13 @@ async def _run_round(world: World, rng: RandomRange) -> FaultCounts:
     for _ in range(steps):
         before |= _parse_announced_results(await _perform_random_action(people, numbers, rng))
     backup = create_backup(world)
+    votes = await world.read_db(_load_named_votes)
     for _ in range(STEPS - steps):
         before |= _parse_announced_results(await _perform_random_action(people, numbers, rng))
     reply = await restore_from_backup(world, backup)
     was_announced = any("have been lost." in post for post in reply.posts)
     after = await world.read_db(_load_stored_results)
+    lost_votes = votes - await world.read_db(_load_named_votes)
     # A poll that is open again or missing has lost its result, which must be announced.
     silent = [
         question
@@ -80,7 +82,7 @@ async def _run_round(world: World, rng: RandomRange) -> FaultCounts:
         for question, _, suffix in _RESULT.findall(post)
         if question in before and not suffix
     ]
-    return FaultCounts(len(before), len(silent), len(repeated))
+    return FaultCounts(len(before) + len(votes), len(silent) + len(lost_votes), len(repeated))
 
 
 async def _perform_random_action(people: Sequence[Actor], numbers: count[int], rng: RandomRange) -> InteractionResult:
@@ -110,3 +112,9 @@ def _load_stored_results(tx: UnitOfWork) -> dict[str, str]:
         )
         for poll in polls.list_polls(tx, 1, PollStatus.CLOSED, 100)
     }
+
+
+def _load_named_votes(tx: UnitOfWork) -> set[tuple[int, ballots.NamedVote]]:
+    """Return the votes that count in the open polls, each with its poll's id."""
+    open_polls = polls.list_polls(tx, 1, PollStatus.OPEN, STEPS)
+    return {(poll.id, vote) for poll in open_polls for vote in ballots.list_named_votes(tx, poll.id, 0, len(NAMES))}

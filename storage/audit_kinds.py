@@ -214,6 +214,7 @@ class PollAudit(AuditKind):
     DEADLINE_RESTORED = "poll.deadline_restored"
     EXTENDED = "poll.extended"
     RESTARTED = "poll.restarted"
+    RESUMED = "poll.resumed"
     REMINDER_SENT = "poll.reminder_sent"
     VOTERS_ADMITTED = "poll.voters_admitted"
     VOTERS_MERGED = "poll.voters_merged"

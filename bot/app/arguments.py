@@ -20,7 +20,7 @@ SUBCOMMAND_HELP = {
     "manifest": "print the manifest that registers the commands with a platform",
     "migrate": "upgrade the database schema to this version",
     "backup": "back up an SQLite database to a file, even while Convenor is running",
-    "restore": "resume from a backup: open polls are voted on again, and groups are notified",
+    "restore": "resume from a backup: open polls are extended, and groups are notified",
     "copy-database": "copy all data into an empty database, such as from SQLite to PostgreSQL",
     "completion": "print a script that completes commands and options in your shell",
     "export": export.HELP_TEXT,
@@ -166,7 +166,8 @@ def _make_parsers() -> tuple[ArgumentParser, Mapping[str, ArgumentParser]]:
     subparsers["restore"].description = (
         "Resume from a backup. First stop Convenor, and replace the database with the backup.\n"
         "Any database is treated as a backup, so do not run this on one that is up to date.\n"
-        "Polls that were open get three more days, and everyone votes again. Each channel is notified once."
+        "Open polls keep their named votes, and stay open for three working days so that voters can check them.\n"
+        "Secret ballots start again. Each channel is notified once."
     )
     subparsers["restore"].add_argument(
         "--since",

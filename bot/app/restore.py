@@ -1,4 +1,4 @@
-"""`convenor restore`: resumes from a backup, so that no stale vote decides and no result changes unnoticed."""
+"""`convenor restore`: resumes from a backup, and tells members what was lost."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from bot.frozen import frozen
 from bot.jobs.runner import SCHEDULER_CHANNEL
 from bot.models.interactions import Request, RequestSource, SystemActor
 from bot.models.members import CallerInfo
+from bot.ports import QueuePriority
 from commands.general.audit.handlers import after_restore
 from storage.account import delivery_log, linking, revocations
 from storage.db.database import Database, ProgressCallback
@@ -19,7 +20,7 @@ from storage.engine import outbox, vault
 from storage.groups import groups
 from storage.integrations import recipients, tokens
 from storage.members import people
-from storage.polls.interruptions import record_heartbeat
+from storage.polls.interruptions import set_restoring_since
 from storage.services import health, restore_check, verification
 from storage.services.restore_check import find_last_audit_entry_time
 
@@ -70,7 +71,7 @@ async def restore_backup(
     *,
     verifies: bool = True,
 ) -> RestoreResult:
-    """Make a backup the live database: revoke access, reopen voting and notify each group.
+    """Make a backup the live database: revoke access, extend open polls and notify each group.
 
     A dump or a snapshot cannot be told from a live database, so any database is accepted.
     An interrupted restore can be run again.
@@ -106,12 +107,14 @@ async def restore_backup(
         # Read the time before moving the clock: `since` may be in the future, and new links must work.
         now = clock.now()
         clock.advance_to(max(since, find_last_audit_entry_time(app.database) or since))
-        restore_check.begin_restore(app.database, since)
+        # Open polls get more time below, so the new heartbeat keeps the gap from counting as downtime too.
+        await app.store.write(lambda tx: set_restoring_since(tx, since, clock.now()))
         revoked_tokens = await app.store.write(lambda tx: _revoke_access(tx, now))
         count = await _restore_groups(app, since, on_progress)
+        restore_check.remove_backup_mark(app.database)
+        await app.store.write(lambda tx: set_restoring_since(tx, None, clock.now()))
     finally:
         await app.close()
-    restore_check.finish_restore(app.database)
     return RestoreResult(since, count, revoked_tokens)
 
 
@@ -128,8 +131,6 @@ def _revoke_access(tx: UnitOfWork, now: datetime) -> int:
 
 async def _restore_groups(app: App, since: datetime, on_progress: ProgressCallback) -> int:
     """Restore and notify all groups, and return their number."""
-    # Restarting a poll gives it more time, so the time since the backup must not count as downtime too.
-    await app.store.write(lambda tx: record_heartbeat(tx, app.clock.now()))
     await app.recover_unfinished_work()
     await app.store.write(lambda tx: outbox.mark_unposted_cards_uncertain(tx, app.clock.now()))
     group_ids = await app.store.read(groups.list_group_ids)
@@ -137,7 +138,8 @@ async def _restore_groups(app: App, since: datetime, on_progress: ProgressCallba
         await app.store.write(partial(_restore_group, app, group_id, since), long=True)
         on_progress(step, 2 * len(group_ids))
     # Run overdue jobs but drop their messages: people have had them, or get the one notice below.
-    await app.scheduler.run_until_idle()
+    # The planner waits for the start, because the requests to check a vote must not be dropped.
+    await app.scheduler.run_due_jobs(lowest_priority=QueuePriority.NORMAL)
     await app.store.write(lambda tx: outbox.delete_due_messages(tx, app.clock.now()), long=True)
     await app.store.write(lambda tx: delivery_log.drop_orphaned_notifications(tx, app.clock.now()), long=True)
     for step, group_id in enumerate(group_ids, len(group_ids) + 1):

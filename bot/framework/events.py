@@ -131,6 +131,8 @@ class PrivateButtonClicked(Event):
 class DatabaseRestored(Event):
     """The event that the database was restored from a backup. Later changes are lost."""
 
+    backup_made_at: datetime
+
 
 @frozen
 class ClickedEntityNotFound(Event):

@@ -110,7 +110,7 @@ def list_awaiting_and_proposed_polls(
 
     Args:
         ctx: The caller's context.
-        include_edited: Whether to add polls whose text has changed although the caller's vote still counts.
+        include_edited: Whether to add polls that were edited or restored although the caller's vote still counts.
 
     Returns:
         The awaiting polls, and the proposed polls.
@@ -128,7 +128,7 @@ def list_awaiting_and_proposed_polls(
             or (include_edited and _is_edited(poll, voter))
         )
         and ctx.now < poll.closes_at
-        and (poll.id not in objected_ids or poll.group_id in ctx.mention_group_ids)
+        and (poll.id not in objected_ids or poll.group_id in ctx.mention_group_ids or (include_edited and poll.restore))
     ]
     return awaiting, proposed
 

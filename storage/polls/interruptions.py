@@ -3,7 +3,7 @@
 from datetime import datetime, timedelta
 from typing import Final
 
-from sqlmodel import Field, col, select
+from sqlmodel import Field, col, select, update
 
 from bot.models.polls.poll_rules import sum_roll_sizes
 from storage.db.base import Model, datetime_column
@@ -30,11 +30,19 @@ class Heartbeat(Model, table=True):
 
     id: int = Field(primary_key=True)
     seen_at: datetime = datetime_column()
+    restoring_since: datetime | None = datetime_column(default=None)
+    """The time of the backup, until its restore is complete. No instance starts meanwhile."""
 
 
 def record_heartbeat(session: Session, now: datetime) -> None:
     """Record that this instance is running."""
-    session.exec(upsert(session, Heartbeat), params={"id": 1, "seen_at": now})
+    if not session.exec(update(Heartbeat).where(col(Heartbeat.id) == 1).values(seen_at=now)).rowcount:
+        session.exec(upsert(session, Heartbeat), params={"id": 1, "seen_at": now})
+
+
+def set_restoring_since(session: Session, since: datetime | None, now: datetime) -> None:
+    """Record a heartbeat with the time of the backup that is being restored, or None once that is done."""
+    session.exec(upsert(session, Heartbeat), params={"id": 1, "seen_at": now, "restoring_since": since})
 
 
 def resume_after_downtime(session: Session, now: datetime) -> None:

@@ -22,7 +22,7 @@ from storage.db.base import (
 from storage.db.session import Session
 from storage.groups.tables import Participant
 from storage.polls.polls import Poll
-from storage.polls.states import PollChangeKind, PollStatus
+from storage.polls.states import PollChangeKind
 
 
 class PollChange(Model, table=True):
@@ -84,14 +84,6 @@ def delete_change(session: Session, poll_id: int, seq: int) -> None:
     """Delete a change that was undone. The audit log keeps both the change and its reversal."""
     if change := session.get(PollChange, (poll_id, seq)):
         session.delete(change)
-
-
-def count_restarted_secret_polls(session: Session, group_id: int) -> int:
-    """Count the open polls in which everyone must vote again because votes were lost."""
-    was_renewed = sa.exists().where(col(PollChange.poll_id) == Poll.id, col(PollChange.kind) == PollChangeKind.RENEWED)
-    return session.exec(
-        select(func.count()).where(Poll.group_id == group_id, Poll.state == PollStatus.OPEN, was_renewed)
-    ).one()
 
 
 # Audit entries are inserted at the end of their transaction. Until then, a change has no time, and is not listed.

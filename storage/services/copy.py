@@ -105,7 +105,6 @@ def copy_into_empty_database(
     target.acquire_lock()
     try:
         _mark_target(target)
-        _discard_checkpoint(source, target)
         with target.begin_schema_change() as writer:
             create_schema(writer)
             row_count = copy_rows(reader, writer, selection, on_progress, transform)
@@ -174,13 +173,6 @@ def _mark_target(target: Database) -> None:
         with closing(target.connect(writes=True)) as connection:
             # The file may have been a backup of an empty database.
             connection.execute("PRAGMA user_version = 0")
-
-
-def _discard_checkpoint(source: Database, target: Database) -> None:
-    """Delete the checkpoint of an earlier database with the target's name, or the copy would seem to be a backup."""
-    own, stale = (database.get_sidecar_path(restore_check.CHECKPOINT_SUFFIX) for database in (source, target))
-    if stale.resolve() != own.resolve():
-        stale.unlink(missing_ok=True)
 
 
 # Copying rows

@@ -1,35 +1,27 @@
 """Detection of a restored backup, on which outdated votes would otherwise decide.
 
-There are two signs. Each backup that Convenor makes is marked. A checkpoint file beside the database also
-names the newest audit entry for which a reply was sent, so a database without that entry is out of date.
-A dump or a snapshot may show neither sign, so the guides tell operators always to run `convenor restore`.
+Each backup that Convenor makes is marked, and so is any database while it is being restored.
+A dump or a snapshot has no mark, so the guides tell operators always to run `convenor restore`.
 """
 
 from __future__ import annotations
 
 import sqlite3
-from contextlib import closing, suppress
+from contextlib import closing
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING
 
-from sqlmodel import func, select
+from sqlmodel import select
 
-from storage.audit import AuditEntry
-from storage.audit_kinds import LogAudit
 from storage.db.base import EPOCH
-from storage.db.database import PRIVATE_FILE_MODE, translate_driver_errors
+from storage.db.database import translate_driver_errors
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.groups.tables import Group
+from storage.polls.interruptions import Heartbeat
 
 if TYPE_CHECKING:
     from storage.db.database import Database
 
-CHECKPOINT_SUFFIX = ".newest"
-"""The suffix of the checkpoint file. Its one line is `entry GROUP SEQ HASH TIME`, or `copy TIME` during a restore."""
-CHECKPOINT_ENTRY_TAG = "entry"
-CHECKPOINT_BACKUP_TAG = "copy"
-CHECKPOINT_LINE_LENGTH = 160
-"""The line is padded to this length, because it is overwritten in place."""
 _MARK_RESOLUTION = timedelta(minutes=1)
 """The mark is the user version in the header of an SQLite file, which has 31 bits."""
 
@@ -46,25 +38,9 @@ def find_backup_time(database: Database) -> datetime | None:
     Raises:
         StorageError: The database cannot be read.
     """
-    line = read_checkpoint(database)
-    if line[:1] == [CHECKPOINT_BACKUP_TAG]:
-        return datetime.fromisoformat(line[1])
-    if marked_at := _read_backup_mark(database):
-        return marked_at
-    if line[:1] != [CHECKPOINT_ENTRY_TAG]:
-        return None
-    _, group_id, seq, head, created_at = line
-    entry = select(AuditEntry.hash).where(AuditEntry.group_id == int(group_id), AuditEntry.seq == int(seq))
-    # Another instance may have restored it since. That is logged in every group, but the checkpoint's may be lost.
-    later_restore = select(AuditEntry.seq).where(
-        AuditEntry.group_id == select(func.min(Group.id)).scalar_subquery(),
-        AuditEntry.kind == LogAudit.BACKUP_RESTORED,
-        AuditEntry.created_at > datetime.fromisoformat(created_at),
-    )
     with translate_driver_errors(), database.engine.connect() as connection:
-        if connection.scalar(entry) == head or connection.scalar(later_restore.limit(1)) is not None:
-            return None
-    return find_last_audit_entry_time(database)  # None if the database was started afresh.
+        since = connection.scalar(select(Heartbeat.restoring_since).where(Heartbeat.id == 1))
+    return since or _read_backup_mark(database)
 
 
 def find_last_audit_entry_time(database: Database) -> datetime | None:
@@ -78,7 +54,7 @@ def require_not_backup(database: Database) -> None:
     """Check that the database is not a backup that has yet to be restored.
 
     Raises:
-        StorageError: It is a backup, or `find_backup_time` finds that data is missing.
+        StorageError: It is a backup, or its restore was interrupted.
     """
     since = find_backup_time(database)
     if since is not None:
@@ -94,14 +70,6 @@ def format_utc(time: datetime) -> str:
     return f"{time:%a} {time.day} {time:%b %Y, %H:%M} UTC"
 
 
-def read_checkpoint(database: Database) -> list[str]:
-    """Return the words of the checkpoint file, or an empty list if it is missing or unreadable."""
-    try:
-        return database.get_sidecar_path(CHECKPOINT_SUFFIX).read_text(encoding="ascii").split()
-    except (OSError, ValueError):
-        return []
-
-
 def _read_backup_mark(database: Database) -> datetime | None:
     if database.path is None or not database.path.exists():
         return None
@@ -110,20 +78,8 @@ def _read_backup_mark(database: Database) -> datetime | None:
     return EPOCH + minutes * _MARK_RESOLUTION if minutes else None
 
 
-# Restoring
-
-
-def begin_restore(database: Database, since: datetime) -> None:
-    """Mark the database as a backup until `finish_restore`, even if the process dies meanwhile."""
-    file = database.get_sidecar_path(CHECKPOINT_SUFFIX)
-    file.touch(PRIVATE_FILE_MODE)
-    file.write_text(f"{CHECKPOINT_BACKUP_TAG} {since.isoformat()}".ljust(CHECKPOINT_LINE_LENGTH), encoding="ascii")
-
-
-def finish_restore(database: Database) -> None:
-    """Remove the backup mark and the checkpoint file."""
+def remove_backup_mark(database: Database) -> None:
+    """Reverse `mark_as_backup`."""
     if database.path is not None:
         with translate_driver_errors(), closing(database.connect(writes=True)) as connection:
             connection.execute("PRAGMA user_version = 0")
-    with suppress(FileNotFoundError):
-        database.get_sidecar_path(CHECKPOINT_SUFFIX).unlink()

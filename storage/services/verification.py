@@ -292,8 +292,6 @@ class _LoggedRows:
     def _apply(self, audited: AuditedTable, change: RowChange) -> None:
         rows = self._rows[change.table_name].setdefault(change.key[0], {})
         if change.action is RowAction.DELETE:
-            if len(change.key) == 1:
-                rows.clear()
             rows.pop(change.key, None)
             return
         earlier = {} if change.action is RowAction.INSERT else self.find(audited, change.key)

@@ -1,27 +1,27 @@
-"""Restoring a backup announces what was lost, and never lets outdated votes decide a poll."""
+"""Restoring a backup keeps its named votes, announces what was lost, and asks voters to check."""
 
 from __future__ import annotations
 
-import sqlite3
 import subprocess
-from contextlib import closing
 from pathlib import Path
 
 import pytest
 from sqlalchemy.engine import make_url
 
 from bot.app.restore import NotABackupError, restore_backup
-from commands.general.audit.handlers import after_restore
 from storage.db.database import Database
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.polls.secret_keys import KEY_FILE_SUFFIX
-from storage.services.restore_check import CHECKPOINT_SUFFIX
 from tests.support.database.postgres import DatabasePool
-from tests.support.harness import Actor, World
+from tests.support.database.verification import assert_verified
+from tests.support.harness import START, Actor, World
 from tests.support.scenarios.backups import create_backup, restore_from_backup
+from tests.support.scenarios.chat_and_email import open_chat_and_email_world
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.offices import advance_past_poll, cast_ballots, list_holders, list_positions
 from tests.support.scenarios.poll_group import list_audit_kinds
+from tests.support.scenarios.proxies import grant_proxy
+from tests.support.web.site import fetch_page_as
 
 REVOKED = (
     "All API tokens, sign-in links and calendar subscriptions have been revoked. Create new ones if you need them."
@@ -30,37 +30,39 @@ pytestmark = [pytest.mark.usefixtures("tmp_path"), pytest.mark.sqlite]
 """Each test needs its own database file, because it replaces that file."""
 
 
-async def test_poll_that_closed_after_the_backup_is_voted_on_again(world: World) -> None:
-    ana, ben, cleo = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": CIVIL})
-    await ana.send('/poll "Green tea?" closes:"in 2 days"')
-    for actor in (ana, ben):
-        await actor.send("/vote P-1 yes")
-    backup = create_backup(world)
-    await world.advance(hours=1)
-    for actor in (ana, ben, cleo):
-        await actor.send("/vote P-1 no")
-    assert "Green tea?\n✗ Rejected" in (await world.advance(days=3)).get_post()
+async def test_poll_that_closed_after_the_backup_resumes_and_its_voters_are_told(tmp_path: Path) -> None:
+    async with open_chat_and_email_world(f"sqlite:///{tmp_path / 'tea.db'}", START) as tea:
+        world = tea.world
+        ana, ben, cleo, dan = await create_group(world, members=dict.fromkeys(("ana", "ben", "cleo", "dan"), CIVIL))
+        await tea.publish_page("ana", "tea")
+        await tea.invite("ana", "eve")
+        await dan.send("/settings messages:channel")
+        await ana.send('/poll "Green tea?" closes:"in 2 days"')
+        for name in ("ana", "ben", "dan", "eve"):
+            await tea.send(name, "/vote P-1 yes")
+        backup = create_backup(world)
+        for actor in (ana, ben, cleo):
+            await actor.send("/vote P-1 no")
+        await world.advance(days=3, hours=1)
+        assert tea.list_messages("#main", "✗ Rejected")
 
-    result = await restore_from_backup(world, backup)
+        result = await restore_from_backup(world, backup)
 
-    (notice,) = (post for post in result.posts if post.startswith("Votes cast since"))
-    assert notice.split("\n") == [
-        ("Votes cast since Tue 1 Dec, 09:00 have been lost. The server failed and has been restored from a backup."),
-        "Please vote again in 1 poll affected by this loss.",
-        REVOKED,
-        "[1] Vote now",
-    ]
-    (card,) = (
-        post for post in result.posts if "The votes in this poll were lost on Fri 4 Dec. Please vote again." in post
-    )
-    assert "0 of 3 voted" in card
-    assert "Green tea?" in (await ben.click("Vote now")).text
-    assert "Restored from a backup" in (await ana.send("/audit show")).text
-    assert "The audit log is intact" in (await ana.send("/audit verify")).text
-    for actor in (ana, ben, cleo):
-        await actor.send("/vote P-1 yes")
-    result = await world.advance(days=5)  # Three working days, and the weekend.
-    assert "Green tea?\n✓ Passed (after a repeat vote)." in result.get_post()
+        assert tea.list_messages("#main", "Please check your vote in 1 open poll. Any result already announced")
+        loss = "cast or changed between Tue 1 Dec, 09:00 and Fri 4 Dec, 10:00. Please check your vote."
+        assert any(loss in post and "4 of 5 voted" in post for post in result.posts)
+        assert "A server failure erased" in await fetch_page_as(ben, "/tea/P-1")
+        assert "until Wed 9 Dec, 10:00 to check" in (await ana.send("/poll close P-1", expect="refusal")).text
+        await world.advance(days=3)
+        for recipient in ("ana", "ben", "cleo", "eve", "#main"):  # Dan is mentioned.
+            assert len(tea.list_messages(recipient, loss)) == 1, recipient
+        assert tea.list_messages("ben", "You voted yes.")
+        assert not tea.list_messages("eve", "You voted")
+        await ben.send("/vote P-1 yes")
+        assert "Green tea?" not in (await ben.send("/inbox")).text
+        await world.advance(days=3)
+        assert tea.list_messages("#main", "✓ Passed (after a server failure). Yes: 4.")
+        await assert_verified(world)
 
 
 async def test_restore_reverts_offices_and_memberships(world: World, steering_group: list[Actor]) -> None:
@@ -77,21 +79,27 @@ async def test_restore_reverts_offices_and_memberships(world: World, steering_gr
     await ben.send("/member recall @ana")
 
 
-async def test_restore_discards_votes_in_open_polls(world: World) -> None:
-    ana, ben, cleo, dan, eve = await create_group(
-        world, members=dict.fromkeys(("ana", "ben", "cleo", "dan", "eve"), CIVIL)
-    )
-    await ana.send('/poll "Green tea?" closes:"in 9 days"')
-    await ana.send('/poll "Who leads?" Ada, Bob votes:secret binding:yes closes:"in 9 days"')
-    for actor in (ana, ben, cleo, dan, eve):
-        await actor.send("/vote P-1 yes")
-        await actor.send("/vote P-2 Ada")
+async def test_restore_keeps_proxy_votes_and_items_but_restarts_a_secret_ballot(world: World) -> None:
+    ana, ben, chi, *others = await grant_proxy(world)
+    await ana.send('/poll "Green tea?" closes:"in 1 day"')
+    await ana.send('/poll "Adopt?" items:"Budget | Venue" closes:"in 1 day"')
+    await ana.send('/poll "Who leads?" Ada, Bob votes:secret binding:yes closes:"in 1 day"')
+    for actor in (ana, chi, *others):
+        for vote in ("P-1 yes", "P-2 yes", "P-3 Ada"):
+            await actor.send(f"/vote {vote}")
+    await chi.send("/vote P-1 no for:@ben")
+    await ben.send("/vote P-2.1 no")
     await restore_from_backup(world, create_backup(world))
-    assert "You have not voted yet" in (await ben.send("/poll list")).text
-    await ben.send("/vote P-2 Bob")
-    await world.advance(days=9)
-    assert "No votes were cast." in (await ana.send("/poll show P-1")).text
-    assert "1 of 5 members voted" in (await ana.send("/poll show P-2")).text
+    inbox = (await ben.send("/inbox")).text
+    assert (inbox.count("Please check your vote."), inbox.lower().count("please vote again.")) == (2, 1)
+    await world.advance(days=2)
+    await ben.send("/vote P-2.2 no")
+    await ben.send("/vote P-3 Bob")
+    await world.advance(days=2)
+    for short_id in ("P-1", "P-2.1", "P-2.2"):
+        assert "Yes: 4. No: 1." in (await ana.send(f"/poll show {short_id}")).text
+    assert "1 of 5 members voted" in (await ana.send("/poll show P-3")).text
+    await assert_verified(world)
 
 
 async def test_short_ids_of_lost_entities_are_not_reused(world: World) -> None:
@@ -128,8 +136,6 @@ async def test_restore_does_not_resend_past_reminders(world: World) -> None:
 async def test_sqlite_backup_is_rejected_until_restore_is_run(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     backup = create_backup(world)
-    with closing(sqlite3.connect(backup)) as unmarked:
-        unmarked.execute("PRAGMA user_version = 0")
     await ana.send('/poll "Green tea?" closes:"in 9 days"')
     await ben.send("/vote P-1 yes")
     await world.simulation.close()
@@ -143,39 +149,11 @@ async def test_sqlite_backup_is_rejected_until_restore_is_run(world: World) -> N
     assert error.value.kind is StorageErrorKind.UNRESTORED_BACKUP
     await restore_backup(world.url, None, world.simulation.clock)
     await world.simulation.open()
-    assert "Please vote" not in (await world.advance(seconds=0)).get_post(), "no poll was open"
+    assert "Please check" not in (await world.advance(seconds=0)).get_post(), "no poll was open"
     await world.simulation.close()
     path.unlink()
     with pytest.raises(NotABackupError, match="Copy the backup to that path first"):
         await restore_backup(world.url, None, world.simulation.clock)
-
-
-async def test_postgresql_dump_is_rejected_until_restore_is_run(databases: DatabasePool) -> None:
-    """A dump is not marked as a backup, but the sidecar file refers to an audit entry that the dump lacks."""
-    url = databases.create_database()
-    name = make_url(url).database
-    world = World(url)
-    await world.simulation.open()
-    ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
-    await ana.send('/poll "Green tea?" closes:"in 2 days"')
-    await ben.send("/vote P-1 yes")
-    await world.simulation.close()
-    databases.admin.execute(f'CREATE DATABASE "{name}_dump" TEMPLATE "{name}" STRATEGY file_copy')
-    await world.simulation.open()
-    for actor in (ana, ben):
-        await actor.send("/vote P-1 no")
-    assert "Rejected" in (await world.advance(days=3)).get_post()
-    await world.simulation.close()
-    databases.admin.execute(f'DROP DATABASE "{name}"')
-    databases.admin.execute(f'ALTER DATABASE "{name}_dump" RENAME TO "{name}"')
-    with pytest.raises(StorageError, match="This database is a backup from Tue 1 Dec 2026, 09:00 UTC"):
-        await world.simulation.open()
-    await restore_backup(url, None, world.simulation.clock)
-    await world.simulation.open()
-    assert "Please vote again in 1 poll affected by this loss." in (await world.advance(seconds=0)).get_post()
-    assert "P-101" in (await ana.send('/poll "White tea?" closes:"in 9 days"')).get_post()
-    assert "Green tea?\nNo result (after a repeat vote)." in " ".join((await world.advance(days=6)).posts)
-    await world.simulation.close()
 
 
 def dump_and_load(databases: DatabasePool, url: str) -> str:
@@ -197,7 +175,7 @@ def dump_and_load(databases: DatabasePool, url: str) -> str:
     return target
 
 
-async def test_undetected_dump_is_restored_once_for_all_instances(databases: DatabasePool) -> None:
+async def test_postgresql_dump_is_restored(databases: DatabasePool) -> None:
     old = World(databases.create_database())
     clock = old.simulation.clock
     with pytest.raises(NotABackupError, match="has no groups"):
@@ -208,18 +186,15 @@ async def test_undetected_dump_is_restored_once_for_all_instances(databases: Dat
     await ben.send("/vote P-1 yes")
     await ana.send('/token add "Script"')
     url = dump_and_load(databases, old.url)
-    await old.get_actor("zoe").send('/group create "Lost"', channel="other")
     await old.advance(hours=1)
     await old.simulation.close()
 
     assert (await restore_backup(url, None, clock)).revoked_token_count == 1
 
-    # The checkpoint of a second instance names the group that was lost.
-    Database(old.url).get_sidecar_path(CHECKPOINT_SUFFIX).rename(Database(url).get_sidecar_path(CHECKPOINT_SUFFIX))
     new = World(url)
     new.simulation.clock.advance_to(clock.now())
     await new.simulation.open()
-    assert "Please vote again in 1 poll" in " ".join((await new.advance(seconds=0)).posts)
+    assert "Please check your vote in 1 open poll" in " ".join((await new.advance(seconds=0)).posts)
     for name in ("ana", "ben"):
         await new.get_actor(name).send("/vote P-1 no")
     assert "Rejected" in " ".join((await new.advance(days=4)).posts)
@@ -230,22 +205,21 @@ def test_postgresql_key_file_is_not_named_like_the_sqlite_files() -> None:
     assert Database("postgresql://host/convenor").get_sidecar_path(KEY_FILE_SUFFIX).name == "postgresql-convenor.keys"
 
 
-async def test_interrupted_restore_can_be_repeated(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_interrupted_restore_of_an_unmarked_snapshot_can_be_repeated(world: World) -> None:
     ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await ana.send('/poll "Green tea?" closes:"in 9 days"')
-    backup = create_backup(world)
+    await world.advance(hours=2)
+    await world.simulation.close()
 
-    def interrupt(*args: object) -> None:
+    def interrupt(done: int, total: int) -> None:
         raise ConnectionAbortedError
 
-    with monkeypatch.context() as patched:
-        patched.setattr(after_restore, "announce_backup_restore", interrupt)
-        with pytest.raises(ConnectionAbortedError):
-            await restore_from_backup(world, backup)
+    with pytest.raises(ConnectionAbortedError):
+        await restore_backup(world.url, None, world.simulation.clock, interrupt)
     with pytest.raises(StorageError, match="is a backup from"):
         await world.simulation.open()
     await restore_backup(world.url, None, world.simulation.clock)
     await world.simulation.open()
-    assert "Votes cast since Tue 1 Dec, 09:00 have been lost." in (await world.advance(seconds=0)).get_post()
+    assert "since Tue 1 Dec, 09:00 have been lost." in (await world.advance(seconds=0)).get_post()
     kinds = await list_audit_kinds(world)
-    assert (kinds.count("audit.backup_restored"), kinds.count("poll.restarted")) == (1, 1)
+    assert (kinds.count("audit.backup_restored"), kinds.count("poll.resumed")) == (1, 1)

@@ -11,7 +11,7 @@ from commands.general.audit import views
 from storage import audit
 from storage.integrations import recipients
 from storage.members import people
-from storage.polls import poll_changes
+from storage.polls import polls
 from storage.session import UnitOfWork
 
 
@@ -27,7 +27,7 @@ def render_restore_notice(context: MessageContext[UnitOfWork]) -> MessageContent
     has_paused = bool(recipients.list_paused(context.tx, group, context.now))
     return MessageContent(
         views.render_restore_notice(
-            since, poll_changes.count_restarted_secret_polls(context.tx, group.id), has_paused=has_paused
+            since, polls.count_open_restored_polls(context.tx, group.id), has_paused=has_paused
         ),
         group.locale,
     )

@@ -132,8 +132,11 @@ def _render_matching_entry(entry: AuditEntry, *, is_full_check: bool) -> StatusL
 
 
 def render_restore_notice(since: datetime, poll_count: int, *, has_paused: bool) -> tuple[Block, ...]:
-    """Render what was lost and revoked in a restore. `poll_count` counts the polls that need new votes."""
-    cause = Text("The server failed and has been restored from a backup.")
+    """Render what was lost and revoked in a restore. `poll_count` counts the polls whose votes should be checked."""
+    loss = StatusLine(
+        Text("All changes made since {since} have been lost.", since=ShortDateTime(since)),
+        Text("The server failed and has been restored from a backup."),
+    )
     revoked = [
         Paragraph(
             Text(
@@ -147,18 +150,10 @@ def render_restore_notice(since: datetime, poll_count: int, *, has_paused: bool)
             Paragraph(Text("Delivery to webhooks and mailing lists is paused until a coordinator resumes it."))
         )
     if not poll_count:
-        return (
-            StatusLine(Text("All changes made since {since} have been lost.", since=ShortDateTime(since)), cause),
-            *revoked,
-        )
-    vote_again = Plural(
-        "Please vote again in {n} poll affected by this loss.",
-        "Please vote again in the {n} polls affected by this loss.",
+        return (loss, *revoked)
+    request = Plural(
+        "Please check your vote in {n} open poll. Any result already announced for it no longer stands.",
+        "Please check your votes in {n} open polls. Any results already announced for them no longer stand.",
         n=poll_count,
     )
-    return (
-        StatusLine(Text("Votes cast since {since} have been lost.", since=ShortDateTime(since)), cause),
-        Paragraph(vote_again),
-        *revoked,
-        ButtonRow((button_for(Text("Vote now"), ShowInbox),)),
-    )
+    return (loss, Paragraph(request), *revoked, ButtonRow((button_for(Text("My inbox"), ShowInbox),)))

@@ -11,15 +11,17 @@ from bot.i18n import Plural, RelativeTime, ShortDateTime, Text
 from bot.models.polls.methods import OBJECT
 from commands.context import Context
 from commands.polls.commands import CancelPoll
-from commands.polls.models import MIN_TIME_OPEN_AFTER_VOTER_REMOVAL, is_informal
+from commands.polls.models import MIN_TIME_OPEN_AFTER_LOST_VOTES, MIN_TIME_OPEN_AFTER_VOTER_REMOVAL, is_informal
 from commands.polls.selectors.batches import needs_batched_count
 from commands.polls.selectors.charter_limits import format_rule_source, get_min_time_open_after_edit
 from commands.polls.selectors.details import count_people_who_voted, is_poll_result_certain, list_awaited_groups
+from commands.polls.selectors.working_days import get_poll_calendar
 from commands.polls.views.heard import format_groups
 from commands.polls.views.labels import make_details_button
 from storage import audit
 from storage.audit_kinds import PollAudit
 from storage.charters import charters
+from storage.members import people
 from storage.objections import objections
 from storage.polls import participation, poll_changes, polls
 from storage.polls.polls import Poll
@@ -119,7 +121,16 @@ def _require_min_duration(ctx: Context, poll: Poll) -> None:
 
 
 def _require_time_to_review_changes(ctx: Context, poll: Poll) -> None:
-    """Check that voters have had time to see a correction, a removal of voters or a changed item."""
+    """Check that voters have had time to see a restore, a correction, a removal of voters or a changed item."""
+    if poll.restore:
+        calendar = get_poll_calendar(people.get_group(ctx.tx, poll.group_id), poll)
+        until = calendar.add(poll.restore.restored_at, MIN_TIME_OPEN_AFTER_LOST_VOTES)
+        if ctx.now < until:
+            text = Text(
+                "This poll was restored from a backup. Voters have until {until} to check their votes.",
+                until=ShortDateTime(until),
+            )
+            raise CommandError(text)
     if poll.corrected_at is not None and ctx.now < (
         until := poll.corrected_at + get_min_time_open_after_edit(ctx.tx, poll)
     ):

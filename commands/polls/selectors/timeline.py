@@ -12,6 +12,7 @@ from bot.rendering.phrases import format_name_or_placeholder
 from commands.context import Context
 from commands.polls.selectors.versions import MAX_VERSIONS_LISTED, iter_versions
 from commands.polls.selectors.voter_lists import can_see_votes, list_reasons
+from commands.polls.views.edits import format_restore_notice
 from commands.polls.views.heard import format_last_call
 from storage.objections.objections import Objection
 from storage.polls import interests, poll_changes
@@ -45,6 +46,8 @@ def list_timeline(ctx: Context, poll: Poll, threads: Iterable[Objection], max_re
     if can_see_votes(ctx, poll):
         entries += (TimelineEntry(vote.cast_at, vote) for vote in list_reasons(ctx.tx, poll, max_reasons))
     entries += _list_events(ctx, poll)
+    if poll.restore and poll.ended_at is None and (notice := format_restore_notice(poll)):
+        entries.append(TimelineEntry(poll.restore.restored_at, PollEvent("restored", notice)))
     return sorted(entries, key=lambda entry: entry.occurred_at)
 
 

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Final
 
 from bot.blocks import Block, Paragraph, StatusLine
-from bot.i18n import LazyText, RelativeTime, ShortDay, Text, join_and, to_text
+from bot.i18n import LazyText, RelativeTime, ShortDateTime, ShortDay, Text, join_and, to_text
 from bot.models.polls.edits import PollEdit
 from bot.rendering.phrases import format_hiding_notice, format_name_or_placeholder, join_lines, join_sentences
 from commands.polls.versions import compare_since
@@ -81,6 +81,20 @@ def _format_correction(edit: PollEdit) -> LazyText:
     words: list[LazyText] = [Text("“{old}” changed to “{now}”", old=old, now=new) for old, new in edit.corrected_words]
     text = Text("The spelling was corrected: {words}.", words=join_and(*words))
     return join_sentences(Text("Item {item} has changed.", item=edit.item_number), text) if edit.item_number else text
+
+
+def format_restore_notice(poll: Poll) -> Text | None:
+    """Say which of a poll's votes were lost in a restore, or return None if there was none."""
+    if poll.restore is None:
+        return None
+    until = ShortDateTime(poll.restore.restored_at)
+    if poll.rules.is_secret:
+        return Text("A server failure erased all votes cast before {until}. Please vote again.", until=until)
+    return Text(
+        "A server failure erased any votes cast or changed between {since} and {until}. Please check your vote.",
+        since=ShortDateTime(poll.restore.backup_made_at),
+        until=until,
+    )
 
 
 def render_edit_notices(changes: Sequence[PollChange]) -> Iterator[Block]:

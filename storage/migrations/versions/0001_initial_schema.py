@@ -157,6 +157,7 @@ def upgrade() -> None:
         "heartbeat",
         sa.Column("id", sa.Integer(), nullable=False),
         sa.Column("seen_at", UtcDateTime(), nullable=False),
+        sa.Column("restoring_since", UtcDateTime(), nullable=True),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_heartbeat")),
     )
     op.create_table(
@@ -1290,6 +1291,7 @@ def upgrade() -> None:
         sa.Column("last_call", sa.Text(), nullable=True),
         sa.Column("holidays", sa.Text(), nullable=False),
         sa.Column("interrupted_at", UtcDateTime(), nullable=True),
+        sa.Column("restore", sa.Text(), nullable=True),
         sa.Column("ended_at", UtcDateTime(), nullable=True),
         sa.Column("result", sa.Text(), nullable=True),
         sa.Column("event_starts_at", UtcDateTime(), nullable=True),

@@ -407,7 +407,6 @@ def test_backup_can_be_checked_and_restored(tmp_path: Path) -> None:
     assert again.returncode == 1
     assert "already exists" in again.stderr
     (tmp_path / "copy.db").rename(tmp_path / "convenor.db")
-    (tmp_path / "convenor.db.newest").unlink()
     refused = run_convenor("play", "--database", "sqlite:///convenor.db", "tea.play", folder=tmp_path)
     assert refused.returncode == 1
     assert "This database is a backup from" in refused.stderr

@@ -41,7 +41,7 @@ def record_backup_restore(ctx: Context, since: datetime) -> None:
     for kind in SHORT_ID_ENTITY_KINDS:
         short_ids.skip_numbers_after_restore(tx, group.id, kind)
     if group.status is not GroupStatus.CLOSED:
-        ctx.emit_event(DatabaseRestored())
+        ctx.emit_event(DatabaseRestored(backup_made_at=since))
 
 
 def announce_backup_restore(ctx: Context) -> None:

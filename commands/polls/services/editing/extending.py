@@ -96,10 +96,11 @@ def _require_undoable(ctx: Context, poll: Poll, items: Sequence[Poll], saved: Ex
         change.seq > saved.seq for part in (poll, *items) for change in poll_changes.list_changes(tx, part.id)
     ):
         raise undo_conflict_error()
-    recounted = audit.find_latest_of_kind(tx, poll.group_id, poll.short_id, PollAudit.RECOUNTED)
-    # After a recount, the remaining voters need time to reconsider.
-    if recounted is not None and recounted.seq > saved.seq:
-        raise undo_conflict_error()
+    # After a recount or a restore, voters need time to reconsider.
+    for kind in (PollAudit.RECOUNTED, PollAudit.RESUMED):
+        entry = audit.find_latest_of_kind(tx, poll.group_id, poll.short_id, kind)
+        if entry is not None and entry.seq > saved.seq:
+            raise undo_conflict_error()
     if saved.old_closes_at <= ctx.now:
         raise undo_expired_error(Text("The extension cannot be undone, because the original deadline has passed."))
     if any(
