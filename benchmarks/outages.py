@@ -160,7 +160,7 @@ async def simulate_outage(url: str, duration: timedelta, mode: OutageMode) -> Fa
         for number in range(POLL_COUNT):
             for name in PEOPLE[1:]:
                 await bot.run_command(name, f"/poll vote P-{number + 1} yes")
-        await bot.run_command("ana", '/poll open "Opened meanwhile?" binding:no closes:"in 30 days"')
+        await bot.run_command("ana", '/poll open "Opened meanwhile?" closes:"in 30 days"')
         text = await bot.run_command("ana", '/poll open "Opened later?" closes:"in 30 days"')
         assert "is not responding" in text
         await bot.advance(duration)

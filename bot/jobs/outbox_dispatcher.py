@@ -308,7 +308,7 @@ class OutboxDispatcher(Generic[T]):
                 span.outcome = "dropped" if message.message_ref is None else "deleted"
                 return None
             async with asyncio.timeout(self._timeout_seconds):
-                message_ref = await self._post_or_edit(message, content)
+                message, message_ref = await self._post_or_edit(message, content)
             was_sent = True
             now = self._clock.now()
             next_edit_at = now + self._card_edit_interval if message.is_card else now
@@ -332,27 +332,32 @@ class OutboxDispatcher(Generic[T]):
             bug = GatewayError("an internal error; see the log", outcome=outcome)
             return await self._handle_failure(message, bug, started_at)
 
-    async def _post_or_edit(self, message: OutboxMessage, content: MessageContent) -> MessageRef:
-        """Edit the posted message or post a new one, searching first if an earlier attempt may have arrived."""
+    async def _post_or_edit(self, message: OutboxMessage, content: MessageContent) -> tuple[OutboxMessage, MessageRef]:
+        """Edit the posted message or post a new one, searching first if an earlier attempt may have arrived.
+
+        Returns:
+            The message, which may have gained the note of a duplicate, and where it is posted.
+        """
         gateway = self._get_gateway(message)
         is_card = message.is_card and message.kind != OUTAGE_SUMMARY_KIND
         is_uncertain = message.first_uncertain_attempt_at is not None
         outgoing = replace(content, nonce=message.nonce, is_card=is_card, may_be_duplicate=is_uncertain)
+        noted = replace(outgoing, blocks=(*outgoing.blocks, _REPEAT_NOTE))
         if message.message_ref is not None:
-            return await gateway.edit(message.message_ref, outgoing)
+            return message, await gateway.edit(message.message_ref, noted if message.has_duplicate_note else outgoing)
         channel = replace(message.address, thread=outgoing.thread or message.address.thread)
         if message.first_uncertain_attempt_at is not None:
             try:
                 found = await gateway.find(channel, message.nonce, message.first_uncertain_attempt_at)
             except MessageSearchUnsupportedError:
-                outgoing = replace(outgoing, blocks=(*outgoing.blocks, _REPEAT_NOTE))
+                return replace(message, has_duplicate_note=True), await gateway.post(channel, noted)
             except PartialDeliveryError as incomplete:
-                return await gateway.edit(incomplete.message, outgoing)
+                return message, await gateway.edit(incomplete.message, outgoing)
             else:
                 if found is not None:
                     # A card that was found still shows what was true when it arrived.
-                    return await gateway.edit(found, outgoing) if message.is_card else found
-        return await gateway.post(channel, outgoing)
+                    return message, await gateway.edit(found, outgoing) if message.is_card else found
+        return message, await gateway.post(channel, outgoing)
 
     async def _handle_failure(
         self, message: OutboxMessage, error: GatewayError, started_at: datetime

@@ -4,12 +4,13 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from sqlmodel import Field, col, select, update
+from sqlmodel.sql.expression import SelectOfScalar
 
 from bot.models.polls.poll_rules import sum_roll_sizes
 from storage.db.base import Model, datetime_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
-from storage.engine.outbox import JobType
+from storage.engine.outbox import JobType, reschedule_cards
 from storage.groups.tables import GroupChannel, address_prefix_condition
 from storage.polls import ballots, poll_changes
 from storage.polls.polls import IS_TOP_LEVEL_CONDITION, Poll
@@ -18,6 +19,8 @@ from storage.polls.states import PollChangeKind, PollStatus
 MAX_IGNORED_OUTAGE: Final = timedelta(hours=1)
 MAX_RECALL_DELAY: Final = timedelta(days=1)
 HEARTBEAT_INTERVAL: Final = timedelta(minutes=5)
+MAX_CARD_DELAY: Final = timedelta(minutes=1)
+"""How long a card waits for `RESUME_POLL_JOB` to set its new deadline."""
 
 RESUME_POLL_JOB: Final = JobType[Poll]("poll resume", "poll")
 _OPEN_BINDING_POLLS = select(Poll).where(Poll.state == PollStatus.OPEN, col(Poll.is_binding), IS_TOP_LEVEL_CONDITION)
@@ -54,10 +57,21 @@ def resume_after_downtime(session: Session, now: datetime) -> None:
     record_heartbeat(session, now)
 
 
+def _select_polls_on_platform(address_prefix: str) -> SelectOfScalar[Poll]:
+    is_affected = address_prefix_condition(col(GroupChannel.address), address_prefix)
+    return _OPEN_BINDING_POLLS.where(col(Poll.group_id).in_(select(GroupChannel.group_id).where(is_affected)))
+
+
+def postpone_cards(session: Session, address_prefix: str, started_at: datetime, now: datetime) -> None:
+    """Keep the cards of polls that are owed time out of the first messages after an outage."""
+    if now - started_at > MAX_IGNORED_OUTAGE:
+        for poll in session.exec(_select_polls_on_platform(address_prefix)).all():
+            reschedule_cards(session, poll.key, now + MAX_CARD_DELAY)
+
+
 def resume_after_outage(session: Session, address_prefix: str, started_at: datetime, now: datetime) -> None:
     """Schedule the open binding polls of the groups on a platform to continue, now that it is available again."""
-    is_affected = address_prefix_condition(col(GroupChannel.address), address_prefix)
-    query = _OPEN_BINDING_POLLS.where(col(Poll.group_id).in_(select(GroupChannel.group_id).where(is_affected)))
+    query = _select_polls_on_platform(address_prefix)
     if now - started_at <= MAX_IGNORED_OUTAGE:  # These have only waited to be counted.
         query = query.where(Poll.closes_at <= now)
     for poll in session.exec(query).all():
@@ -84,4 +98,5 @@ def find_recall_delay_limit(session: Session, poll: Poll) -> timedelta | None:
 def _resume_poll(session: Session, poll: Poll, since: datetime, now: datetime) -> None:
     if now - since > MAX_IGNORED_OUTAGE:
         poll.interrupted_at = min(since, poll.interrupted_at or since)
+        reschedule_cards(session, poll.key, now + MAX_CARD_DELAY)
     RESUME_POLL_JOB.schedule(session, poll, since)  # Before the notifications, which state the deadline.

@@ -229,6 +229,7 @@ def upgrade() -> None:
         sa.Column("leased_until", UtcDateTime(), nullable=True),
         sa.Column("attempt_count", sa.Integer(), nullable=False),
         sa.Column("uncertain_attempt_at", UtcDateTime(), nullable=True),
+        sa.Column("has_duplicate_note", sa.Boolean(), nullable=False),
         sa.Column("message_ref", sa.String(), nullable=True),
         sa.Column("failure", sa.String(), nullable=True),
         sa.Column("summary_subject", sa.String(), nullable=True),

@@ -13,6 +13,7 @@ from bot.i18n import Text
 from bot.jobs import outbox_dispatcher
 from bot.jobs.outbox_dispatcher import BATCH_SIZE, MAX_SEND_ATTEMPTS, OutboxDispatcher
 from bot.ports import QueuePriority, UnavailableError
+from bot.rendering.plain_text import render_plain_text
 from storage.groups import dead_letters
 from storage.session import UnitOfWork
 from tests.support.chat.flaky_gateway import (
@@ -339,6 +340,17 @@ async def test_unsearchable_message_is_resent_with_a_duplicate_warning(outbox: O
     await outbox.advance(60)
     (sent,) = outbox.gateway.posted
     assert sent.startswith("Tea! ready\nThis may be a duplicate, as delivery of the original message could")
+
+
+async def test_card_keeps_its_duplicate_warning_when_edited(outbox: OutboxHarness) -> None:
+    outbox.gateway.searchable = False
+    outbox.gateway.queue_failures(RequestLostError())
+    versions: list[str] = []
+    outbox.gateway.on_change = lambda card: versions.append(render_plain_text(card.content.blocks, card.content.locale))
+    for _ in range(3):
+        await outbox.update_card()
+        await outbox.advance(60)
+    assert ["may be a duplicate" in text for text in versions] == [True] * 3
 
 
 async def test_unresponsive_platform_times_out(outbox: OutboxHarness) -> None:

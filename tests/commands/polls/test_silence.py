@@ -137,6 +137,8 @@ async def test_binding_poll_is_not_counted_while_its_platform_is_down(tea: ChatA
     tea.chat.outage = None
     await tea.world.advance(minutes=10)
     assert "Closes Tuesday 1 December 2026, 12:1" in await show(tea, "P-1")
+    card, _announcement = tea.list_messages("#main", "Adopt?")
+    assert "12:1" in card.text
 
 
 async def test_round_that_opens_late_does_not_lengthen_the_next(tea: ChatAndEmailWorld) -> None:

@@ -33,6 +33,7 @@ FULL_SCAN_FUNCTIONS: Final = {
     "account.delivery_log.list_log_entries": "an operator asks for the delivery log",
     "engine.outbox.mark_unposted_cards_uncertain": "a backup is restored",
     "polls.interruptions.resume_after_downtime": "once, when downtime ends",
+    "polls.interruptions.postpone_cards": "when a platform answers again after an outage",
     "polls.interruptions.resume_after_outage": "once, when an outage ends",
     "polls.secret_ballots.list_poll_keys_without_secret": "once, at the start, and after an outage of PostgreSQL",
     "services.verification.verify_all_groups": "an operator verifies every group",

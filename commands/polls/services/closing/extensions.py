@@ -52,6 +52,7 @@ def restore_lost_time(ctx: Context, poll: Poll) -> None:
     restored = (change.created_at for change in changes if change.kind is PollChangeKind.TIME_RESTORED)
     since = max(poll.interrupted_at, poll.opens_at, *restored).replace(second=0, microsecond=0)
     poll.interrupted_at = None
+    outbox.reschedule_cards(tx, poll.key, ctx.now)
     calendar = get_poll_calendar(people.get_group(tx, poll.group_id), poll)
     lost = calendar.measure(since, min(ctx.now, poll.closes_at).replace(second=0, microsecond=0))
     if not lost:
