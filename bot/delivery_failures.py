@@ -24,7 +24,7 @@ class DeliveryFailure(StrEnum):
     RECIPIENT_REFUSED = "recipient_refused"
     """The recipient does not accept private messages from the bot."""
     NO_SHARED_SERVER = "no_shared_server"
-    """The bot shares no server with the recipient. The bot may have been removed, so this is not a refusal."""
+    """The bot shares no server with the recipient. The bot may have been removed, so they may still be a member."""
     BLOCKED = "blocked"
     """A content filter, such as Discord's AutoMod, rejected the text."""
     INVALID_MESSAGE = "invalid_message"

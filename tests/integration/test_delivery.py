@@ -672,15 +672,11 @@ async def test_a_bounced_address_is_logged(tea: ChatAndEmailWorld) -> None:
     ]
 
 
-async def test_removing_the_bot_does_not_count_as_blocking_it(tea: ChatAndEmailWorld) -> None:
+async def test_a_message_without_a_shared_server_takes_the_next_route(tea: ChatAndEmailWorld) -> None:
     tea.chat.queue_failures(make_permanent_error(DeliveryFailure.NO_SHARED_SERVER), channel="@ben")
     await tea.send("ana", '/action add "Draft" who:@ben')
-    await advance_to(tea, 8)
-    assert await read_outcomes(tea, "ben") == [
-        ("new", "failed", "no_shared_server"),
-        ("new", "sent", "at_once"),
-    ]
-    assert "Convenor cannot send you direct messages" not in (await tea.send("ben", "/inbox")).text
+    await advance_to(tea, 1, 11)
+    assert await read_outcomes(tea, "ben") == [("new", "failed", "no_shared_server"), ("new", "sent", "fallback")]
 
 
 async def test_nothing_is_lost_or_repeated_when_a_platform_is_down_for_days(tea: ChatAndEmailWorld) -> None:

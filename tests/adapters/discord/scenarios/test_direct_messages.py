@@ -112,7 +112,8 @@ async def test_no_mutual_guild_error_does_not_affect_membership(simulation: Simu
     await assign_action_item(simulation, ben)
     assert was_refusal_sent(simulation)
     assert "Meet again?" in (await ben.run_command("poll list", private=True)).text
-    assert "Convenor cannot send you direct messages." not in (await ben.run_command("inbox", private=True)).text
+    assert "Convenor cannot send you direct messages." in (await ben.run_command("inbox", private=True)).text
+    assert list_alerts(ben)
 
 
 async def test_reminder_for_closed_dms_is_announced_by_a_mention(simulation: Simulation) -> None:
