@@ -34,6 +34,7 @@ class TurnOverride:
     new_number: int
     former_states: dict[int, AssigneeStatus]
     """The statuses that the replaced holders had, by participant number."""
+    backup_number: int | None
 
 
 def override_turn(ctx: Context, turn: Turn, who: PersonRef, replaces: PersonRef | None, reason: str) -> TurnOverride:
@@ -55,6 +56,7 @@ def override_turn(ctx: Context, turn: Turn, who: PersonRef, replaces: PersonRef 
         was_planned=turn.state == TurnStatus.PLANNED,
         new_number=member.participant_number,
         former_states={holder.participant_number: holder.state for holder in former},
+        backup_number=turn.backup_number,
     )
     with replan_on_exit(ctx):
         mark_planned_turn_as_assigned(ctx, turn)
@@ -65,7 +67,7 @@ def override_turn(ctx: Context, turn: Turn, who: PersonRef, replaces: PersonRef 
 
 
 def undo_override(ctx: Context, saved: TurnOverride) -> Turn:
-    """Give a turn back to its former holders. The audit log keeps both changes.
+    """Give a turn back to its former holders and backup. The audit log keeps both changes.
 
     Raises:
         CommandError: The turn is over, the new holder has answered, or a former one can no longer serve.
@@ -91,6 +93,7 @@ def undo_override(ctx: Context, saved: TurnOverride) -> Turn:
             facts["new"] = number
         audit.log_event(ctx, TurnAudit.OVERRIDDEN, turn, facts)
         turns.release_assignee(ctx.tx, turn, holder, AssigneeStatus.OVERRIDDEN, ctx.now)
+        turns.set_backup(ctx.tx, turn, saved.backup_number, ctx.now)
         if not has_heard:  # A mistake that was corrected in time concerns nobody.
             turn.assignments.remove(holder)
             if saved.was_planned and turn.is_upcoming:

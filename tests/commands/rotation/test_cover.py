@@ -168,6 +168,14 @@ async def test_cover_replaces_only_the_first_absent_holder(world: World, away_co
     assert (await list_turn_holders(world))[0] == f"{turn.holders[1].participant.name}+{backup.name}"
 
 
+async def test_undoing_the_assignment_of_a_turn_to_its_backup_restores_the_backup(world: World) -> None:
+    people, (holder, backup, *_) = await start_first_turn(world)
+    await people["zed"].send(f"/rotation assign T-1 @{backup.name} reason:Mistake")
+    await people["zed"].click("Undo")
+    await holder.send("/rotation decline T-1")
+    assert "facilitator until Mon 14 Dec?" in await read_inbox_text(backup)
+
+
 async def test_accepting_twice_is_logged_once(world: World) -> None:
     _, (holder, *_) = await start_rotation(world)
     await holder.send("/rotation accept T-1")
