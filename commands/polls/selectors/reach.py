@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from datetime import datetime
 
 from bot.frozen import frozen
@@ -46,6 +47,16 @@ class RollReach:
             if not voter.is_notified and (is_final or not voter.has_outdated_vote)
         ]
 
+    def add_outdated_votes(self, row: ResultRow) -> ResultRow:
+        """Return a row whose reach counts the votes that an edit has invalidated."""
+        if row.reach is None:
+            return row
+        count = sum(
+            voter.has_outdated_vote for voter in self.voters if row.stakeholder_name in (None, voter.stakeholder)
+        )
+        # Objecting to an item is turnout in its multipart poll.
+        return replace(row, reach=replace(row.reach, outdated_count=min(count, row.eligible_count - row.voted_count)))
+
     def is_cut_off(self, row: ResultRow) -> bool:
         """Return whether nobody in a stakeholder group was notified, and none chose that by being off or away."""
         members = [voter for voter in self.voters if voter.stakeholder == row.stakeholder_name and voter.is_member]
@@ -86,13 +97,6 @@ class LiveTurnout:
     last_call_until: datetime | None = None
     """The deadline that a last call has set, or would set."""
 
-    def count_outdated_votes(self, row: ResultRow) -> int:
-        """Count the votes in a row that an edit has invalidated. Its reach has those voters among the notified."""
-        if self.reach is None or row.reach is None:
-            return 0
-        count = sum(voter.has_outdated_vote for voter in self.reach.voters if voter.stakeholder == row.stakeholder_name)
-        return min(count, row.reach.notified_count)  # Objecting to an item is turnout in its multipart poll.
-
 
 def get_live_turnout(ctx: Context, poll: Poll, rows: Sequence[ResultRow]) -> LiveTurnout:
     """Add the reach of an open poll to its turnout, for a member. A closed poll's rows have it from the count."""
@@ -104,4 +108,5 @@ def get_live_turnout(ctx: Context, poll: Poll, rows: Sequence[ResultRow]) -> Liv
         until = poll.closes_at
     elif poll.rules.has_last_call and poll.parent_id is None:
         until = get_poll_calendar(ctx.group, poll).add(poll.closes_at, LAST_CALL_PERIOD)
-    return LiveTurnout([add_reach(row, unnotified, is_secret=poll.rules.is_secret) for row in rows], reach, until)
+    rows = [reach.add_outdated_votes(add_reach(row, unnotified, is_secret=poll.rules.is_secret)) for row in rows]
+    return LiveTurnout(rows, reach, until)

@@ -54,12 +54,29 @@ def add_silence(outcome: PollOutcome, poll: Poll, result: PollResult) -> PollOut
             n=overall.reach.unreached_count,
         )
         outcome = replace(outcome, explanation=join_sentences(outcome.explanation, unreached))
+    if overall.reach and overall.reach.outdated_count:
+        outdated = Plural(
+            "{n} vote on an earlier version was not confirmed, and does not count.",
+            "{n} votes on an earlier version were not confirmed, and do not count.",
+            n=overall.reach.outdated_count,
+        )
+        count = None if result.verdict.reason is ResultReason.NOBODY_VOTED else outcome.explanation
+        outcome = replace(outcome, explanation=join_sentences(count, outdated))
     names = list_silent_groups(result.stakeholder_rows)
     if not names or result.verdict.reason is ResultReason.NOBODY_VOTED:
         return outcome
     groups = format_groups((capitalize_first(names[0]), *names[1:]))
     title = Plural("{groups} did not vote", "{groups} did not vote", n=len(names), groups=groups)
-    sentences = _describe_reach(list_silent_rows(result.stakeholder_rows))
+    rows = list_silent_rows(result.stakeholder_rows)
+    # The public is not told who voted on an earlier version, and in a secret ballot nobody knows.
+    if poll.edited_at and any(poll.rules.is_secret or row.reach is None or row.reach.outdated_count for row in rows):
+        title = Plural(
+            "{groups} cast or confirmed no vote after the amendment",
+            "{groups} cast or confirmed no vote after the amendment",
+            n=len(names),
+            groups=groups,
+        )
+    sentences = _describe_reach(rows)
     if poll.last_call:
         sentences.append(Text("The poll was extended once."))
     silence = Silence(names, title, join_sentences(*sentences) if sentences else None)
@@ -177,13 +194,12 @@ def make_reminder_follow_up(
 def render_heard(
     poll: Poll,
     rows: Sequence[ResultRow],
-    outdated_count: int,
     last_call_until: datetime | None,
     follow_ups: Sequence[FollowUp],
 ) -> list[Part]:
     """Render who has been heard in an open poll, for a chat."""
     parts: list[Part] = [charts.make_turnout_chart(rows)]
-    if outdated_count:
+    if outdated_count := sum(row.reach.outdated_count for row in rows if row.reach):
         parts.append(
             Plural(
                 "{n} vote will not count until it is confirmed.",

@@ -185,4 +185,10 @@ async def test_amendment_in_the_last_call_leaves_as_long_to_confirm(
     assert "Closes Wednesday 9 December" in details
     assert "2 votes will not count until they are confirmed." in details
     assert "1 to confirm" in await fetch_page_as(ana, f"/tea/{edited}")
+    await tea.world.advance(days=6)
+    result = await show(tea, edited)
+    assert "2 votes on an earlier version were not confirmed" in result
+    assert "did not vote" not in result
+    page = await fetch_page_as(ana, f"/tea/{edited}")
+    assert (page.count("Not confirmed"), page.count("Did not vote")) == (4, 2), "each row has its badge twice"
     await assert_verified(tea.world)
