@@ -8,7 +8,7 @@ someone, but never past its deadline. All times are timezone-aware.
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from enum import StrEnum
 from typing import Final
 
@@ -110,7 +110,7 @@ def get_send_time(
     """Return when a person hears of an item: the first of these times that leaves them two hours to act.
 
     1. After `UNDO_DELAY`, if the item is to be sent at once and that is by day, on a day with messages.
-    2. With their next regular message.
+    2. With their next regular message, unless that makes a weekly reader wait until the item's last day.
     3. On their next working day, which differs only for a weekly reader.
     4. If it is night, at their usual hour on any day.
     5. Immediately.
@@ -129,13 +129,20 @@ def get_send_time(
     is_at_once = speed is Speed.AT_ONCE or schedule.frequency is NotificationFrequency.IMMEDIATE
     if is_at_once and is_available and soon < regular:
         times.append((soon, DeliveryReason.AT_ONCE))
-    times.append((regular, DeliveryReason.NEXT_MESSAGE))
-    times.append((working_days.get_next_send_time(after), DeliveryReason.BEFORE_DEADLINE))
+    daily = working_days.get_next_send_time(after)
+    if regular == daily or deadline is None or schedule.get_local_date(regular) < _get_last_day(schedule, deadline):
+        times.append((regular, DeliveryReason.NEXT_MESSAGE))
+    times.append((daily, DeliveryReason.BEFORE_DEADLINE))
     if not is_daytime(schedule, after):
         all_days = replace(working_days, quiet_weekdays=frozenset(), holidays=())
         times.append((all_days.get_next_send_time(after), DeliveryReason.DEADLINE_NEAR))
     in_time = (time for time in times if deadline is None or time[0] <= deadline - MIN_NOTICE_BEFORE_DEADLINE)
     return next(in_time, (after, DeliveryReason.DEADLINE_NEAR))
+
+
+def _get_last_day(schedule: NotificationSchedule, deadline: datetime) -> date:
+    # A deadline at midnight belongs to the day that it ends.
+    return schedule.get_local_date(deadline - datetime.resolution)
 
 
 def is_too_short_to_wait(schedule: NotificationSchedule, start: datetime, deadline: datetime) -> bool:
@@ -163,8 +170,7 @@ def find_reminder_time(
         deadline: When the item is due.
         notified_at: When they last heard of the item, if ever.
     """
-    # A deadline at midnight belongs to the day that it ends.
-    day_before = schedule.get_local_date(deadline - datetime.resolution) - DAY
+    day_before = _get_last_day(schedule, deadline) - DAY
     working_days = schedule.as_daily()
     times = [working_days.get_last_send_time_on_or_before(day_before)]
     regular = schedule.get_last_send_time_on_or_before(day_before)

@@ -721,6 +721,15 @@ async def test_only_requested_messages_are_sent_when_downtime_ends_at_night(
     }
 
 
+async def test_the_log_names_the_downtime_that_made_a_reminder_urgent(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 10:00" binding:no')
+    await tea.simulate_downtime(make_december_time(4, 2) - tea.now)
+    assert await read_outcomes(tea, "ben", "P-1") == [
+        ("reminder", "dropped", "downtime"),
+        ("reminder", "sent", "deadline_near"),
+    ]
+
+
 async def test_the_log_names_the_outage_if_somebody_votes_before_a_delayed_reminder(
     tea: ChatAndEmailWorld,
 ) -> None:

@@ -118,3 +118,10 @@ def test_a_chain_of_holidays_holds_a_message_no_longer_than_one() -> None:
     weeks = tuple(DayRange(date(2027, 3, monday), date(2027, 3, monday + 4)) for monday in (1, 8, 15, 22))
     schedule = NotificationSchedule("UTC", holidays=weeks)
     assert schedule.get_next_send_time(datetime(2027, 3, 1, tzinfo=UTC)).date() == date(2027, 3, 15)
+
+
+@pytest.mark.parametrize(("deadline", "expected_day"), [((7, 18), 3), ((8, 0), 3), ((8, 1), 7)])
+def test_a_weekly_reader_hears_of_an_item_before_its_last_day(deadline: tuple[int, int], expected_day: int) -> None:
+    schedule = NotificationSchedule("UTC", NotificationFrequency.WEEKLY)
+    send_at, _ = rules.get_send_time(schedule, Speed.DAILY, make_december_time(2, 10), make_december_time(*deadline))
+    assert send_at == make_december_time(expected_day, 9)
