@@ -52,7 +52,7 @@ class Visitor:
         """Type a command into the chat, and assert that it is carried out without a further question."""
         self.log.clear()
         await self._submit("chat", line=line)
-        outcomes = [vars(record)["outcome"] for record in self.log.records if record.msg == "command"]
+        outcomes = [vars(record)["outcome"] for record in self.log.records if vars(record).get("source") == "line"]
         assert outcomes == ["form" if line in _FORM_EXAMPLES else "ok"], line
 
     async def follow_document(self, document: Path) -> None:
