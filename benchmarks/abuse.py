@@ -110,6 +110,8 @@ async def prepare_database(directory: Path) -> None:
     for number in range(MAILS):
         await vault.put(EMAIL_ADDRESS_NAMESPACE, f"web:/someone{number}", f"someone{number}@example.org")
     await app.store.write(lambda tx: _post_on_list(tx, now))
+    # Otherwise the server would announce all these polls during the first attacks.
+    await advance_clock(clock, app.scheduler, now - clock.now())
     await app.close()
 
 
