@@ -33,7 +33,7 @@ async def test_erasure_updates_loaded_rows(world: World) -> None:
     def check(tx: UnitOfWork) -> None:
         membership, person, countdown = (
             memberships.get_membership_row(tx, BEN),
-            tx.get_one(people.Person, BEN),
+            tx.get_one(Person, BEN),
             start_countdown(tx),
         )
         membership.affiliation = "Tea Company"
@@ -53,7 +53,7 @@ async def test_merging_updates_loaded_rows(world: World) -> None:
         first = people.add_placeholder_person(tx, "Benjamin", world.now)
         membership, person, countdown = (
             memberships.get_membership_row(tx, BEN),
-            tx.get_one(people.Person, BEN),
+            tx.get_one(Person, BEN),
             start_countdown(tx),
         )
         merging.merge_and_delete_person(tx, first, BEN)

@@ -28,6 +28,7 @@ from commands.general.integrations.tokens.commands import ListTokens
 from commands.general.members.commands import LeaveGroup, LinkAccount, UnlinkAccount
 from storage.account import delivery_log, linking, notifications
 from storage.account.notifications import NotificationSettings
+from storage.groups.tables import Person
 from storage.members import memberships, people
 from storage.rotation import rotations
 
@@ -106,11 +107,11 @@ def update_personal_settings(ctx: Context, command: UpdatePersonalSettings) -> R
         if command.quiet:
             saved.append(Text("Quiet days are set to “{days}”.", days=format_quiet_days(wanted.schedule)))
     if language is not None:
-        ctx.tx.get_one(people.Person, person_id).language = language
+        ctx.tx.get_one(Person, person_id).language = language
         name = get_native_language_name(negotiate_language(language or ctx.locale.language))
         saved.append(Text("Your language is now {language}.", language=name))
     if timezone is not None:
-        ctx.tx.get_one(people.Person, person_id).timezone = timezone
+        ctx.tx.get_one(Person, person_id).timezone = timezone
         ctx.emit_event(PersonTimezoneChanged(person_id))
         locale = resolve_locale(
             replace(ctx.person, timezone=timezone),

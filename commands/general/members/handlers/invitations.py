@@ -44,6 +44,7 @@ from commands.general.members.views import invitations as views
 from commands.offices import offices
 from storage.account import delegations, delivery_log, notifications
 from storage.audit_kinds import MemberAudit
+from storage.groups.tables import Person
 from storage.members import invitations, memberships, people
 from storage.members.memberships import Member
 from storage.rotation import rotations
@@ -231,7 +232,7 @@ def add_person_with_email(ctx: Context, name: str, address: str, language: str =
     person_id = ctx.tx.get_or_create_person(account, name, ctx.now)
     assert ctx.web_links is not None, "email delivery was checked"
     ctx.web_links.save_email_address(ctx.tx, account, address)
-    ctx.tx.get_one(people.Person, person_id).language = language
+    ctx.tx.get_one(Person, person_id).language = language
     return person_id
 
 
