@@ -29,16 +29,24 @@ def render_chart_lines(
     """
     if chart.caption is not None:
         yield render_line(chart.caption)
-    has_dots = chart.is_head_count and all(row.whole <= MAX_DOTS for row in chart.rows)
-    cells = SMALL_BAR_CELLS if chart.is_head_count else BAR_CELLS
-    for row in chart.rows:
-        if has_dots:
-            # NVDA leaves these circles silent by default, whereas it speaks squares.
-            symbols = "●" * row.part + "○" * (row.whole - row.part)
-        else:
-            filled = count_filled_cells(row.part, row.whole, cells)
-            symbols = format_bar(filled, cells - filled)
+    for row, (filled, empty) in zip(chart.rows, list_cell_counts(chart), strict=True):
+        # NVDA leaves these circles silent by default, whereas it speaks squares.
+        symbols = "●" * filled + "○" * empty if has_dots(chart) else format_bar(filled, empty)
         yield f"{symbols} {render_line(row.text)}".lstrip()
+
+
+def has_dots(chart: Chart) -> bool:
+    """Return whether a chart is drawn with a dot for each person, instead of with bars."""
+    return chart.is_head_count and all(row.whole <= MAX_DOTS for row in chart.rows)
+
+
+def list_cell_counts(chart: Chart) -> list[tuple[int, int]]:
+    """List the numbers of filled and of empty dots or cells in each row."""
+    if has_dots(chart):
+        return [(row.part, row.whole - row.part) for row in chart.rows]
+    cells = SMALL_BAR_CELLS if chart.is_head_count else BAR_CELLS
+    filled_counts = (count_filled_cells(row.part, row.whole, cells) for row in chart.rows)
+    return [(filled, cells - filled) for filled in filled_counts]
 
 
 def count_filled_cells(part: int, whole: int, cells: int) -> int:

@@ -27,11 +27,8 @@ from bot.blocks import (
     Breakdown,
     ButtonRow,
     FieldList,
-    Footnote,
-    Paragraph,
-    StatusLine,
     Table,
-    find_details_button,
+    split_overflow_menu,
     to_blocks,
 )
 from bot.framework.pagination import make_pagination_buttons
@@ -57,20 +54,11 @@ def render_post_pages(content: MessageContent, max_pages: int) -> list[RenderedM
 
 def _render_post_blocks(content: MessageContent) -> list[Json]:
     """Render a post. On an entity's card, **Details** moves into an overflow menu beside the first sentence."""
-    details = find_details_button(content.blocks)
-    shows_entity = any(isinstance(block, Footnote) and block.short_id for block in content.blocks)
-    has_sentence = any(isinstance(block, Paragraph | StatusLine) for block in content.blocks)
-    if not (details and shows_entity and has_sentence):
-        return render_blocks(content.blocks, content.locale)
-    blocks = list(content.blocks)
-    entries = [details]
-    for index, block in enumerate(blocks):
-        if isinstance(block, ButtonRow) and details in block.buttons:
-            blocks[index] = ButtonRow(block.buttons[:-1])
-            entries += block.overflow_buttons
+    blocks, entries = split_overflow_menu(content.blocks)
     slack_blocks = render_blocks(blocks, content.locale)
-    sentence = next(block for block in slack_blocks if block["type"] == "section")
-    sentence["accessory"] = render_overflow_menu(entries, content.locale)
+    if entries:
+        sentence = next(block for block in slack_blocks if block["type"] == "section")
+        sentence["accessory"] = render_overflow_menu(entries, content.locale)
     return slack_blocks
 
 

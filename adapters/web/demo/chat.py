@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime
-from typing import Final
 
 from pydantic import BaseModel
 
@@ -16,8 +15,6 @@ from bot.models.interactions import Form, MessageContent, Reply, Response
 from bot.ports import Clock
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 from bot.system import generate_key
-
-_OBJECTION_ID_PREFIX: Final = "O-"
 
 
 @frozen
@@ -33,7 +30,6 @@ class ChatMessage:
     form: Form | None = None
     only_for: str | None = None
     """The user name of the only member who sees it, or None if the whole conversation does."""
-    reply_to: MessageRef | None = None
     is_pinned: bool = False
 
     @property
@@ -51,7 +47,6 @@ class StoredMessage(BaseModel):
     line: str
     blocks: str
     """The output of `serialize_reply`."""
-    reply_to: str | None
     is_pinned: bool
 
 
@@ -71,7 +66,6 @@ class DemoChat:
                     stored.author,
                     stored.line,
                     deserialize_reply(stored.blocks).blocks,
-                    reply_to=MessageRef.parse(stored.reply_to) if stored.reply_to else None,
                     is_pinned=stored.is_pinned,
                 )
             )
@@ -85,7 +79,6 @@ class DemoChat:
                 author=message.author,
                 line=message.line,
                 blocks=serialize_reply(Reply(message.blocks)),
-                reply_to=str(message.reply_to) if message.reply_to else None,
                 is_pinned=message.is_pinned,
             )
             for message in self.messages.values()
@@ -108,10 +101,8 @@ class DemoChat:
         """Add a command that has just run. Only its author sees it, unless it goes on to post a card."""
         command = replace(self._make_message(channel), author=name, line=line, only_for=name)
         self._append(command)
-        item = response.list_item if isinstance(response, Reply) else None
-        # An objection can be a vote, and can be anonymous.
-        if item and not item.short_id.startswith(_OBJECTION_ID_PREFIX):
-            self._commands_by_short_id.setdefault(item.short_id, command)
+        if isinstance(response, Reply) and response.list_item:
+            self._commands_by_short_id.setdefault(response.list_item.short_id, command)
 
     def add_response(self, name: str, channel: ChannelRef, response: Response) -> None:
         """Add the bot's private response to a member, and close the form that was open."""
@@ -140,9 +131,7 @@ class DemoChat:
     async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
         """Add a message of the bot. If a command has just created its subject here, everyone sees that above it."""
         ref = MessageRef(channel, content.nonce)
-        message = ChatMessage(
-            ref, self._clock.now(), blocks=content.blocks, reply_to=content.reply_to, is_pinned=content.is_pinned
-        )
+        message = ChatMessage(ref, self._clock.now(), blocks=content.blocks, is_pinned=content.is_pinned)
         command = self._commands_by_short_id.get(message.short_id) if message.short_id and content.is_card else None
         if command and (command.ref.channel, command.posted_at) == (channel, message.posted_at):
             self._append(replace(command, only_for=None))

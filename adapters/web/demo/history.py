@@ -26,6 +26,7 @@ DIGESTS_START: Final = datetime(2027, 1, 11, 10, tzinfo=UTC)
 HISTORY_END: Final = datetime(2027, 1, 12, 10, tzinfo=UTC)
 """The time at which the visitor arrives."""
 GROUP_ADDRESS: Final = "rural-access"
+GROUP_PATH: Final = f"/{GROUP_ADDRESS}"
 COORDINATOR: Final = "Amina"
 CHANNEL: Final = make_console_channel(COORDINATOR, f"#{GROUP_ADDRESS}")
 FULL_NAMES: Final = {

@@ -8,48 +8,46 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextvars import ContextVar
-from dataclasses import replace
-from datetime import datetime, timedelta
-from enum import StrEnum
-from typing import Annotated, Any, Final
+from dataclasses import field, replace
+from datetime import timedelta
+from functools import partial
+from typing import Annotated, Any, Final, Literal
 from urllib.parse import parse_qsl, quote, urlencode
 
 import fastapi
 from fastapi import APIRouter, Depends, HTTPException
-from fastapi.responses import HTMLResponse
+from fastapi.responses import FileResponse, HTMLResponse
 
-from adapters.common.html.renderer import Html, HtmlRenderer, render_hidden_inputs
+from adapters.common.html.renderer import Html
 from adapters.common.http import get_body, get_path, get_query
 from adapters.common.links.claims import SessionClaims
 from adapters.common.links.sessions import SessionCookies, is_same_origin
 from adapters.common.links.signing import LinkSigner
 from adapters.console.simulation import advance_clock
-from adapters.console.users import ConsoleUsers, make_console_account
-from adapters.web.demo.chat import DemoChat
-from adapters.web.demo.history import CHANNEL, COORDINATOR, FULL_NAMES, GROUP_ADDRESS, make_web_account
+from adapters.console.users import DM_CHANNEL, ConsoleUsers, make_console_channel
+from adapters.web.demo.chat import ChatMessage, DemoChat
+from adapters.web.demo.history import CHANNEL, COORDINATOR, FULL_NAMES, GROUP_ADDRESS, GROUP_PATH, make_web_account
 from adapters.web.demo.mailbox import DemoMailbox, StoredEmail
-from adapters.web.demo.tour import GROUP_PATH, TOUR_POLL, TOUR_POLL_PATH, TOUR_STEPS, TourStep
+from adapters.web.demo.tour import TOUR_POLL, TOUR_POLL_PATH, TOUR_STEPS, TourStep
+from adapters.web.demo.views import CHAT_PATH, Conversation, format_day, list_picker_commands, render_bot_message
 from adapters.web.http.server import SECURITY_HEADERS
 from adapters.web.routes.guides import API_GUIDE_URL_PATH, SERVER_SETUP_GUIDE_URL_PATH
 from adapters.web.routing import LOCAL_PATH, create_page_router, make_redirect, parse_timezone_cookie
-from adapters.web.views.forms import add_form_errors, parse_submission, render_html_form
-from adapters.web.views.layout import PageLayout
-from adapters.web.views.link_buttons import ButtonUrlResolver
+from adapters.web.views.forms import add_form_errors, parse_submission
+from adapters.web.views.layout import STATIC_DIR, PageLayout
 from bot.addresses import ChannelRef, MessageRef
-from bot.blocks import to_chat_blocks
 from bot.engine.platform import PlatformServices
-from bot.engine.queries import run_queries
+from bot.engine.queries import make_viewer, run_queries
 from bot.framework.buttons import EDIT_DRAFT_PATH
+from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
 from bot.jobs.scheduler import Scheduler
-from bot.models.interactions import Form, Reply, Request, RequestSource, Response, UserLocale
-from bot.models.members import MemberAccess
+from bot.models.interactions import Form, Reply, Request, Response, UserLocale
+from bot.models.members import MemberAccess, Role
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_reply
 from bot.rendering.role_labels import format_role
 from bot.system import VirtualClock
 
-MAX_CHAT_MESSAGES: Final = 15
-_CHAT_PATH: Final = "/demo/chat"
 _MAX_LOOKAHEAD: Final = timedelta(days=31)
 """How far "Next event" moves the clock at most."""
 _TIME_PER_REQUEST: Final = timedelta(milliseconds=100)
@@ -61,36 +59,39 @@ _EMAIL_HEADERS: Final = {
     ),
 }
 
-_visit: ContextVar[tuple[str, str]] = ContextVar("demo_visit", default=("", GROUP_PATH))
-"""The current request's user name, which is empty for the public, and the page to return to."""
+
+@frozen(kw_only=True)
+class Visit:
+    """What the bar and the panel show in response to one request."""
+
+    user_name: str = ""
+    """The member whom the visitor acts as, or "" for the public."""
+    return_path: str = GROUP_PATH
+    """The page that is shown again after a control has been used."""
+    memberships: Mapping[str, MemberAccess | None] = field(default_factory=dict)
+    """By user name."""
+    stakeholder_names: Sequence[str] = ()
+    open_poll_count: int = 0
+    commands: Sequence[tuple[str, CommandSignature]] = ()
+    messages: Sequence[ChatMessage] = ()
+    """Those of the open conversation."""
+    unread_count: int = 0
+    """The number of direct messages that the member has not seen."""
+
+    @property
+    def facilitator(self) -> str | None:
+        """The user name of the member whose turn it is."""
+        members = self.memberships.items()
+        return next((name for name, member in members if member and member.temporary_role is Role.FACILITATOR), None)
+
+    def get_stakeholder_position(self, name: str) -> int:
+        """Return the position of a member's stakeholder group, from 1. Members without one come last."""
+        member = self.memberships[name]
+        stakeholder = member.stakeholder if member else ""
+        return [*self.stakeholder_names, stakeholder].index(stakeholder) + 1
 
 
-class PanelTab(StrEnum):
-    """A tab of the panel beside the page."""
-
-    CHAT = "chat"
-    EMAIL = "email"
-    API = "api"
-
-
-@frozen
-class ChatEntry:
-    """A message in the panel."""
-
-    posted_at: datetime
-    html: Html
-    is_private: bool
-    typed_line: str = ""
-    """The command to which this is the reply."""
-
-
-@frozen
-class _Exchange:
-    """A member's action in the chat, and the response that only they can see."""
-
-    at: datetime
-    line: str
-    response: Response
+_visit: ContextVar[Visit] = ContextVar("demo_visit")
 
 
 async def _read_form(http_request: fastapi.Request) -> Sequence[tuple[str, str]]:
@@ -108,6 +109,7 @@ class DemoPages:
     api_guide_path: Final = API_GUIDE_URL_PATH
     group_address: Final = GROUP_ADDRESS
     full_names: Final[Mapping[str, str]] = FULL_NAMES
+    max_messages: Final = 25
     api_token_owner: Final = FULL_NAMES[COORDINATOR]
 
     def __init__(
@@ -122,21 +124,21 @@ class DemoPages:
         self.layout = PageLayout(demo=self)
         self.clock = clock
         self.url = links.url
-        self.tab = PanelTab.CHAT
+        self.conversation = Conversation.CHANNEL
         self.tour_position = 0
         """The index of the current step. After the last one, the tour is complete."""
         self.is_vote_requested = False
         """Whether the visitor has tried to leave a step without the vote that it waits for."""
         self.api_token = ""
-        self.memberships: Mapping[str, MemberAccess | None] = {}
         self._engine = services.engine
         self._scheduler = scheduler
         self._chat = chat
         self._mailbox = mailbox
         self._sessions = SessionCookies(links, services.engine.store, services.vault, clock)
         self._users = ConsoleUsers(full_names=FULL_NAMES)
-        self._link_buttons = ButtonUrlResolver(services.engine)
-        self._last_exchanges: dict[str, _Exchange] = {}
+        self._read_messages: set[MessageRef] = set()
+        self._is_line_sent = False
+        """Whether the visitor has sent a command during the tour's current step."""
         self._lock = asyncio.Lock()
 
     async def create_api_token(self) -> None:
@@ -160,13 +162,14 @@ class DemoPages:
 
         controls = create_page_router()
         controls.get("/")(self._start_visit)
+        controls.get("/demo/static/{name}")(_serve_static_file)
         controls.get("/demo/emails/{key}")(self._show_email)
         for path, handler in (
             ("/demo/user", self._switch_user),
             ("/demo/clock", self._move_clock),
             ("/demo/tour", self._start_tour_step),
-            ("/demo/tab", self._select_tab),
-            (_CHAT_PATH, self._send_to_chat),
+            ("/demo/tab", self._select_conversation),
+            (CHAT_PATH, self._send_to_chat),
         ):
             controls.post(path)(handler)
         controls.post("/demo/reset")(reset_demo)
@@ -186,25 +189,53 @@ class DemoPages:
         names = (name for name in FULL_NAMES if session and session.account == make_web_account(name))
         query = urlencode({name: value for name, value in get_query(http_request).items() if name != "flash"})
         can_return = http_request.method == "GET" and not path.startswith("/in/")
-        _visit.set((next(names, ""), f"{quote(path)}?{query}".rstrip("?") if can_return else GROUP_PATH))
-        self.memberships = await self._engine.store.read(self._load_memberships)
+        visit = Visit(
+            user_name=next(names, ""), return_path=f"{quote(path)}?{query}".rstrip("?") if can_return else GROUP_PATH
+        )
+        if not path.startswith("/demo/"):  # The controls only redirect.
+            visit = self._read_conversation(await self._engine.store.read(partial(self._load_group, visit)))
+        _visit.set(visit)
         self.is_vote_requested = self.is_vote_requested and await self._is_vote_missing()
+
+    @property
+    def _tour_step(self) -> TourStep | None:
+        return TOUR_STEPS[self.tour_position] if self.tour_position < len(TOUR_STEPS) else None
 
     async def _is_vote_missing(self) -> bool:
         """Return whether the tour's current step waits for a vote that can still be cast."""
-        if self.tour_position == len(TOUR_STEPS) or not TOUR_STEPS[self.tour_position].waits_for_vote:
+        if self._tour_step is None or not self._tour_step.waits_for_vote:
             return False
-        request = self._make_command_request(TOUR_STEPS[self.tour_position].user_name, "")
+        request = self._make_command_request(self._tour_step.user_name, "")
         path = "polls/{poll}"
         _, models = await run_queries(self._engine, replace(request, arguments={"poll": TOUR_POLL}), [path], [path])
         poll: Any = models[path]  # An adapter cannot import a feature's read model.
         return poll is not None and poll.ballot_paper is not None and poll.own_vote.ballot is None
 
-    def _load_memberships(self, tx: Any) -> dict[str, MemberAccess | None]:
-        return {
-            name: self._engine.make_context(tx, self._make_command_request(name, ""), {}).membership_or_none
-            for name in FULL_NAMES
+    def _load_group(self, visit: Visit, tx: Any) -> Visit:
+        contexts = {
+            name: self._engine.make_context(tx, self._make_command_request(name, ""), {}) for name in FULL_NAMES
         }
+        visit = replace(visit, memberships={name: ctx.membership_or_none for name, ctx in contexts.items()})
+        ctx = contexts.get(visit.user_name)
+        if ctx is None or ctx.group_or_none is None:
+            return visit
+        return replace(
+            visit,
+            stakeholder_names=[name for _, name in tx.list_joinable_stakeholders(ctx.group.id)],
+            open_poll_count=make_viewer(ctx).open_poll_count,
+            commands=list_picker_commands(ctx, self._engine.signatures),
+        )
+
+    def _read_conversation(self, visit: Visit) -> Visit:
+        """Add the messages of the open conversation to a visit, and mark them as read."""
+        name = visit.user_name
+        messages = self._chat.list_messages(name, self._get_channel(name))
+        self._read_messages.update(message.ref for message in messages)
+        direct = {message.ref for message in self._chat.list_messages(name, make_console_channel(name, DM_CHANNEL))}
+        return replace(visit, messages=messages, unread_count=len(direct - self._read_messages))
+
+    def _get_channel(self, name: str) -> ChannelRef:
+        return make_console_channel(name, DM_CHANNEL) if self.conversation is Conversation.DIRECT else CHANNEL
 
     def _make_command_request(self, name: str, line: str) -> Request:
         return self._users.make_command_request(name, line, CHANNEL)
@@ -212,14 +243,17 @@ class DemoPages:
     # Values for the templates
 
     @property
-    def user_name(self) -> str:
-        """The member whom the visitor acts as, or "" for the public."""
-        return _visit.get()[0]
+    def visit(self) -> Visit:
+        """The values for the current request."""
+        return _visit.get(Visit())
 
     @property
-    def return_path(self) -> str:
-        """The page that is shown again after a control has been used."""
-        return _visit.get()[1]
+    def suggested_line(self) -> str:
+        """The command that the tour asks the current member to send in the open conversation, or ""."""
+        step = self._tour_step
+        if step is None or self._is_line_sent:
+            return ""
+        return step.line if (step.user_name, step.conversation) == (self.visit.user_name, self.conversation) else ""
 
     @property
     def emails(self) -> list[StoredEmail]:
@@ -227,46 +261,23 @@ class DemoPages:
         return list(reversed(self._mailbox.emails))
 
     format_role = staticmethod(format_role)
+    format_day = staticmethod(format_day)
 
-    def list_chat_entries(self, locale: UserLocale) -> list[ChatEntry]:
-        """Render the latest messages that the current member can see, oldest first."""
-        direct = ChannelRef.for_private_conversation(make_console_account(self.user_name))
-        messages = [
-            message
-            for message in self._chat.messages.values()
-            if message.blocks and message.ref.channel in (CHANNEL, direct)
-        ]
-        entries = [
-            ChatEntry(
-                message.posted_at,
-                self._make_renderer(locale, card=str(message.ref)).render_blocks(to_chat_blocks(message.blocks)),
-                message.ref.channel.is_private,
-            )
-            for message in messages[-MAX_CHAT_MESSAGES:]
-        ]
-        renderer = self._make_renderer(locale)
-        if exchange := self._last_exchanges.get(self.user_name):
-            html = (
-                render_html_form(exchange.response, renderer, 2, _CHAT_PATH)
-                if isinstance(exchange.response, Form)
-                else renderer.render_blocks(to_chat_blocks(exchange.response.blocks))
-            )
-            entries.append(ChatEntry(exchange.at, html, is_private=True, typed_line=exchange.line))
-        return sorted(entries, key=lambda entry: entry.posted_at)
+    def render_message(self, message: ChatMessage, locale: UserLocale) -> Html:
+        """Render the content of one of the bot's messages."""
+        locale = replace(locale, now=self.clock.now())
+        return render_bot_message(message, self._chat.messages, locale, self.visit.return_path)
 
-    def _make_renderer(self, locale: UserLocale, **hidden: str) -> HtmlRenderer:
-        return HtmlRenderer(
-            locale=replace(locale, now=self.clock.now()),
-            group_url_path=GROUP_PATH,
-            form_url=_CHAT_PATH,
-            hidden_inputs=render_hidden_inputs(next=self.return_path, **hidden),
-            is_navigation_button=self._link_buttons.is_navigation_button,
-        )
+    def split_command(self, line: str) -> tuple[str, str]:
+        """Split a typed line into the command's name, of one or two words, and its arguments."""
+        words = line.split()
+        length = 2 if " ".join(words[:2]).removeprefix("/") in self._engine.signatures else 1
+        return " ".join(words[:length]), " ".join(words[length:])
 
     # Handlers
 
     async def _start_visit(self) -> fastapi.Response:
-        return self._redirect_as(self.user_name or COORDINATOR, GROUP_PATH)
+        return self._redirect_as(self.visit.user_name or COORDINATOR, GROUP_PATH)
 
     async def _show_email(self, key: str) -> fastapi.Response:
         email = next((email for email in self._mailbox.emails if email.key == key), None)
@@ -275,8 +286,8 @@ class DemoPages:
     async def _switch_user(self, fields: FormFields) -> fastapi.Response:
         return self._redirect_as(dict(fields).get("user", ""), _get_next_path(fields))
 
-    async def _select_tab(self, fields: FormFields) -> fastapi.Response:
-        self.tab = next((tab for tab in PanelTab if tab == dict(fields).get("tab")), PanelTab.CHAT)
+    async def _select_conversation(self, fields: FormFields) -> fastapi.Response:
+        self.conversation = next((tab for tab in Conversation if tab == dict(fields).get("tab")), Conversation.CHANNEL)
         return make_redirect(f"{_get_next_path(fields)}#panel")
 
     async def _move_clock(self, fields: FormFields) -> fastapi.Response:
@@ -285,7 +296,7 @@ class DemoPages:
                 await self._advance_to_next_post()
             else:
                 await advance_clock(self.clock, self._scheduler, timedelta(days=1))
-        return self._redirect_as(self.user_name, _get_next_path(fields))  # This renews the session.
+        return self._redirect_as(self.visit.user_name, _get_next_path(fields))  # This renews the session.
 
     async def _advance_to_next_post(self) -> None:
         """Run scheduled jobs until one of them posts in the channel."""
@@ -305,35 +316,59 @@ class DemoPages:
         if self.tour_position == len(TOUR_STEPS):
             return make_redirect(_get_next_path(fields))
         step = TOUR_STEPS[self.tour_position]
-        self.tab = PanelTab.CHAT
+        self._is_line_sent = False
+        self.conversation = step.conversation
         async with self._lock:
             await advance_clock(self.clock, self._scheduler, max(step.starts_at - self.clock.now(), timedelta(0)))
         return self._redirect_as(step.user_name, step.path)
 
     async def _send_to_chat(self, http_request: fastapi.Request, fields: FormFields) -> fastapi.Response:
-        """Execute a typed command, a button click or a form submission as the current member."""
-        if name := self.user_name:
-            try:
-                request = self._parse_chat_request(name, fields)
-            except ValueError:
-                return fastapi.Response("No page of the demo sends this form.", 400)
+        """Send a message, a command, a button click or a form as the current member."""
+        name = self.visit.user_name
+        path = _get_next_path(fields)
+        if not name:
+            return make_redirect(path)
+        try:
+            request = self._parse_chat_request(name, fields)
+        except ValueError:
+            return fastapi.Response("No page of the demo sends this form.", 400)
+        if request.line and not request.line.startswith("/") and not request.channel.is_private:
+            self._chat.add_text(name, request.channel, request.line)
+        else:
             # The page shows the chat's times in the browser's zone, so the chat reports that zone, as Slack would.
-            timezone = parse_timezone_cookie(http_request.headers)
-            request = replace(request, platform_info=replace(request.platform_info, timezone=timezone))
+            info = replace(request.platform_info, timezone=parse_timezone_cookie(http_request.headers))
+            response = await self._run_request(name, replace(request, platform_info=info))
+            if request.line:
+                self._is_line_sent = True
+                path = self._find_tour_page(response) or path
+        return make_redirect(f"{path}#chat-line")
+
+    def _find_tour_page(self, response: Response) -> str | None:
+        """Return the page of the poll that a command concerns, if the tour has asked for a command."""
+        item = response.list_item if isinstance(response, Reply) else None
+        if self._tour_step and self._tour_step.line and item and item.short_id.startswith("P-"):
+            return f"{GROUP_PATH}/{item.short_id}"
+        return None
+
+    async def _run_request(self, name: str, request: Request) -> Response:
+        """Execute a request, and add its line, the messages that it causes and its response to the chat."""
+        async with self._lock:
             response = await self._reopen_form(name, await self._engine.handle(request), request.channel)
+            if request.line:
+                self._chat.add_command(name, request.channel, request.line, response)
             await self._scheduler.run_until_idle()
-            self._last_exchanges[name] = _Exchange(self.clock.now(), request.line, response)
-        return make_redirect(f"{_get_next_path(fields)}#panel")
+            self._chat.add_response(name, request.channel, response)
+        return response
 
     def _parse_chat_request(self, name: str, fields: Sequence[tuple[str, str]]) -> Request:
         """Build the request that a chat platform would send. Raise ValueError if the fields are malformed."""
-        values = dict(fields)
-        blank = self._make_command_request(name, values.get("line", ""))
-        if blank.line:
-            return blank
-        card = MessageRef.parse(values["card"]) if values.get("card") else None
-        channel = card.channel if card else blank.channel
-        request = parse_submission(fields, replace(blank, source=RequestSource.CLICK, channel=channel))
+        channel = self._get_channel(name)
+        if (line := dict(fields).get("line")) is not None:
+            # Without JavaScript there is no picker, so the help lists the commands.
+            return self._users.make_command_request(
+                name, line.strip() if line.strip().lstrip("/") else "/help", channel
+            )
+        request = parse_submission(fields, self._users.make_command_request(name, "", channel))
         info = self._users.make_platform_info(name, channel, " ".join(request.arguments.values()))
         return replace(request, platform_info=info)
 
@@ -353,6 +388,10 @@ class DemoPages:
             return make_redirect(path, headers={"Set-Cookie": self._sessions.make_sign_out_headers()["Set-Cookie"]})
         claims = SessionClaims(make_web_account(name).user, is_verified_sign_in=True)
         return make_redirect(path, headers=self._sessions.make_sign_in_headers(claims))
+
+
+async def _serve_static_file(name: Literal["demo.css", "demo.js"]) -> fastapi.Response:
+    return FileResponse(STATIC_DIR / name, headers={"Cache-Control": "no-cache"})
 
 
 def _get_next_path(fields: Sequence[tuple[str, str]]) -> str:

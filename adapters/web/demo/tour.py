@@ -5,11 +5,11 @@ from __future__ import annotations
 from datetime import UTC, datetime
 from typing import Final
 
-from adapters.web.demo.history import COORDINATOR, GROUP_ADDRESS, HISTORY_END
+from adapters.web.demo.history import COORDINATOR, GROUP_PATH, HISTORY_END
+from adapters.web.demo.views import Conversation
 from bot.frozen import frozen
 from bot.i18n import Text
 
-GROUP_PATH: Final = f"/{GROUP_ADDRESS}"
 TOUR_POLL: Final = "P-8"
 TOUR_POLL_PATH: Final = f"{GROUP_PATH}/{TOUR_POLL}"
 
@@ -24,6 +24,9 @@ class TourStep:
     starts_at: datetime
     """The time to which the clock advances, unless it is already later."""
     path: str
+    line: str = ""
+    """The command that the chat's message field suggests."""
+    conversation: Conversation = Conversation.CHANNEL
     waits_for_vote: bool = False
     """Whether the member has to vote on `TOUR_POLL` before the next step."""
 
@@ -40,20 +43,45 @@ TOUR_STEPS: Final = (
     TourStep(
         Text("Break the tie"),
         Text(
-            "You are now Ada Okafor. The statement needs a majority in each stakeholder group that votes, and the"
-            " private sector is tied. Your vote decides."
+            "You are now Ada Okafor, a member. The private sector is tied, so your vote decides."
+            " Send this command in the chat, or vote no."
         ),
         "Ada",
         HISTORY_END,
         TOUR_POLL_PATH,
+        f"/vote {TOUR_POLL} yes",
         waits_for_vote=True,
     ),
     TourStep(
-        Text("View the result"),
-        Text("The clock has moved to the deadline. The result shows how each stakeholder group voted."),
-        COORDINATOR,
+        Text("Set a reminder"),
+        Text("Ask Convenor to remind you on Friday. Commands also work in direct messages."),
+        "Ada",
+        HISTORY_END,
+        f"{GROUP_PATH}/reminders",
+        '/remind me "Brief the operators" friday 9:00',
+        Conversation.DIRECT,
+    ),
+    TourStep(
+        Text("Propose"),
+        Text(
+            "You are now Nia Kamara, the facilitator. Open a proposal in the chat."
+            " Its page shows who has been heard in each stakeholder group."
+        ),
+        "Nia",
+        HISTORY_END,
+        TOUR_POLL_PATH,
+        '/poll "Create a travel fund for community networks?"',
+    ),
+    TourStep(
+        Text("Result"),
+        Text(
+            "It is Friday, and you are Ada again. The result shows how each stakeholder group voted."
+            " Reminders arrive in your direct messages."
+        ),
+        "Ada",
         datetime(2027, 1, 15, 18, tzinfo=UTC),
         TOUR_POLL_PATH,
+        conversation=Conversation.DIRECT,
     ),
     TourStep(
         Text("Hand over"),
@@ -63,17 +91,15 @@ TOUR_STEPS: Final = (
         f"{GROUP_PATH}/rotation",
     ),
     TourStep(
-        Text("Read the digest"),
-        Text("The weekly digest has arrived in the chat. Your action item is overdue: mark it as done."),
+        Text("Digest"),
+        Text(
+            "You are Amina Diallo, a coordinator, and your weekly digest has arrived."
+            " Your action item is overdue: mark it as done."
+        ),
         COORDINATOR,
         datetime(2027, 1, 18, 10, tzinfo=UTC),
         f"{GROUP_PATH}/A-6",
-    ),
-    TourStep(
-        Text("Create a group"),
-        Text("Now create a group of your own. It lasts until you reset or stop the demo, and no email leaves it."),
-        COORDINATOR,
-        HISTORY_END,
-        "/start",
+        "/action done A-6",
+        Conversation.DIRECT,
     ),
 )

@@ -197,7 +197,8 @@ function focus(element) {
 
 listen("submit", (event) => {
   const { target: form, submitter } = event;
-  if (form.getAttribute("action") !== COMMAND_URL || submitter?.name === "go") return;
+  const url = form.getAttribute("action");
+  if ((url !== COMMAND_URL && !form.closest("[data-in-place]")) || submitter?.name === "go") return;
   event.preventDefault();
   const body = new URLSearchParams(new FormData(form, submitter));
   if (submitter?.matches("[name=refresh], [data-refresh]")) {
@@ -205,7 +206,7 @@ listen("submit", (event) => {
     return;
   }
   if (!body.get("next") && document.body.dataset.url) body.set("next", document.body.dataset.url);
-  enqueueCommand(form, COMMAND_URL, body);
+  enqueueCommand(form, url, body);
 });
 
 listen("click", (event) => {
