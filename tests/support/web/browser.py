@@ -71,6 +71,18 @@ _LIST_VIOLATIONS_SCRIPT = """
 loadAxe(), axe.run({resultTypes: ["violations"]}).then(found =>
     found.violations.flatMap(rule => rule.nodes.map(node => `${rule.id}: ${node.html.slice(0, 200)}`)))
 """
+_LIST_BROKEN_WORDS_SCRIPT = r"""() => {
+    const texts = document.createTreeWalker(document.querySelector("main"), NodeFilter.SHOW_TEXT);
+    const range = new Range(), broken = [];
+    while (texts.nextNode()) {
+        for (const {0: word, index} of texts.currentNode.data.matchAll(/\p{L}+/gu)) {
+            range.setStart(texts.currentNode, index);
+            range.setEnd(texts.currentNode, index + word.length);
+            if (new Set([...range.getClientRects()].map(box => box.top)).size > 1) broken.push(word);
+        }
+    }
+    return broken;
+}"""
 
 
 @frozen
@@ -124,6 +136,11 @@ async def list_accessibility_violations(page: Page) -> list[str]:
     """List the accessibility violations that axe-core finds on a page."""
     await page.wait_for_load_state()  # A click returns before the next page has its style sheet.
     return list(await page.evaluate(_LIST_VIOLATIONS_SCRIPT))
+
+
+async def list_broken_words(page: Page) -> list[str]:
+    """List the words of a page's main content that continue on a second line."""
+    return list(await page.evaluate(_LIST_BROKEN_WORDS_SCRIPT))
 
 
 async def measure_overflow(page: Page) -> int:
