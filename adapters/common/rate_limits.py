@@ -33,16 +33,16 @@ class SlidingWindowRateLimiter:
 
     def is_exhausted(self, key: str) -> bool:
         """Return whether the key has reached its limit for the current period."""
-        return len(self._list_recent_hits(key)) >= self._limit
+        since = self._clock.now() - self._period
+        return sum(hit_at > since for hit_at in self._hits.get(key, ())) >= self._limit
 
-    def record_hit(self, key: str) -> None:
-        """Record one event for the key at the current time."""
+    def admit(self, key: str) -> bool:
+        """Record an event unless the key has reached its limit, and return whether it was recorded."""
+        if self.is_exhausted(key):
+            return False
         self._hits[key] = [*self._hits.pop(key, ()), self._clock.now()][-self._limit :]
         _evict_oldest(self._hits)
-
-    def _list_recent_hits(self, key: str) -> list[datetime]:
-        since = self._clock.now() - self._period
-        return [hit_at for hit_at in self._hits.get(key, ()) if hit_at > since]
+        return True
 
 
 class JoinRequestTracker:

@@ -8,36 +8,29 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import nullcontext, suppress
 from dataclasses import replace
-from datetime import timedelta
-from typing import Annotated, Final, cast
+from typing import Annotated, Final
 
 import fastapi
 from fastapi import Depends
 
 from adapters.common.http import get_address_key, get_query
-from adapters.common.links.buttons import find_linked_button
 from adapters.common.links.claims import (
     CalendarClaims,
     GroupCreationGrant,
-    LinkClaims,
     PageClaims,
     SessionClaims,
     UserClaims,
 )
-from adapters.common.links.sessions import FormSubmission, hash_link_token
+from adapters.common.links.sessions import FormSubmission
 from adapters.common.links.signing import BadSignatureError, LinkExpiredError
-from adapters.web.routing import PageError, negotiate_locale, with_retry_after
-from adapters.web.services.links import PersonalLink, make_return_path, render_expired_link, select_button
+from adapters.web.routing import PageError
 from adapters.web.services.pages import CALENDAR_TOKEN_PARAM, PageSession
 from adapters.web.services.requests import make_page_claims
 from adapters.web.services.site import WebSite
 from adapters.web.services.submissions import render_stored_toast
 from bot.i18n import Text
 
-SubmissionError = BadSignatureError | LinkExpiredError
-RefusalRenderer = Callable[
-    [WebSite, fastapi.Request, SessionClaims | None, SubmissionError], Awaitable[fastapi.Response]
-]
+RefusalRenderer = Callable[[WebSite, fastapi.Request, SessionClaims | None, Exception], Awaitable[fastapi.Response]]
 """A function that explains why a form was refused."""
 
 
@@ -96,30 +89,6 @@ def _find_subscription_token(http_request: fastapi.Request) -> str | None:
     return get_query(http_request).get(CALENDAR_TOKEN_PARAM) if is_subscription else None
 
 
-async def require_link(site: SiteDep, http_request: fastapi.Request, session: SessionDep, token: str) -> PersonalLink:
-    """Return the personal link in the path. One that is incomplete, expired or used up offers to sign in."""
-    button = find_linked_button(site.links, token, get_query(http_request))
-    try:
-        claims, issued_at = await site.sessions.verify_link(token)
-    except LinkExpiredError as error:
-        expired = select_button(cast(LinkClaims, error.claims), button)
-        raise PageError(await render_expired_link(site, http_request, expired, session)) from error
-    except BadSignatureError as error:
-        advice = Text("Email programs sometimes split long links. Copy the whole link, or request a new one.")
-        raise PageError(
-            site.sign_in.render_page(http_request, Text("This link is incomplete"), advice, status=404)
-        ) from error
-    page = await _expire_first_group_grant(site, site.scope.make_page_claims(claims, hash_link_token(token), issued_at))
-    claims = select_button(claims, button)
-    is_restricted = await site.scope.is_page_restricted_to_scope(page, session)
-    if button and is_restricted and not site.scope.is_command_in_scope(page, button.path, dict(button.values)):
-        raise PageError(site.sign_in.render_link_used_page(http_request, make_return_path(site, claims)))
-    return PersonalLink(claims, page, button, is_restricted)
-
-
-LinkDep = Annotated[PersonalLink, Depends(require_link)]
-
-
 def make_csrf_check(render_refusal: RefusalRenderer) -> Callable[..., Awaitable[FormSubmission]]:
     """Make a dependency that returns the submitted form, if it comes from a page that was served to its sender."""
 
@@ -128,12 +97,12 @@ def make_csrf_check(render_refusal: RefusalRenderer) -> Callable[..., Awaitable[
             submission = await site.sessions.verify_submission(http_request, session)
         except (BadSignatureError, LinkExpiredError) as error:
             raise PageError(await render_refusal(site, http_request, session, error)) from error
-        return replace(submission, page_claims=await _expire_first_group_grant(site, submission.page_claims))
+        return replace(submission, page_claims=await expire_first_group_grant(site, submission.page_claims))
 
     return require_submission
 
 
-async def _expire_first_group_grant(site: WebSite, page: PageClaims) -> PageClaims:
+async def expire_first_group_grant(site: WebSite, page: PageClaims) -> PageClaims:
     """Withdraw what the operator's link has granted once a group exists, even from a form that is still open."""
     is_used = page.group_creation is GroupCreationGrant.FIRST and await site.has_groups()
     return replace(page, group_creation=None) if is_used else page
@@ -145,26 +114,15 @@ async def limit_requests(http_request: fastapi.Request, session: SessionDep) -> 
     user = session or await _find_token_owner(site, http_request)
     # With the purpose in the key, the holder of a forwarded email cannot use up the limit of its owner's session.
     key = f"{user.purpose} {user.user_key}" if user else get_address_key(http_request)
-    async with site.client_limiter.admit(key) as is_admitted:
-        if not is_admitted:
-            raise _make_limit_error(site, http_request)
+    async with site.client_limiter.admit(key):
         yield user
 
 
 async def limit_guide_requests(site: SiteDep, http_request: fastapi.Request) -> AsyncIterator[None]:
     """Limit requests without reading the database, because the guides must work during an outage."""
     client = site.sessions.find_cookie_owner(http_request.headers) or get_address_key(http_request)
-    async with site.client_limiter.admit(f"guides {client}") as is_admitted:
-        if not is_admitted:
-            raise _make_limit_error(site, http_request)
+    async with site.client_limiter.admit(f"guides {client}"):
         yield
-
-
-def _make_limit_error(site: WebSite, http_request: fastapi.Request) -> PageError:
-    title = Text("There have been too many requests")
-    locale = negotiate_locale(http_request.headers)
-    page = site.layout.render_message(locale, title, Text("Try again in a minute."), status=429)
-    return PageError(with_retry_after(page, timedelta(minutes=1)))
 
 
 LIMIT_REQUESTS: Final = Depends(limit_requests, scope="function")

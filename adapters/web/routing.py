@@ -17,6 +17,7 @@ from starlette.convertors import StringConvertor, register_url_convertor
 from starlette.requests import cookie_parser
 
 from adapters.common.http import get_path, get_query
+from adapters.web.http.client_limits import ClientLimitError
 from adapters.web.views.layout import PageLayout
 from bot.dates.timezones import find_timezone
 from bot.framework.error_replies import make_error_reference
@@ -55,7 +56,7 @@ for _letter in ascii_uppercase:
 
 
 class PageError(Exception):
-    """The error with which a dependency ends a request, and the page that explains why."""
+    """The error that ends a request early, with a redirect or a page that explains why."""
 
     def __init__(self, response: Response) -> None:
         self.response = response
@@ -70,6 +71,8 @@ class _PageRoute(APIRoute):
                 return await handler(request)
             except PageError as error:
                 return error.response
+            except ClientLimitError:
+                return _render_limit_error(request.state.site.layout, negotiate_locale(request.headers))
             except HTTPException:
                 raise
             except Exception as error:  # noqa: BLE001 - it is logged, and must end only this request
@@ -82,6 +85,13 @@ class _PageRoute(APIRoute):
 def create_page_router() -> APIRouter:
     """Create a router whose routes answer errors with a page."""
     return APIRouter(route_class=_PageRoute, include_in_schema=False)
+
+
+def _render_limit_error(layout: PageLayout, locale: UserLocale) -> Response:
+    page = layout.render_message(
+        locale, Text("There have been too many requests"), Text("Try again in a minute."), status=429
+    )
+    return with_retry_after(page, timedelta(minutes=1))
 
 
 def _render_error(layout: PageLayout, locale: UserLocale, error: Exception) -> Response:

@@ -157,11 +157,9 @@ class SessionCookies:
 
     async def verify_form_token(self, http_request: Request) -> PageClaims:
         """Verify a form's origin and token, but not its session. It raises the errors of `verify_submission`."""
-        try:
-            token = next((_unquote_field(value) for name, value in _split_fields(http_request) if name == b"once"), "")
-        except ValueError as error:
-            raise BadSignatureError from error
-        page, signed_at = self._links.verify(PageClaims, token)
+        # A token has no characters that a browser escapes, so a forged form is refused without decoding it.
+        token = next((value for name, value in _split_fields(http_request) if name == b"once"), b"")
+        page, signed_at = self._links.verify(PageClaims, token.decode(errors="replace"))
         if page.link:  # The page is revoked together with its link.
             await self._require_not_revoked(page, page.link.token_hash, signed_at)
         return page
@@ -177,9 +175,8 @@ class SessionCookies:
 
     def find_cookie_owner(self, headers: Mapping[str, str]) -> str | None:
         """Return the user key in the session cookie, even if it is revoked. It must therefore grant no access."""
-        with suppress(BadSignatureError, LinkExpiredError):
-            return self._links.verify(SessionClaims, _get_cookie(headers, self._cookie_name))[0].user_key
-        return None
+        session = self._links.find_claims(SessionClaims, _get_cookie(headers, self._cookie_name))
+        return session.user_key if session else None
 
     async def find_subscription(self, token: str) -> CalendarClaims | None:
         """Return the claims of a calendar's or feed's token, or None if it is invalid."""
@@ -235,11 +232,7 @@ class SessionCookies:
 
     def find_oidc_claims(self, headers: Mapping[str, str]) -> OidcClaims | None:
         """Return the claims of the sign-in that this browser started, or None if there is none or it has expired."""
-        token = _get_cookie(headers, self._cookie_name + _OIDC_COOKIE_SUFFIX)
-        try:
-            return self._links.verify(OidcClaims, token)[0]
-        except (BadSignatureError, LinkExpiredError):
-            return None
+        return self._links.find_claims(OidcClaims, _get_cookie(headers, self._cookie_name + _OIDC_COOKIE_SUFFIX))
 
     def make_submission_digest(self, http_request: Request) -> str:
         """Derive an unguessable digest from a request, which is the same if the form is submitted twice."""

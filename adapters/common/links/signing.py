@@ -123,6 +123,12 @@ class LinkSigner:
             raise LinkExpiredError(claims)
         return claims, signed_at.astimezone(UTC)
 
+    def find_claims(self, kind: type[ClaimsT], token: str) -> ClaimsT | None:
+        """Return a token's claims, or None if it is invalid or has expired. Revocations are not checked."""
+        with suppress(BadSignatureError, LinkExpiredError):
+            return self.verify(kind, token)[0]
+        return None
+
     def make_keyed_digest(self, nonce: str) -> str:
         """Derive 128 unguessable bits from a nonce, as hex digits.
 

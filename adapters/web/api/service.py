@@ -116,10 +116,9 @@ class ApiService(Generic[T]):
         secret = secret.strip()
         grant = await self._find_grant(secret) if scheme.casefold() == "bearer" else None
         key = str(grant.account) if grant else f"network {get_client_network(get_client_ip(http_request))}"
-        if self._rate_limiter.is_exhausted(key):
+        if not self._rate_limiter.admit(key):
             detail = f"The limit is {MAX_REQUESTS_PER_MINUTE} requests a minute. Try again in a minute."
             raise ApiError(ProblemCode.RATE_LIMITED, detail, headers={"Retry-After": "60"})
-        self._rate_limiter.record_hit(key)
         is_write = http_request.method == "POST"
         if grant is None and (header or is_write or get_path(http_request).startswith(ACCOUNT_PREFIX)):
             detail = "The API token is missing, incorrect, expired or revoked. Send “Authorization: Bearer TOKEN”."

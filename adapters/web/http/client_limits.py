@@ -11,6 +11,7 @@ from typing import Final
 from limits import RateLimitItemPerMinute
 from limits.storage import MemoryStorage
 from limits.strategies import FixedWindowRateLimiter
+from starlette.exceptions import HTTPException
 
 from adapters.web.http.middleware import MAX_CONCURRENT_REQUESTS
 from bot.engine.user_queue import PerUserQueue
@@ -22,6 +23,13 @@ _START_INTERVAL_SECONDS: Final = 0.002
 """The gap between the starts of a client's simultaneous requests, in which those of others run."""
 
 
+class ClientLimitError(HTTPException):
+    """A client has sent too many requests."""
+
+    def __init__(self) -> None:
+        super().__init__(429, headers={"Retry-After": "60"})
+
+
 class ClientLimiter:
     """A limiter of each client's request rate, and of its share of the concurrent requests."""
 
@@ -31,16 +39,17 @@ class ClientLimiter:
         self._start_queue = PerUserQueue(_START_INTERVAL_SECONDS)
 
     @asynccontextmanager
-    async def admit(self, key: str) -> AsyncIterator[bool]:
-        """Count a client's request until the block ends, and yield whether it is within the limits."""
+    async def admit(self, key: str) -> AsyncIterator[None]:
+        """Count a client's request until the block ends. One that exceeds a limit raises `ClientLimitError`."""
         if self._concurrent_counts[key] >= MAX_CONCURRENT_REQUESTS_PER_CLIENT:
-            yield False
-            return
+            raise ClientLimitError
         self._concurrent_counts[key] += 1
         try:
             async with self._start_queue.acquire(key):
                 await asyncio.sleep(0)  # Requests that have arrived together now queue behind this one.
-            yield self._rate_limiter.hit(RateLimitItemPerMinute(MAX_PAGE_REQUESTS_PER_MINUTE), key)
+            if not self._rate_limiter.hit(RateLimitItemPerMinute(MAX_PAGE_REQUESTS_PER_MINUTE), key):
+                raise ClientLimitError
+            yield
         finally:
             self._concurrent_counts[key] -= 1
             if not self._concurrent_counts[key]:

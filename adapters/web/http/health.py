@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from hmac import compare_digest
 from typing import Final
 
-from fastapi import APIRouter, Depends, HTTPException, Request, Response
+from fastapi import APIRouter, Request, Response
 from fastapi.responses import JSONResponse, PlainTextResponse
 
 from adapters.common.http import get_address_key
@@ -31,19 +31,14 @@ def create_health_router(checks: Mapping[str, ReadinessCheck]) -> APIRouter:
     async def check_liveness() -> Response:
         return JSONResponse({"ok": True})
 
-    async def limit_address(request: Request) -> AsyncIterator[None]:
-        async with limiter.admit(get_address_key(request)) as is_admitted:
-            if not is_admitted:
-                raise HTTPException(429, headers={"Retry-After": "60"})
-            yield
-
-    @router.get("/readyz", dependencies=[Depends(limit_address)])
-    async def check_readiness() -> Response:
+    @router.get("/readyz")
+    async def check_readiness(request: Request) -> Response:
         nonlocal current_run
-        # Anybody can ask, so simultaneous requests share one run instead of filling the database's queues.
-        if current_run is None or current_run.done():
-            current_run = asyncio.create_task(_find_problems(dict(checks)))
-        problems = await asyncio.shield(current_run)
+        async with limiter.admit(get_address_key(request)):
+            # Anybody can ask, so simultaneous requests share one run instead of filling the database's queues.
+            if current_run is None or current_run.done():
+                current_run = asyncio.create_task(_find_problems(dict(checks)))
+            problems = await asyncio.shield(current_run)
         return JSONResponse({"ok": False, "wrong": problems}, 503) if problems else JSONResponse({"ok": True})
 
     return router

@@ -16,7 +16,7 @@ from adapters.web.dependencies import ReaderDep, SiteDep, make_csrf_check, requi
 from adapters.web.pages.account import ACCOUNT_PAGE, INBOX_PAGE
 from adapters.web.routing import create_page_router, get_return_path, make_redirect
 from adapters.web.services.requests import make_page_claims, make_request
-from adapters.web.services.sign_in import CHANGE_EMAIL_TEXTS
+from adapters.web.services.sign_in import CHANGE_EMAIL_TEXTS, SIGN_IN_EMAIL_TEXTS
 from adapters.web.services.site import WebSite
 from bot.errors import CommandError
 from bot.framework.permissions import require_permission
@@ -65,7 +65,8 @@ async def submit_sign_in_form(
     if code := submission.get_field_value("code"):
         return await site.sign_in.sign_in_with_code(code, http_request)
     claims = LinkClaims(return_path=get_return_path(http_request))
-    return await site.sign_in.send_link_email(submission.get_field_value("mail"), claims, http_request)
+    texts = replace(SIGN_IN_EMAIL_TEXTS, button_label=Text("Sign in")) if claims.return_path else SIGN_IN_EMAIL_TEXTS
+    return await site.sign_in.send_link_email(submission.get_field_value("mail"), claims, http_request, texts)
 
 
 async def _handle_account_form(

@@ -9,21 +9,21 @@ from typing import Annotated
 import fastapi
 from fastapi import Depends
 
-from adapters.common.html.renderer import EMPTY_HTML, Html, HtmlRenderer
+from adapters.common.html.renderer import EMPTY_HTML, Html
 from adapters.common.http import get_query
 from adapters.common.links.claims import PageClaims, SessionClaims
 from adapters.common.links.sessions import FieldTooLongError, FormSubmission, parse_form_fields
 from adapters.common.links.signing import BadSignatureError, LinkExpiredError
 from adapters.web.dependencies import QUEUE_VISITORS, MemberDep, ReaderDep, SessionDep, SiteDep, make_csrf_check
 from adapters.web.routing import create_page_router, make_redirect, negotiate_locale
-from adapters.web.services.requests import call_engine, make_page_claims, make_request
+from adapters.web.services.requests import make_page_claims, make_request
 from adapters.web.services.responses import SIGN_IN_REDIRECT_FIELD_NAME
 from adapters.web.services.site import WebSite
 from adapters.web.services.submissions import (
+    call_engine,
     execute_as_newcomer,
     execute_submission,
     make_request_id,
-    refresh_form,
     render_form_error,
     send_confirmation_link,
     sign_in_and_redirect,
@@ -144,7 +144,9 @@ async def submit_command(site: SiteDep, http_request: fastapi.Request, submissio
             return await sign_in_and_redirect(site, submission, http_request)
         request = parse_submission(submission.fields, make_request(claims, http_request))
         if submission.get_field_value(REFRESH_INPUT):
-            return await refresh_form(site, request, submission, http_request)
+            if not claims.user_key or request.source is not RequestSource.FORM:
+                raise BadSignatureError
+            return await execute_submission(site, request, submission, http_request)
     except (BadSignatureError, ValueError) as error:
         return await _render_refusal(site, http_request, submission.session_claims, error)
     request = replace(request, id=make_request_id(site, submission))
@@ -182,7 +184,7 @@ def _render_submitted_text(http_request: fastapi.Request) -> Html:
     """Render the text of a rejected submission, so that the user can copy it."""
     try:
         return render_submitted_text_for_copying(
-            parse_form_fields(http_request), HtmlRenderer(locale=negotiate_locale(http_request.headers))
+            parse_form_fields(http_request), negotiate_locale(http_request.headers)
         )
     except BadSignatureError:
         return EMPTY_HTML

@@ -26,8 +26,6 @@ from adapters.web.routing import (
     create_page_router,
     make_redirect,
     negotiate_locale,
-    parse_accept_language,
-    parse_timezone_cookie,
 )
 from adapters.web.services.requests import make_page_claims, make_request
 from adapters.web.services.sign_in import LinkEmailTexts
@@ -45,7 +43,7 @@ from bot.blocks import Block, ButtonRow, Heading, Paragraph, Table
 from bot.engine.dry_run import handle_dry_run
 from bot.errors import FieldError
 from bot.i18n import LazyText, Link, Plural, Text
-from bot.models.interactions import Form, FormField, PlatformInfo, Reply, Request, RequestSource, Response, UserLocale
+from bot.models.interactions import Form, FormField, Reply, Request, RequestSource, Response, UserLocale
 from bot.system import generate_key
 
 CREATOR_NAME_FIELD = "own_name"
@@ -201,9 +199,7 @@ async def _render_expired_form(
         return await _render_form(
             site, replace(make_page_claims(session), group_creation=grant), http_request, values, (expiry_error,)
         )
-    entered_text = render_submitted_text_for_copying(
-        fields, HtmlRenderer(locale=negotiate_locale(http_request.headers))
-    )
+    entered_text = render_submitted_text_for_copying(fields, negotiate_locale(http_request.headers))
     return site.sign_in.render_page(http_request, Text("This page has expired"), status=403, footer=entered_text)
 
 
@@ -241,23 +237,7 @@ def _render_not_ready(site: WebSite, problem: LazyText, http_request: fastapi.Re
 
 
 def _make_request(claims: PageClaims, http_request: fastapi.Request, values: Mapping[str, str]) -> Request:
-    info = PlatformInfo(
-        timezone=parse_timezone_cookie(http_request.headers),
-        name=claims.visitor_name,
-        email=claims.unconfirmed_email,
-        locale=parse_accept_language(http_request.headers),
-        can_create_group=True,
-    )
-    channel = ChannelRef.for_private_conversation(claims.account)
-    return Request(
-        generate_key(),
-        claims.account,
-        channel,
-        RequestSource.FORM,
-        path=CREATE_GROUP_PATH,
-        arguments=values,
-        platform_info=info,
-    )
+    return make_request(claims, http_request, CREATE_GROUP_PATH, values, RequestSource.FORM, id=generate_key())
 
 
 async def _render_form(

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime
+from functools import partial
 
 from fastapi import Request, Response
 
 from adapters.common.http import get_query
 from adapters.common.links.claims import EventClaims
-from adapters.common.links.signing import EVENT_URL_PATH, BadSignatureError, LinkExpiredError
+from adapters.common.links.signing import EVENT_URL_PATH
 from adapters.web.dependencies import SiteDep
 from adapters.web.routing import create_page_router, negotiate_locale
 from bot.framework import hooks
@@ -27,13 +28,8 @@ async def download_event(site: SiteDep, request: Request) -> Response:
     from bot.rendering.icalendar import render_calendar
 
     locale = negotiate_locale(request.headers)
-    try:
-        claims, _ = site.links.verify(EventClaims, get_query(request).get("for", ""))
-    except (BadSignatureError, LinkExpiredError):
-        event = None
-    else:
-        registry = site.engine.registry
-        event = await site.engine.store.read(lambda tx: _find_event(registry, tx, claims))
+    claims = site.links.find_claims(EventClaims, get_query(request).get("for", ""))
+    event = await site.engine.store.read(partial(_find_event, site.engine.registry, claims)) if claims else None
     if event is None:
         advice = Text("Open the poll, and select “Add to calendar” again.")
         return site.layout.render_message(locale, Text("This link is not valid"), advice, status=403)
@@ -44,7 +40,7 @@ async def download_event(site: SiteDep, request: Request) -> Response:
     )
 
 
-def _find_event(registry: Registry[T], tx: T, claims: EventClaims) -> CalendarEvent | None:
+def _find_event(registry: Registry[T], claims: EventClaims, tx: T) -> CalendarEvent | None:
     since = datetime.fromtimestamp(0, UTC)
     calendars = registry.get_hooks(hooks.calendar_events_hook)
     events = (event for list_events in calendars for event in list_events(tx, claims.group_id, since))

@@ -1,29 +1,102 @@
-"""`/in/…`, the personal links in emails."""
+"""`/in/…`, the personal links in emails. Their pages change nothing, because email scanners open every link."""
 
 from __future__ import annotations
 
-import fastapi
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Annotated, cast
+from urllib.parse import urlencode
 
-from adapters.common.links.claims import PageClaims
-from adapters.common.links.sessions import FormSubmission, add_opened_link
+import fastapi
+from fastapi import Depends
+
+from adapters.common.command_paths import (
+    CHANGE_EMAIL_PATH,
+    CHOICE_PARAM,
+    CREATE_GROUP_PATH,
+    SHOW_INVITATION_COMMAND_PATH,
+)
+from adapters.common.html.renderer import EMPTY_HTML, Html, get_title_from_blocks
+from adapters.common.http import get_query
+from adapters.common.links.buttons import find_linked_button
+from adapters.common.links.claims import (
+    LinkClaims,
+    PageClaims,
+    SessionClaims,
+)
+from adapters.common.links.sessions import FormSubmission, add_opened_link, hash_link_token
 from adapters.common.links.signing import BadSignatureError, LinkExpiredError
-from adapters.web.dependencies import LinkDep, SessionDep, SiteDep
+from adapters.web.dependencies import SessionDep, SiteDep, expire_first_group_grant
+from adapters.web.pages.account import ACCOUNT_PAGE, INBOX_PAGE
 from adapters.web.routes.create_group import render_first_group_form
-from adapters.web.routing import create_page_router, make_conditional
-from adapters.web.services.links import render_link_page
+from adapters.web.routing import (
+    PageError,
+    create_page_router,
+    make_conditional,
+    make_redirect,
+    negotiate_locale,
+)
+from adapters.web.services.pages import CARD_PARAM
 from adapters.web.services.requests import make_request
-from adapters.web.services.submissions import execute_as_newcomer
-from adapters.web.views.forms import convert_arguments_to_form_fields
-from bot.framework.signature import GROUP_PARAM
-from bot.models.interactions import RequestSource
+from adapters.web.services.site import WebSite
+from adapters.web.services.submissions import execute_as_newcomer, is_read_only
+from adapters.web.views.command_labels import is_join_command
+from adapters.web.views.forms import convert_arguments_to_form_fields, prefill_form, render_submitted_text_for_copying
+from adapters.web.views.layout import PageContext
+from bot.addresses import ChannelRef
+from bot.blocks import Button, ButtonRow, ButtonStyle, Heading
+from bot.framework.buttons import INBOX_PATH
+from bot.framework.signature import GROUP_PARAM, OPEN_FORM_FLAG
+from bot.frozen import frozen
+from bot.i18n import Bold, LazyText, Text
+from bot.models.interactions import Form, Reply, Request, RequestSource, Response, SystemActor
+from bot.models.notifications import OPT_OUT_COMMAND, render_unsubscribe_prompt
 from bot.system import generate_key
 
 router = create_page_router()
 
 
+@frozen
+class PersonalLink:
+    """A verified personal link."""
+
+    claims: LinkClaims
+    """Its claims, with the command of `button` if there is one."""
+    page: PageClaims
+    """The claims of the page that it opens."""
+    button: Button | None
+    """The email's button that its query names."""
+    is_restricted: bool
+    """Whether it gives access only to its scope."""
+
+
+async def require_link(site: SiteDep, http_request: fastapi.Request, session: SessionDep, token: str) -> PersonalLink:
+    """Return the personal link in the path. One that is incomplete, expired or used up offers to sign in."""
+    button = find_linked_button(site.links, token, get_query(http_request))
+    try:
+        claims, issued_at = await site.sessions.verify_link(token)
+    except LinkExpiredError as error:
+        expired = _select_button(cast(LinkClaims, error.claims), button)
+        raise PageError(await _render_expired_link(site, http_request, expired, session)) from error
+    except BadSignatureError as error:
+        advice = Text("Email programs sometimes split long links. Copy the whole link, or request a new one.")
+        raise PageError(
+            site.sign_in.render_page(http_request, Text("This link is incomplete"), advice, status=404)
+        ) from error
+    page = await expire_first_group_grant(site, site.scope.make_page_claims(claims, hash_link_token(token), issued_at))
+    claims = _select_button(claims, button)
+    is_restricted = await site.scope.is_page_restricted_to_scope(page, session)
+    if button and is_restricted and not site.scope.is_command_in_scope(page, button.path, dict(button.values)):
+        raise PageError(site.sign_in.render_link_used_page(http_request, _make_return_path(site, claims)))
+    return PersonalLink(claims, page, button, is_restricted)
+
+
 @router.get("/in/{token:path}")
 async def open_personal_link(
-    site: SiteDep, http_request: fastapi.Request, link: LinkDep, session: SessionDep
+    site: SiteDep,
+    http_request: fastapi.Request,
+    link: Annotated[PersonalLink, Depends(require_link)],
+    session: SessionDep,
 ) -> fastapi.Response:
     """Show the page or form that a personal link leads to.
 
@@ -41,7 +114,7 @@ async def open_personal_link(
         submission = FormSubmission(link.page, session, convert_arguments_to_form_fields(claims.command_arguments))
         return await execute_as_newcomer(site, request, submission, http_request)
     own_session = session if session and session.user_key == claims.user_key else None
-    page = await render_link_page(site, http_request, link, own_session)
+    page = await _render_link_page(site, http_request, link, own_session)
     if own_session and (updated := add_opened_link(own_session, link.page.link)) != own_session:
         page.headers.update(site.sessions.make_sign_in_headers(updated))
     return make_conditional(http_request, page)
@@ -61,3 +134,162 @@ async def unsubscribe(site: SiteDep, http_request: fastapi.Request, token: str) 
             make_request(page, http_request, link.command_path, link.command_arguments, source, id=generate_key())
         )
     return fastapi.Response()
+
+
+def _select_button(claims: LinkClaims, button: Button | None) -> LinkClaims:
+    """Return a link's claims with the command of one of its email's buttons."""
+    return replace(claims, command_path=button.path, command_arguments=dict(button.values)) if button else claims
+
+
+def _make_return_path(site: WebSite, link: LinkClaims) -> str:
+    """Make the path that leads to a link's page after signing in, or "" for the inbox.
+
+    It repeats only what the link itself contains, so it reveals nothing about a private group.
+    """
+    signature = site.engine.signatures.get(link.command_path)
+    if signature is None or link.unconfirmed_email or link.command_path in (INBOX_PATH, CREATE_GROUP_PATH):
+        return link.return_path
+    if GROUP_PARAM not in link.command_arguments:
+        return ACCOUNT_PAGE.path
+    button = Button(signature.command.description, link.command_path, (*link.command_arguments.items(),))
+    subject_path = f"/ask/{link.command_path.replace(' ', '.')}/subject?{urlencode(link.command_arguments)}"
+    return site.link_buttons.get_command_url(button) or subject_path
+
+
+async def _render_expired_link(
+    site: WebSite, http_request: fastapi.Request, link: LinkClaims, session: SessionClaims | None
+) -> fastapi.Response:
+    """Offer to sign in and continue to an expired link's page. Its owner's session continues at once."""
+    return_path = _make_return_path(site, link)
+    if return_path and session and session.user_key == link.user_key:
+        return make_redirect(return_path)
+    return site.sign_in.render_page(
+        http_request,
+        Text("This link has expired"),
+        await _describe_expired_link(site, link),
+        status=403,
+        footer=_render_link_text(link, http_request),
+        return_path=return_path,
+    )
+
+
+async def _render_link_page(
+    site: WebSite, http_request: fastapi.Request, link: PersonalLink, session: SessionClaims | None
+) -> fastapi.Response:
+    """Render the page, form or confirmation that a link leads to. `session` must be its owner's, or None."""
+    path = link.claims.command_path or INBOX_PATH
+    source = RequestSource.FORM if link.page.group_slug else RequestSource.CLICK
+    request = make_request(link.page, http_request, path, link.claims.command_arguments, source)
+    if link.claims.return_path and not link.is_restricted:
+        return await site.responses.render_continue_page(link.page, request, link.claims.return_path)
+    if link.is_restricted and link.page.link and not link.page.link.scope_hashes:
+        return site.sign_in.render_link_used_page(http_request, _make_return_path(site, link.claims))
+    if is_read_only(site, path):
+        return await _render_query(site, http_request, link, request, session)
+    response, arguments = await _load_prompt(site, link, request)
+    footer = _render_link_text(link.claims, http_request) if isinstance(response, Reply) else EMPTY_HTML
+    return await site.responses.render_page(
+        link.page, response, request, arguments=arguments, is_restricted=link.is_restricted, footer=footer
+    )
+
+
+async def _render_query(
+    site: WebSite, http_request: fastapi.Request, link: PersonalLink, request: Request, session: SessionClaims | None
+) -> fastapi.Response:
+    """Run a link's read-only command, and render its entity's page, the inbox or else its reply."""
+    page_request = make_request(
+        link.page, http_request, request.path, request.arguments, RequestSource.PAGE, session=session
+    )
+    response = await site.engine.handle(page_request)
+    if link.is_restricted and request.path == INBOX_PATH and isinstance(response, Reply):
+        items = site.scope.filter_inbox_to_scope(link.page, response.blocks)
+        response = replace(response, blocks=(Heading(Text("Inbox")), *items) if items else ())
+    if link.is_restricted and isinstance(response, Reply) and not response.blocks:
+        return site.sign_in.render_link_used_page(http_request, _make_return_path(site, link.claims))
+    invitation = await _find_invitation(site, request)
+    query = get_query(http_request)
+
+    async def render_entity(reply: Reply, page: PageContext, **extra: object) -> fastapi.Response | None:
+        if request.path == INBOX_PATH and not link.is_restricted and invitation is None:
+            return await site.pages.render_page_elsewhere(INBOX_PAGE, page_request, page)
+        return await site.pages.render_entity_page(
+            page_request, reply, page, query.get(CARD_PARAM, ""), preselected_choice=query.get(CHOICE_PARAM), **extra
+        )
+
+    return await site.responses.render_page(
+        link.page,
+        response,
+        request,
+        arguments=request.arguments,
+        invitation=invitation,
+        render_entity=render_entity,
+        is_restricted=link.is_restricted,
+    )
+
+
+async def _load_prompt(site: WebSite, link: PersonalLink, request: Request) -> tuple[Response, Mapping[str, str]]:
+    """Return the form or confirmation of a command that writes, and the arguments that it must submit again."""
+    arguments = request.arguments
+    if OPEN_FORM_FLAG in arguments or (link.button and site.link_buttons.needs_form(link.button)):
+        # A draft holds values that the form cannot carry.
+        return await site.engine.open_form(replace(request, source=RequestSource.CLICK)), {}
+    is_opt_out = (request.path, arguments) == OPT_OUT_COMMAND
+    if is_opt_out or link.button or GROUP_PARAM in arguments or request.path == CHANGE_EMAIL_PATH:
+        ctx = await site.responses.load_context(replace(request, source=RequestSource.CLICK, path="", arguments={}))
+        reply = Reply(render_unsubscribe_prompt()) if is_opt_out else _make_confirmation(site, link)
+        return replace(reply, locale=ctx.locale), arguments
+    form = await site.engine.open_form(replace(request, source=RequestSource.FORM), save_draft=False)
+    if link.claims.visitor_name and isinstance(form, Form):  # The visitor filled it in before requesting the link.
+        form = prefill_form(form, arguments, only_missing=is_join_command(site.engine.signatures[request.path]))
+    return form, arguments
+
+
+def _make_confirmation(site: WebSite, link: PersonalLink) -> Reply:
+    """Build a reply with the button that runs a link's command."""
+    if link.button is not None:
+        label = Text("Confirm: {answer}", answer=link.button.label)
+        confirm = replace(link.button, label=label, style=ButtonStyle.PRIMARY)
+        return Reply.from_parts(Heading(link.button.label), ButtonRow([confirm]))
+    claims = link.claims
+    command = site.engine.signatures[claims.command_path].command
+    address = claims.unconfirmed_email if claims.command_path == CHANGE_EMAIL_PATH else None
+    button = Button(command.title or command.description, claims.command_path, tuple(claims.command_arguments.items()))
+    return Reply.from_parts(Heading(command.description), address, ButtonRow([button]))
+
+
+async def _find_invitation(site: WebSite, request: Request) -> Reply | None:
+    """Return the invitation to the link's group, if the user has not been active there yet."""
+    if GROUP_PARAM not in request.arguments:
+        return None
+    arguments = {GROUP_PARAM: request.arguments[GROUP_PARAM]}
+    response = await site.engine.handle(
+        replace(request, source=RequestSource.PAGE, path=SHOW_INVITATION_COMMAND_PATH, arguments=arguments)
+    )
+    return response if isinstance(response, Reply) and response.is_successful and response.blocks else None
+
+
+async def _describe_expired_link(site: WebSite, claims: LinkClaims) -> LazyText | None:
+    """Return the title and status of an expired link's entity, if they are public."""
+    channel = ChannelRef.for_private_conversation(claims.account)
+    request = Request(
+        "",
+        SystemActor.PUBLIC,
+        channel,
+        RequestSource.PAGE,
+        path=claims.command_path,
+        arguments=claims.command_arguments,
+    )
+    response = (
+        await site.engine.handle(request) if claims.command_path and is_read_only(site, claims.command_path) else None
+    )
+    if not isinstance(response, Reply) or not response.is_successful:
+        return None
+    if item := response.list_item:
+        return Text("{tie} {state}", tie=Bold(item.title), state=item.text)
+    return Text("{tie} {state}", tie=Bold(get_title_from_blocks(response.blocks)), state="")
+
+
+def _render_link_text(link: LinkClaims, http_request: fastapi.Request) -> Html:
+    """Render the text that an unknown visitor's link carries, so that they can copy it."""
+    fields = convert_arguments_to_form_fields(link.command_arguments) if link.visitor_name else ()
+    return render_submitted_text_for_copying(fields, negotiate_locale(http_request.headers))

@@ -23,11 +23,11 @@ from pydantic import BaseModel, HttpUrl, ValidationError
 
 from adapters.common.http import get_query
 from adapters.common.links.claims import OidcClaims, SessionClaims
-from adapters.web.dependencies import SessionDep, SiteDep
+from adapters.web.dependencies import SiteDep
 from adapters.web.routing import create_page_router, get_return_path, make_redirect
 from adapters.web.services.sign_in import OIDC_PATH
 from adapters.web.services.site import WebSite
-from bot.addresses import AccountRef, normalize_email
+from bot.addresses import normalize_email
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
@@ -150,7 +150,7 @@ def create_router(provider: OidcProvider) -> APIRouter:
         return Response(status_code=303, headers=headers)
 
     @router.get(OIDC_CALLBACK_PATH)
-    async def handle_callback(site: SiteDep, request: Request, session: SessionDep) -> Response:
+    async def handle_callback(site: SiteDep, request: Request) -> Response:
         """Verify the provider's response, and sign in the account that has the verified address."""
         attempt = site.sessions.find_oidc_claims(request.headers) or OidcClaims("")
         key = attempt.key
@@ -188,7 +188,12 @@ def create_router(provider: OidcProvider) -> APIRouter:
                 )
             )
             return refuse(advice)
-        if not await _bind_identity(site, session, accounts[0], user.identity):
+        # It is read only now, because it may have been revoked while the provider was answering.
+        session = await site.sessions.find_session(request.headers)
+        # The member's own session continues, so that signing out still revokes the links that were opened in it.
+        if session is None or session.account != accounts[0]:
+            session = SessionClaims(accounts[0].user)
+        if not await _bind_identity(site, session, user.identity):
             advice = Text(
                 "{address} was first used with another account at {host}. If the Convenor account is yours,"
                 " open a sign-in link from your email and select Account. Then open {url} in the same browser.",
@@ -197,9 +202,7 @@ def create_router(provider: OidcProvider) -> APIRouter:
                 url=site.links.url + OIDC_PATH,
             )
             return refuse(advice)
-        response = make_redirect(
-            attempt.return_path or "/inbox", headers=site.sessions.make_sign_in_headers(SessionClaims(accounts[0].user))
-        )
+        response = make_redirect(attempt.return_path or "/inbox", headers=site.sessions.make_sign_in_headers(session))
         response.headers.append("Set-Cookie", site.sessions.make_oidc_cookie_headers("")["Set-Cookie"])
         return response
 
@@ -211,19 +214,18 @@ def _derive(site: WebSite, purpose: str, key: str) -> str:
     return "".join(site.links.make_keyed_digest(f"oidc {purpose} {half} {key}") for half in (1, 2))
 
 
-async def _bind_identity(site: WebSite, session: SessionClaims | None, account: AccountRef, identity: str) -> bool:
+async def _bind_identity(site: WebSite, session: SessionClaims, identity: str) -> bool:
     """Store an account's identity at its first use, and return whether the account has this identity.
 
     A browser that has used the account's own sign-in link replaces the stored identity. This lets members follow
     a change of provider.
     """
-    can_replace = session is not None and session.account == account and session.auth_level is AuthLevel.VERIFIED
 
     def bind(tx: Any) -> bool:
-        stored = site.vault.get_in_transaction(tx, _IDENTITY_NAMESPACE, str(account))
-        if stored is not None and not can_replace:
+        stored = site.vault.get_in_transaction(tx, _IDENTITY_NAMESPACE, str(session.account))
+        if stored is not None and session.auth_level is not AuthLevel.VERIFIED:
             return stored == identity
-        site.vault.put_in_transaction(tx, _IDENTITY_NAMESPACE, str(account), identity)
+        site.vault.put_in_transaction(tx, _IDENTITY_NAMESPACE, str(session.account), identity)
         return True
 
     return await site.engine.store.write(bind)

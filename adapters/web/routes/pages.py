@@ -55,17 +55,19 @@ def create_router(pages: PublicPages[T], find_reader: Callable[..., Awaitable[Pa
 
     @router.get("/convenor")  # It would otherwise be taken for a group.
     async def show_about_page(http_request: fastapi.Request, reader: Reader) -> fastapi.Response:
-        return await pages.serve_about_page(http_request, reader)
+        return await pages.serve(http_request, reader, pages.render_about_page)
 
     @router.get(GROUP + "/record.json")
-    async def download_audit_log(http_request: fastapi.Request, reader: Reader, group: str) -> fastapi.Response:
-        return await pages.serve_audit_log(http_request, reader, group)
+    async def download_audit_log(http_request: fastapi.Request, reader: Reader) -> fastapi.Response:
+        return await pages.serve(http_request, reader, pages.render_audit_log)
 
     @router.get(GROUP + ".{extension}")
-    async def download_group_file(
-        http_request: fastapi.Request, reader: Reader, group: str, extension: str
-    ) -> fastapi.Response:
-        return await pages.serve_group_file(http_request, reader, group, extension)
+    async def download_group_file(http_request: fastapi.Request, reader: Reader, extension: str) -> fastapi.Response:
+        if extension not in ("ics", "atom", "json", "csv"):
+            return await pages.serve_not_found(http_request, reader)
+        return await pages.serve(
+            http_request, reader, pages.render_calendar if extension == "ics" else pages.render_export
+        )
 
     def add_page(page: Page, extension: str) -> None:
         suffix = f".{extension}" if extension else ""

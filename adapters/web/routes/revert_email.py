@@ -5,18 +5,17 @@ It needs no session and ignores revocations, because a thief can end all other l
 
 from __future__ import annotations
 
+from collections.abc import AsyncIterator
 from typing import Annotated, Final
 
 from fastapi import Depends, Request, Response
 
 from adapters.common.command_paths import REVERT_EMAIL_CHANGE_COMMAND_PATH
 from adapters.common.html.renderer import HtmlRenderer, get_title_from_blocks
-from adapters.common.http import get_path
+from adapters.common.http import get_address_key, get_path
 from adapters.common.links.claims import RevertEmailClaims
 from adapters.common.links.signing import (
     REVERT_EMAIL_URL_PREFIX,
-    BadSignatureError,
-    LinkExpiredError,
 )
 from adapters.web.dependencies import SiteDep
 from adapters.web.routing import PageError, create_page_router, negotiate_locale, parse_accept_language
@@ -33,23 +32,25 @@ _HTTP_STATUS: Final = {None: 200, ErrorCode.BUSY: 503, ErrorCode.INTERNAL_ERROR:
 router = create_page_router()
 
 
-async def require_change_key(site: SiteDep, request: Request, token: str) -> str:
-    """Return the key of the change that a link reverses. A link that is invalid or has expired gets a 403 page."""
-    try:
-        return site.links.verify(RevertEmailClaims, token)[0].change_key
-    except (BadSignatureError, LinkExpiredError) as error:
-        advice = Text(
-            "Check that you copied the whole link. It is valid for {days} days. If it has expired, contact a"
-            " coordinator of your group.",
-            days=RevertEmailClaims.lifetime.days,
-        )
-        locale = negotiate_locale(request.headers)
-        raise PageError(
-            site.layout.render_message(locale, Text("This link is not valid"), advice, status=403)
-        ) from error
+async def require_change_key(site: SiteDep, request: Request, token: str) -> AsyncIterator[str]:
+    """Give the key of the change that a link reverses. A link that is invalid or has expired gets a 403 page.
+
+    Each link has its own request limit, because a thief can use up those of the account and of a shared network.
+    """
+    claims = site.links.find_claims(RevertEmailClaims, token)
+    async with site.client_limiter.admit(token if claims else get_address_key(request)):
+        if claims is None:
+            advice = Text(
+                "Check that you copied the whole link. It is valid for {days} days. If it has expired, contact a"
+                " coordinator of your group.",
+                days=RevertEmailClaims.lifetime.days,
+            )
+            locale = negotiate_locale(request.headers)
+            raise PageError(site.layout.render_message(locale, Text("This link is not valid"), advice, status=403))
+        yield claims.change_key
 
 
-@router.get(REVERT_EMAIL_URL_PREFIX + "{token:path}", dependencies=[Depends(require_change_key)])
+@router.get(REVERT_EMAIL_URL_PREFIX + "{token:path}", dependencies=[Depends(require_change_key, scope="function")])
 async def show_confirmation(site: SiteDep, request: Request) -> Response:
     """Ask for confirmation. The change is not reversed yet, because email scanners open every link."""
     page = PageContext(negotiate_locale(request.headers))
@@ -57,7 +58,9 @@ async def show_confirmation(site: SiteDep, request: Request) -> Response:
 
 
 @router.post(REVERT_EMAIL_URL_PREFIX + "{token:path}")
-async def revert_change(site: SiteDep, request: Request, key: Annotated[str, Depends(require_change_key)]) -> Response:
+async def revert_change(
+    site: SiteDep, request: Request, key: Annotated[str, Depends(require_change_key, scope="function")]
+) -> Response:
     """Reverse the change of address. A second submission repeats the first reply."""
     command = interactions.Request(
         f"revert {key}",

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from dataclasses import replace
 from functools import partial
 from typing import Final, Generic
 from urllib.parse import urlencode
 
 import fastapi
+from fastapi.responses import HTMLResponse
 
 from adapters.common.html.renderer import (
     EMPTY_HTML,
@@ -22,6 +23,7 @@ from adapters.common.html.renderer import (
 from adapters.common.http import get_address_key, get_path, get_query
 from adapters.web.pages import GROUP, Page, find_entity_page
 from adapters.web.routing import (
+    PageError,
     get_return_path,
     make_conditional,
     make_etag,
@@ -30,6 +32,7 @@ from adapters.web.routing import (
     parse_accept_language,
     parse_timezone_cookie,
 )
+from adapters.web.services.responses import get_http_status
 from adapters.web.views import feeds
 from adapters.web.views.command_labels import CommandLabelResolver
 from adapters.web.views.layout import (
@@ -56,7 +59,6 @@ from bot.models.interactions import (
     Reply,
     Request,
     RequestSource,
-    Response,
     SystemActor,
 )
 from bot.models.schemas import CursorPage, Listable, S, Schema, Viewer
@@ -78,7 +80,6 @@ _EXPORTED_LISTS: Final[tuple[tuple[str, Mapping[str, str]], ...]] = (
     *(("requests", {"closed": closed}) for closed in ("no", "yes")),
 )
 """The queries and filters that make up a group's export."""
-_SERVER_ERROR_STATUS: Final = {ErrorCode.BUSY: 503, ErrorCode.INTERNAL_ERROR: 500}
 CARD_PARAM: Final = "card"
 """The query parameter that selects one of a page's `live_cards` instead of the whole page."""
 CALENDAR_TOKEN_PARAM: Final = "for"  # noqa: S105
@@ -98,6 +99,8 @@ class PageSession:
     """The reply to the submission that led to this page."""
 
 
+PageRenderer = Callable[[fastapi.Request, PageSession | None], Awaitable[fastapi.Response]]
+"""A function that renders a page or a file for its reader. A `CommandError` leads to the 404 page."""
 EmbeddedFormRenderer = Callable[[Request, PageContext], Awaitable[Html]]
 """A function that renders a request's form inside a group's page. The request names entities by short id."""
 
@@ -135,23 +138,23 @@ class PublicPages(Generic[T]):
         self._cached_bytes = 0
         self._address_queue = PerUserQueue(pause_seconds=0)
 
-    async def _serve(
+    async def serve(
         self,
         http_request: fastapi.Request,
         session: PageSession | None,
-        query: Mapping[str, str],
-        render: Callable[[], Awaitable[fastapi.Response]],
+        render: PageRenderer,
+        query: Iterable[tuple[str, str]] = (),
     ) -> fastapi.Response:
         """Render a page for its visitor. Anonymous visitors share a brief cache.
 
         Args:
             http_request: The request.
             session: The signed-in user, or None.
-            query: The query parameters on which the page depends.
             render: Renders the page.
+            query: The query parameters on which the page depends.
         """
         if session is not None or self._layout.demo:  # The demo's clock can jump, so nothing is cached.
-            personal = await render()
+            personal = await self._render(http_request, session, render)
             personal.headers["Cache-Control"] = "no-store"
             return make_conditional(http_request, personal)
         if http_request.path_params.get("group", "").startswith(GROUP_ID_LINK_PREFIX):
@@ -160,14 +163,28 @@ class PublicPages(Generic[T]):
             return make_redirect(page.make_sign_in_url())
         language = find_supported_language(parse_accept_language(http_request.headers)) or ""
         timezone = parse_timezone_cookie(http_request.headers)
-        key = get_path(http_request), language, timezone, *map("=".join, sorted(query.items()))
+        key = get_path(http_request), language, timezone, *map("=".join, sorted(query))
         response = self._find_cached(key)
         if response is None:
             # The public has no account whose queue would stop one visitor from occupying every database reader.
             async with self._address_queue.acquire(get_address_key(http_request)):
-                response = self._find_cached(key) or self._add_to_cache(key, await render())
+                response = self._find_cached(key) or self._add_to_cache(
+                    key, await self._render(http_request, session, render)
+                )
         # Middleware changes the headers of a response in place, so each request gets a copy.
         return make_conditional(http_request, fastapi.Response(response.body, response.status_code, response.headers))
+
+    async def _render(
+        self, http_request: fastapi.Request, session: PageSession | None, render: PageRenderer
+    ) -> fastapi.Response:
+        try:
+            return await render(http_request, session)
+        except InvalidFiltersError as error:
+            locale = negotiate_locale(http_request.headers)
+            advice = Text("Go back, and change the filters.")
+            return self._layout.render_message(locale, error.text, advice, status=400)
+        except CommandError:
+            return await self._render_not_found(http_request, session)
 
     def _find_cached(self, key: tuple[str, ...]) -> fastapi.Response | None:
         cached = self._cache.get(key)
@@ -200,8 +217,8 @@ class PublicPages(Generic[T]):
         queries = [installed[path] for path in {**page.queries, **page.optional_queries}.values() if path in installed]
         filters = [name for query in queries if query.filters for name in query.filters.model_fields]
         query = {name: given[name][:MAX_QUERY_VALUE_LENGTH] for name in filters if given.get(name)}
-        render = partial(self._render_page, http_request, page, query, extension, session)
-        return await self._serve(http_request, session, {**query, CARD_PARAM: page.template}, render)
+        render = partial(self._render_page, page, query, extension)
+        return await self.serve(http_request, session, render, [*query.items(), (CARD_PARAM, page.template)])
 
     def list_file_extensions(self, page: Page) -> list[str]:
         """List the formats in which a page can be downloaded. Only pages that can be public have any."""
@@ -212,72 +229,86 @@ class PublicPages(Generic[T]):
 
     async def _render_page(
         self,
-        http_request: fastapi.Request,
         page: Page,
         query: Mapping[str, str],
         extension: str,
+        http_request: fastapi.Request,
         session: PageSession | None,
     ) -> fastapi.Response:
-        address = http_request.path_params.get("group", "")
-        paths = {**page.queries, **page.optional_queries}
-        request = replace(
-            self._make_request(http_request, session, address),
-            arguments={**query, **http_request.path_params},
-        )
-        try:
-            viewer, models = await run_queries(self._engine, request, [*paths.values()], page.optional_queries.values())
-            main_path = next(iter(paths.values()))
-            if extension == "csv" and isinstance(main := models[main_path], CursorPage):
-                models[main_path] = await self._read_pages(request, main_path, main, MAX_EXPORT_PAGES_PER_LIST)
-        except InvalidFiltersError as error:
-            locale = negotiate_locale(http_request.headers)
-            advice = Text("Go back, and change the filters.")
-            return self._layout.render_message(locale, error.text, advice, status=400)
-        except CommandError:
-            return await self._render_not_found(http_request, address, session)
-        if address and viewer.group and viewer.group.address != address:
-            return _redirect_to_address(http_request, address, viewer.group.address)
+        request = replace(_make_request(http_request, session), arguments={**query, **http_request.path_params})
+        viewer, models = await self._read_models(page, request)
+        _require_current_address(http_request, viewer)
+        path = get_path(http_request)
+        context = PageContext(viewer.locale, viewer, path, query)
         if extension == "html":
-            page_context = _make_page_context(http_request, viewer, None)
-            context = self._make_template_context(page, page_context, models) | {"is_standalone": True}
-            html = bytes(self._layout.render(page.template, page_context, context).body).decode()
-            filename = get_path(http_request).rpartition("/")[2]
-            headers = {"Content-Disposition": f'attachment; filename="{filename}"'}
-            return fastapi.Response(make_site_links_absolute(html, self.url), 200, headers, "text/html")
+            response = await self._render_template(
+                replace(page, form_source=""), request, replace(context, query={}), models, is_standalone=True
+            )
+            html = make_site_links_absolute(bytes(response.body).decode(), self.url)
+            return HTMLResponse(html, 200, {"Content-Disposition": f'attachment; filename="{path.rpartition("/")[2]}"'})
         if extension:
-            continuations = self._list_continuation_urls(get_path(http_request), query, models[main_path])
-            source = self._make_feed_source(http_request, viewer, continuations)
-            named = {name: models[path] for name, path in paths.items()}
-            if extension == "csv" and (table := named.get(page.csv_source)):
-                named = {page.csv_source: table}
-            return await asyncio.to_thread(feeds.render_page_file, extension, named, source)
-        page_context = _make_page_context(http_request, viewer, session, query)
-        context = self._make_template_context(page, page_context, models)
-        await self._add_embedded_form(page, request, page_context, context)
-        return self._layout.render(page.template, page_context, context)
+            name, main_path = next(iter(page.queries.items()))
+            if extension == "csv" and isinstance(main := models[name], CursorPage):
+                models[name] = await self._read_pages(request, main_path, main, MAX_EXPORT_PAGES_PER_LIST)
+            source = self._make_feed_source(
+                http_request, viewer, self._list_continuation_urls(path, query, models[name])
+            )
+            if extension == "csv" and (table := models.get(page.csv_source)):
+                models = {page.csv_source: table}
+            return await asyncio.to_thread(feeds.render_page_file, extension, models, source)
+        if session:
+            context = replace(
+                context, form_token=session.form_token, toast=session.toast, calendar_token=session.calendar_token
+            )
+        return await self._render_template(page, request, context, models)
 
-    async def _add_embedded_form(
-        self, page: Page, request: Request, page_context: PageContext, context: dict[str, object]
-    ) -> None:
-        action = getattr(context.get(page.form_source), "form", None)
+    async def _read_models(self, page: Page, request: Request) -> tuple[Viewer, dict[str, Schema | None]]:
+        """Run a page's queries, and name their read models as its template does."""
+        paths = {**page.queries, **page.optional_queries}
+        viewer, models = await run_queries(self._engine, request, [*paths.values()], page.optional_queries.values())
+        return viewer, {name: models[path] for name, path in paths.items()}
+
+    async def _render_template(
+        self,
+        page: Page,
+        request: Request,
+        page_context: PageContext,
+        models: Mapping[str, Schema | None],
+        **extra: object,
+    ) -> fastapi.Response:
+        """Render a page with its read models, its embedded form, and what any page of the table can use."""
+        context: dict[str, object] = {
+            **models,
+            "site_url": self.url,
+            "sign_in_label": format_sign_in_label(can_send_email=self._sends_email),
+            "render_blocks": self._make_renderer(page_context).render_blocks,
+            "embedded_form": EMPTY_HTML,
+            **extra,
+        }
+        action = getattr(models.get(page.form_source), "form", None)
         if self._render_form and action and page_context.path:
             form_request = replace(request, source=RequestSource.FORM, path=action.command, arguments=action.arguments)
             context["embedded_form"] = await self._render_form(form_request, page_context)
+        return self._layout.render(page.template, page_context, context)
 
-    def _make_template_context(
-        self, page: Page, page_context: PageContext, models: Mapping[str, Schema | None]
-    ) -> dict[str, object]:
-        """Name the read models as the template does, and add what any page of the table can use."""
-        group = page_context.viewer.group if page_context.viewer else None
-        group_path = f"/{group.address}" if group and not page_context.is_restricted else ""
-        renderer = self._make_renderer(page_context, group_path)
-        return {
-            **{name: models[path] for name, path in {**page.queries, **page.optional_queries}.items()},
-            "site_url": self.url,
-            "sign_in_label": format_sign_in_label(can_send_email=self._sends_email),
-            "render_blocks": renderer.render_blocks,
-            "embedded_form": EMPTY_HTML,
-        }
+    def _make_renderer(self, page: PageContext) -> HtmlRenderer:
+        group = page.viewer.group if page.viewer else None
+        group_path = f"/{group.address}" if group and not page.is_restricted else ""
+
+        def get_button_url(button: Button) -> str:
+            if not page.path:  # A visitor who arrived by link has no session, and must submit every button.
+                return ""
+            return self._link_buttons.get_list_page_url(button, group_path) or (
+                self._link_buttons.get_command_url(button) if page.form_token else ""
+            )
+
+        return HtmlRenderer(
+            locale=page.locale,
+            group_url_path=group_path,
+            hidden_inputs=render_hidden_inputs(once=page.form_token) if page.form_token else EMPTY_HTML,
+            get_button_url=get_button_url,
+            resolve_command=CommandLabelResolver(self._engine).resolve,
+        )
 
     async def render_entity_page(
         self, request: Request, reply: Reply, page_context: PageContext, card_id: str = "", **extra: object
@@ -298,81 +329,28 @@ class PublicPages(Generic[T]):
         self, page: Page, request: Request, page_context: PageContext, **extra: object
     ) -> fastapi.Response | None:
         """Render a page of the page table at another address, or return None if the caller cannot read it."""
-        paths = [*{**page.queries, **page.optional_queries}.values()]
         try:
-            viewer, models = await run_queries(self._engine, request, paths, page.optional_queries.values())
+            viewer, models = await self._read_models(page, request)
         except CommandError:
             return None
         page_context = replace(page_context, locale=viewer.locale, viewer=viewer)
-        context = self._make_template_context(page, page_context, models) | extra
-        await self._add_embedded_form(page, request, page_context, context)
-        return self._layout.render(page.template, page_context, context)
+        return await self._render_template(page, request, page_context, models, **extra)
 
     # Other pages
 
-    async def serve_about_page(self, http_request: fastapi.Request, session: PageSession | None) -> fastapi.Response:
-        """Respond with the page about Convenor."""
-
-        async def render() -> fastapi.Response:
-            page = PageContext(negotiate_locale(http_request.headers), path="/convenor")
-            return self._layout.render("site/about.html", page)
-
-        return await self._serve(http_request, session, {}, render)
-
-    async def _respond_without_content(
-        self, http_request: fastapi.Request, reply: Response, group: str, session: PageSession | None
-    ) -> fastapi.Response:
-        """Respond to a command that failed, or that was requested at a group's former address."""
-        if isinstance(reply, Reply) and reply.error_code in _SERVER_ERROR_STATUS:
-            status = _SERVER_ERROR_STATUS[reply.error_code]
-            return self._layout.render_message(reply.locale, get_title_from_blocks(reply.blocks), status=status)
-        if isinstance(reply, Reply) and reply.is_successful and reply.group_slug:
-            return _redirect_to_address(http_request, group, reply.group_slug)
-        return await self._render_not_found(http_request, group, session)
-
-    def _make_request(self, http_request: fastapi.Request, session: PageSession | None, group: str) -> Request:
-        actor = session.account if session else SystemActor.PUBLIC
-        auth = session.auth_level if session else AuthLevel.LINK
-        info = PlatformInfo(
-            locale=parse_accept_language(http_request.headers),
-            timezone=parse_timezone_cookie(http_request.headers),
-            auth_level=auth,
-        )
-        channel = (
-            ChannelRef.for_private_conversation(session.account)
-            if session and not group
-            else ChannelRef(WEB_PLATFORM, "", group)
-        )
-        return Request("", actor, channel, RequestSource.PAGE, platform_info=info)
-
-    def _make_renderer(self, page: PageContext, group_path: str) -> HtmlRenderer:
-        def get_button_url(button: Button) -> str:
-            if not page.path:  # A visitor who arrived by link has no session, and must submit every button.
-                return ""
-            return self._link_buttons.get_list_page_url(button, group_path) or (
-                self._link_buttons.get_command_url(button) if page.form_token else ""
-            )
-
-        return HtmlRenderer(
-            locale=page.locale,
-            group_url_path=group_path,
-            hidden_inputs=render_hidden_inputs(once=page.form_token) if page.form_token else EMPTY_HTML,
-            get_button_url=get_button_url,
-            resolve_command=CommandLabelResolver(self._engine).resolve,
-        )
-
-    # Errors
+    async def render_about_page(self, http_request: fastapi.Request, session: PageSession | None) -> fastapi.Response:
+        """Render the page about Convenor."""
+        page = PageContext(negotiate_locale(http_request.headers), path="/convenor")
+        return self._layout.render("site/about.html", page)
 
     async def serve_not_found(self, http_request: fastapi.Request, session: PageSession | None) -> fastapi.Response:
         """Respond with the 404 page."""
-        render = partial(self._render_not_found, http_request, http_request.path_params.get("group", ""), session)
-        return await self._serve(http_request, session, {}, render)
+        return await self.serve(http_request, session, self._render_not_found)
 
-    async def _render_not_found(
-        self, http_request: fastapi.Request, group: str = "", session: PageSession | None = None
-    ) -> fastapi.Response:
+    async def _render_not_found(self, http_request: fastapi.Request, session: PageSession | None) -> fastapi.Response:
         """Render a 404 page that reveals nothing about a group that the visitor may not read."""
-        viewer = await load_viewer(self._engine, self._make_request(http_request, session, group)) if group else None
+        group = http_request.path_params.get("group")
+        viewer = await load_viewer(self._engine, _make_request(http_request, session)) if group else None
         page = PageContext(negotiate_locale(http_request.headers))
         if viewer is not None and viewer.group is not None:
             page = PageContext(viewer.locale, viewer)
@@ -387,34 +365,19 @@ class PublicPages(Generic[T]):
 
     # Files
 
-    async def serve_audit_log(
-        self, http_request: fastapi.Request, session: PageSession | None, group: str
-    ) -> fastapi.Response:
-        """Respond with a group's audit log, as JSON."""
-
-        async def render() -> fastapi.Response:
-            request = self._make_request(http_request, session, group)
-            reply = await self._engine.handle(replace(request, path="audit verify", arguments={"file": "yes"}))
-            if isinstance(reply, Reply) and reply.attachment and reply.group_slug == group:
-                return fastapi.Response(reply.attachment.text, media_type=feeds.JSON_CONTENT_TYPE)
-            return await self._respond_without_content(http_request, reply, group, session)
-
-        return await self._serve(http_request, session, {}, render)
-
-    async def serve_group_file(
-        self, http_request: fastapi.Request, session: PageSession | None, group: str, extension: str
-    ) -> fastapi.Response:
-        """Respond with a group's calendar, feed or export."""
-
-        async def render() -> fastapi.Response:
-            request = self._make_request(http_request, session, group)
-            if extension == "ics":
-                return await self._serve_calendar(http_request, request)
-            if extension in ("atom", "json", "csv"):
-                return await self._serve_export(http_request, request, group, extension)
-            return await self._render_not_found(http_request, group, session)
-
-        return await self._serve(http_request, session, {}, render)
+    async def render_audit_log(self, http_request: fastapi.Request, session: PageSession | None) -> fastapi.Response:
+        """Render a group's audit log, as JSON."""
+        request = _make_request(http_request, session)
+        _require_current_address(http_request, await load_viewer(self._engine, request))
+        match await self._engine.handle(replace(request, path="audit verify", arguments={"file": "yes"})):
+            case Reply(attachment=attachment, group_slug=request.channel.channel) if attachment:
+                return fastapi.Response(attachment.text, media_type=feeds.JSON_CONTENT_TYPE)
+            case Reply(error_code=ErrorCode.BUSY | ErrorCode.INTERNAL_ERROR) as reply:
+                return self._layout.render_message(
+                    reply.locale, get_title_from_blocks(reply.blocks), status=get_http_status(reply)
+                )
+            case _:
+                return await self._render_not_found(http_request, session)
 
     async def _read_pages(self, request: Request, path: str, first: CursorPage[S], max_pages: int) -> CursorPage[S]:
         """Extend a list's first page with those that follow, up to `max_pages` in total."""
@@ -431,12 +394,14 @@ class PublicPages(Generic[T]):
             cursor = following.next_cursor
         return first.model_copy(update={"items": items, "next_cursor": cursor})
 
-    async def _serve_calendar(self, http_request: fastapi.Request, request: Request) -> fastapi.Response:
+    async def render_calendar(self, http_request: fastapi.Request, session: PageSession | None) -> fastapi.Response:
+        """Render a group's calendar."""
+        request = _make_request(http_request, session)
         calendar = await self._engine.store.read(
             lambda tx: find_readable_calendar(self._engine.make_context(tx, request, {}))
         )
         if calendar is None:
-            return await self._render_not_found(http_request)
+            return await self._render_not_found(http_request, session)
         group, events = calendar
 
         def render() -> bytes:
@@ -448,28 +413,24 @@ class PublicPages(Generic[T]):
         # A whole calendar is slow to render, so use a thread and keep serving other requests.
         return fastapi.Response(await asyncio.to_thread(render), media_type="text/calendar; charset=utf-8")
 
-    async def _serve_export(
-        self, http_request: fastapi.Request, request: Request, address: str, extension: str
-    ) -> fastapi.Response:
+    async def render_export(self, http_request: fastapi.Request, session: PageSession | None) -> fastapi.Response:
         """Export a group's lists as one file, up to the page limit. A feed has the first page of each."""
+        request = _make_request(http_request, session)
+        viewer, _ = await run_queries(self._engine, request, [])
+        _require_current_address(http_request, viewer)
+        group_path, _dot, extension = get_path(http_request).rpartition(".")
         lists: dict[str, list[Listable]] = {}
         continuations: list[str] = []
-        try:
-            viewer, _ = await run_queries(self._engine, request, [])
-            for path, filters in _EXPORTED_LISTS:
-                if path not in self._engine.registry.queries:
-                    continue
-                filtered = replace(request, arguments=filters)
-                first = (await run_queries(self._engine, filtered, [path]))[1][path]
-                assert isinstance(first, CursorPage)
-                max_pages = 1 if extension == "atom" else MAX_EXPORT_PAGES_PER_LIST
-                pages = await self._read_pages(filtered, path, first, max_pages)
-                lists.setdefault(path, []).extend(pages.items)
-                continuations += self._list_continuation_urls(f"/{address}/{path}.{extension}", filters, pages)
-        except CommandError:
-            return await self._render_not_found(http_request)
-        if viewer.group and viewer.group.address != address:
-            return _redirect_to_address(http_request, address, viewer.group.address)
+        for path, filters in _EXPORTED_LISTS:
+            if path not in self._engine.registry.queries:
+                continue
+            filtered = replace(request, arguments=filters)
+            first = (await run_queries(self._engine, filtered, [path]))[1][path]
+            assert isinstance(first, CursorPage)
+            max_pages = 1 if extension == "atom" else MAX_EXPORT_PAGES_PER_LIST
+            pages = await self._read_pages(filtered, path, first, max_pages)
+            lists.setdefault(path, []).extend(pages.items)
+            continuations += self._list_continuation_urls(f"{group_path}/{path}.{extension}", filters, pages)
         source = self._make_feed_source(http_request, viewer, continuations)
         return await asyncio.to_thread(feeds.render_group_file, extension, lists, source)
 
@@ -493,22 +454,27 @@ class PublicPages(Generic[T]):
         )
 
 
-def _make_page_context(
-    http_request: fastapi.Request,
-    viewer: Viewer,
-    session: PageSession | None,
-    query: Mapping[str, str] | None = None,
-) -> PageContext:
-    page = PageContext(viewer.locale, viewer, get_path(http_request), query or {})
-    return (
-        replace(page, form_token=session.form_token, toast=session.toast, calendar_token=session.calendar_token)
-        if session
-        else page
+def _make_request(http_request: fastapi.Request, session: PageSession | None) -> Request:
+    group = http_request.path_params.get("group", "")
+    actor = session.account if session else SystemActor.PUBLIC
+    auth = session.auth_level if session else AuthLevel.LINK
+    info = PlatformInfo(
+        locale=parse_accept_language(http_request.headers),
+        timezone=parse_timezone_cookie(http_request.headers),
+        auth_level=auth,
     )
+    channel = (
+        ChannelRef.for_private_conversation(session.account)
+        if session and not group
+        else ChannelRef(WEB_PLATFORM, "", group)
+    )
+    return Request("", actor, channel, RequestSource.PAGE, platform_info=info)
 
 
-def _redirect_to_address(http_request: fastapi.Request, old: str, new: str) -> fastapi.Response:
+def _require_current_address(http_request: fastapi.Request, viewer: Viewer) -> None:
     """Redirect from a group's former address, or from its id, to the same page at its current address."""
-    path = get_path(http_request).replace(old, new, 1)
-    query = urlencode(get_query(http_request))
-    return make_redirect(f"{path}?{query}" if query else path, 301)
+    address = http_request.path_params.get("group")
+    if address and viewer.group and viewer.group.address != address:
+        path = get_path(http_request).replace(address, viewer.group.address, 1)
+        query = urlencode(get_query(http_request))
+        raise PageError(make_redirect(f"{path}?{query}" if query else path, 301, {"Cache-Control": "no-store"}))

@@ -27,7 +27,7 @@ from adapters.web.views.forms import NO_INPUTS, render_html_form
 from adapters.web.views.layout import TEMPLATES, PageContext, PageLayout
 from adapters.web.views.link_buttons import ButtonUrlResolver
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef
-from bot.blocks import Button, Heading
+from bot.blocks import Heading
 from bot.engine.dispatcher import Engine
 from bot.engine.queries import load_subject, load_viewer, run_queries
 from bot.errors import CommandError, ErrorCode
@@ -211,7 +211,8 @@ class ResponseRenderer(Generic[T]):
         renderer = self._make_renderer(response, form_token, next_path, is_restricted=is_restricted)
         can_sign_in = viewer.is_member and not is_restricted
         if claims.link and not can_sign_in:
-            renderer = replace(renderer, get_button_url=_get_no_url)
+            # Without a session, every button must be submitted.
+            renderer = replace(renderer, get_button_url=lambda button: "")
         banner = EMPTY_HTML
         page = _make_page_context(claims, viewer, response.locale, form_token, is_restricted=is_restricted)
         if invitation is not None:
@@ -222,7 +223,7 @@ class ResponseRenderer(Generic[T]):
             rendered = await render_entity(response, page, banner=banner)
         if rendered is None:
             form = response if isinstance(response, Form) else refused_form
-            is_page = form is not None and _needs_whole_page(form)
+            is_page = form is not None and form.preview is not None  # A dialog is too narrow for a preview.
             context = self._make_sheet_context(response, request, renderer)
             context |= {"banner": banner, "footer": footer, "has_changed": has_changed, "form": EMPTY_HTML}
             if form is not None:
@@ -247,7 +248,7 @@ class ResponseRenderer(Generic[T]):
         html = bytes(rendered.body).decode()
         if claims.link and can_sign_in:
             html = _SESSION_LINK.sub(_convert_link_to_button, html)
-        return HTMLResponse(html, _get_status(response), {"Cache-Control": "no-store"})
+        return HTMLResponse(html, get_http_status(response), {"Cache-Control": "no-store"})
 
     def _make_renderer(
         self, response: Response, form_token: str, next_path: str, *, is_restricted: bool
@@ -336,20 +337,11 @@ def _get_cancel_path(claims: PageClaims, viewer: Viewer, next_path: str) -> str:
     return "" if claims.link else next_path or home_path
 
 
-def _get_status(response: Response) -> int:
+def get_http_status(response: Response) -> int:
+    """Return the HTTP status that matches a command's outcome."""
     if isinstance(response, Form):
         return 409 if response.field_errors else 200
     return _HTTP_STATUS.get(response.error_code, 409)
-
-
-def _needs_whole_page(form: Form) -> bool:
-    """Return whether a form has a preview beside it, for which a dialog is too narrow."""
-    return form.preview is not None
-
-
-def _get_no_url(button: Button) -> str:
-    """Return no URL, because a user who arrived by link has no session and must submit every button."""
-    return ""
 
 
 def _convert_link_to_button(match: re.Match[str]) -> str:

@@ -26,11 +26,10 @@ from adapters.web.routing import (
     get_return_path,
     make_redirect,
     negotiate_locale,
-    parse_accept_language,
     with_retry_after,
     with_status,
 )
-from adapters.web.views.command_labels import is_join_command
+from adapters.web.services.requests import make_page_claims, make_request
 from adapters.web.views.layout import PageContext, PageLayout
 from bot.addresses import (
     WEB_PLATFORM,
@@ -46,7 +45,7 @@ from bot.errors import GatewayError
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from bot.models.auth import LINK_CODE_LIFETIME_MINUTES, SIGN_IN_LINK_LIFETIME
-from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, UserLocale
+from bot.models.interactions import Reply, Request, RequestSource, UserLocale
 from bot.ports import EMAIL_ADDRESS_NAMESPACE, EmailQuota, T
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import prevent_url_autolinking
@@ -75,33 +74,25 @@ class LinkEmailTexts:
     """Returns the page's notice for a given email address."""
 
 
-_INBOX_EMAIL: Final = (
+SIGN_IN_EMAIL_TEXTS: Final = LinkEmailTexts(
     Text("Your Convenor sign-in link"),
     Text(
         "Use this link to sign in. It can be used once and is valid for {days} days.",
         days=SIGN_IN_LINK_LIFETIME.days,
     ),
     Text("Open my inbox"),
-)
-ANONYMOUS_SIGN_IN_EMAIL_TEXTS: Final = LinkEmailTexts(
-    *_INBOX_EMAIL,
     lambda address: Text(
         "If {address} belongs to a member, we will send a sign-in link to it. It may take a few minutes to arrive.",
         address=address,
     ),
 )
-SIGN_IN_EMAIL_TEXTS: Final = LinkEmailTexts(
-    *_INBOX_EMAIL,
-    lambda address: Text("To sign in, open the link we have sent to {address}.", address=address),
-)
-JOIN_CONFIRMATION_EMAIL_TEXTS: Final = replace(
-    SIGN_IN_EMAIL_TEXTS,
-    subject=Text("Confirm your request to join a group"),
-    body=Text(
-        "Use this link to confirm your request to join. It is valid for {days} days.",
-        days=SIGN_IN_LINK_LIFETIME.days,
+JOIN_EMAIL_TEXTS: Final = LinkEmailTexts(
+    Text("Confirm your request to join a group"),
+    Text(
+        "Use this link to confirm your request to join. It is valid for {days} days.", days=SIGN_IN_LINK_LIFETIME.days
     ),
-    button_label=Text("Join"),
+    Text("Join"),
+    lambda address: Text("To sign in, open the link we have sent to {address}.", address=address),
 )
 CHANGE_EMAIL_TEXTS: Final = LinkEmailTexts(
     Text("Confirm your new email address"),
@@ -112,7 +103,7 @@ CHANGE_EMAIL_TEXTS: Final = LinkEmailTexts(
     Text("Use this address"),
     lambda address: Text("To confirm your new address, open the link we have sent to {address}.", address=address),
 )
-CONTRIBUTION_CONFIRMATION_EMAIL_TEXTS: Final = LinkEmailTexts(
+CONTRIBUTION_EMAIL_TEXTS: Final = LinkEmailTexts(
     Text("Confirm your submission"),
     Text("Use this link to review and post your submission."),
     Text("Review and post"),
@@ -207,7 +198,7 @@ class SignInService(Generic[T]):
         address: str,
         claims: LinkClaims,
         http_request: fastapi.Request,
-        texts: LinkEmailTexts | None = None,
+        texts: LinkEmailTexts,
         show_error: Callable[[LazyText], Awaitable[fastapi.Response]] | None = None,
     ) -> fastapi.Response:
         """Email a link in the background, and return the page that says so.
@@ -221,10 +212,9 @@ class SignInService(Generic[T]):
             address: The email address as entered.
             claims: The link's claims. If they have no user, each account with this address gets a sign-in link.
             http_request: The submission, which gives the language and the client's network.
-            texts: The wording. By default it is chosen from the claims.
+            texts: The wording.
             show_error: Shows the original form again with an error. By default the sign-in page is shown.
         """
-        texts = texts or self._choose_texts(claims)
 
         async def reject(message: LazyText, status: int) -> fastapi.Response:
             page = (
@@ -249,7 +239,11 @@ class SignInService(Generic[T]):
         if not is_repeated and (refusal := await self._consume_limits(to, claims, http_request)):
             message, retry_after = refusal
             return with_retry_after(await reject(message, 429), retry_after)
-        delay = self._queue_email(to, claims, http_request, texts) if self._claim_once(submission_key) else timedelta(0)
+        delay = (
+            self._queue_email(to, claims, http_request, texts)
+            if self._duplicate_limiter.admit(submission_key)
+            else timedelta(0)
+        )
         notice = texts.make_email_sent_notice(address)
         if delay > timedelta(hours=1):
             notice = Text("{notice} It may take a few hours to arrive.", notice=notice)
@@ -270,15 +264,13 @@ class SignInService(Generic[T]):
         if self._mailbox_limiter.is_exhausted(mailbox):
             message = Text("Too many links have been requested for this address. Please try again in an hour.")
             return message, timedelta(hours=1)
-        if not claims.user_key:
-            if self._address_limiter.is_exhausted(get_address_key(http_request)):
-                message = Text(
-                    "Too many links have been requested from your network. Use a link from an earlier email,"
-                    " or try again in an hour."
-                )
-                return message, timedelta(hours=1)
-            self._address_limiter.record_hit(get_address_key(http_request))
-        self._mailbox_limiter.record_hit(mailbox)
+        if not claims.user_key and not self._address_limiter.admit(get_address_key(http_request)):
+            message = Text(
+                "Too many links have been requested from your network. Use a link from an earlier email,"
+                " or try again in an hour."
+            )
+            return message, timedelta(hours=1)
+        self._mailbox_limiter.admit(mailbox)
         if claims.user_key and self._links.has_open_signup and not await self._consume_address_quota(claims):
             message = Text(
                 "This server has reached its daily limit for emails to new addresses. Please try again tomorrow."
@@ -299,13 +291,6 @@ class SignInService(Generic[T]):
         self.run_in_background(self._throttle.send_after_delay(network, delay, send_email) if delay else send_email())
         return delay
 
-    def _claim_once(self, key: str) -> bool:
-        """Record a key, and return whether it had not been seen within the duplicate period."""
-        if self._duplicate_limiter.is_exhausted(key):
-            return False
-        self._duplicate_limiter.record_hit(key)
-        return True
-
     async def _consume_address_quota(self, claims: LinkClaims) -> bool:
         """Consume one unit of the daily quota for new addresses, and return whether one was left.
 
@@ -320,17 +305,6 @@ class SignInService(Generic[T]):
             return tx.spend_email_quota(EmailQuota.REQUESTED_LINKS, now, 1, person.id if person else None)
 
         return bool(await self._engine.store.write(spend))
-
-    def _choose_texts(self, claims: LinkClaims) -> LinkEmailTexts:
-        if claims.visitor_name:
-            return (
-                JOIN_CONFIRMATION_EMAIL_TEXTS
-                if is_join_command(self._engine.signatures[claims.command_path])
-                else CONTRIBUTION_CONFIRMATION_EMAIL_TEXTS
-            )
-        if claims.return_path:
-            return replace(ANONYMOUS_SIGN_IN_EMAIL_TEXTS, button_label=Text("Sign in"))
-        return SIGN_IN_EMAIL_TEXTS if claims.user_key else ANONYMOUS_SIGN_IN_EMAIL_TEXTS
 
     async def _send_links(self, address: str, claims: LinkClaims, locale: UserLocale, texts: LinkEmailTexts) -> None:
         all_claims = (
@@ -393,7 +367,7 @@ class SignInService(Generic[T]):
 
         Nothing is sent if the address is unknown, or if the same request was reported in the last five minutes.
         """
-        if self._claim_once(request.id) and (address := await self.get_email_address(claims)):
+        if self._duplicate_limiter.admit(request.id) and (address := await self.get_email_address(claims)):
             ctx = await self._engine.store.read(lambda tx: self._engine.make_context(tx, request, request.arguments))
             group = ctx.group_or_none if ctx.membership_or_none else None
             advice = Text(
@@ -441,7 +415,7 @@ class SignInService(Generic[T]):
             if (
                 await self.run_command(claims, LINK_ACCOUNT_PATH, {"code": code, "confirm": "yes"}, http_request)
             ).is_successful:
-                self._duplicate_limiter.record_hit(claims.user_key)
+                self._duplicate_limiter.admit(claims.user_key)
         # After a double click, the browser reads only the second response.
         if self._duplicate_limiter.is_exhausted(claims.user_key):
             return make_redirect(
@@ -457,17 +431,15 @@ class SignInService(Generic[T]):
         self, claims: SessionClaims, path: str, arguments: Mapping[str, str], http_request: fastapi.Request
     ) -> Reply:
         """Execute a command with all its arguments, as a session's user."""
-        info = PlatformInfo(locale=parse_accept_language(http_request.headers), auth_level=claims.auth_level)
-        channel = ChannelRef.for_private_conversation(claims.account)
         response = await self._engine.handle(
-            Request(
-                generate_key(),
-                claims.account,
-                channel,
+            make_request(
+                make_page_claims(claims),
+                http_request,
+                path,
+                arguments,
                 RequestSource.FORM,
-                path=path,
-                arguments=arguments,
-                platform_info=info,
+                id=generate_key(),
+                session=claims,
             )
         )
         assert isinstance(response, Reply), "all required arguments are given"

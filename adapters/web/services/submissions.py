@@ -11,29 +11,44 @@ from typing import Final
 import fastapi
 
 from adapters.common.command_paths import ACCEPT_INVITATION_PATH, CHANGE_EMAIL_PATH
-from adapters.common.html.renderer import EMPTY_HTML, Html, HtmlRenderer, get_title_from_blocks
+from adapters.common.html.renderer import EMPTY_HTML, Html, get_title_from_blocks
 from adapters.common.http import get_client_ip, get_client_network, get_query
 from adapters.common.links.claims import FlashClaims, LinkClaims, PageClaims, SessionClaims
 from adapters.common.links.sessions import FormSubmission, add_opened_link
-from adapters.common.links.signing import BadSignatureError, LinkExpiredError
-from adapters.web.routing import LOCAL_PATH, make_redirect, with_retry_after, with_status
-from adapters.web.services.requests import call_engine, is_read_only, make_page_claims, make_request
+from adapters.common.links.signing import BadSignatureError
+from adapters.web.routing import (
+    LOCAL_PATH,
+    make_redirect,
+    with_retry_after,
+    with_status,
+)
+from adapters.web.services.requests import make_page_claims, make_request
 from adapters.web.services.responses import IDENTITY_FIELDS, SIGN_IN_REDIRECT_FIELD_NAME
+from adapters.web.services.sign_in import CONTRIBUTION_EMAIL_TEXTS, JOIN_EMAIL_TEXTS
 from adapters.web.services.site import WebSite
 from adapters.web.views.command_labels import is_command_open_to_visitors, is_join_command
 from adapters.web.views.endings import find_created_destination, get_subject_destination, needs_sheet
 from adapters.web.views.form_controls import REFRESH_INPUT, SubmittedInputs
 from adapters.web.views.forms import add_form_errors, parse_submission, render_submitted_text_for_copying
 from adapters.web.views.layout import PageContext
-from bot.addresses import WEB_PLATFORM, ChannelRef, is_same_email_address, to_canonical_mailbox
+from bot.addresses import WEB_PLATFORM, ChannelRef, to_canonical_mailbox
 from bot.engine.queries import load_subject
 from bot.errors import ErrorCode, FieldError
-from bot.framework.buttons import CANCEL_CONFIRMATION_PATH
+from bot.framework.buttons import CANCEL_CONFIRMATION_PATH, CONTINUE_DRAFT_PATH, EDIT_DRAFT_PATH
 from bot.framework.signature import SKIP_CONFIRMATION_PARAM
 from bot.i18n import LazyText, Text
 from bot.models.auth import AuthLevel
-from bot.models.interactions import Form, Reply, Request, RequestSource, Response, fields_to_arguments
+from bot.models.interactions import (
+    Form,
+    FormField,
+    Reply,
+    Request,
+    RequestSource,
+    Response,
+    fields_to_arguments,
+)
 from bot.ports import EMAIL_ADDRESS_NAMESPACE
+from bot.rendering.plain_text import list_numbered_buttons
 from bot.rendering.reply_json import deserialize_reply
 from bot.system import generate_key
 
@@ -59,27 +74,6 @@ def make_request_id(site: WebSite, submission: FormSubmission) -> str:
     if len(site.last_submissions) > _MAX_TRACKED_PAGES:
         site.last_submissions.popitem(last=False)
     return f"web {submission.page_claims.token_id} {number} {digest}"
-
-
-async def refresh_form(
-    site: WebSite, request: Request, submission: FormSubmission, http_request: fastapi.Request
-) -> fastapi.Response:
-    """Show a form again for its current values, within its link's scope. Nothing is executed or stored.
-
-    Raises:
-        BadSignatureError: It is not the form of a known user.
-    """
-    claims = submission.page_claims
-    if not claims.user_key or request.source is not RequestSource.FORM:
-        raise BadSignatureError
-    is_restricted = await site.scope.is_page_restricted_to_scope(claims, submission.session_claims)
-    if is_restricted and not await site.scope.is_request_in_scope(claims, request):
-        return site.sign_in.render_link_used_page(http_request)
-    session = await _get_session(site, submission, is_restricted=is_restricted)
-    request = _with_auth(request, AuthLevel.LINK if is_restricted else session.auth_level)
-    resolved = await site.scope.resolve_menu_choice_or_draft(request) or request
-    response = await site.engine.refresh_form(request)
-    return await _render_sheet(site, response, resolved, claims, submission, is_restricted=is_restricted)
 
 
 async def sign_in_and_redirect(
@@ -110,55 +104,47 @@ async def execute_as_newcomer(
     someone else, so only the exact known address opens an existing account. For a variant, a new link
     is sent to the known address.
     """
-    async with site.newcomer_queue.acquire(to_canonical_mailbox(submission.page_claims.unconfirmed_email)):
-        return await _execute_for_mailbox(site, request, submission, http_request)
-
-
-async def _execute_for_mailbox(
-    site: WebSite, request: Request, submission: FormSubmission, http_request: fastapi.Request
-) -> fastapi.Response:
     claims = submission.page_claims
-    accounts = await site.sign_in.get_accounts_sharing_mailbox(claims.unconfirmed_email)
-    client_network = get_client_network(get_client_ip(http_request))
+    network = get_client_network(get_client_ip(http_request))
     signature = site.engine.signatures.get(request.path)
-    if client_network and signature is not None and not is_join_command(signature):
-        if site.newcomer_limiter.is_exhausted(f"{client_network} {request.path}"):
-            title = Text("There have been too many submissions from your network today. Please try again tomorrow.")
-            return with_retry_after(site.sign_in.render_page(http_request, title), timedelta(days=1))
-        site.newcomer_limiter.record_hit(f"{client_network} {request.path}")
-    same_account = next(
-        (account for account, address in accounts.items() if is_same_email_address(address, claims.unconfirmed_email)),
-        None,
-    )
-    if accounts and same_account is None:
-        link_claims = LinkClaims(
-            generate_key(),
-            request.path,
-            request.arguments,
-            claims.group_slug,
-            visitor_name=claims.visitor_name,
+    is_contribution = signature is not None and not is_join_command(signature)
+    if network and is_contribution and not site.newcomer_limiter.admit(f"{network} {request.path}"):
+        title = Text("There have been too many submissions from your network today. Please try again tomorrow.")
+        return with_retry_after(site.sign_in.render_page(http_request, title), timedelta(days=1))
+    async with site.newcomer_queue.acquire(to_canonical_mailbox(claims.unconfirmed_email)):
+        if accounts := await site.sign_in.list_accounts_by_email(claims.unconfirmed_email):
+            claims = replace(claims, user_key=accounts[0].user)
+        elif variants := await site.sign_in.get_accounts_sharing_mailbox(claims.unconfirmed_email):
+            link = LinkClaims(
+                generate_key(), request.path, request.arguments, claims.group_slug, visitor_name=claims.visitor_name
+            )
+            texts = CONTRIBUTION_EMAIL_TEXTS if is_contribution else JOIN_EMAIL_TEXTS
+            return await site.sign_in.send_link_email(next(iter(variants.values())), link, http_request, texts)
+        return await execute_submission(
+            site, replace(request, actor=claims.account), replace(submission, page_claims=claims), http_request
         )
-        return await site.sign_in.send_link_email(next(iter(accounts.values())), link_claims, http_request)
-    if same_account is not None:
-        claims = replace(claims, user_key=same_account.user)
-    return await execute_submission(
-        site, replace(request, actor=claims.account), replace(submission, page_claims=claims), http_request
-    )
 
 
 async def execute_submission(
     site: WebSite, request: Request, submission: FormSubmission, http_request: fastapi.Request
 ) -> fastapi.Response:
-    """Execute a submission within its link's scope, update the session, and show the result."""
+    """Execute a submission within its link's scope, update the session, and show the result.
+
+    A form that asks to be refreshed is only shown again for its current values.
+    """
     claims = submission.page_claims
     is_restricted = await site.scope.is_page_restricted_to_scope(claims, submission.session_claims)
     if is_restricted and not await site.scope.is_request_in_scope(claims, request):
         return site.sign_in.render_link_used_page(http_request)
     session = await _get_session(site, submission, is_restricted=is_restricted)
-    request = _with_auth(request, AuthLevel.LINK if is_restricted else session.auth_level)
+    auth_level = AuthLevel.LINK if is_restricted else session.auth_level
+    request = replace(request, platform_info=replace(request.platform_info, auth_level=auth_level))
+    resolved = await site.scope.resolve_menu_choice_or_draft(request) or request
+    if submission.get_field_value(REFRESH_INPUT):
+        form = await site.engine.refresh_form(request)
+        return await _render_sheet(site, form, resolved, claims, submission, is_restricted=is_restricted)
     if not claims.visitor_name:
         await site.scope.record_link_use(claims)
-    resolved = await site.scope.resolve_menu_choice_or_draft(request) or request
     response = await call_engine(site, request, claims)
     if isinstance(response, Reply) and response.is_successful and not is_read_only(site, resolved.path):
         if claims.visitor_name:
@@ -243,12 +229,11 @@ async def render_stored_toast(
     site: WebSite, http_request: fastapi.Request, session: SessionClaims, page: PageClaims, form_token: str
 ) -> Html:
     """Render the reply that the request's flash token identifies, if it is this session's."""
-    try:
-        claims, _ = site.links.verify(FlashClaims, get_query(http_request)[_FLASH_PARAM])
-    except (KeyError, BadSignatureError, LinkExpiredError):
+    claims = site.links.find_claims(FlashClaims, get_query(http_request).get(_FLASH_PARAM, ""))
+    if claims is None or claims.session_id != session.token_id:
         return EMPTY_HTML
     stored = await site.engine.store.read(lambda tx: tx.find_stored_reply(claims.request_id))
-    if not stored or claims.session_id != session.token_id:
+    if not stored:
         return EMPTY_HTML
     ctx = await site.responses.load_context(make_request(page, http_request))
     reply = replace(deserialize_reply(stored), locale=ctx.locale)
@@ -319,7 +304,9 @@ async def _render_sheet(
         next_path=_get_next_path(submission),
         refused_form=refused_form,
         has_changed=isinstance(response, Reply) and not is_query,
-        footer=EMPTY_HTML if refused_form else _render_rejected_text(response, submission),
+        footer=render_submitted_text_for_copying(submission.fields, response.locale)
+        if is_refused and form is None
+        else EMPTY_HTML,
         is_restricted=is_restricted,
         render_entity=partial(site.pages.render_entity_page, request) if is_query else None,
     )
@@ -366,7 +353,8 @@ async def send_confirmation_link(
         claims.group_slug,
         visitor_name=name[:80],
     )
-    page = await site.sign_in.send_link_email(address, link_claims, http_request, show_error=show_error)
+    texts = JOIN_EMAIL_TEXTS if is_join_command(signature) else CONTRIBUTION_EMAIL_TEXTS
+    page = await site.sign_in.send_link_email(address, link_claims, http_request, texts, show_error)
     if not is_join_command(signature) and page.status_code == 200:
         page.headers.update(site.sessions.make_contributor_cookie_headers(link_claims))
     return page
@@ -388,12 +376,60 @@ def _get_next_path(submission: FormSubmission) -> str:
     return path if LOCAL_PATH.fullmatch(path) else ""
 
 
-def _with_auth(request: Request, auth: AuthLevel) -> Request:
-    return replace(request, platform_info=replace(request.platform_info, auth_level=auth))
+def is_read_only(site: WebSite, path: str) -> bool:
+    """Return whether a command, or a button of the engine itself, changes nothing."""
+    signature = site.engine.signatures.get(path)
+    return path != CONTINUE_DRAFT_PATH if signature is None else signature.command.read_only
 
 
-def _render_rejected_text(response: Response, submission: FormSubmission) -> Html:
-    """Render the submitted text if the command failed and its form is not shown again."""
-    if isinstance(response, Form) or response.error_code in (None, ErrorCode.INCOMPLETE):
-        return EMPTY_HTML
-    return render_submitted_text_for_copying(submission.fields, HtmlRenderer(locale=response.locale))
+async def call_engine(site: WebSite, request: Request, claims: PageClaims) -> Response:
+    """Pass a request to the engine. An invalid or incomplete form is returned with its errors."""
+    is_query = is_read_only(site, request.path)
+    if is_query:
+        request = replace(
+            request,
+            platform_info=replace(request.platform_info, email=await site.sign_in.get_email_address(claims)),
+        )
+        if request.source is RequestSource.CLICK and _has_entity_page(site, request.path):
+            request = replace(
+                request,
+                source=RequestSource.PAGE,
+                channel=ChannelRef.for_private_conversation(claims.account),
+            )
+    opens_form = request.source is RequestSource.SHORTCUT and not is_query
+    response = await (site.engine.open_form(request) if opens_form else site.engine.handle(request))
+    if isinstance(response, Reply) and response.field_errors:
+        return await _reopen_form(site, response, request)
+    if isinstance(response, Form) and request.source is RequestSource.FORM and response.path == request.path:
+        return response.map_fields(_flag_if_missing)
+    return response
+
+
+def _has_entity_page(site: WebSite, path: str) -> bool:
+    signature = site.engine.signatures.get(path)
+    return signature is not None and any(page.endswith("-") for page in signature.command.list_page_paths())
+
+
+async def _reopen_form(site: WebSite, reply: Reply, request: Request) -> Response:
+    """Turn a reply with field errors into the form, with its values and errors."""
+    edit = next((button for button in list_numbered_buttons(reply.blocks) if button.path == EDIT_DRAFT_PATH), None)
+    if edit is None:
+        return reply
+    edit_request = replace(
+        request,
+        id=generate_key(),
+        source=RequestSource.CLICK,
+        path=EDIT_DRAFT_PATH,
+        arguments=dict(edit.values),
+        draft_key="",
+    )
+    form = await site.engine.handle(edit_request)
+    if not isinstance(form, Form):
+        return reply
+    return add_form_errors(form, reply.field_errors)
+
+
+def _flag_if_missing(field: FormField) -> FormField:
+    """Add an error to a required field that was left empty."""
+    is_missing = field.required and not field.value and field.error is None
+    return replace(field, error=Text("Please complete this field.")) if is_missing else field

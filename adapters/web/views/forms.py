@@ -26,6 +26,7 @@ from bot.models.interactions import (
     FormField,
     Request,
     RequestSource,
+    UserLocale,
     fields_to_arguments,
     list_param_names_of_field,
 )
@@ -147,13 +148,13 @@ def convert_arguments_to_form_fields(arguments: Mapping[str, str]) -> tuple[tupl
     return tuple((FIELD_PREFIX + name, value) for name, value in arguments.items())
 
 
-def render_submitted_text_for_copying(submitted: Iterable[tuple[str, str]], renderer: HtmlRenderer) -> Html:
+def render_submitted_text_for_copying(submitted: Iterable[tuple[str, str]], locale: UserLocale) -> Html:
     """Render the longer values of a form that cannot be shown again, so that the user can copy them."""
     texts = (
         value.strip() for name, value in submitted if name.startswith(FIELD_PREFIX) and name != f"{FIELD_PREFIX}read"
     )
     quotes = [Quote(verbatim_text(text), is_copyable=True) for text in texts if len(text) >= _MIN_RECOVERED_LENGTH]
-    return renderer.render_blocks((Heading(Text("Your text")), *quotes)) if quotes else EMPTY_HTML
+    return HtmlRenderer(locale=locale).render_blocks((Heading(Text("Your text")), *quotes)) if quotes else EMPTY_HTML
 
 
 def render_html_field(field: FormField, renderer: HtmlRenderer) -> Html:

@@ -15,7 +15,7 @@ from fastapi import APIRouter, Request, Response
 
 from adapters.common.http import get_client_ip, get_client_network
 from adapters.common.rate_limits import MAX_QUEUED_EMAILS, EmailThrottle
-from adapters.web.http.client_limits import MAX_CONCURRENT_REQUESTS_PER_CLIENT, ClientLimiter
+from adapters.web.http.client_limits import MAX_CONCURRENT_REQUESTS_PER_CLIENT, ClientLimiter, ClientLimitError
 from adapters.web.http.health import create_metrics_router
 from adapters.web.http.middleware import LARGE_BODY_THRESHOLD_BYTES, MAX_BODY_BYTES
 from adapters.web.http.server import HttpServer
@@ -123,11 +123,12 @@ async def test_one_client_gets_only_its_share_of_the_concurrent_requests() -> No
     limiter = ClientLimiter()
     async with AsyncExitStack() as running:
         for _ in range(MAX_CONCURRENT_REQUESTS_PER_CLIENT):
-            assert await running.enter_async_context(limiter.admit("flooder"))
-        assert not await running.enter_async_context(limiter.admit("flooder"))
-        assert await running.enter_async_context(limiter.admit("other"))
-    async with limiter.admit("flooder") as is_admitted:
-        assert is_admitted
+            await running.enter_async_context(limiter.admit("flooder"))
+        with pytest.raises(ClientLimitError):
+            await running.enter_async_context(limiter.admit("flooder"))
+        await running.enter_async_context(limiter.admit("other"))
+    async with limiter.admit("flooder"):
+        pass
 
 
 async def test_members_are_limited_as_persons_and_visitors_by_address(
@@ -148,6 +149,8 @@ async def test_members_are_limited_as_persons_and_visitors_by_address(
         responses = [await visitor.get(path) for _ in range(4)]
         assert [response.headers.get("Retry-After") for response in responses] == [None, None, None, "60"]
 
+    reversal = site.platform.links.make_revert_email_change_url("key")
+    assert [(await visitor.get(reversal)).status for _ in range(4)] == [200, 200, 200, 429]
     assert (await ana.get("/help/how-to/server")).status == 200
     assert [(await ana.get("/inbox")).status for _ in range(4)] == [200, 200, 200, 429]
     amina = site.make_client()

@@ -129,6 +129,10 @@ async def test_reissued_address_does_not_inherit_the_account(sso_site: Site) -> 
     assert await can_sign_in(client, "successor")
     assert not await can_sign_in(sso_site.make_client(), "amina")
 
+    # Signing out still revokes the link that is in this browser's history.
+    await client.click("Sign out on this device", await client.get("/account"))
+    assert "This link has expired" in (await client.get(get_email_link(email))).visible_text
+
 
 async def test_response_to_another_request_signs_nobody_in(sso_site: Site, caplog: pytest.LogCaptureFixture) -> None:
     client = sso_site.make_client()

@@ -83,7 +83,7 @@ async def test_errors_have_security_headers_and_paths_are_not_logged(
     assert token not in caplog.text
 
 
-@pytest.mark.parametrize(("host", "status"), [("localhost:1", 200), ("127.0.0.1:1", 200), ("evil.example:1", 421)])
+@pytest.mark.parametrize(("host", "status"), [("localhost:1", 200), ("127.0.0.1:1", 200), ("evil.example:1", 400)])
 async def test_localhost_only_app_checks_the_host_header(host: str, status: int) -> None:
     async with (
         HttpServer(create_http_app([], is_localhost_only=True)) as server,
