@@ -4,7 +4,7 @@ There is no index. It would be a second copy of each text, which erasing and hid
 databases do not compare accents and non-Latin letters alike. One group's texts are few enough to read.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum, StrEnum, auto
@@ -17,9 +17,11 @@ from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
 from storage.db.base import format_short_id, get_relationship
 from storage.db.session import Session
 from storage.decisions.decisions import Decision
-from storage.groups.tables import Participant
+from storage.groups.tables import Membership, Participant
 from storage.objections.objections import IS_REMOVED_CONDITION, Objection, ObjectionKind, ObjectionStatus
+from storage.polls.ballots import HAS_REASON_CONDITION, Ballot, is_counted_condition
 from storage.polls.polls import POLL_BEGAN_AT, Poll
+from storage.polls.states import PollStatus, VoteVisibility
 
 
 class RecordKind(StrEnum):
@@ -37,6 +39,7 @@ class PassageKind(Enum):
     OBJECTION = auto()
     COMMENT = auto()
     RESPONSE = auto()
+    REASON = auto()
     NOTE = auto()
 
 
@@ -46,7 +49,10 @@ class Passage(NamedTuple):
     text: str
     kind: PassageKind = PassageKind.BODY
     number: int | None = None
-    note_author_name: str = ""
+    author_name: str = ""
+    """Only for a note or a vote's reason."""
+    poll_short_id: str | None = None
+    """The poll or item on which a reason was given."""
 
 
 @dataclass(slots=True)
@@ -62,8 +68,13 @@ class Record:
     action_state: ActionItemStatus | None = None
 
 
-def list_poll_records(session: Session, group_id: int, since: datetime) -> list[Record]:
-    """List the polls that began at or after `since`. The items of a multipart poll are passages of that poll."""
+def list_poll_records(
+    session: Session, group_id: int, since: datetime, named_vote_states: Sequence[tuple[VoteVisibility, PollStatus]]
+) -> list[Record]:
+    """List the polls that began at or after `since`. The items of a multipart poll are passages of that poll.
+
+    The reasons for votes are read only from polls whose visibility and state are in `named_vote_states`.
+    """
     is_visible = (col(Poll.group_id) == group_id) & (since <= POLL_BEGAN_AT)
     polls = sa.select(
         col(Poll.number), col(Poll.id), col(Poll.question), col(Poll.text), col(Poll.options), POLL_BEGAN_AT
@@ -93,6 +104,10 @@ def list_poll_records(session: Session, group_id: int, since: datetime) -> list[
 
     for poll_number, passage in _list_discussions(session, is_visible):
         records[poll_number].passages.append(passage)
+    if named_vote_states:
+        shows_votes = sa.tuple_(col(Poll.visibility), col(Poll.state)).in_(named_vote_states)
+        for poll_number, passage in _list_reasons(session, is_visible & shows_votes):
+            records[poll_number].passages.append(passage)
     return list(records.values())
 
 
@@ -131,6 +146,22 @@ def _list_discussions(session: Session, polls: sa.ColumnElement[bool]) -> Iterat
         yield row.poll_number, Passage(row.text, kind, row.number)
         if row.response and row.state is not ObjectionStatus.RESPONSE_WITHHELD:
             yield row.poll_number, Passage(row.response, PassageKind.RESPONSE, row.number)
+
+
+def _list_reasons(session: Session, polls: sa.ColumnElement[bool]) -> Iterator[tuple[int, Passage]]:
+    """Yield the reasons for the votes that count in some polls, with each poll's number."""
+    query = (
+        sa.select(col(Poll.number), sa.func.min(col(Poll.item_number)), col(Ballot.reason), col(Membership.name))
+        .join_from(Poll, Ballot, col(Ballot.poll_id) == Poll.id)
+        .join(Membership, col(Membership.id) == Ballot.membership_id)
+        .where(polls, HAS_REASON_CONDITION, is_counted_condition(col(Poll.id)))
+        # A vote on several items stores its reason with each.
+        .group_by(col(Poll.number), col(Membership.id), col(Ballot.reason))
+        .order_by(sa.func.min(col(Ballot.cast_at)), col(Membership.id))
+    )
+    for number, item_number, reason, name in session.exec(query):
+        short_id = format_short_id("P", number, item_number)
+        yield number, Passage(reason, PassageKind.REASON, author_name=name, poll_short_id=short_id)
 
 
 def list_action_records(session: Session, group_id: int, since: datetime, *, with_notes: bool) -> list[Record]:

@@ -15,6 +15,7 @@ from commands.general.search import matching
 from commands.general.search.commands import Search
 from commands.general.search.schemas import SearchFilters, SearchPage, SearchResult, SearchSnippet, TextSpan
 from commands.polls.api.results import OutcomeTone, summarize_polls
+from commands.polls.api.timeline import NAMED_VOTE_STATES
 from commands.polls.api.voting import format_objection_author
 from storage import search
 from storage.action_items import ActionItemStatus
@@ -30,7 +31,7 @@ _ACTION_STATES: Final = {
 
 
 def search_group(ctx: Context, command: Search, filters: SearchFilters) -> SearchPage:
-    """Search the group's polls, decisions and action items, with their objections, comments and notes."""
+    """Search the group's polls, decisions and action items, with their discussions and notes."""
     words = matching.parse_words(filters.q)
     found = find_records(ctx, words)
     counts = Counter(record.kind for record in found)
@@ -47,7 +48,8 @@ def find_records(ctx: Context, words: Sequence[str]) -> list[Record]:
     """List the records that match, best first. Texts that the caller may not see are never read."""
     if not words:
         return []
-    records = search.list_poll_records(ctx.tx, ctx.group.id, ctx.visible_since)
+    named_vote_states = NAMED_VOTE_STATES if ctx.membership_or_none else ()
+    records = search.list_poll_records(ctx.tx, ctx.group.id, ctx.visible_since, named_vote_states)
     records += search.list_action_records(
         ctx.tx, ctx.group.id, ctx.visible_since, with_notes=not ctx.sees_only_public_content
     )
@@ -90,10 +92,13 @@ def _make_snippet(
     ctx: Context, record: Record, passage: Passage, objections: Mapping[int, Objection], words: Sequence[str]
 ) -> SearchSnippet:
     spans = _mark_matches(ctx, matching.make_excerpt(passage.text, words), words)
-    if passage.number is None:
+    if passage.kind is PassageKind.REASON:
+        label = Text("Reason given by {name}", name=format_name_or_placeholder(passage.author_name))
+        page = f"{passage.poll_short_id}/votes"
+    elif passage.number is None:
         return SearchSnippet(spans=spans, source_label=None, page=record.short_id)
-    if passage.kind is PassageKind.NOTE:
-        label = Text("Note by {name}", name=format_name_or_placeholder(passage.note_author_name))
+    elif passage.kind is PassageKind.NOTE:
+        label = Text("Note by {name}", name=format_name_or_placeholder(passage.author_name))
         page = f"{record.short_id}#note-{passage.number}"
     else:
         label = _format_source(objections[passage.number], passage.kind)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from commands.polls.queries.votes import make_vote
 from commands.polls.schemas import Vote
+from commands.polls.selectors.details import NAMED_VOTE_STATES
 from commands.polls.selectors.timeline import PollEvent, TimelineEntry, list_timeline
 from commands.polls.views.details import render_reason
 
-__all__ = ["PollEvent", "TimelineEntry", "Vote", "list_timeline", "make_vote", "render_reason"]
+__all__ = ["NAMED_VOTE_STATES", "PollEvent", "TimelineEntry", "Vote", "list_timeline", "make_vote", "render_reason"]

@@ -132,6 +132,31 @@ async def test_removed_and_withheld_texts_are_not_found(world: World) -> None:
     assert "Nothing matches" in (await cleo.send("/search abridge")).text
 
 
+@pytest.mark.postgres
+async def test_members_find_the_reasons_of_visible_votes(site: Site) -> None:
+    ana, ben, *_ = await create_group(site.world)
+    await publish_group(ana)
+    await ana.send('/poll open "Tea?" votes:after closes:"in 2 days"')
+    await ben.send('/vote P-1 yes reason:"I like oolong"')
+    assert "Nothing matches" in (await ana.send("/search oolong")).text
+    await site.world.advance(days=14)
+    assert "Reason given by ben" in (await ana.send("/search oolong")).text
+    assert await search_as_visitor(site, "oolong") == []
+
+    await ana.send('/poll open "Both?" items:"Cups\nPots" closes:"in 2 days"')
+    await ben.send('/vote P-2.2 yes reason:"They suit oolong"')
+    await site.world.advance(days=14)
+    client = await sign_in_as(site, "ana")
+    assert 'href="/tea/P-2.2/votes"' in (await client.get("/tea/search?q=suit")).text
+    assert "They suit oolong" in (await client.get("/tea/P-2.2/votes")).text
+
+    await ana.send('/poll open "Milk?" method:consent')
+    await ben.send('/vote P-3 object reason:"It spoils oolong"')
+    assert "Reason given" not in (await client.get("/tea/search?q=spoils")).text
+    await ben.send("/privacy erase confirmed:yes")
+    assert "Nothing matches" in (await ana.send("/search oolong")).text
+
+
 async def test_chat_shows_five_results_privately(world: World) -> None:
     ana, *_ = await create_group(world)
     for number in range(7):
