@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any, Final
 
 from adapters.console.users import ConsoleUsers, make_console_channel
-from adapters.web.demo.chat import DemoChat
+from adapters.web.demo.conversations import DemoChat
 from bot.addresses import AccountRef
 from bot.engine.dispatcher import Engine
 from bot.models.interactions import Reply

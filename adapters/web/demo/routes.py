@@ -25,7 +25,7 @@ from adapters.common.links.sessions import SessionCookies, is_same_origin
 from adapters.common.links.signing import LinkSigner
 from adapters.console.simulation import advance_clock
 from adapters.console.users import DM_CHANNEL, ConsoleUsers, make_console_channel
-from adapters.web.demo.chat import ChatMessage, DemoChat
+from adapters.web.demo.conversations import ChatMessage, DemoChat
 from adapters.web.demo.history import CHANNEL, COORDINATOR, FULL_NAMES, GROUP_ADDRESS, GROUP_PATH, make_web_account
 from adapters.web.demo.mailbox import DemoMailbox, StoredEmail
 from adapters.web.demo.tour import TOUR_POLL, TOUR_POLL_PATH, TOUR_STEPS, TourStep

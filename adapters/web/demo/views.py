@@ -13,7 +13,7 @@ from adapters.common.html.markup import HtmlMarkup
 from adapters.common.html.renderer import Html, HtmlRenderer, render_hidden_inputs, strip_links
 from adapters.common.templating import use_locale
 from adapters.common.text_charts import has_dots, list_cell_counts
-from adapters.web.demo.chat import ChatMessage
+from adapters.web.demo.conversations import ChatMessage
 from adapters.web.demo.history import GROUP_PATH
 from adapters.web.views.forms import render_html_form
 from adapters.web.views.layout import TEMPLATES
