@@ -9,12 +9,13 @@ from bot.framework.calls import button_for, unparsed
 from bot.framework.commands import Menu
 from bot.framework.modules import Module
 from bot.framework.permissions import list_allowed_actions, list_allowed_create_menu_items, list_menu_buttons
-from bot.framework.resources import Mutation, Query
+from bot.framework.resources import Mutation, Query, make_action
 from bot.i18n import Text, verbatim_text
 from bot.models.members import GroupStatus
 from bot.models.schemas import Filters, SinglePage, make_breaks
 from commands.context import Context
 from commands.general.groups import commands, schemas, views
+from commands.general.groups.checklist import find_checklist
 from commands.general.groups.handlers import modules
 from commands.general.groups.handlers.seat_limits import format_seat_limits
 from commands.general.groups.holidays import (
@@ -80,6 +81,28 @@ def get_overview(ctx: Context, command: commands.ShowGroup) -> schemas.GroupOver
             for path, item in list_allowed_create_menu_items(ctx)
         ],
         sections=[section for list_sections in sources for section in list_sections(ctx)],
+        checklist=_describe_checklist(ctx),
+    )
+
+
+def _describe_checklist(ctx: Context) -> schemas.SetupChecklist | None:
+    checklist = find_checklist(ctx)
+    if checklist is None:
+        return None
+    hide = button_for(Text("Hide checklist"), partial(commands.UpdateGroupSettings, checklist=False), ctx.group.id)
+    return schemas.SetupChecklist(
+        introduction=ctx.localize(checklist.introduction),
+        progress_label=ctx.localize(checklist.progress_label),
+        tasks=[
+            schemas.SetupTask(
+                title=ctx.localize(item.title),
+                description=ctx.localize(item.description),
+                is_done=item.is_done,
+                action=make_action(item.button, ctx.localize),
+            )
+            for item in checklist.items
+        ],
+        hide=make_action(hide, ctx.localize),
     )
 
 

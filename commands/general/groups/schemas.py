@@ -39,6 +39,24 @@ class NewMenuEntry(Action):
     description: str
 
 
+class SetupTask(Schema):
+    """A task in a new group's checklist. The first unfinished one has the primary action."""
+
+    title: str
+    description: str
+    is_done: bool
+    action: Action
+
+
+class SetupChecklist(Schema):
+    """The tasks with which a coordinator sets up a new group."""
+
+    introduction: str
+    progress_label: str
+    tasks: list[SetupTask]
+    hide: Action
+
+
 class GroupOverview(Schema):
     """What a group's overview page offers besides the read models of the features."""
 
@@ -46,6 +64,8 @@ class GroupOverview(Schema):
     """The entries of the New menu, beginning with the core features."""
     sections: list[OverviewSection]
     """What features and plugins contribute."""
+    checklist: SetupChecklist | None
+    """Null if it is complete or hidden, or if the viewer is not a coordinator."""
 
 
 class GroupSummary(Schema):

@@ -11,7 +11,6 @@ from bot.blocks import (
     Block,
     Button,
     ButtonRow,
-    ButtonStyle,
     FieldList,
     Heading,
     Paragraph,
@@ -28,6 +27,7 @@ from bot.models.members import GroupProfile, GroupStatus, JoinPolicy
 from bot.rendering.phrases import format_charter_title, join_lines, with_label
 from bot.rendering.role_labels import format_membership
 from commands.action_items.commands import ListActionItems
+from commands.general.groups.checklist import Checklist
 from commands.general.groups.commands import (
     ChannelChangeChoice,
     CloseGroup,
@@ -36,10 +36,10 @@ from commands.general.groups.commands import (
     ShowGroup,
     UpdateGroupSettings,
 )
-from commands.general.members.commands import AddMembers, JoinGroup, ListMembers
+from commands.general.members.commands import JoinGroup, ListMembers
 from commands.governance.charters.commands import ShowCharter
 from commands.governance.decisions.commands import ListDecisions
-from commands.polls.commands import ListPolls, OpenPoll
+from commands.polls.commands import ListPolls
 from commands.rotation.commands import ShowRotation
 from storage.groups.groups import JoinedGroup
 
@@ -53,7 +53,9 @@ JOIN_POLICY_LABELS = {
 }
 
 
-def render_group_created(group: GroupProfile, platform_info: PlatformInfo, voter_count: int | None) -> Reply:
+def render_group_created(
+    group: GroupProfile, platform_info: PlatformInfo, voter_count: int | None, checklist: Checklist | None
+) -> Reply:
     """Render the reply to creating a group.
 
     `voter_count` is the number of eligible voters if membership follows platform roles, and otherwise None.
@@ -61,22 +63,25 @@ def render_group_created(group: GroupProfile, platform_info: PlatformInfo, voter
     ready = Bold(Text("{group} has been created.", group=group.name))
     timezone = TimezoneCity(group.timezone)
     language = get_native_language_name(group.language)
-    buttons = (
-        button_for(Text("Create first poll"), OpenPoll, group.id, style=ButtonStyle.PRIMARY),
-        button_for(Text("Add people"), AddMembers, group.id),
-        *undo_buttons_for(CloseGroup, group.id),
-    )
+    buttons = [item.button for item in checklist.items] if checklist else []
     summary: LazyText = Text("{notice} Anyone in this channel can now join.", notice=ready)
     if voter_count is not None:
         summary = Plural("{notice} {n} person can vote.", "{notice} {n} people can vote.", notice=ready, n=voter_count)
-    return Reply(
-        (
-            Paragraph(summary),
-            Paragraph(Text("Time zone: {zone}. Language: {language}.", zone=timezone, language=language)),
-            *render_missing_bot_permissions(platform_info),
-            ButtonRow(buttons),
-        )
+    return Reply.from_parts(
+        summary,
+        Text("Time zone: {zone}. Language: {language}.", zone=timezone, language=language),
+        *render_missing_bot_permissions(platform_info),
+        _format_checklist(checklist) if checklist else None,
+        ButtonRow((*buttons, *undo_buttons_for(CloseGroup, group.id))),
     )
+
+
+def _format_checklist(checklist: Checklist) -> LazyText:
+    lines = [Text("{name} ({note})", name=Bold(Text("Get started")), note=checklist.progress_label)]
+    for item in checklist.items:
+        task = Text("{label}: {value}", label=Bold(item.title), value=item.description)
+        lines.append(Text("✓ {task}", task=task) if item.is_done else Text("○ {task}", task=task))
+    return join_lines(*lines)
 
 
 def render_missing_bot_permissions(platform_info: PlatformInfo) -> tuple[Block, ...]:

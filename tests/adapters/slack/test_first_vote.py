@@ -31,7 +31,7 @@ async def test_first_vote_takes_five_clicks(slack: FakeSlack, bot: BotProcess) -
 
     setup = await ana.click_for_modal("Create a group", await ana.run_command(""))
     created = await ana.submit_modal(setup, {})  # All inputs are pre-filled.
-    poll = await ana.click_for_modal("Create first poll", created)
+    poll = await ana.click_for_modal("New poll", created)
     await ana.submit_modal(poll, {"question": "Do we meet on Tuesdays?"})
     question = await wait_for_card(slack, "Do we meet on Tuesdays?")
     await wait_for_votes(slack, question, 0)

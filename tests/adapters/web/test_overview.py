@@ -1,4 +1,4 @@
-"""The New menu of a group's overview, and the participation policy to which it links."""
+"""The checklist and the New menu of a group's overview, and the participation policy to which it links."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import re
 
 import pytest
 
+from tests.support.scenarios.groups import FOUNDER_ONLY, create_group
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site
@@ -21,9 +22,40 @@ async def test_new_menu_begins_with_the_five_core_features(site: Site) -> None:
 
 @pytest.mark.optional
 async def test_standing_questions_are_read_and_edited_on_their_page(site: Site) -> None:
-    await create_web_group(site)
+    founder = await create_web_group(site)
+    await founder.send("/group settings checklist:no")
     ana = await sign_in_as(site, "ana")
     form = await ana.click("Edit", await ana.click("Participation policy", await ana.get("/harmattan")))
     saved = await ana.click("Save", form, **{"f-proposal": "Who is <b>affected</b>?"})
     assert "/harmattan/policy" in saved.url
     assert "for proposals Who is <b>affected</b>? Standard question for members Not set" in saved.visible_text
+
+
+@pytest.mark.postgres
+async def test_checklist_follows_the_group_until_it_is_complete(site: Site) -> None:
+    (founder,) = await create_group(site.world, members=FOUNDER_ONLY)
+    ana = await sign_in_as(site, "ana")
+    page = await ana.get("/~1")
+    assert "Welcome to Tea You are its coordinator, and will receive a digest on Mondays." in page.visible_text
+    assert "1 of 4 done Choose decision rules Simple majority, with 4 stakeholder groups." in page.visible_text
+    assert re.findall("<h2>(.*?)</h2>", page.text) == ["Get started"]
+
+    hidden = await ana.click("Hide checklist", page)
+    assert "Get started" not in hidden.text
+    assert "Get started" in (await ana.click("Undo", hidden)).text
+
+    await founder.send("/digest off")
+    await founder.send("/member add @ben government")
+    page = await ana.get("/~1")
+    assert "2 of 4 done" in page.visible_text
+    assert "Mondays" not in page.text
+    ben = await sign_in_as(site, "ben")
+    assert "Get started" not in (await ben.get("/~1")).text
+
+    await founder.send('/poll "Green tea?"')
+    page = await ana.get("/~1")
+    assert "3 of 4 done" in page.visible_text
+    assert "Open polls" in page.text
+
+    await founder.send("/rotation create facilitator every:monday")
+    assert "Get started" not in (await ana.get("/~1")).text

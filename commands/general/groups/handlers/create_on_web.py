@@ -9,7 +9,7 @@ from itertools import chain, count
 from typing import Any
 
 from bot.addresses import ChannelRef
-from bot.blocks import ButtonRow, ButtonStyle, Paragraph
+from bot.blocks import ButtonRow, Paragraph
 from bot.errors import CommandError, FieldError, permission_denied_error
 from bot.framework.buttons import make_page_link
 from bot.framework.calls import Call, button_for, unparsed
@@ -109,8 +109,7 @@ def open_first_poll_and_invite(ctx: Context, command: CreateGroup) -> Reply | No
         if not command.send:
             return reply
     if reply is None and is_request_from_browser(ctx):
-        ask_button = button_for(Text("Create first poll"), OpenPoll, ctx.group.id, style=ButtonStyle.PRIMARY)
-        return Reply.from_text(ready.text, ask_button, button_for(Text("Invite people"), ImportMembers, ctx.group.id))
+        return Reply((ready,))  # The overview that follows has the checklist.
     return reply and replace(
         reply,
         blocks=(ready, *reply.blocks, *(() if command.stakeholder else _render_stakeholder_prompt(ctx))),

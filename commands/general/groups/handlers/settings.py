@@ -142,6 +142,7 @@ def update_group_settings(ctx: Context, command: UpdateGroupSettings) -> Reply:
         "joining": (command.joining or "", group.join_policy.value),
         "speakers": (command.speakers or "", row.speaker_order.value),
         "about": (command.about_, row.description),
+        "checklist": (_FLAG_VALUES[command.checklist], _FLAG_VALUES[row.checklist_hidden_at is None]),
     }
     changes = {name: (str(new), old) for name, (new, old) in wanted.items() if new not in ("", old)}
     stakeholder_plan = _plan_stakeholders(ctx, group, command.stakeholders, errors)
@@ -208,7 +209,9 @@ _SETTING_LABELS: Final = {
     "joining": Text("Who can join"),
     "speakers": Text("Speaking order"),
     "about": Text("About"),
+    "checklist": Text("Checklist"),
 }
+_FLAG_VALUES: Final = {True: "yes", False: "no", None: ""}
 
 
 _SPEAKER_ORDER_LABELS: Final = {
@@ -227,6 +230,8 @@ def _format_setting(name: str, value: str) -> LazyText:
             return views.JOIN_POLICY_LABELS[JoinPolicy(value)]
         case "speakers":
             return _SPEAKER_ORDER_LABELS[SpeakerOrder(value)]
+        case "checklist":
+            return Text("shown until it is complete") if value == "yes" else Text("hidden", context="checklist")
         case _:
             return verbatim_text(value)
 
@@ -246,6 +251,8 @@ def _save_setting(ctx: Context, name: str, value: str) -> None:
             row.speaker_order = SpeakerOrder(value)
         case "about":
             row.description = value
+        case "checklist":
+            row.checklist_hidden_at = None if value == "yes" else ctx.now
         case "address":
             row.slug = value
         case _:

@@ -11,7 +11,7 @@ async def test_first_vote_takes_four_clicks(simulation: Simulation) -> None:
     ben = simulation.add_user("ben")
     ready = await ana.submit_modal(await ana.run_command("manage"), zone="Nairobi")
     assert "Time zone: Nairobi." in ready.text
-    poll = await ana.click("Create first poll", ready.data)
+    poll = await ana.click("New poll", ready.data)
     preview = await ana.submit_modal(poll, question="Do we meet on Tuesdays?")
     assert "Posted:" in (await ana.click("Post poll", preview.data)).text
     card = simulation.get_message("Do we meet on Tuesdays?")
