@@ -1,6 +1,7 @@
 """The meaning of the columns in a pasted table of members.
 
 Addresses and account states are recognised by their values, and everything else by its heading.
+The person who pasted the table is asked about the remaining columns.
 """
 
 from __future__ import annotations
@@ -9,7 +10,10 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
+from bot.frozen import frozen
+from bot.i18n import Text
 from bot.i18n.catalog import fold_case_and_accents
+from bot.models.arguments import split_list
 
 EMAIL_PATTERN: Final = re.compile(r"<?\"?(?:['‘“]?mailto:)?([^\s<>()\[\],;:\"@]+@[^\s<>()\[\],;:\"]*)\"?>?")
 """Anything that is meant as an address. Malformed ones match too, so that they are refused and not taken as names."""
@@ -61,6 +65,44 @@ _INACTIVE: Final = frozenset(
 )
 ACCOUNT_STATUS_COLUMN: Final = "status"
 """A column that marks accounts which are not to be imported."""
+IGNORED_COLUMN: Final = "ignore"
+COLUMN_LABELS: Final = {
+    IGNORED_COLUMN: Text("Ignore this column"),
+    "stakeholder": Text("Stakeholder group"),
+    "affiliation": Text("Organisation"),
+    "region": Text("Region"),
+    "role": Text("Role"),
+    "name": Text("Name"),
+    "first": Text("First name"),
+    "last": Text("Last name"),
+    "language": Text("Language"),
+    "until": Text("End of term"),
+}
+"""The meanings that a person can give to a column."""
+_UNUSED_EXPORT_HEADINGS: Final = {
+    "user_email": "group group_id user user_id created_at accepted_at",
+    "is_physical_person": "title member_number number vote_weight gender pronoun is_physical_person is_present"
+    " saml_id comment",
+    "billing_active": "status billing_active has_2fa has_sso userid expiration_timestamp",
+}
+"""The columns of Loomio, OpenSlides and Slack that need no question, by a heading that identifies each export."""
+_MAX_QUOTED_LENGTH: Final = 30
+
+
+@frozen
+class UnknownColumn:
+    """A column that has values, but whose heading does not say what they are."""
+
+    index: int
+    key: str
+    """Its name in an answer: the heading in lower case or, if that is blank or repeated, its number from 1."""
+    heading: str
+    example: str
+    choices: tuple[str, ...]
+    """The meanings that no recognised column has."""
+    meaning: str | None
+    """None until it has a valid answer."""
+    has_answer: bool
 
 
 def find_column_for_heading(heading: str) -> str:
@@ -82,7 +124,7 @@ def is_header_row(cells: Sequence[str], below: Sequence[Sequence[str]]) -> bool:
     if not labels or any("@" in label for label in labels):
         return False
     known_count = sum(bool(find_column_for_heading(label)) for label in labels)
-    if known_count > 1 or known_count == len(cells):
+    if known_count > 1 or known_count == len(cells) or find_column_for_heading(cells[0]) == "name":
         return True
     address_counts = (_count_addresses(below, index) for index, cell in enumerate(cells) if cell)
     address_count = max(address_counts) if len(labels) > 1 else 0
@@ -104,6 +146,48 @@ def identify_columns(heading: Sequence[str], rows: Sequence[Sequence[str]]) -> t
             is_status = any(is_inactive_account_status(row[index]) for row in rows if index < len(row))
             columns[index] = ACCOUNT_STATUS_COLUMN if is_status else ""
     return tuple(columns)
+
+
+def list_unknown_columns(
+    heading: Sequence[str], rows: Sequence[Sequence[str]], columns: Sequence[str], answers: str
+) -> list[UnknownColumn]:
+    """List the columns to ask about, with the meanings that they have been given.
+
+    Args:
+        heading: The cells of the heading.
+        rows: The cells below it.
+        columns: The result of `identify_columns`.
+        answers: A list such as "Sector=stakeholder | Phone=ignore". A later answer replaces an earlier one.
+    """
+    pairs = (answer.rpartition("=") for answer in split_list(answers))
+    meanings = {_make_key(name): find_column_for_heading(word) or _make_key(word) for name, _, word in pairs}
+    keys = [_make_key(cell) for cell in heading]
+    unused = {word for key in keys for word in _UNUSED_EXPORT_HEADINGS.get(key, "").split()}
+    choices = tuple(meaning for meaning in COLUMN_LABELS if meaning not in columns)
+    unknown: list[UnknownColumn] = []
+    for index, column in enumerate(columns):
+        example = next((row[index] for row in rows if index < len(row) and row[index]), None)
+        if column or example is None or keys[index] in unused:
+            continue
+        key = keys[index] if keys[index] and keys.count(keys[index]) == 1 else str(index + 1)
+        meaning = meanings.get(key)
+        is_taken = meaning != IGNORED_COLUMN and any(other.meaning == meaning for other in unknown)
+        unknown.append(
+            UnknownColumn(
+                index,
+                key,
+                heading[index][:_MAX_QUOTED_LENGTH] or key,
+                example[:_MAX_QUOTED_LENGTH],
+                choices,
+                meaning if meaning in choices and not is_taken else None,
+                has_answer=key in meanings,
+            )
+        )
+    return unknown
+
+
+def _make_key(text: str) -> str:
+    return re.sub(r"\W+", "_", fold_case_and_accents(text)).strip("_")[:_MAX_QUOTED_LENGTH].strip("_")
 
 
 def _count_addresses(rows: Sequence[Sequence[str]], index: int) -> int:

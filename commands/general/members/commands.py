@@ -1,5 +1,6 @@
 """Declarations of the member commands."""
 
+from dataclasses import replace
 from datetime import datetime
 from enum import StrEnum
 from typing import Annotated, Final
@@ -33,7 +34,7 @@ from bot.models.auth import AuthLevel
 from bot.models.interactions import PlatformUserGroup
 from bot.models.invitations import MAX_NOTE_LENGTH
 from bot.models.members import ROLE_ALIASES, GroupProfile, Role
-from bot.parse.member_lists import remove_passwords
+from bot.parse.member_lists import COLUMNS_PARAM, remove_passwords
 from storage.account.linking import LinkedAccount
 from storage.engine.outbox import JobType, format_id_subject
 from storage.groups.tables import StakeholderGroup
@@ -164,6 +165,9 @@ class ImportMembers(Command):
             max_length=MAX_NOTE_LENGTH,
         ),
     ] = ""
+    columns: Annotated[str, COLUMNS_PARAM] = ""
+    # The answers from earlier forms, because a chat's form has room for only five.
+    earlier_columns: Annotated[str, replace(COLUMNS_PARAM, hidden=True)] = ""
 
 
 class ShowInvitation(Command):

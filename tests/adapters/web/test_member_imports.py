@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from adapters.common.links.group_creation import make_create_first_group_url
+from bot.models.interactions import Form
 from bot.parse.member_lists import PastedMemberList
 from commands.general.members.lookup import get_email_address
 from storage.members import memberships
@@ -15,7 +17,8 @@ from tests.support.harness import Actor
 from tests.support.scenarios.invitations import open_draft_poll
 from tests.support.scenarios.new_groups import get_main_group_id
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.web.site import Site
+from tests.support.web.page_crawl import sign_in_as
+from tests.support.web.site import Site, get_email_link
 
 Member = tuple[str, str, str, str]
 
@@ -86,7 +89,7 @@ def test_list_starting_with_a_name_has_no_header_row() -> None:
 async def test_preview_lists_unused_columns_and_skipped_rows(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
-    rows = "".join(f"Person {n},p{n}@example.org,555,Active,\n" for n in range(60))
+    rows = "".join(f"Person {n},p{n}@example.org,,Active,\n" for n in range(60))
     preview = await preview_import(ana, f"Name,Mail,Phone,State,Notes\n{rows}Ola Left,ola@example.org,,Deactivated,\n")
     assert "Person 0 p0@example.org" in preview
     assert "Columns ignored: Phone and Notes Skipped: Ola Left (deactivated)" in preview
@@ -132,3 +135,65 @@ async def test_import_matches_reference_cases(site: Site, index: int) -> None:
     assert [(name.rstrip(" 0123456789"), *rest[:2]) for name, *rest in after[len(before) :]] == [
         (person["name"], person["address"], person.get("organisation", "")) for person in case["invited"]
     ]
+
+
+SECTORS = "Name,Email,Sector\nKaja Petersen,kaja@example.org,Government"
+
+
+async def test_chat_asks_about_unknown_columns_five_at_a_time(site: Site) -> None:
+    ana = await create_web_group(site, is_public=False)
+
+    async def submit(form: Form, values: dict[str, str]) -> Form:
+        await ana.submit_form(form, "#main", expect="any", **values)
+        assert isinstance(site.world.last_response, Form)
+        return site.world.last_response
+
+    table = "Name,Sector,Body,Phone,Phone,,Floor\nKaja,Government,Pano,555,556,x,3"
+    first = await submit(await ana.open_form("/member import"), {"list": table})
+    answers = ("stakeholder", "stakeholder", "ignore", "ignore", "ignore")
+    second = await submit(first, {field.name: answer for field, answer in zip(first.fields, answers, strict=True)})
+    body, floor, pasted, *_ = second.fields
+    assert body.error, "two columns were given the same meaning"
+    assert pasted.value == table
+
+    preview = await ana.submit_form(second, **{body.name: "affiliation", floor.name: "ignore"})
+    assert "Government: Kaja (Pano)" in preview.text
+    assert "Columns ignored: Phone, Phone" in preview.text
+    await ana.click("Save")
+    assert await list_members(site) == [("Kaja", "", "Pano", "member")]
+
+
+async def test_typed_table_is_not_saved_before_its_columns_are_known(site: Site) -> None:
+    ana = await create_web_group(site, is_public=False)
+    line = '/member import "Name, Body | Kaja, Pano" send:yes'
+    await ana.send(line, expect="prompt")
+    await ana.send(f'{line} columns:"Body=organisation"')
+    assert await list_members(site) == [("Kaja", "", "Pano", "member")]
+
+
+async def test_page_asks_about_an_unknown_column(site: Site) -> None:
+    await create_web_group(site)
+    ana = await sign_in_as(site, "ana")
+    form = await ana.get("/harmattan/ask/member.import")
+    asked = await ana.click("Continue", form, expect="any", **{"f-list": SECTORS})
+    assert "Column “Sector”" in asked.visible_text
+    assert SECTORS in asked.text
+    preview = await ana.click("Continue", asked, **{"f-list": SECTORS, "f-columns sector=": "stakeholder"})
+    assert "kaja@example.org government" in preview.visible_text.lower()
+    await ana.click("Send invitations", preview)
+    assert len(await list_members(site)) == 1
+
+
+async def test_new_group_takes_its_stakeholder_groups_from_an_explained_column(site: Site) -> None:
+    hana = site.make_client()
+    values = {"name": "Tea", "people": SECTORS, "own_name": "Hana", "own_mail": "hana@example.org", "zone": "Nairobi"}
+    fields = {f"f-{name}": value for name, value in values.items()}
+    form = await hana.get(make_create_first_group_url(site.platform.links))
+    asked = await hana.click("Continue", form, expect="refusal", **fields)
+    assert "Column “Sector”" in asked.visible_text
+    assert SECTORS in asked.text
+    preview = await hana.click("Continue", asked, **fields, **{"f-columns sector=": "stakeholder"})
+    await hana.click("Send me the link", preview)
+    (email,) = site.mail_server.take_emails()
+    created = await hana.click("Create and invite", await hana.get(get_email_link(email)))
+    assert "with 1 stakeholder group." in created.visible_text

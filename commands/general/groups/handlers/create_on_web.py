@@ -18,6 +18,7 @@ from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestio
 from bot.models.members import get_personal_timezone
 from bot.models.notifications import get_evening_in_a_week
 from bot.parse import quorum
+from bot.parse.member_lists import PastedMemberList, make_column_field
 from commands.context import Context
 from commands.general.groups.commands import (
     DESCRIPTION_LABEL,
@@ -105,7 +106,9 @@ def open_first_poll_and_invite(ctx: Context, command: CreateGroup) -> Reply | No
         closes_at = get_evening_in_a_week(ctx.now, ctx.locale.timezone)
         reply = _invoke_command(ctx, "ask", partial(OpenPoll, question=command.ask, closes=closes_at))
     if command.people:
-        reply = _invoke_command(ctx, "people", partial(ImportMembers, list_=command.people, send=command.send))
+        reply = _invoke_command(
+            ctx, "people", partial(ImportMembers, list_=command.people, columns=command.columns, send=command.send)
+        )
         if not command.send:
             return reply
     if reply is None and is_request_from_browser(ctx):
@@ -184,6 +187,7 @@ def customize_web_form(
         (FormField("stakeholders", Text("Stakeholder groups"), value=stakeholder_names),) if stakeholder_names else ()
     )
     raw_quorum = raw_values.get("quorum", "")
+    invitees = PastedMemberList(arguments.get("people", ""), arguments.get("columns", ""))
     form_fields = (
         name,
         FormField(
@@ -194,6 +198,7 @@ def customize_web_form(
         ),
         question_field,
         people_field,
+        *map(make_column_field, invitees.unknown_columns),
         replace(rules, value=rules.value or CharterPresetChoice.MAJORITY.value),
         quorum.make_custom_quorum_field(raw_quorum)
         if quorum.needs_custom_quorum_field(raw_quorum)

@@ -13,21 +13,24 @@ from dataclasses import replace
 from datetime import datetime
 from functools import partial
 from operator import itemgetter
+from typing import Any
 
 from bot.addresses import AccountRef, to_canonical_mailbox
 from bot.dates import DayBoundary
-from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error
+from bot.errors import CommandError, ErrorCode, FieldError, FormRequired, invalid_argument_error
 from bot.framework.events import MembersChanged
+from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.framework.params import PersonRef
 from bot.framework.router import CommandRouter
 from bot.framework.steps import INTERRUPTION_DELAY, StepRunner, StepsRequired
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, Text
-from bot.models.interactions import Reply
+from bot.models.arguments import join_list, split_list
+from bot.models.interactions import Form, Reply
 from bot.models.invitations import MIN_ACCEPTANCES_FOR_TRUST
 from bot.models.members import JoinMethod, Role
 from bot.parse.dates import parse_datetime_argument
-from bot.parse.member_lists import MAX_LIST_LINES, ListedPerson, PastedMemberList
+from bot.parse.member_lists import MAX_LIST_LINES, ListedPerson, PastedMemberList, make_column_field
 from bot.parse.values import ArgumentConversionError
 from commands.context import Context
 from commands.general.members.commands import SEND_INVITATIONS_JOB, ImportMembers
@@ -100,10 +103,40 @@ class _ImportResult:
         )
 
 
-@router.command(customize_form=invitations.customize_import_form)
+def _parse_list(text: str, earlier_columns: str, columns: str) -> PastedMemberList:
+    return PastedMemberList(text, join_list((*split_list(earlier_columns), *split_list(columns))))
+
+
+def _format_column_answers(pasted: PastedMemberList) -> str:
+    return join_list(f"{column.key}={column.meaning}" for column in pasted.unknown_columns if column.meaning)
+
+
+def customize_form(ctx: Context, values: Mapping[str, Any], form: Form) -> Form:
+    """Add a menu for each unknown column. The unanswered ones come first, and the draft keeps what does not fit."""
+    form = invitations.customize_import_form(ctx, values, form)
+    pasted = _parse_list(values.get("list_", ""), values.get("earlier_columns", ""), values.get("columns", ""))
+    if not pasted.unknown_columns:
+        return form
+    fields = (
+        *map(make_column_field, pasted.unanswered_columns),
+        *form.remove_fields("columns").fields,
+        *(make_column_field(column) for column in pasted.unknown_columns if column.meaning),
+    )
+    return replace(
+        form,
+        fields=fields if form.is_full else fields[:MAX_FORM_FIELDS],
+        hidden_values=(("earlier_columns", _format_column_answers(pasted)),),
+    )
+
+
+@router.command(customize_form=customize_form)
 def import_members(ctx: Context, command: ImportMembers) -> Reply:
-    """Add, invite or update the people on a pasted list, or show a preview if it needs confirmation."""
-    pasted = PastedMemberList(command.list_)
+    """Add, invite or update the people on a pasted list, or show a preview if it needs confirmation.
+
+    Raises:
+        FormRequired: The list has a column whose meaning is unknown.
+    """
+    pasted = _parse_list(command.list_, command.earlier_columns, command.columns)
     if len(pasted.lines) > MAX_LIST_LINES:
         raise invalid_argument_error(
             "list",
@@ -112,6 +145,8 @@ def import_members(ctx: Context, command: ImportMembers) -> Reply:
     term_ends_at = terms_of_office.validate_term_end(command.until, Role.MEMBER, ctx.locale.timezone, ctx.now)
     command = replace(command, until=term_ends_at)
     invitations.require_valid_note(ctx, command.note)
+    if pasted.unanswered_columns:
+        raise FormRequired(ImportMembers.path)
     # One line can have many addresses.
     if ctx.can_run_in_steps and max(len(pasted.lines), command.list_.count("@")) > MAX_UNBATCHED_PEOPLE:
         raise StepsRequired(partial(_import_in_batches, command, pasted))
@@ -182,6 +217,8 @@ def _preview_import(ctx: Context, command: ImportMembers, pasted: PastedMemberLi
     arguments = {"list": command.list_, **({"until": f"{command.until:%Y-%m-%d}"} if command.until else {})}
     if command.note:
         arguments["note"] = command.note
+    if pasted.unknown_columns:
+        arguments["earlier_columns"] = _format_column_answers(pasted)
     table = IgnoredTableContent(pasted.ignored_headings, tuple(plan.left_out)) if pasted.is_table else None
     return invitations.preview_import(ctx, arguments, plan.new, plan.changed, plan.unchanged, plan.errors, table)
 
