@@ -18,7 +18,7 @@ from bot.framework.error_replies import render_command_error, summarize_field_er
 from bot.framework.events import FirstCommandUsed
 from bot.framework.joining import is_first_change_in_group
 from bot.framework.member_events import MemberStatusReported
-from bot.framework.permissions import require_permission
+from bot.framework.permissions import drop_refused_buttons, require_permission
 from bot.framework.signature import GROUP_PARAM
 from bot.frozen import frozen
 from bot.i18n import Text
@@ -196,12 +196,12 @@ def _is_anonymous(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> bool:
 
 def _add_context(ctx: CommandContext[T], command: type[Command], reply: Reply) -> Reply:
     """Complete a handler's reply with the locale and the group, which adapters need to render it."""
-    blocks = ctx.registry.drop_switched_off_buttons(ctx.tx, reply.blocks)
-    group = None
     if command.read_only:
         group = ctx.group_or_none
-        if not ctx.is_public_visitor:  # Public pages have no buttons that change a group.
-            blocks = ctx.registry.drop_closed_group_buttons(ctx.tx, blocks, group)
+        blocks = drop_refused_buttons(ctx, reply.blocks)
+    else:  # The command may have changed the role that the context holds.
+        group = None
+        blocks = ctx.registry.drop_switched_off_buttons(ctx.tx, reply.blocks)
     return Reply(  # `replace` would take three times as long, on every vote.
         blocks=blocks,
         error_code=reply.error_code,

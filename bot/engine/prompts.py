@@ -29,7 +29,7 @@ from bot.framework.error_replies import render_command_error
 from bot.framework.modules import ModuleOffError
 from bot.framework.params import EntityParam
 from bot.framework.payloads import ENTITY_KEY_PREFIX
-from bot.framework.permissions import require_permission
+from bot.framework.permissions import drop_refused_buttons, require_permission
 from bot.framework.signature import (
     GROUP_PARAM,
     NEEDS_REVIEW_FLAG,
@@ -72,12 +72,7 @@ def show_overview(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply
     reply = prepared.handler.render_overview_without_arguments(ctx)
     if reply is None:
         return None
-    blocks = ctx.registry.drop_switched_off_buttons(ctx.tx, reply.blocks)
-    return replace(
-        reply,
-        blocks=ctx.registry.drop_closed_group_buttons(ctx.tx, blocks, ctx.group_or_none),
-        locale=ctx.locale,
-    )
+    return replace(reply, blocks=drop_refused_buttons(ctx, reply.blocks), locale=ctx.locale)
 
 
 def ask_which_entity(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 
 from adapters.console.users import make_console_channel
-from bot.blocks import Block, Button, ButtonRow, Select
-from bot.framework.buttons import COMMAND_MENU_PATH
-from bot.framework.payloads import decode_payload
+from bot.blocks import Block, Button
 from bot.models.interactions import Reply
+from tests.support.chat.buttons import list_clickable
 from tests.support.docs import new_features
 from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import GNSO, create_determined_decision
@@ -72,23 +70,6 @@ TESTED_ELSEWHERE = {
 """Commands whose buttons appear only in situations that other tests cover: a rejected message or role, linked
 accounts, many applicants, public comments, a deleted role, certain states of a meeting, and invitations.
 """
-
-
-def list_clickable(blocks: Iterable[Block]) -> Iterator[Button]:
-    """Yield every command button in the blocks, and each menu option as an equivalent button."""
-    for block in blocks:
-        match block:
-            case ButtonRow():
-                yield from (button for button in block.buttons if button.link_target is None)
-            case Select(path=path):
-                for option in block.options:
-                    if path == COMMAND_MENU_PATH:
-                        command_path, values = decode_payload(option.value)
-                        yield Button(option.label, command_path, tuple(values.items()))
-                    else:
-                        yield block.make_option_button(option)
-            case _:
-                pass
 
 
 def get_reply_blocks(world: World) -> tuple[Block, ...]:

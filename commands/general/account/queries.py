@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from bot.blocks import Paragraph
 from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
+from bot.framework.permissions import make_button_filter
 from bot.framework.resources import Mutation, Query, make_action
 from bot.i18n import Text, TimezoneCity
 from bot.i18n.catalog import negotiate_language
@@ -16,6 +17,7 @@ from commands.context import Context
 from commands.general.account import commands, schemas
 from commands.general.account.handlers import settings
 from commands.general.account.handlers.delivery_log import describe_own_states, render_recent_deliveries
+from commands.general.account.handlers.inbox import make_create_buttons
 from commands.general.account.privacy.commands import ShowPrivacySummary
 from commands.general.members.commands import LinkAccount, UnlinkAccount
 from storage.account import linking
@@ -34,9 +36,11 @@ def get_inbox(ctx: Context, command: commands.ShowInbox) -> schemas.PersonalInbo
     """List the items that need the caller's attention in all their groups."""
     groups = [] if ctx.person.id is None else activity.list_group_activity(ctx.tx, ctx.person.id, ctx.now)
     addresses: dict[int | None, str] = {group.group_id: group.address for group in groups}
+    buttons = make_create_buttons(None) if any(group.is_active for group in groups) else []
     return schemas.PersonalInbox(
         items=[_to_schema(ctx, item, addresses) for item in ctx.registry.list_inbox_items(ctx)],
         groups=[_convert_group(ctx, group) for group in groups],
+        actions=[make_action(button, ctx.localize) for button in filter(make_button_filter(ctx), buttons)],
     )
 
 

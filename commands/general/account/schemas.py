@@ -48,6 +48,8 @@ class PersonalInbox(Inbox):
     """The caller's inbox across all their groups."""
 
     groups: list[JoinedGroup]
+    actions: list[Action]
+    """What the caller may create in at least one of them."""
 
 
 class NotificationSettings(Schema):

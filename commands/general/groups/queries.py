@@ -22,6 +22,7 @@ from commands.general.groups.holidays import (
     list_holidays,
 )
 from commands.general.groups.lookup import list_group_channels
+from commands.general.groups.rules import can_remove_channel
 from storage.groups import groups
 from storage.members.references import get_stakeholder_group_refs
 from storage.polls import voter_rolls
@@ -172,7 +173,8 @@ def get_settings(ctx: Context, command: commands.ShowManageMenu) -> schemas.Grou
 def _get_coordinator_settings(ctx: Context) -> schemas.CoordinatorSettings:
     seat_limits = format_seat_limits(ctx)
     channels = []
-    for channel in list_group_channels(ctx):
+    group_channels = list_group_channels(ctx)
+    for channel in group_channels:
         remove = button_for(
             Text("Remove"),
             partial(
@@ -182,7 +184,8 @@ def _get_coordinator_settings(ctx: Context) -> schemas.CoordinatorSettings:
             ),
             ctx.group.id,
         )
-        channels.append(schemas.Channel(label=ctx.localize(channel.label), actions=list_allowed_actions(ctx, [remove])))
+        buttons = [remove] if can_remove_channel(ctx.group, channel.channel_ref, len(group_channels)) else []
+        channels.append(schemas.Channel(label=ctx.localize(channel.label), actions=list_allowed_actions(ctx, buttons)))
     return schemas.CoordinatorSettings(
         join_policy=ctx.group.join_policy,
         seat_limits=ctx.localize(seat_limits) if seat_limits else None,

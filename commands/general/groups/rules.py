@@ -7,9 +7,11 @@ import unicodedata
 from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 
+from bot.addresses import ChannelRef
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, Text
 from bot.i18n.input_words import make_keyword_set
+from bot.models.members import GroupProfile
 from storage.groups.tables import StakeholderGroup
 
 _NONE_KEYWORDS: Final = make_keyword_set("none no")
@@ -160,3 +162,8 @@ def make_page_slug(name: str) -> str:
 def is_valid_page_slug(text: str) -> bool:
     """Return whether a text is a well-formed slug for a group's page and is not a reserved URL path."""
     return re.fullmatch(_SLUG_PATTERN, text) is not None and text not in _RESERVED_SLUGS
+
+
+def can_remove_channel(group: GroupProfile, channel: ChannelRef, channel_count: int) -> bool:
+    """Return whether a group can do without one of its channels. Its page can take the place of a mailing list."""
+    return channel_count > 1 or (channel.is_mailing_list and bool(group.slug))

@@ -36,6 +36,7 @@ from commands.general.groups.commands import (
     ShowGroup,
     UpdateGroupSettings,
 )
+from commands.general.groups.rules import can_remove_channel
 from commands.general.members.commands import JoinGroup, ListMembers
 from commands.governance.charters.commands import ShowCharter
 from commands.governance.decisions.commands import ListDecisions
@@ -244,9 +245,14 @@ class GroupChannel:
 
 
 def render_channel_list(
-    group: GroupProfile, channels: Sequence[GroupChannel], *, can_add_channel: bool, can_add_mailing_list: bool
+    group: GroupProfile,
+    channels: Sequence[GroupChannel],
+    *,
+    can_add_channel: bool,
+    can_add_mailing_list: bool,
+    is_coordinator: bool,
 ) -> Reply:
-    """Render a group's channels, with controls to add or remove one."""
+    """Render a group's channels, with controls to add or remove one. An administrator may remove the last."""
     blocks: list[Block] = [Heading(Text("Channels"))]
     if channels:
         blocks.append(Paragraph(Text("{channels}", channels=join_and(*(channel.label for channel in channels)))))
@@ -272,7 +278,12 @@ def render_channel_list(
             )
         )
     blocks.append(ButtonRow(buttons))
-    if options := tuple((channel.label, channel.button_key) for channel in channels):
+    removable = [
+        channel
+        for channel in channels
+        if not is_coordinator or can_remove_channel(group, channel.channel_ref, len(channels))
+    ]
+    if options := tuple((channel.label, channel.button_key) for channel in removable):
         remove = partial(ManageChannels, change=ChannelChangeChoice.REMOVE, channel=SELECTED)
         blocks.append(select_for(Text("Remove a channel"), remove, group.id, options))
     return Reply.from_parts(blocks)

@@ -44,7 +44,7 @@ async def test_checklist_follows_the_group_until_it_is_complete(site: Site) -> N
     assert "Get started" not in hidden.text
     assert "Get started" in (await ana.click("Undo", hidden)).text
 
-    await founder.send("/digest off")
+    await founder.send("/digest schedule never")
     await founder.send("/member add @ben government")
     page = await ana.get("/~1")
     assert "2 of 4 done" in page.visible_text

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from bot.blocks import ButtonStyle
+from bot.blocks import Button, ButtonStyle
 from bot.framework import hooks
 from bot.framework.calls import button_for
-from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
-from bot.framework.signature import get_signature
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
@@ -29,6 +27,15 @@ MAX_EXPANDED_GROUPS = 3
 """The most groups whose overview a Home tab shows. Slack allows it 100 blocks."""
 
 
+def make_create_buttons(group_id: int | None) -> list[Button]:
+    """Make the inbox's buttons for new work, whether or not the caller may use them."""
+    return [
+        button_for(Text("New poll"), OpenPoll, group_id),
+        button_for(Text("Add action item"), AddActionItem, group_id),
+        button_for(Text("Remind me"), AddReminder, group_id),
+    ]
+
+
 @router.command()
 def show_inbox(ctx: Context, command: ShowInbox) -> Reply:
     """Show the caller's pending items and groups, with buttons for common actions."""
@@ -46,12 +53,9 @@ def show_inbox(ctx: Context, command: ShowInbox) -> Reply:
         )
     elif not own_groups and (ctx.request.platform_info.channel_picker_workspace or not ctx.request.channel.is_private):
         join_button = button_for(Text("Create a group"), CreateGroup, style=ButtonStyle.PRIMARY)
-    footer_buttons = []
+    footer_buttons: list[Button] = []
     if any(own_group.is_active for own_group in own_groups):
-        if group is None or can_use_command(ctx, get_signature(OpenPoll)):
-            footer_buttons.append(button_for(Text("New poll"), OpenPoll, group_id))
-        footer_buttons.append(button_for(Text("Add action item"), AddActionItem, group_id))
-        footer_buttons.append(button_for(Text("Remind me"), AddReminder, group_id))
+        footer_buttons += make_create_buttons(group_id)
     footer_buttons.append(button_for(Text("Settings"), UpdatePersonalSettings))
     if not ctx.tx.capabilities.get(ctx.account).has_commands:
         footer_buttons.append(button_for(Text("My data"), ShowPrivacySummary))

@@ -11,6 +11,7 @@ from bot.errors import require_change
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import button_for
 from bot.framework.member_events import PersonTimezoneChanged, ProfileReported
+from bot.framework.permissions import make_button_filter
 from bot.framework.router import CommandRouter
 from bot.i18n import Bold, LazyText, Text, TimezoneCity, join_and
 from bot.i18n.catalog import get_native_language_name, negotiate_language
@@ -209,7 +210,7 @@ def _show_settings(ctx: Context) -> Reply:
         buttons.append(button_for(Text("Unlink account"), UnlinkAccount))
     more = [button_for(Text("My data"), ShowPrivacySummary), button_for(Text("API tokens"), ListTokens)]
     if ctx.membership_or_none is not None:
-        more.append(button_for(Text("Leave group"), LeaveGroup, ctx.group.id))
+        more += filter(make_button_filter(ctx), [button_for(Text("Leave group"), LeaveGroup, ctx.group.id)])
     return Reply(
         (
             Heading(Text("Settings")),

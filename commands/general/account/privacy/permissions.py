@@ -20,7 +20,7 @@ def require_can_erase_own_data(ctx: Context) -> None:
     if group_names:
         raise CommandError(
             Text(
-                "Nothing was erased, because you are the only coordinator of {groups}. First appoint"
+                "Your data cannot be erased yet, because you are the only coordinator of {groups}. First appoint"
                 " another coordinator with {role}, or close the group with {close}",
                 groups=join_and(*group_names),
                 role=Code("/member role @name coordinator"),

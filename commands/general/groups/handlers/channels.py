@@ -24,6 +24,7 @@ from commands.general.groups.handlers import mailing_lists
 from commands.general.groups.lookup import list_group_channels
 from commands.general.groups.notifications import CHANNEL_REMOVED_BY_ADMIN_MESSAGE_KIND
 from commands.general.groups.permissions import require_usable_channel
+from commands.general.groups.rules import can_remove_channel
 from commands.offices import offices, procedures
 from storage import audit
 from storage.audit_kinds import GroupAudit
@@ -82,6 +83,7 @@ def manage_channels(ctx: Context, command: ManageChannels) -> Reply:
         list_group_channels(ctx),
         can_add_channel=can_add_channel,
         can_add_mailing_list=can_add_mailing_list,
+        is_coordinator=ctx.is_coordinator,
     )
 
 
@@ -104,7 +106,7 @@ def _remove_channel(ctx: Context, ref: ChannelRef) -> Reply:
         raise permission_denied_error(
             Text("You can only remove channels of the workspace or server that you administer.")
         )
-    if len(channels) == 1 and ctx.is_coordinator and not (ref.is_mailing_list and group.slug):
+    if ctx.is_coordinator and not can_remove_channel(group, ref, len(channels)):
         raise CommandError(
             Text(
                 "This is the only channel that {group} uses. Add another before removing it.",

@@ -10,7 +10,7 @@ from bot.framework.buttons import make_command_menu
 from bot.framework.calls import button_for
 from bot.framework.commands import Menu
 from bot.framework.error_replies import explain_required_role, no_group_error
-from bot.framework.permissions import list_menu_buttons
+from bot.framework.permissions import list_menu_buttons, make_button_filter
 from bot.framework.router import CommandRouter
 from bot.i18n import Text, verbatim_text
 from bot.models.interactions import Reply
@@ -50,7 +50,7 @@ def show_manage_menu(ctx: Context, command: ShowManageMenu) -> Reply:
     is_officer = _is_officer(ctx.membership_or_none)
     if not is_officer and not offices.is_workspace_administrator(ctx):
         raise permission_denied_error(explain_required_role(ctx, Role.FACILITATOR))
-    buttons = sorted(list_menu_buttons(ctx, Menu.MANAGE), key=_get_menu_position)
+    buttons = sorted(filter(make_button_filter(ctx), list_menu_buttons(ctx, Menu.MANAGE)), key=_get_menu_position)
     if not is_officer:
         buttons = [button for button in buttons if button.path in _ADMINISTRATOR_COMMANDS]
     return Reply((Heading(Text("Manage {group}", group=group.name)), make_command_menu(Text("Choose"), buttons)))

@@ -28,7 +28,6 @@ async def test_manage_menu_leads_to_the_channels_page(world: World) -> None:
         "# Channels",
         "#main (Console)",
         "Polls and results are posted in each of these channels.",
-        "[[Remove a channel|#main (Console)]]",
     ]
 
 

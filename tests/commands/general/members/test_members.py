@@ -275,8 +275,7 @@ async def test_last_coordinator_cannot_leave(world: World) -> None:
     ben = world.get_actor("ben")
     await ben.send("/join government")
     assert (await ana.send("/member leave", expect="refusal")).text.startswith("You are the only coordinator.")
-    await ana.send("/member show")
-    assert (await ana.click("Leave group", expect="refusal")).text.startswith("You are the only coordinator.")
+    assert "Leave group" not in (await ana.send("/member show")).text
     await ana.send("/member role @ben coordinator")
     await ana.send("/member leave")
     assert (await ben.send("/member leave", expect="refusal")).error_code is ErrorCode.CONFLICT

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from bot.errors import invalid_argument_error
+from bot.framework.permissions import explain_unmet_precondition
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Reply
 from commands.context import Context
 from commands.general.account.privacy import views
-from commands.general.account.privacy.commands import ExportPersonalData, ShowPrivacySummary
+from commands.general.account.privacy.commands import ErasePersonalData, ExportPersonalData, ShowPrivacySummary
 from commands.general.account.privacy.rules import paginate_export_rows
 from storage.account import erased_accounts
 from storage.services import personal_data
@@ -25,7 +26,7 @@ def show_privacy_summary(ctx: Context, command: ShowPrivacySummary) -> Reply:
         return views.render_no_data(was_erased=was_caller_erased(ctx))
     return views.render_privacy_summary(
         was_erased=was_caller_erased(ctx), is_on_web=ctx.tx.capabilities.get(ctx.account).renders_web_pages
-    )
+    ).followed_by(explain_unmet_precondition(ctx, ErasePersonalData.path))
 
 
 def was_caller_erased(ctx: Context) -> bool:
