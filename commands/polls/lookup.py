@@ -142,9 +142,9 @@ def needs_call_to_vote(ctx: Context, poll: Poll, voter: Voter) -> bool:
 
 def _make_awaiting_poll(ctx: Context, poll: Poll, voter: Voter) -> AwaitingPoll:
     if ctx.group_or_none is not None and ctx.group.id == poll.group_id:
-        return AwaitingPoll(poll, voter, ctx.group, other_group_name="")
+        return AwaitingPoll(poll, voter, other_group_name="")
     group = people.get_group(ctx.tx, poll.group_id)
-    return AwaitingPoll(poll, voter, group, other_group_name=group.name)
+    return AwaitingPoll(poll, voter, other_group_name=group.name)
 
 
 def _is_edited(poll: Poll, voter: Voter) -> bool:

@@ -116,11 +116,14 @@ async def test_public_sees_small_groups_combined_and_is_promised_no_anonymity(wo
 async def test_ballot_says_what_the_public_will_see(world: World) -> None:
     ana, *_ = await publish_twelve_members(world)
     opened = await ana.send('/poll open "Adopt?"')
-    assert PUBLIC_VIEW_NOTICE in " ".join(opened.get_post().split())
-    for line in ("/poll show P-1", "/inbox", "/vote"):
-        assert PUBLIC_VIEW_NOTICE in await read_reply(ana, line), line
-    for path in ("/tea/P-1", "/tea"):
-        assert PUBLIC_VIEW_NOTICE in await fetch_page_as(ana, path), path
+    assert "Others may infer it." in " ".join(opened.get_post().split())
+    assert PUBLIC_VIEW_NOTICE in await read_reply(ana, "/poll show P-1")
+    assert PUBLIC_VIEW_NOTICE in await fetch_page_as(ana, "/tea/P-1")
+    for line in ("/inbox", "/vote", "/digest show"):
+        assert PUBLIC_VIEW_NOTICE not in await read_reply(ana, line), line
+    assert PUBLIC_VIEW_NOTICE not in await fetch_page_as(ana, "/tea")
+    assert "may infer your vote" in await read_reply(ana, "/vote P-1 yes")
+    assert "may infer your vote" not in await read_reply(ana, "/vote P-1 no")
 
 
 async def test_email_says_once_what_the_public_will_see(site: Site) -> None:
