@@ -138,6 +138,8 @@ class NewMenuItem:
     """The position in the menu. Lower numbers come first."""
     module: str | None = None
     """The name of the module that `values` need, if the command itself needs none."""
+    needs_public_group: bool = False
+    """Whether `values` are refused until the group is public."""
 
 
 EntryPoint = SlashCommand | SentenceSyntax | MenuItem | NewMenuItem | Page | Modal | Shortcut

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.blocks import Button, ButtonStyle
+from bot.blocks import ButtonStyle
 from bot.framework.calls import button_for
-from bot.frozen import frozen
 from bot.i18n import LazyText, Plural, Text
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import format_charter_title
 from commands.context import Context
 from commands.digests.rules import DEFAULT_RECURRENCE
+from commands.general.groups.models import Checklist, ChecklistItem
 from commands.general.members.commands import AddMembers, ImportMembers
 from commands.governance.charters.commands import ShowCharter
 from commands.polls.commands import OpenPoll
@@ -19,29 +19,6 @@ from commands.rotation.commands import CreateRotation
 from storage.charters import charters
 from storage.groups import groups
 from storage.services.setup_progress import SetupProgress, get_setup_progress
-
-
-@frozen
-class ChecklistItem:
-    """One task, with the button that begins it."""
-
-    title: LazyText
-    description: LazyText
-    button: Button
-    is_done: bool
-
-
-@frozen
-class Checklist:
-    """The tasks of a new group. The first unfinished one has the primary button."""
-
-    introduction: LazyText
-    items: tuple[ChecklistItem, ...]
-
-    @property
-    def progress_label(self) -> Text:
-        """The number of finished tasks: "1 of 4 done"."""
-        return Text("{done} of {total} done", done=sum(item.is_done for item in self.items), total=len(self.items))
 
 
 def find_checklist(ctx: Context) -> Checklist | None:

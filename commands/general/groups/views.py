@@ -27,7 +27,6 @@ from bot.models.members import GroupProfile, GroupStatus, JoinPolicy
 from bot.rendering.phrases import format_charter_title, join_lines, with_label
 from bot.rendering.role_labels import format_membership
 from commands.action_items.commands import ListActionItems
-from commands.general.groups.checklist import Checklist
 from commands.general.groups.commands import (
     ChannelChangeChoice,
     CloseGroup,
@@ -36,6 +35,7 @@ from commands.general.groups.commands import (
     ShowGroup,
     UpdateGroupSettings,
 )
+from commands.general.groups.models import Checklist
 from commands.general.groups.rules import can_remove_channel
 from commands.general.members.commands import JoinGroup, ListMembers
 from commands.governance.charters.commands import ShowCharter

@@ -60,7 +60,7 @@ async def test_only_coordinators_see_channels_and_can_change_settings(site: Site
     assert "Manage group" not in (await amina.get("/harmattan")).visible_text
 
     await site.world.get_actor("ana").send('/member role "Amina Diallo" coordinator')
-    page = await amina.click("Manage group", await amina.get("/harmattan"))
+    page = await amina.click("Settings", await amina.get("/harmattan"))
     everybody = re.findall(r'type="radio" name="press" value="([^"]+)"', page.text)[2]
     page = await amina.click("Save", page, press=unescape(everybody))
     assert f'value="{everybody}" checked' in page.text

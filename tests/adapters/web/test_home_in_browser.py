@@ -92,7 +92,7 @@ async def test_common_tasks_take_at_most_three_clicks(site: Site, email_group: E
             ),
         ):
             await hana.start_at(home)
-            await hana.page.get_by_role("button", name="New").click()
+            await hana.page.get_by_role("button", name="New", exact=True).click()
             hana.clicks += 1
             await hana.click(kind)
             await hana.fill(values)
