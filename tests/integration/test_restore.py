@@ -50,17 +50,17 @@ async def test_poll_that_closed_after_the_backup_resumes_and_its_voters_are_told
 
         assert tea.list_messages("#main", "Please check your vote in 1 open poll. Any result already announced")
         loss = "cast or changed between Tue 1 Dec, 09:00 and Fri 4 Dec, 10:00. Please check your vote."
-        assert any(loss in post and "4 of 5 voted" in post for post in result.posts)
+        assert any(loss in post and "Turnout: 4 of 5" in post for post in result.posts)
         assert "A server failure erased" in await fetch_page_as(ben, "/tea/P-1")
         assert "until Wed 9 Dec, 10:00 to check" in (await ana.send("/poll close P-1", expect="refusal")).text
-        await world.advance(days=3)
+        await world.advance(days=2)
         for recipient in ("ana", "ben", "cleo", "eve", "#main"):  # Dan is mentioned.
             assert len(tea.list_messages(recipient, loss)) == 1, recipient
         assert tea.list_messages("ben", "You voted yes.")
         assert not tea.list_messages("eve", "You voted")
         await ben.send("/vote P-1 yes")
         assert "Green tea?" not in (await ben.send("/inbox")).text
-        await world.advance(days=3)
+        await world.advance(days=4)
         assert tea.list_messages("#main", "✓ Passed (after a server failure). Yes: 4.")
         await assert_verified(world)
 
