@@ -36,7 +36,7 @@ async def _take_screenshots(chromium_url: str, folder: Path) -> None:
         seed.mkdir()
         await seed_demo(seed)
         async with DemoSite(seed, get_free_port()) as demo:
-            await take_screenshots(browser, "demo", demo.url, width=1280, max_height=900)
+            await take_screenshots(browser, "demo", demo.url, width=1440, max_height=900)
             await take_screenshots(
                 browser, "dashboard", demo.url, width=1280, max_height=1295, script=REMOVE_DEMO_CONTROLS
             )
@@ -47,6 +47,8 @@ async def _take_screenshots(chromium_url: str, folder: Path) -> None:
             await create_web_group(site)
             await join_by_email(site, site.make_client())
             await site.world.get_actor("ana").send('/group settings name:"Rural Access WG"')
+            await site.world.advance(days=7)
+            site.mail_server.take_emails()  # Discard the notices of that week.
             link = await open_emailed_poll(site, "Publish the pilot report?")
             await take_screenshots(browser, "vote-by-mail", link, width=390, max_height=820)
 
