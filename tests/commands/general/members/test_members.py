@@ -277,6 +277,7 @@ async def test_last_coordinator_cannot_leave(world: World) -> None:
     assert (await ana.send("/member leave", expect="refusal")).text.startswith("You are the only coordinator.")
     assert "Leave group" not in (await ana.send("/member show")).text
     await ana.send("/member role @ben coordinator")
+    assert "Resign" in (await ana.send("/member show")).text
     await ana.send("/member leave")
     assert (await ben.send("/member leave", expect="refusal")).error_code is ErrorCode.CONFLICT
 
