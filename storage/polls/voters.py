@@ -77,7 +77,7 @@ def has_voted(voter: Voter | None) -> bool:
 _VOTER_COLUMNS = (  # In the order of the fields of `Voter`.
     col(RollEntry.membership_id),
     col(RollEntry.number),
-    col(RollEntry.represented_participant),
+    col(RollEntry.represented_number),
     col(SecretVoter.membership_id).is_not(None),
     col(Ballot.text_digest),
     func.coalesce(contains_digest_condition(col(Poll.text_versions), col(Ballot.text_digest)), sa.false()),

@@ -37,6 +37,7 @@ from storage.engine.vault import VaultEntry
 from storage.polls.states import PollStatus, VoteVisibility
 from storage.services import copy
 from storage.services.copy import CopyResult, Row, RowSelection
+from storage.services.migrate import upgrade_schema
 from storage.services.verification import VerificationError, require_verified_groups
 
 Conditions = dict[sa.Table, sa.ColumnElement[bool]]
@@ -131,12 +132,13 @@ def import_group(
 ) -> TransferredGroup:
     """Copy an exported group into an empty database, and encrypt its secrets with `secret_key`.
 
+    An export from an earlier version is migrated, in a private copy and only once it has been authenticated.
     The target is not touched until the file has passed every check.
 
     Raises:
         OSError: The file cannot be read, or there is no room for a temporary copy.
-        StorageError: The file is not an unchanged export of this version, it does not match its audit log, a key is
-            wrong or missing, or the target is not empty.
+        StorageError: The file is not an unchanged export, it is from a newer version, it does not match its audit log,
+            a key is wrong or missing, or the target is not empty.
     """
     with TemporaryDirectory(prefix="convenor-") as folder:
         received = Path(folder, "received.db")
@@ -149,7 +151,7 @@ def import_group(
 
 
 def _convert_export(source: Database, target: Database, rekeying: vault.Rekeying) -> None:
-    """Check an authenticated export, and copy it into tables with Convenor's own constraints.
+    """Migrate and check an authenticated export, and copy it into tables with Convenor's own constraints.
 
     Whoever has the transfer key can sign any file, so its content is not trusted either.
     """
@@ -158,7 +160,8 @@ def _convert_export(source: Database, target: Database, rekeying: vault.Rekeying
         return rekeying.convert_row(row, with_index=True) if table is get_table(VaultEntry) else [row]
 
     try:
-        _require_same_version(source)
+        _require_plain_tables(source)
+        _migrate_export(source)
         with source.read_snapshot() as reader:
             selection = copy.select_all_rows(reader)
             _require_only_exported_rows(reader)
@@ -188,14 +191,27 @@ def _make_malformed_error() -> StorageError:
     )
 
 
-def _require_same_version(source: Database) -> None:
+def _require_plain_tables(source: Database) -> None:
+    """Refuse triggers, views and virtual tables, through which a migration or a query would run the sender's SQL."""
+    query = sa.text("SELECT count(*) FROM sqlite_master WHERE type NOT IN ('table', 'index') OR rootpage = 0")
+    with source.read_snapshot() as reader:
+        if reader.scalar(query):
+            raise _make_malformed_error()
+
+
+def _migrate_export(source: Database) -> None:
     version = source.read_schema_version()
-    if version != get_latest_schema_version():
+    head = get_latest_schema_version()
+    if version is None:
+        raise _make_malformed_error()
+    if version > head:
         raise StorageError(
-            StorageErrorKind.FOREIGN_DATABASE,
-            f"This export has schema version {version}, but this Convenor needs {get_latest_schema_version()}, so"
-            " nothing was imported. Install the same version on both servers, and export the group again.",
+            StorageErrorKind.SCHEMA_TOO_NEW,
+            f"This export was made by a newer Convenor (schema version {version}, expected {head}), so nothing was"
+            " imported. Update Convenor on this server, then import the same file again.",
         )
+    if version < head:
+        upgrade_schema(source)
 
 
 def _require_only_exported_rows(reader: sa.Connection) -> None:

@@ -1,6 +1,7 @@
 """Migration of a database to the current version, in one transaction and after a backup.
 
 Only this module loads Alembic. There are no downgrades: restore the backup instead.
+A migration never writes to the audit log, which would then vouch for rows that had been tampered with.
 """
 
 from __future__ import annotations
@@ -13,10 +14,6 @@ from typing import TYPE_CHECKING
 import sqlalchemy as sa
 
 from bot.frozen import frozen
-from bot.system import VirtualClock
-from storage import audit
-from storage.db import row_changes
-from storage.db.base import get_model_for_table
 from storage.db.database import (
     MIGRATIONS_DIR,
     Database,
@@ -25,9 +22,7 @@ from storage.db.database import (
     list_schema_versions,
     require_supported_schema_version,
 )
-from storage.db.errors import StorageError, StorageErrorKind
-from storage.db.registry import metadata
-from storage.db.session import Session
+from storage.db.errors import StorageError, StorageErrorKind, to_storage_error
 from storage.services.backup import create_backup
 
 if TYPE_CHECKING:
@@ -57,7 +52,7 @@ def migrate_database(
     `on_progress` receives the numbers of steps: the backup, and each migration.
 
     Raises:
-        StorageError: The database is too old or too new, or the migration failed. Nothing has changed.
+        StorageError: The database has an unknown version, or the migration failed. Nothing has changed.
     """
     before = database.read_schema_version()
     head = get_latest_schema_version()
@@ -71,7 +66,7 @@ def migrate_database(
     on_progress(0, len(steps))
     backup = create_migration_backup(database, now)
     on_progress(1, len(steps))
-    upgrade_schema(database, now=now, on_upgraded=lambda version: on_progress(steps.index(version) + 1, len(steps)))
+    upgrade_schema(database, on_upgraded=lambda version: on_progress(steps.index(version) + 1, len(steps)))
     return MigrationResult(before, head, backup)
 
 
@@ -96,28 +91,27 @@ def _make_unique_path(path: Path) -> Path:
 
 
 def upgrade_schema(
-    database: Database,
-    revision: str = "head",
-    now: datetime | None = None,
-    on_upgraded: Callable[[str], None] = lambda version: None,
+    database: Database, revision: str = "head", on_upgraded: Callable[[str], None] = lambda version: None
 ) -> None:
-    """Run the migrations up to a revision in one transaction.
-
-    Migrations can read `now` from the attribute "at" of their configuration. `on_upgraded` receives each version that
-    has been reached. A migration that changes which values are audited sets the attribute "logs_existing_rows".
+    """Run the migrations up to a revision in one transaction. `on_upgraded` receives each version that is reached.
 
     Raises:
-        StorageError: The migration failed, or would leave dangling foreign keys.
+        StorageError: A migration failed, or would leave dangling foreign keys.
     """
     from alembic import command
+    from alembic.util import CommandError
 
     with database.begin_schema_change() as connection:
         config = make_alembic_config(connection)
-        config.attributes["at"] = now
         config.attributes["on_upgraded"] = on_upgraded
-        command.upgrade(config, revision)
-        if revision == "head" and config.attributes.get("logs_existing_rows"):
-            _log_existing_rows(connection, now)
+        try:
+            command.upgrade(config, revision)
+        except (sa.exc.SQLAlchemyError, CommandError) as error:
+            reason = str(error).partition("\n")[0]
+            raise to_storage_error(error) or StorageError(
+                StorageErrorKind.DAMAGED,
+                f"The migration failed, so nothing was changed. Use the previous version, and report this: {reason}",
+            ) from error
         if database.is_sqlite and (dangling := connection.execute(sa.text("PRAGMA foreign_key_check")).all()):
             tables = ", ".join(sorted({row[0] for row in dangling}))
             raise StorageError(
@@ -125,17 +119,6 @@ def upgrade_schema(
                 f"Rows in {tables} would refer to missing rows after the migration, so nothing was changed."
                 " Run: convenor check",
             )
-
-
-def _log_existing_rows(connection: sa.Connection, now: datetime | None) -> None:
-    """Append an entry to each group's log that vouches for its audited rows as they are."""
-    with Session(connection, writes=True) as session:
-        for table in metadata.sorted_tables:
-            if table.name in row_changes.AUDITED_TABLES and table.info["is_ours"]:
-                for row in connection.execute(sa.select(table)).mappings().all():
-                    row_changes.record_insert(session, get_model_for_table(table), dict(row))
-        audit.log_row_changes(session, VirtualClock(now) if now else None)
-        session.write_deferred()
 
 
 @sa.event.listens_for(sa.Table, "before_create")

@@ -54,6 +54,9 @@ _FINAL_TABLE_NAMES: Final = frozenset(
 )
 """The tables whose rows are final once their poll has closed. Their keys begin with the poll's id."""
 
+_NEVER_LOGGED: Final = "\0"
+"""Stands for the value of a backfilled column in a row that was logged without it. No stored text has a NUL."""
+
 _Values = Mapping[str, LoggedValue]
 _Query = sa.Select[*tuple[Any, ...]]
 _GROUP_ID: Final = sa.bindparam("group_id", type_=sa.Integer)
@@ -242,6 +245,10 @@ class _LoggedRows:
             audited = AUDITED_TABLES.get(change.table_name)
             if audited is None:  # The plugin that declared it has been removed.
                 continue
+            if renamed := audited.renamed_columns:
+                change = change._replace(
+                    values={renamed.get(name, name): value for name, value in change.values.items()}
+                )
             if self._is_reopened_informal_poll(audited, change):
                 self._closed_poll_ids.discard(change.key[0])
             is_final = change.table_name in _FINAL_TABLE_NAMES and change.key[0] in self._closed_poll_ids
@@ -294,7 +301,8 @@ class _LoggedRows:
         if change.action is RowAction.DELETE:
             rows.pop(change.key, None)
             return
-        earlier = {} if change.action is RowAction.INSERT else self.find(audited, change.key)
+        new_row: _Values = dict.fromkeys(audited.backfilled_names, _NEVER_LOGGED)
+        earlier = new_row if change.action is RowAction.INSERT else self.find(audited, change.key)
         # An update of a row that somebody planted does not make the log vouch for it.
         if earlier is not None and len(change.key) == len(audited.key_names):
             values = map({**earlier, **change.values}.get, audited.column_names)
@@ -408,7 +416,7 @@ class _Comparison:
     def _compare_row(self, audited: AuditedTable, key: RowKey, stored: Mapping[str, Any], logged: _Values) -> None:
         for name in audited.column_names:
             value = audited.make_logged_value(stored, name)
-            if value == logged[name] or not (row := self._count_difference(audited, key, stored)):
+            if logged[name] in (value, _NEVER_LOGGED) or not (row := self._count_difference(audited, key, stored)):
                 continue
             # Other values are hashes, numbers that mean nothing to a reader, or not for every member to see.
             if isinstance(audited.table.c[name].type, sa.Enum) and value and logged[name]:
@@ -449,7 +457,7 @@ class _Comparison:
         is_named = audited.table is not _BALLOT_TABLE or shows_voters or self._names_all_voters
         number = member.get("number") if is_named else None
         short_id = _format_poll_id(poll) if "number" in poll else "P-?"
-        name = self._name_participant(values.get("participant_number", values.get("participant", number)))
+        name = self._name_participant(values.get("participant_number", number))
         return audited.describe(
             RowSubject(short_id, name, {column: _quote_value(value) for column, value in values.items()})
         )

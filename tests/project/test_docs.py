@@ -288,7 +288,7 @@ _TESTS_OF_EVERY_FEATURE = (
     "tests/integration/test_reachability.py",
     "tests/project/test_source_tree.py::test_commands_with_the_same_noun_belong_to_related_features",
     "tests/commands/general/account/test_help_views.py",
-    "tests/storage/test_migrations.py::test_the_recipe_for_a_release_fills_every_table",
+    "tests/storage/test_releases.py::test_next_release_can_be_made",
 )
 
 

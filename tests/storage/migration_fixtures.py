@@ -1,29 +1,24 @@
-"""Databases with rows in every table, and their dumps, with which the migrations are tested.
-
-Each release has one dump, such as `databases/0.1.0.json`. To write it, run
-`python -m tests.storage.migration_fixtures` when you make the release. A migration needs no dump of its own.
-"""
+"""Databases with rows in every table, the dumps of releases, and trial migrations."""
 
 from __future__ import annotations
 
-import asyncio
 import json
+import shutil
 import sqlite3
 from contextlib import closing
 from datetime import datetime, timedelta
 from pathlib import Path
-from tempfile import TemporaryDirectory
 from typing import Any
 
+import pytest
 import sqlalchemy as sa
 
 from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
-from bot import __version__
 from bot.addresses import WEB_PLATFORM, AccountRef
 from bot.ports import EmailQuota, TrackedEmail
 from storage.account import delegations, email_changes, revocations
-from storage.db.database import Database
+from storage.db.database import MIGRATIONS_DIR, Database, get_latest_schema_version
 from storage.groups import mailing_lists
 from storage.integrations import webhooks
 from storage.members.invitations import InviteeEmail
@@ -34,15 +29,16 @@ from tests.support.docs import new_features
 from tests.support.harness import World
 from tests.support.scenarios.linked_accounts import add_linked_account, request_link_code
 
-FOLDER = Path(__file__).parent / "databases"
+RELEASES_DIR = Path(__file__).parent / "releases"
 
 
 async def fill_database(path: Path) -> datetime:
     """Fill a new SQLite file by playing `filled.play`, and return the time at which the history ends."""
     world = World(f"sqlite:///{path}")
+    world.simulation.checks_limits = False
     await world.simulation.open()
     try:
-        lines, faults = parse_script((FOLDER / "filled.play").read_text(encoding="utf-8"))
+        lines, faults = parse_script((RELEASES_DIR / "filled.play").read_text(encoding="utf-8"))
         assert not faults, faults
         for line in lines:
             step = await run_script_line(world.simulation, line)
@@ -92,25 +88,22 @@ async def _add_remaining_rows(world: World) -> None:
     await world.app.store.write(lambda tx: revocations.revoke_account_links_and_sessions(tx, reader, world.now))
 
 
-def write_dump(file: Path) -> None:
-    """Fill a database and write its rows as JSON.
+def write_dump(path: Path, file: Path) -> None:
+    """Write the rows of an SQLite database to a JSON file.
 
     Raises:
-        AssertionError: A table is still empty.
+        AssertionError: A table is empty.
     """
-    with TemporaryDirectory() as folder:
-        path = Path(folder) / "filled.db"
-        at = asyncio.run(fill_database(path))
-        with closing(sqlite3.connect(path)) as database:
-            tables = {
-                table: _read_rows(database, table)
-                for (table,) in database.execute(
-                    "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite_%' ORDER BY name"
-                )
-            }
+    with closing(sqlite3.connect(path)) as database:
+        tables = {
+            table: _read_rows(database, table)
+            for (table,) in database.execute(
+                "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite_%' ORDER BY name"
+            )
+        }
     empty = [table for table, rows in tables.items() if len(rows) == 1]
-    assert not empty, f"Nothing is in {', '.join(empty)}: add a line to {FOLDER / 'filled.play'}."
-    parts = [f'"at": {json.dumps(at.isoformat())}']
+    assert not empty, f"Nothing is in {', '.join(empty)}: add a line to {RELEASES_DIR / 'filled.play'}."
+    parts = []
     for table, rows in tables.items():
         parts.append(f'"{table}": [\n' + ",\n".join(json.dumps(row, ensure_ascii=False) for row in rows) + "\n]")
     file.write_text("{\n" + ",\n".join(parts) + "\n}\n", encoding="utf-8")
@@ -122,21 +115,25 @@ def _read_rows(database: sqlite3.Connection, table: str) -> list[Any]:
     return [[column[0] for column in found.description], *map(list, found)]
 
 
-def list_dumped_releases() -> list[str]:
-    """List the releases that have a dump."""
-    return sorted(path.stem for path in FOLDER.glob("*.json"))
+def list_releases() -> list[str]:
+    """List the versions whose data has been saved."""
+    return sorted(path.name for path in RELEASES_DIR.iterdir() if path.is_dir())
+
+
+def read_samples(release: str) -> dict[str, Any]:
+    """Return what a release's data leaves outside the database, such as buttons, links and the time."""
+    return dict(json.loads((RELEASES_DIR / release / "samples.json").read_bytes()))
 
 
 def load_dump(database: Database, release: str) -> datetime:
     """Give an empty database a release's schema and rows, and return the time at which their history ends."""
-    tables = json.loads((FOLDER / f"{release}.json").read_text(encoding="utf-8"))
-    at = datetime.fromisoformat(tables.pop("at"))
+    tables = json.loads((RELEASES_DIR / release / "dump.json").read_text(encoding="utf-8"))
+    at = datetime.fromisoformat(read_samples(release)["at"])
     _, (version,) = tables.pop("alembic_version")
     upgrade_schema(database, version)
     with database.begin_schema_change() as connection:
         order = list(tables)  # SQLite checks references at the end of the migration.
         if not database.is_sqlite:
-            connection.exec_driver_sql("SET LOCAL TIME ZONE 'UTC'")
             order = [table for table, _ in sa.inspect(connection).get_sorted_table_and_fkc_names() if table]
         for table in order:
             if len(tables.get(table, ())) > 1:
@@ -159,5 +156,78 @@ def _insert_rows(connection: sa.Connection, table: str, columns: list[str], *row
         connection.exec_driver_sql(f"""SELECT setval(pg_get_serial_sequence('"{table}"', 'id'), {last})""")
 
 
-if __name__ == "__main__":
-    write_dump(FOLDER / f"{__version__}.json")
+# Trial migrations
+
+TRIAL_UPGRADE = """
+    op.add_column("group", sa.Column("motto", sa.String(), server_default="More tea", nullable=False))
+    op.execute('''UPDATE "group" SET description = 'About ' || name''')
+    # To change a column's type, SQLite rebuilds its table. These are audited, secret or referred to by most others.
+    for name in ("person.name", "poll.text", "ballot.choice", "poll_secret.secret", "secret_ballot.encrypted_choice"):
+        table, column = name.split(".")
+        with op.batch_alter_table(table) as batch:
+            batch.alter_column(column, type_=sa.Text())
+"""
+_MIGRATION = """
+import sqlalchemy as sa
+from alembic import op
+
+revision = "{number}"
+down_revision = "{previous}"
+
+def upgrade():{upgrade}
+"""
+
+
+def copy_migrations(folder: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Use a copy of the migrations for the rest of the test, and return its directory."""
+    copy = shutil.copytree(MIGRATIONS_DIR.parent, folder / "migrations") / MIGRATIONS_DIR.name
+    for module in ("storage.db.database", "storage.services.migrate"):
+        monkeypatch.setattr(f"{module}.MIGRATIONS_DIR", copy)
+    return copy
+
+
+def add_migration(folder: Path, monkeypatch: pytest.MonkeyPatch, upgrade: str = TRIAL_UPGRADE) -> None:
+    """Add a migration with this body after the newest, for the rest of the test."""
+    previous = get_latest_schema_version()
+    number = f"{int(previous) + 1:04}"
+    file = copy_migrations(folder, monkeypatch) / f"{number}_trial.py"
+    file.write_text(_MIGRATION.format(number=number, previous=previous, upgrade=upgrade))
+
+
+# Comparing databases
+
+
+def read_rows(database: Database) -> dict[str, list[dict[str, Any]]]:
+    """Return all rows of all tables."""
+    with database.engine.connect() as connection:
+        return {
+            name: sorted(map(dict, connection.exec_driver_sql(f'SELECT * FROM "{name}"').mappings()), key=repr)
+            for name in sa.inspect(connection).get_table_names()
+        }
+
+
+def read_schema(database: Database) -> set[str]:
+    """Describe each column, constraint, index and option of a table."""
+    with database.engine.connect() as connection:
+        inspector = sa.inspect(connection)
+        parts = [f"{table}: {key}" for (_, table), key in inspector.get_multi_pk_constraint().items()]
+        for tables in (
+            inspector.get_multi_columns(),
+            inspector.get_multi_foreign_keys(),
+            inspector.get_multi_unique_constraints(),
+            inspector.get_multi_check_constraints(),
+            {} if database.is_sqlite else inspector.get_multi_indexes(),
+        ):
+            parts += [f"{table}: {part}" for (_, table), found in tables.items() for part in found]
+        if database.is_sqlite:
+            made = sa.text("SELECT type, name, sql FROM sqlite_master WHERE sql IS NOT NULL")
+            for kind, name, sql in connection.execute(made):
+                if kind != "table":
+                    parts.append(sql)
+                else:
+                    parts += [f"{name}: {word}" for word in ("AUTOINCREMENT", "WITHOUT ROWID") if word in sql]
+        else:
+            parts += connection.scalars(
+                sa.text("SELECT relname FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'")
+            )
+    return set(parts)

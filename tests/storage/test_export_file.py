@@ -15,6 +15,7 @@ import pytest
 from bot.app import export
 from bot.app.cli import main
 from storage.db import export_file
+from tests.storage.migration_fixtures import add_migration
 from tests.support.harness import World
 
 PLANT_TOKEN = "INSERT INTO api_token SELECT * FROM original.api_token"
@@ -138,7 +139,10 @@ def test_wrong_key_and_other_databases_get_their_own_advice(original: Export, ru
         ),
         ("UPDATE poll SET question = 'Black tea?'", "Tea: Poll P-1: question differs from the audit log."),
         ("UPDATE ballot SET choice = 'yes'", "Tea: Vote of ana (#1) in P-1: choice differs"),
-        ("UPDATE alembic_version SET version_num = '9999'", "Install the same version on both servers"),
+        ("UPDATE alembic_version SET version_num = '9999'", "Update Convenor on this server"),
+        ("UPDATE alembic_version SET version_num = '0000'", MALFORMED),
+        ("UPDATE alembic_version SET version_num = '0001'; DROP TABLE roll_entry", "from a development version"),
+        ("CREATE VIEW cups AS SELECT 1", MALFORMED),
         ('CREATE TABLE "\x1b[2Jcups" (id)', "tables that Convenor does not know"),
         ("""UPDATE "group" SET status = 'sleeping'""", MALFORMED),
         ("UPDATE membership SET requested_stakeholder_id = 99", MALFORMED),
@@ -151,6 +155,33 @@ def test_content_is_checked_even_if_it_is_signed(
     edit_and_sign(original, tmp_path / "signed.db", script)
     code, output = run_import(tmp_path / "signed.db", original.key)
     assert (code, message in output) == (1, True), output
+
+
+def test_only_an_authenticated_export_without_triggers_is_migrated(
+    original: Export, tmp_path: Path, run_import: RunImport, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    add_migration(tmp_path, monkeypatch, " raise AssertionError('The migration has run.')")
+    edit_export(original, tmp_path / "edited.db", "DELETE FROM job")
+    edit_and_sign(original, tmp_path / "signed.db", "CREATE TRIGGER trap AFTER UPDATE ON poll BEGIN SELECT 1; END")
+    assert "The transfer key does not match" in run_import(original.file, "key-wrong")[1]
+    assert CHANGED in run_import(tmp_path / "edited.db", original.key)[1]
+    assert MALFORMED in run_import(tmp_path / "signed.db", original.key)[1]
+
+
+@pytest.mark.parametrize(
+    ("script", "message"),
+    [
+        ("UPDATE ballot SET choice = 'yes'", "choice differs"),
+        (PLANT_TOKEN, "leaves out, in: api_token."),
+        ("DROP TABLE ballot", MALFORMED),
+    ],
+)
+def test_migrated_export_is_checked_too(
+    original: Export, tmp_path: Path, run_import: RunImport, monkeypatch: pytest.MonkeyPatch, script: str, message: str
+) -> None:
+    edit_and_sign(original, tmp_path / "signed.db", script)
+    add_migration(tmp_path, monkeypatch)
+    assert message in run_import(tmp_path / "signed.db", original.key)[1]
 
 
 def test_name_cannot_control_the_terminal(original: Export, tmp_path: Path, run_import: RunImport) -> None:

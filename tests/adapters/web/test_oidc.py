@@ -12,6 +12,7 @@ from yarl import URL
 
 from adapters.web.routes.oidc import check_provider, find_verified_address
 from bot.settings import OidcProvider, Settings
+from tests.support.harness import START
 from tests.support.processes.program import run_convenor
 from tests.support.scenarios.poll_group import list_audit_kinds
 from tests.support.scenarios.web_members import AMINA_EMAIL, create_web_group, join_by_email
@@ -46,7 +47,9 @@ def issuer() -> Iterator[str]:
 @pytest.fixture
 async def sso_site(pooled_database_url: str, issuer: str) -> AsyncIterator[Site]:
     settings = {"CONVENOR_OIDC_CLIENT_ID": "convenor", "CONVENOR_OIDC_CLIENT_SECRET": "s3cret"}
-    async with open_site(pooled_database_url, CONVENOR_OIDC_ISSUER=issuer, smtputf8=True, **settings) as site:
+    async with open_site(
+        pooled_database_url, CONVENOR_OIDC_ISSUER=issuer, smtputf8=True, start=START, **settings
+    ) as site:
         await create_web_group(site)
         await join_by_email(site, site.make_client())
         yield site
@@ -163,7 +166,7 @@ async def test_token_with_wrong_issuer_or_audience_signs_nobody_in(
 async def test_unreachable_provider_is_explained(pooled_database_url: str) -> None:
     settings = {"CONVENOR_OIDC_CLIENT_ID": "convenor", "CONVENOR_OIDC_CLIENT_SECRET": "s3cret"}
     async with open_site(
-        pooled_database_url, CONVENOR_OIDC_ISSUER="http://127.0.0.1:1", smtputf8=True, **settings
+        pooled_database_url, CONVENOR_OIDC_ISSUER="http://127.0.0.1:1", smtputf8=True, start=START, **settings
     ) as site:
         page = await site.make_client().get("/in/oidc")
     assert (page.status, "use another way to sign in" in page.visible_text) == (502, True)

@@ -9,6 +9,7 @@ from contextlib import closing
 import pytest
 
 from adapters.web.views.layout import STYLESHEET_URL
+from tests.support.harness import START
 from tests.support.scenarios.linked_accounts import request_link_code
 from tests.support.scenarios.web_members import (
     AMINA_EMAIL,
@@ -120,7 +121,7 @@ async def test_invalid_email_address_is_rejected(site: Site) -> None:
 
 @pytest.mark.parametrize("missing", ["CONVENOR_SECRET_KEY", "CONVENOR_SMTP_URL"])
 async def test_without_email_pages_offer_sign_in_by_code(missing: str, pooled_database_url: str) -> None:
-    async with open_site(pooled_database_url, smtputf8=True, **{missing: ""}) as site:
+    async with open_site(pooled_database_url, smtputf8=True, start=START, **{missing: ""}) as site:
         await create_web_group(site)
         await site.world.get_actor("ana").send('/poll open "Tea?" closes:"in 5 days"')
         for address, label in (("/harmattan", "Sign in"), ("/harmattan/P-1", "Members: sign in with a code")):

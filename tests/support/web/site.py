@@ -7,6 +7,7 @@ import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
+from datetime import datetime
 from email import message_from_bytes
 from email.message import EmailMessage
 from email.policy import default
@@ -35,7 +36,7 @@ from bot.ports import Clock, Gateway
 from bot.settings import Settings
 from storage.services.database_vault import DatabaseVault
 from storage.session import UnitOfWork
-from tests.support.harness import TIMEOUT_SECONDS, Actor, AppUnderTest, World
+from tests.support.harness import START, TIMEOUT_SECONDS, Actor, AppUnderTest, World
 from tests.support.processes.program import get_free_port
 
 SECRET = "a-secret-of-more-than-thirty-two-letters"
@@ -305,12 +306,15 @@ async def start_smtp_server(mail_server: FakeMailServer, port: int, *, smtputf8:
 
 
 @asynccontextmanager
-async def open_site(database_url: str, *, smtputf8: bool = True, **settings: str) -> AsyncIterator[Site]:
+async def open_site(
+    database_url: str, *, smtputf8: bool = True, start: datetime = START, **settings: str
+) -> AsyncIterator[Site]:
     """Run a site on a database.
 
     Args:
         database_url: The database's URL.
         smtputf8: Whether the mail server accepts non-ASCII addresses.
+        start: The time on the virtual clock.
         **settings: Environment variables that override the defaults. An empty value removes one.
     """
     port, mail_port = ports = _FREE_PORTS.pop() if _FREE_PORTS else (get_free_port(), get_free_port())
@@ -347,6 +351,7 @@ async def open_site(database_url: str, *, smtputf8: bool = True, **settings: str
         )
 
     world = World(database_url, make_site_app)
+    world.simulation.clock.advance_to(start)
     await world.simulation.open()
     vault = DatabaseVault(world.app.store, secret_key)
     services = PlatformServices(engine=world.app.engine, vault=vault, clock=world.simulation.clock)
