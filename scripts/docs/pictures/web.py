@@ -12,7 +12,7 @@ from tempfile import TemporaryDirectory
 
 from playwright.async_api import Page, async_playwright
 
-from adapters.web.demo.tour import GROUP_PATH
+from adapters.web.demo.history import GROUP_PATH
 from bot.app.demo import DemoSite, seed_demo
 from scripts.docs.pictures.terminal import PICTURES_DIR
 from tests.support.processes.program import get_free_port
