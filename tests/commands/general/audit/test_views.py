@@ -8,8 +8,8 @@ from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 
 
 async def test_privacy_page_matches_expected_view(world: World) -> None:
-    (ana,) = await create_group(world, members={"ana": GOVERNMENT})
-    await ana.send("/privacy")
+    _, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
+    await ben.send("/privacy")
     assert_matches_view("my-data", world.last_response)
 
 
