@@ -161,7 +161,7 @@ def _process_vote(ctx: Context, email: TrackedEmail, poll: Poll, choice: str, re
         voter.has_voted or any(map(has_voted, get_own_voters(ctx, _list_items(ctx, poll)).values()))
     ):
         if choice == voter.choice and reason in ("", voter.reason):
-            return views.render_vote_counted(poll, choice, voter.reason, ""), False
+            return views.render_vote_counted(poll, ctx.group, choice, voter.reason, ""), False
         return views.render_vote_change_prompt(poll, choice, reason), False
     if not email.quoted_poll_hash:
         return views.render_web_vote_required(poll, views.INCOMPLETE_TEXT_NOTICE), False
@@ -206,7 +206,7 @@ def _cast_email_vote(ctx: Context, poll: Poll, choice: str, reason: str, digest:
     if not vote_reply.is_successful:
         return views.render_web_vote_required(poll, views.BALLOT_NEEDS_WEB_PAGE_NOTICE)
     names = [name for name in ctx.tx.list_officer_names(poll.group_id, Role.COORDINATOR) if name != ctx.person.name]
-    return views.render_vote_counted(poll, choice, reason, names[0] if names else "")
+    return views.render_vote_counted(poll, ctx.group, choice, reason, names[0] if names else "")
 
 
 def _unsubscribe_recipient(ctx: Context, email: TrackedEmail) -> Reply:

@@ -14,6 +14,7 @@ from bot.framework.calls import button_for
 from bot.framework.email_updates import link_title_to_entity_page
 from bot.i18n import Bold, LazyText, ShortDateTime, Text
 from bot.models.interactions import Reply
+from bot.models.members import GroupProfile
 from bot.rendering.phrases import join_lines, prevent_url_autolinking
 from bot.rendering.truncation import truncate_text
 from commands.general.account.commands import ShowInbox
@@ -158,7 +159,7 @@ def _render_form_prompt(
     return Reply.from_parts(Heading(subject), message, ButtonRow((button,)), error_code=ErrorCode.INCOMPLETE)
 
 
-def render_vote_counted(poll: Poll, choice: str, reason: str, coordinator: str) -> Reply:
+def render_vote_counted(poll: Poll, group: GroupProfile, choice: str, reason: str, coordinator: str) -> Reply:
     """Render the confirmation of a vote. `coordinator` is whom to tell if someone else sent it."""
     vote = voting.format_email_choice(poll, choice)
     message = Text("{vote}, {reason}", vote=vote, reason=reason) if reason else vote
@@ -169,7 +170,8 @@ def render_vote_counted(poll: Poll, choice: str, reason: str, coordinator: str) 
         warning = Text("If you did not send this vote, please change it.")
     button = button_for(Text("Change vote"), partial(ShowPoll, poll=poll), poll.group_id)
     subject = Text("Vote recorded: {vote}", vote=vote)
-    return Reply.from_parts(Heading(subject), join_lines(text, change, warning), ButtonRow((button,)))
+    lines = join_lines(text, voting.format_inference_warning(poll, group), change, warning)
+    return Reply.from_parts(Heading(subject), lines, ButtonRow((button,)))
 
 
 def render_vote_refused(poll: Poll, reason: LazyText) -> Reply:

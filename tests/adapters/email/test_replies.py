@@ -82,6 +82,14 @@ async def test_reply_is_counted_once_and_deleted(mailbox: ReplyMailbox) -> None:
     assert "Turnout: 1 of 3" in await show_poll(ana)
 
 
+async def test_receipt_warns_an_invitee_about_public_totals(mailbox: ReplyMailbox) -> None:
+    ana = await create_web_group(mailbox.site)
+    await open_draft_poll(mailbox.site)
+    _, invitations = await send_invitations(mailbox.site, ana)
+    await mailbox.send_reply(invitations[KAJA], "Yes")
+    assert "The public may infer your vote" in get_email_text(await mailbox.wait_for_email())
+
+
 async def test_responses_match_the_reference_designs(mailbox: ReplyMailbox) -> None:
     ana, invitation = await invite_kaja(mailbox.site)
     message_id = str(invitation["Message-ID"]).strip("<>").partition("@")[0]

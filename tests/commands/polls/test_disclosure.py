@@ -14,6 +14,7 @@ from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.offices import read_reply
 from tests.support.scenarios.poll_group import send_batch
 from tests.support.snapshot import cached_setup
+from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site, WebPage, fetch_page_as, fetch_public_page, get_email_link, get_email_text
 
 MEMBERS = {
@@ -140,6 +141,13 @@ async def test_email_says_once_what_the_public_will_see(site: Site) -> None:
 
     email, *_ = site.mail_server.take_emails()
     assert " ".join(get_email_text(email).split()).count(PUBLIC_VIEW_NOTICE) == 1
+
+    # Those who never open the ballot are warned too.
+    await ana.send('/vote P-1 yes for:"Kaja Petersen"')
+    assert "may infer your vote" in (await kaja.get("/inbox")).visible_text
+    ben = await sign_in_as(site, "ben")
+    voted = await ben.click("Yes", await ben.get("/tea"))
+    assert "may infer your vote" in voted.text.partition('id="toast"')[2].partition("<details")[0]
 
 
 async def test_ballot_of_a_private_group_mentions_no_public(world: World) -> None:
