@@ -27,16 +27,16 @@ def create_backup(
     destination: Path,
     now: datetime,
     *,
-    include_secrets: bool = False,
     on_progress: ProgressCallback = lambda done, total: None,
 ) -> int:
     """Copy the database to a file that only its owner can read, and return the number of groups in it.
+
+    Open secret ballots are left out. A restore starts them again.
 
     Args:
         database: The SQLite database.
         destination: The path of the backup.
         now: The time with which the backup is marked.
-        include_secrets: Whether to copy open secret ballots. Use it only for rolling back a migration.
         on_progress: Receives the numbers of pages.
 
     Raises:
@@ -73,10 +73,9 @@ def create_backup(
             )
             target.execute("PRAGMA journal_mode=DELETE")  # A backup must be a single file.
             restore_check.mark_as_backup(target, now)
-            if not include_secrets:
-                target.execute("PRAGMA secure_delete=ON")
-                for table in SECRET_BALLOT_TABLES:
-                    target.execute(f"DELETE FROM {table}")  # noqa: S608 - the table name is a constant
+            target.execute("PRAGMA secure_delete=ON")
+            for table in SECRET_BALLOT_TABLES:
+                target.execute(f"DELETE FROM {table}")  # noqa: S608 - the table name is a constant
             check_result = target.execute("PRAGMA quick_check(1)").fetchone()[0]
             if check_result != "ok":
                 raise StorageError(

@@ -78,7 +78,7 @@ def create_migration_backup(database: Database, now: datetime) -> Path | None:
     destination = _make_unique_path(
         path.with_name(f"{path.stem}-{database.read_schema_version()}-{now:%Y%m%d-%H%M%S}.backup{path.suffix}")
     )
-    create_backup(database, destination, now, include_secrets=True)
+    create_backup(database, destination, now)
     return destination
 
 
