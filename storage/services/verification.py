@@ -415,8 +415,11 @@ class _Comparison:
 
     def _compare_row(self, audited: AuditedTable, key: RowKey, stored: Mapping[str, Any], logged: _Values) -> None:
         for name in audited.column_names:
+            # A forged entry can contain any value, so the mark alone exempts no column.
+            if name in audited.backfilled_names and logged[name] == _NEVER_LOGGED:
+                continue
             value = audited.make_logged_value(stored, name)
-            if logged[name] in (value, _NEVER_LOGGED) or not (row := self._count_difference(audited, key, stored)):
+            if value == logged[name] or not (row := self._count_difference(audited, key, stored)):
                 continue
             # Other values are hashes, numbers that mean nothing to a reader, or not for every member to see.
             if isinstance(audited.table.c[name].type, sa.Enum) and value and logged[name]:
