@@ -193,7 +193,12 @@ def _make_malformed_error() -> StorageError:
 
 def _require_plain_tables(source: Database) -> None:
     """Refuse triggers, views and virtual tables, through which a migration or a query would run the sender's SQL."""
-    query = sa.text("SELECT count(*) FROM sqlite_master WHERE type NOT IN ('table', 'index') OR rootpage = 0")
+    # SQLite builds each object from its statement. The other columns, such as `rootpage`, can be forged.
+    query = sa.text(
+        "SELECT count(*) FROM sqlite_master"
+        " WHERE sql NOT LIKE 'CREATE TABLE %' AND sql NOT LIKE 'CREATE INDEX %'"
+        " AND sql NOT LIKE 'CREATE UNIQUE INDEX %'"
+    )
     with source.read_snapshot() as reader:
         if reader.scalar(query):
             raise _make_malformed_error()

@@ -168,6 +168,15 @@ def test_only_an_authenticated_export_without_triggers_is_migrated(
     assert MALFORMED in run_import(tmp_path / "signed.db", original.key)[1]
 
 
+def test_disguised_virtual_table_is_refused(original: Export, tmp_path: Path, run_import: RunImport) -> None:
+    row = "'table', 'cups', 'cups', 2, 'CREATE VIRTUAL TABLE cups USING fts5(name)'"
+    edit_export(original, tmp_path / "signed.db", "VACUUM")
+    with closing(sqlite3.connect(tmp_path / "signed.db")) as connection:
+        connection.executescript(f"PRAGMA writable_schema=ON; INSERT INTO sqlite_master VALUES ({row})")
+    export_file.sign_export(tmp_path / "signed.db", original.key)
+    assert MALFORMED in run_import(tmp_path / "signed.db", original.key)[1]
+
+
 @pytest.mark.parametrize(
     ("script", "message"),
     [
