@@ -44,6 +44,7 @@ from bot.frozen import frozen
 from bot.jobs.scheduler import Scheduler
 from bot.models.interactions import Form, Reply, Request, Response, UserLocale
 from bot.models.members import MemberAccess, Role
+from bot.parse.command_finder import ROOT_COMMAND
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_reply
 from bot.rendering.role_labels import format_role
 from bot.system import VirtualClock
@@ -269,9 +270,11 @@ class DemoPages:
         return render_bot_message(message, self._chat.messages, locale, self.visit.return_path)
 
     def split_command(self, line: str) -> tuple[str, str]:
-        """Split a typed line into the command's name, of one or two words, and its arguments."""
+        """Split a typed line into the command's name, with any `/wg` before it, and its arguments."""
         words = line.split()
-        length = 2 if " ".join(words[:2]).removeprefix("/") in self._engine.signatures else 1
+        start = 1 if words[0] == f"/{ROOT_COMMAND}" else 0
+        path = " ".join(words[start : start + 2]).removeprefix("/")
+        length = start + (2 if path in self._engine.signatures else 1)
         return " ".join(words[:length]), " ".join(words[length:])
 
     # Handlers

@@ -100,8 +100,9 @@ def render_bot_message(
         # The page beside the chat may have fields with the same ids.
         return Html(_ID_ATTRIBUTE.sub(_prefix_ids, html))
 
-    def list_lines(block: FieldList | Breakdown) -> Sequence[str]:
-        return list(render_table_rows_as_lines(block, renderer.render_text))
+    def list_lines(block: FieldList | Breakdown) -> Sequence[Html]:
+        # `render_text` has escaped each part of a line.
+        return [Html(line) for line in render_table_rows_as_lines(block, renderer.render_text)]
 
     blocks, menu = split_overflow_menu(message.blocks)
     markup = _ChatMarkup(GROUP_PATH, messages=messages)

@@ -4,6 +4,8 @@
 const getField = () => document.getElementById("chat-line");
 const getPicker = () => document.getElementById("commands");
 const getSelected = () => getPicker().querySelector("[aria-selected=true]");
+/** Return the typed line without the "wg" with which the guides begin each command, as Slack requires. */
+const getTyped = () => getField().value.toLowerCase().replace(/^\/wg\s+/, "/");
 
 /** Select an option, or close the picker if there is none. */
 function selectOption(option) {
@@ -17,7 +19,7 @@ function selectOption(option) {
 
 /** Show the commands that begin with the typed line, or else those with a later word that does. */
 function filterOptions() {
-  const typed = getField().value.toLowerCase();
+  const typed = getTyped();
   const options = [...getPicker().children];
   const findOptions = (text) => options.filter(({ dataset }) => typed.startsWith("/") && dataset.line.includes(text));
   let matches = findOptions(typed);
@@ -48,7 +50,7 @@ document.addEventListener("keydown", (event) => {
   if (step) {
     const options = [...getPicker().children].filter((option) => !option.hidden);
     selectOption(options.at((options.indexOf(selected) + step) % options.length));
-  } else if (event.key === "Tab" || (event.key === "Enter" && selected.dataset.line !== getField().value)) {
+  } else if (event.key === "Tab" || (event.key === "Enter" && selected.dataset.line !== getTyped())) {
     acceptOption(selected);
   } else if (event.key === "Escape") {
     selectOption(null);
