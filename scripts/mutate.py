@@ -9,17 +9,20 @@ from __future__ import annotations
 
 import ast
 import gc
+import json
 import os
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from difflib import unified_diff
+from hashlib import sha256
 from importlib import import_module
-from itertools import zip_longest
+from itertools import accumulate, cycle, islice, zip_longest
 from multiprocessing import get_context
 from pathlib import Path
 from random import Random  # noqa: TID251 - seeded, so each draw can be repeated
 from threading import Timer
+from time import process_time
 from types import CodeType, FunctionType
 from typing import NamedTuple
 
@@ -29,30 +32,41 @@ from cosmic_ray.mutating import mutate_code
 from cosmic_ray.plugins import get_operator
 
 AREAS = {
-    "counting": r"""
-        bot/models/polls/(houses|results|thresholds|verdict)
-        | commands/polls/rules/(affiliation_caps|counting|early_close|elections|item_results|item_scores)
-        | commands/polls/rules/(quorum|rankings|runoffs|scores|silence|totals)
-        | commands/polls/tally/(instant_runoff|meek_stv|pairwise|scottish_stv|ties|totals|transfers)
-        | commands/polls/(services/closing/(close|items|tie_breaking)|selectors/quorum)
-    """,
-    "permissions": r"(bot/framework|commands/(?!optional).*)/permissions | commands/.*/(eligibility|early_closing)",
-    "scheduling": r"""
-        bot/jobs/scheduler | bot/dates/(recurrence|series) | commands/delivery/planner
-        | commands/(action_items|digests|polls|reminders)/(jobs|rules)
-        | commands/(action_items/due_dates|polls/rules/working_time|polls/services/closing_jobs)
-        | commands/polls/(services/opening/recurring|services/opening/scheduled|services/notices|selectors/forecasts)
-    """,
-    "rotation": r"""
-        commands/rotation/(jobs | rules/(confirmation|next_turn|order|plan|roster|schedule))
-        | commands/rotation/(handlers/(opt_out|turns) | services/(answers|participation|planning|swaps))
-    """,
-    "disclosure": r"""
-        bot/framework/visibility | commands/governance/objections/services/anonymous
-        | commands/polls/(rules/disclosure|rules/reach|selectors/details|queries/results|queries/votes)
-    """,
+    "counting": {
+        "bot/models/polls": "houses results thresholds verdict",
+        "commands/polls/rules": """
+            affiliation_caps counting early_close elections item_results item_scores
+            quorum rankings runoffs scores silence totals
+        """,
+        "commands/polls/selectors": "quorum",
+        "commands/polls/tally": "instant_runoff meek_stv pairwise scottish_stv ties totals transfers",
+    },
+    "permissions": {
+        "bot/framework": "permissions",
+        "commands": "*/permissions general/**/permissions governance/*/permissions",
+        "commands/polls": "public_comment/permissions selectors/early_closing",
+    },
+    "scheduling": {
+        "bot": "dates/recurrence dates/series jobs/scheduler",
+        "commands/action_items": "due_dates jobs rules",
+        "commands/digests": "jobs rules",
+        "commands/polls": "jobs rules/working_time selectors/forecasts",
+        "commands/reminders": "jobs rules",
+    },
+    "rotation": {
+        "commands/rotation": "jobs handlers/opt_out handlers/turns",
+        "commands/rotation/rules": "confirmation next_turn order plan roster schedule",
+        "commands/rotation/services": "answers participation planning swaps",
+    },
+    "disclosure": {
+        "bot/framework": "visibility",
+        "commands/governance/objections/services": "anonymous",
+        "commands/polls": "queries/results queries/votes rules/disclosure rules/reach selectors/details",
+    },
+    "notifications": {"bot/models": "delivery_log", "commands/delivery": "[a-z]*"},
+    "poll services": {"commands/polls/services": "**/[a-z]*"},
 }
-"""The files of each area, as verbose regular expressions without `.py`."""
+"""The files of each area: by folder, glob patterns without `.py`."""
 
 OPERATORS = [
     *"AddNot ReplaceUnaryOperator_Delete_Not ReplaceAndWithOr ReplaceOrWithAnd".split(),
@@ -64,11 +78,10 @@ OPERATORS = [
 ]
 """Mistakes that a person might make. Most of the other operators crash (`+` to `<<`) or do nothing (`is` to `==`)."""
 
-MAX_TESTS = 50
-"""The most tests that are run against one mutant."""
-MAX_SECONDS = 90
-"""The time for all tests of one mutant. A test's own timeout is an exception, which an endless loop may catch."""
+BASELINES = Path("build/mutate")
 BATCH_SIZE = 100
+WARM_UP_FILE = "tests/commands/polls/test_everyday_polls.py"
+"""Tests that run before processes are forked, so that no mutant has to compile the common queries again."""
 
 Statement = tuple[str, int]
 """A statement's file and first line."""
@@ -77,6 +90,7 @@ Statement = tuple[str, int]
 _items: dict[str, pytest.Item] = {}
 _functions: list[FunctionType] = []
 _tests_by_statement: dict[Statement, list[str]] = defaultdict(list)
+_seconds_by_test: dict[str, float] = {}
 _reached: set[Statement] = set()
 _failures: dict[str, str] = {}
 _results = get_context("fork").SimpleQueue()
@@ -91,11 +105,29 @@ class Mutant(NamedTuple):
     occurrence: int
 
 
+class BaselineEntry(NamedTuple):
+    """The processor time of a test that passes without a mutation, and the statements that it reaches."""
+
+    test: str
+    seconds: float
+    statements: list[Statement]
+
+
 def list_files(*areas: str) -> list[Path]:
-    """List the source files of some areas."""
-    pattern = re.compile("|".join(AREAS[area] for area in areas), re.VERBOSE)
-    sources = sorted([*Path("bot").rglob("*.py"), *Path("commands").rglob("*.py")])
-    return [path for path in sources if pattern.fullmatch(str(path.with_suffix("")))]
+    """List the source files of some areas.
+
+    Raises:
+        pytest.UsageError: If a pattern matches no file.
+    """
+    files = []
+    for area in areas:
+        for folder, patterns in AREAS[area].items():
+            for pattern in patterns.split():
+                matches = list(Path(folder).glob(f"{pattern}.py"))
+                if not matches:
+                    raise pytest.UsageError(f"No file matches {folder}/{pattern}.py. Correct AREAS in {__file__}.")
+                files += matches
+    return sorted(files)
 
 
 def iter_mutants(path: Path) -> Iterator[Mutant]:
@@ -113,12 +145,12 @@ def iter_mutants(path: Path) -> Iterator[Mutant]:
 
 
 def draw_mutants(seed: int, count: int) -> list[Mutant]:
-    """Draw an equal share of `count` from each area."""
+    """Draw `count` mutants, in shares that differ by at most one between the areas."""
     drawn = []
-    for area in AREAS:
+    for area, share in Counter(islice(cycle(AREAS), count)).items():
         mutants = [mutant for path in list_files(area) for mutant in iter_mutants(path)]
         print(f"{area}: {len(mutants)} possible mutants", flush=True)
-        drawn += Random(f"{seed} {area}").sample(mutants, count // len(AREAS))
+        drawn += Random(f"{seed} {area}").sample(mutants, share)
     return drawn
 
 
@@ -152,32 +184,60 @@ def add_probes() -> None:
         replace_functions(path, tree)
 
 
-def run_tests(tests: list[str]) -> tuple[dict[str, set[Statement]], dict[str, str]]:
-    """Run tests until one fails, and return the statements that each reached, and the error by test."""
-    statements = {}
+def iter_test_runs(tests: list[str]) -> Iterator[BaselineEntry]:
+    """Run tests one by one, and yield what each did. `_failures` receives their errors."""
     items = [_items[test] for test in tests]
     for item, next_item in zip_longest(items, items[1:]):
         _reached.clear()
+        start = process_time()
         item.config.hook.pytest_runtest_protocol(item=item, nextitem=next_item)
-        statements[item.nodeid] = set(_reached)
+        yield BaselineEntry(item.nodeid, process_time() - start, sorted(_reached))
+
+
+def run_tests(tests: list[str]) -> dict[str, str]:
+    """Run tests until one fails, and return the error by test."""
+    for _ in iter_test_runs(tests):
         if _failures:
             break
-    return statements, _failures
+    return _failures
 
 
-def run_baseline(tests: list[str]) -> Iterator[tuple[str, set[Statement]]]:
-    """Run tests without a mutation, and yield each with the statements that it reaches. Exit if one fails."""
-    batches = [tests[start : start + BATCH_SIZE] for start in range(0, len(tests), BATCH_SIZE)]
-    with get_context("fork").Pool(initializer=add_probes) as pool:
-        for number, (statements, failures) in enumerate(pool.imap(run_tests, batches), start=1):
-            if failures:
-                pytest.exit(f"A test fails without any mutation: {failures}")
-            print(f"Batch {number} of {len(batches)} passes without mutations.", flush=True)
-            yield from statements.items()
+def measure_tests(tests: list[str]) -> list[BaselineEntry]:
+    """Run tests without a mutation. Report those that fail, and leave them out, since they would kill any mutant."""
+    _failures.clear()
+    entries = [entry for entry in iter_test_runs(tests) if entry.test not in _failures]
+    for test, error in _failures.items():
+        print(f"Left out, because it fails without a mutation: {test}: {error:.1000}", flush=True)
+    return entries
+
+
+def load_baseline(workers: int | None) -> None:
+    """Load the saved baseline of this version of the areas, and add the tests that it lacks."""
+    version = sha256(repr([(path, path.read_text()) for path in list_files(*AREAS)]).encode()).hexdigest()
+    BASELINES.mkdir(parents=True, exist_ok=True)
+    with (BASELINES / f"{version:.16}.jsonl").open("a+", buffering=1) as file:
+        file.seek(0)
+        for line in file:
+            _index_entry(BaselineEntry(*json.loads(line)))
+        tests = [test for test in _items if test not in _seconds_by_test]
+        batches = [tests[start : start + BATCH_SIZE] for start in range(0, len(tests), BATCH_SIZE)]
+        with get_context("fork").Pool(workers, initializer=add_probes) as pool:
+            for entries in pool.imap(measure_tests, batches):
+                for entry in entries:
+                    file.write(json.dumps(entry) + "\n")
+                    _index_entry(entry)
+                print(f"The baseline has {len(_seconds_by_test)} of {len(_items)} tests.", flush=True)
+
+
+def _index_entry(entry: BaselineEntry) -> None:
+    if entry.test in _items:
+        _seconds_by_test[entry.test] = entry.seconds
+        for path, line in entry.statements:
+            _tests_by_statement[path, line].append(entry.test)
 
 
 def list_tests(mutant: Mutant) -> list[str]:
-    """List the tests that reach a mutant, beginning with those that also reach rarely run statements nearby."""
+    """List the tests that reach a mutant, beginning with quick ones that also reach rarely run statements nearby."""
     lines = [node.lineno for node in ast.walk(ast.parse(mutant.path.read_text())) if isinstance(node, ast.stmt)]
     tests_by_line = {line: _tests_by_statement[str(mutant.path), line] for line in lines}
     relevance: dict[str, float] = defaultdict(float)
@@ -185,25 +245,34 @@ def list_tests(mutant: Mutant) -> list[str]:
         for test in tests:
             relevance[test] += 1 / len(tests) / (1 + abs(line - mutant.line))
     first_line = max(line for line in lines if line <= mutant.line)
-    return sorted(tests_by_line[first_line], key=lambda test: -relevance[test])
+    return sorted(tests_by_line[first_line], key=lambda test: _seconds_by_test[test] / relevance[test])
 
 
-def run_mutant(mutant: Mutant) -> None:
-    """Apply a mutant to this process and test it. Queue its outcome, its description, and the error by test."""
+def run_mutant(number: int, mutant: Mutant, seconds: float) -> None:
+    """Apply a mutant to this process and test it. Queue its outcome, its description, and the error by test.
+
+    No further test starts once the earlier ones add up to `seconds` in the baseline.
+    """
     source = mutant.path.read_text()
     mutated = mutate_code(source, get_operator(mutant.operator)(), mutant.occurrence)
     replace_functions(mutant.path, mutated)
     tests = list_tests(mutant)
+    starts = accumulate((_seconds_by_test[test] for test in tests), initial=0.0)
+    selected = [test for test, start in zip(tests, starts, strict=False) if start < seconds]
     change = list(unified_diff(source.splitlines(), mutated.splitlines(), n=0))[3:]
-    description = "\n".join([f"{mutant.path}:{mutant.line}, which {len(tests)} tests reach", *change])
+    heading = (
+        f"number {number}, {mutant.path}:{mutant.line}, with {len(selected)} of the {len(tests)} tests that reach it"
+    )
+    description = "\n".join([heading, *change])
 
     def give_up() -> None:
         _results.put(("timed out", description, {}))
         os._exit(1)  # The pool replaces this process.
 
-    timer = Timer(MAX_SECONDS, give_up)
+    # A test's own timeout is an exception, which an endless loop may catch.
+    timer = Timer(30 + 4 * seconds, give_up)
     timer.start()
-    _, failures = run_tests(tests[:MAX_TESTS])
+    failures = run_tests(selected)
     timer.cancel()
     outcome = "survived"
     for error in failures.values():
@@ -216,6 +285,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     """Add the options of a draw."""
     parser.addoption("--draw", type=int, default=1, help="the seed from which mutants are drawn")
     parser.addoption("--mutants", type=int, default=100, help="the number of mutants")
+    parser.addoption("--only", type=int, nargs="+", help="test only the mutants with these numbers in the draw")
+    parser.addoption("--seconds", type=float, default=30, help="the processor time for the tests of one mutant")
+    parser.addoption("--workers", default="auto", help="the number of processes, or auto for one on each core")
 
 
 def pytest_runtest_logreport(report: pytest.TestReport) -> None:
@@ -241,16 +313,22 @@ def pytest_runtestloop(session: pytest.Session) -> bool:
     gc.unfreeze()  # Frozen objects are not listed.
     _functions.extend(value for value in gc.get_objects() if type(value) is FunctionType)
     gc.freeze()
-    for test, statements in run_baseline(list(_items)):
-        for statement in statements:
-            _tests_by_statement[statement].append(test)
-    mutants = draw_mutants(session.config.option.draw, session.config.option.mutants)
+    options = session.config.option
+    workers = None if options.workers == "auto" else int(options.workers)
+    load_baseline(workers)
+    mutants = dict(enumerate(draw_mutants(options.draw, options.mutants), start=1))
+    if options.only:
+        mutants = {number: mutants[number] for number in options.only}
+    if run_tests([test for test in _seconds_by_test if test.startswith(WARM_UP_FILE)]):
+        pytest.exit(f"A test fails without any mutation: {_failures}")
     outcomes: Counter[str] = Counter()
     failed_tests: set[str] = set()
-    with get_context("fork").Pool(maxtasksperchild=1) as pool:
-        for mutant in mutants:
+    with get_context("fork").Pool(workers, maxtasksperchild=1) as pool:
+        for number, mutant in mutants.items():
             pool.apply_async(
-                run_mutant, [mutant], error_callback=lambda error: _results.put(("not run", repr(error), {}))
+                run_mutant,
+                [number, mutant, options.seconds],
+                error_callback=lambda error: _results.put(("not run", repr(error), {})),
             )
         for outcome, description, failures in (_results.get() for _ in mutants):
             for test, error in failures.items():
@@ -258,7 +336,7 @@ def pytest_runtestloop(session: pytest.Session) -> bool:
                 failed_tests.add(test)
             outcomes[outcome] += 1
             print(f"\n{outcome}: {description}", flush=True)
-        _, failures = pool.apply(run_tests, [sorted(failed_tests)])
+        failures = pool.apply(run_tests, [sorted(failed_tests)])
     if failures:
         pytest.exit(f"The results are void, because a test also fails without its mutant: {failures}")
     print(f"\nOf {len(mutants)} mutants:", ", ".join(f"{count} {outcome}" for outcome, count in outcomes.most_common()))
