@@ -86,3 +86,14 @@ async def test_role_is_alerted_once_although_planning_takes_long(world: World) -
     await world.app.store.write(spread_send_times)
     posts = (await world.advance(minutes=1)).posts
     assert sum("You have a reminder from ana." in post for post in posts) == 1
+
+
+@pytest.mark.parametrize("limit", ["MAX_MENTIONS", "MAX_MENTIONS_IN_LINES", "MAX_ITEMS_PER_POST"])
+async def test_post_is_filled_up_to_each_limit(world: World, monkeypatch: pytest.MonkeyPatch, limit: str) -> None:
+    monkeypatch.setattr(mentions, limit, 2)
+    ana, *others = await create_group(world)
+    for actor in others:
+        await actor.send("/settings messages:channel")
+        await ana.send(f'/action add "Draft" who:@{actor.name}')
+    posts = (await world.advance(minutes=5)).posts
+    assert sorted(post.count("@") for post in posts) == [1, 2]

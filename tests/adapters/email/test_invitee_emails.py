@@ -99,7 +99,7 @@ async def test_polls_end_after_twelve_emails_and_inviting_again_resets_nothing(s
     assert not await receive(site, days=3)
 
 
-async def test_resending_and_tasks_leave_room_for_polls(site: Site) -> None:
+async def test_resending_and_tasks_leave_room_for_polls(site: Site, caplog: pytest.LogCaptureFixture) -> None:
     ana, _ = await invite_kaja(site)
     for _ in range(MAX_EMAILS_WITHOUT_NEW_POLL):
         for _ in range(2):
@@ -107,9 +107,12 @@ async def test_resending_and_tasks_leave_room_for_polls(site: Site) -> None:
         assert len(await receive(site, days=3 if site.world.now.weekday() == FRIDAY else 1)) == 1
     await ana.send("/member reinvite Kaja", expect="refusal")
     assert "Kaja cannot be reached." in (await ana.send('/action add "Book the room" who:Kaja')).text
-    assert not await receive(site, days=2)
+    caplog.clear()
+    with caplog.at_level("INFO"):
+        assert not await receive(site, days=2)
+    assert "invitation" not in [vars(record).get("kind") for record in caplog.records], "no empty email is queued"
 
-    await ana.send('/poll open "Adopt the plan?" closes:"in 7 days"')
+    assert "cannot be reached" not in (await ana.send('/poll open "Adopt the plan?" closes:"in 7 days"')).text
     (email,) = await receive(site, days=8)
     assert "Adopt the plan?" in read(email)
     assert "Book the room" in read(email)

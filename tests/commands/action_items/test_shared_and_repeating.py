@@ -102,3 +102,29 @@ async def test_form_keeps_an_untouched_due_date_and_removes_an_emptied_one(world
     form = await ana.open_form("/action edit A-1")
     assert "Tue 1 Dec, 15:00" in (await ana.submit_form(form, text="Write", due=form.get_value("due"))).text
     assert "no due date" in (await ana.submit_form(await ana.open_form("/action edit A-1"), due="")).text
+
+
+@pytest.mark.parametrize(
+    ("arguments", "edit", "due", "following"),
+    [
+        ('due:"10 dec"', "every:weekly", "Thu 10 Dec", "Thu 17 Dec"),
+        ('due:"10 dec"', 'due:"every friday"', "Fri 4 Dec", "Fri 11 Dec"),
+        ("", "every:friday", "Fri 4 Dec", "Fri 11 Dec"),
+        ("every:friday", "every:monday", "Mon 7 Dec", "Mon 14 Dec"),
+        ("every:friday", 'every:monday due:"9 dec"', "Wed 9 Dec", "Mon 14 Dec"),
+        ("every:friday", 'every:monday due:"4 dec"', "Mon 7 Dec", "Mon 14 Dec"),
+    ],
+)
+async def test_new_schedule_moves_an_item_unless_it_has_its_own_date(
+    world: World, arguments: str, edit: str, due: str, following: str
+) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send(f'/action add "Report" {arguments}')
+    assert due in (await ana.send(f"/action edit A-1 {edit}")).text
+    assert f"A-2, is due {following}" in (await ana.send("/action done A-1")).text
+
+
+@pytest.mark.parametrize("line", ['/action add "Water" every:', '/remind "Water" to:@ben when:'])
+async def test_nothing_repeats_for_others_twice_a_day(world: World, line: str) -> None:
+    ana, *_ = await create_group(world)
+    assert "once a day" in (await ana.send(f'{line}"FREQ=DAILY;BYHOUR=9,17;BYMINUTE=0"', expect="refusal")).text

@@ -4,9 +4,14 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 
+import pytest
+
+from bot.dates.recurrence import parse_recurrence
+from bot.dates.series import Series
 from bot.framework.summaries import SummaryItem
 from bot.i18n import Text
-from commands.digests.rules import is_news
+from commands.digests.rules import is_news, is_weekly
+from storage.digests.schedules import DigestSchedule, ScheduleAudience
 
 
 def in_june(day: int) -> datetime:
@@ -24,3 +29,21 @@ def test_event_at_the_time_of_an_issue_is_in_that_issue_only() -> None:
 
 def test_poll_is_news_when_it_opens_and_before_it_closes() -> None:
     assert list_issues(SummaryItem(in_june(29), Text("Open"), opened_at=in_june(8))) == [8, 22]
+
+
+@pytest.mark.parametrize(
+    ("rule", "expected"),
+    [
+        (None, True),
+        ("mondays", True),
+        ("every other monday", False),
+        ("every monday and friday", False),
+        ("daily", False),
+    ],
+)
+def test_digest_is_weekly_if_it_comes_once_in_every_week(rule: str | None, expected: bool) -> None:
+    series = Series(parse_recurrence(rule), in_june(1).date()) if rule else None
+    schedule = DigestSchedule(
+        key="", group_id=1, audience=ScheduleAudience.COORDINATORS, series=series, period_end=in_june(1)
+    )
+    assert is_weekly(schedule) is expected

@@ -1,0 +1,1 @@
+"""Tests of the notification planner's rules."""
