@@ -581,6 +581,15 @@ async def test_the_first_weekly_digest_covers_those_missed_during_an_absence(tea
     assert "Tue 1 Dec to Mon 21 Dec" in digest.text
 
 
+async def test_a_late_weekly_digest_does_not_wait_for_the_end_of_a_holiday(tea: ChatAndEmailWorld) -> None:
+    await tea.invite("ana", "eve")
+    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
+    await tea.send("ana", '/group pause "8 december to 13 december"')
+    await tea.send("eve", '/away until:"7 december"')
+    await advance_to(tea, 9)
+    assert tea.list_times("eve", "Your week in") == ["Tue 8 09:00"]
+
+
 async def test_an_earlier_email_on_monday_does_not_move_the_weekly_digest(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve")
     await advance_to(tea, 7, 7)

@@ -91,3 +91,13 @@ async def test_claimed_membership_leaves_a_roll_that_has_only_one_of_the_two(
     await ana.send("/inbox")
     await ana.click("Confirm identity")
     assert "Turnout: 0 of 8" in (await ana.send("/poll P-2")).text
+
+
+async def test_newcomer_to_a_forming_group_votes_in_open_polls_except_on_the_rules(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/poll "Tea?"')
+    await ben.send("/charter propose consent")
+    eve = world.get_actor("eve")
+    await eve.send("/member join government")
+    await eve.send("/vote P-1 yes")
+    assert "not eligible" in (await eve.send("/vote P-2 yes", expect="refusal")).text
