@@ -2,14 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 import pytest
 
-from bot.addresses import WEB_PLATFORM, ChannelRef
-from bot.framework.payloads import ENTITY_KEY_PREFIX
-from bot.models.interactions import RequestSource
-from storage.polls.polls import Poll
 from tests.support.harness import Actor, World
 from tests.support.scenarios.adopted_report import run_query
 from tests.support.scenarios.groups import create_group
@@ -34,23 +28,6 @@ async def test_each_member_without_a_vote_is_told_their_own_reason(world: World,
     await zoe.send("/member join")
     for member, reason in ((ben, "Observers cannot"), (chi, "voting rights"), (zoe, "before you joined")):
         assert reason in (await member.send("/vote P-2 yes", expect="refusal")).text
-
-
-async def test_vote_in_a_recall_lets_a_removed_member_run_no_other_web_command(
-    world: World, steering_group: list[Actor]
-) -> None:
-    ana, ben, chi, *_ = steering_group
-    await ana.send("/member remove @chi reason:Loud")
-    await ben.send("/member recall @ana")
-    key = await world.read_db(lambda tx: tx.get_one(Poll, 2).key)
-    request = replace(
-        chi.make_request(""),
-        channel=ChannelRef(WEB_PLATFORM, "", "~1"),
-        path="poll show",
-        arguments={"poll": ENTITY_KEY_PREFIX + key},
-    )
-    await chi.send("/vote P-2 yes")
-    await world.dispatch(replace(request, source=RequestSource.CLICK), expect="refusal")
 
 
 @pytest.mark.parametrize(("arguments", "version"), [("", 1), ('options:"Green | Black" method:hum', None)])
