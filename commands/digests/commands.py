@@ -11,6 +11,9 @@ from bot.framework.params import ChoiceParam, Cleared, CustomParam, IntParam, Va
 from bot.framework.series import BREAK_PARAM, REMOVED_BREAK_PARAM
 from bot.i18n import Code, Text, join_or
 
+DEFAULT_RECURRENCE = Recurrence("FREQ=WEEKLY;BYDAY=MO;BYHOUR=9;BYMINUTE=0")
+"""The recurrence of a new group's digests: Mondays at 09:00."""
+
 
 class DigestAudience(StrEnum):
     """The recipients of a digest: the group's chat channels, or its coordinators and subscribers."""

@@ -16,7 +16,7 @@ from bot.i18n import Text
 from bot.models.members import GroupProfile
 from commands.context import Context
 from commands.digests import services
-from commands.digests.rules import DEFAULT_RECURRENCE
+from commands.digests.commands import DEFAULT_RECURRENCE
 from storage.digests import schedules
 from storage.digests.schedules import ScheduleAudience
 from storage.session import UnitOfWork

@@ -4,13 +4,10 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from bot.dates.recurrence import Recurrence
 from bot.dates.rrule import Frequency
 from bot.framework.summaries import SummaryItem
 from storage.digests.schedules import DigestSchedule
 
-DEFAULT_RECURRENCE = Recurrence("FREQ=WEEKLY;BYDAY=MO;BYHOUR=9;BYMINUTE=0")
-"""The recurrence of a new group's digests: Mondays at 09:00."""
 WEEK = timedelta(days=7)
 MAX_LINES_PER_SECTION = 5
 """The number of lines that a message shows in each section. The rest are counted."""

@@ -134,7 +134,7 @@ async def test_database_is_upgraded_and_its_unfinished_work_continues(
         world.simulation.checks_limits = False
         ana, hal = world.get_actors("ana", "hal")
         await world.advance(seconds=0)
-        assert world.get_message("Still in the outbox?")
+        assert world.get_message("Still in the outbox?").blocks
         assert "Undone" in await click_payload(ana, samples["undo_button"])
         await click_payload(ana, samples["vote_button"])
         browser = site.make_client()

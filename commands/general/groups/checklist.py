@@ -10,7 +10,7 @@ from bot.i18n import LazyText, Plural, Text
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import format_charter_title
 from commands.context import Context
-from commands.digests.rules import DEFAULT_RECURRENCE
+from commands.digests.commands import DEFAULT_RECURRENCE
 from commands.general.groups.models import Checklist, ChecklistItem
 from commands.general.members.commands import AddMembers, ImportMembers
 from commands.governance.charters.commands import ShowCharter

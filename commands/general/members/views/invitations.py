@@ -17,7 +17,7 @@ from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, TextArg, verbatim_text
 from bot.models.interactions import Reply
 from bot.models.members import GroupProfile, Role
-from bot.parse.member_lists import ListedPerson
+from bot.parse.member_lists import MAX_UNUSED_COLUMNS_LISTED, ListedPerson
 from bot.ports import MAX_INVITATIONS_PER_DAY
 from bot.rendering.phrases import join_commas, join_lines, join_with_overflow_count
 from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder, format_term_end
@@ -33,7 +33,6 @@ from commands.general.members.views.members import format_names
 from storage.members.memberships import Member
 
 MAX_CHAT_PREVIEW_ROWS = 3
-MAX_UNUSED_COLUMNS_LISTED = 20
 MAX_COLUMN_HEADING_LENGTH = 40
 MAX_LISTED_ERRORS = 5
 """The number of invalid lines that are described. Any others are counted."""

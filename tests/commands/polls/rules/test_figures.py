@@ -116,7 +116,7 @@ def test_multipart_result_counts_its_items(passed: int) -> None:
 
 def test_average_score_includes_zeros_but_not_abstentions() -> None:
     total = make_score_total("#1=5", 2) + make_score_total("none") + make_score_total("abstain")
-    assert (total.average, total.rounded_average, ScoreTotal().average) == (Fraction(10, 3), 3.3, 0)
+    assert (total.average, total.rounded_average, ScoreTotal().average) == (Fraction(10, 3), 3.3, Fraction(0))
 
 
 def test_hum_is_divided_into_thirds() -> None:
