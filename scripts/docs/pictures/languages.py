@@ -19,8 +19,7 @@ from adapters.console.users import MAIN_CHANNEL
 from adapters.web.services.pages import PublicPages
 from bot.app.bootstrap import App
 from scripts.docs.pictures.terminal import open_simulation
-from scripts.docs.pictures.web import take_screenshots
-from tests.support.scenarios.web_members import create_web_group, join_by_email
+from scripts.docs.pictures.web import send_poll_email, take_screenshots
 from tests.support.web.browser import Browser, run_chromium
 from tests.support.web.site import make_page_server, open_site
 
@@ -61,12 +60,8 @@ async def serve_localized_site(language: str) -> AsyncIterator[str]:
 async def _write_sample_email(folder: Path) -> Path:
     """Write the HTML of an Arabic email that announces a poll to a file, and return its path."""
     async with open_site(f"sqlite:///{folder}/site.db") as test_site:
-        await create_web_group(test_site)
-        await join_by_email(test_site, test_site.make_client())
-        await test_site.world.get_actor("ana").send("/group settings language:ar")
-        await test_site.world.get_actor("ana").send('/poll open "هل نجتمع يوم الاثنين؟" closes:"in 5 days"')
-        await test_site.world.advance(days=1)
-        (email,) = test_site.mail_server.take_emails()
+        settings = 'name:"النفاذ إلى الإنترنت في الريف" language:ar'
+        email = await send_poll_email(test_site, settings, "هل نجتمع يوم الاثنين؟")
     body = email.get_body(("html",))
     assert body is not None
     file = folder / "letter.html"

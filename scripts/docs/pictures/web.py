@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 from base64 import b64decode
+from email.message import EmailMessage
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -16,9 +17,9 @@ from adapters.web.demo.history import GROUP_PATH
 from bot.app.demo import DemoSite, seed_demo
 from scripts.docs.pictures.terminal import PICTURES_DIR
 from tests.support.processes.program import get_free_port
-from tests.support.scenarios.web_members import create_web_group, join_by_email, open_emailed_poll
+from tests.support.scenarios.web_members import create_web_group, join_by_email
 from tests.support.web.browser import Browser, run_chromium
-from tests.support.web.site import open_site
+from tests.support.web.site import Site, get_email_link, open_site
 
 DECISION_PATH = f"{GROUP_PATH}/D-5"
 REMOVE_DEMO_CONTROLS = """
@@ -44,13 +45,23 @@ async def _take_screenshots(chromium_url: str, folder: Path) -> None:
                 # Only the demo's home page signs a visitor in, so these are the public's pages.
                 await take_screenshots(browser, name, demo.url + path, max_height=height, script=REMOVE_DEMO_CONTROLS)
         async with open_site(f"sqlite:///{folder}/site.db") as site:
-            await create_web_group(site)
-            await join_by_email(site, site.make_client())
-            await site.world.get_actor("ana").send('/group settings name:"Rural Access WG"')
-            await site.world.advance(days=7)
-            site.mail_server.take_emails()  # Discard the notices of that week.
-            link = await open_emailed_poll(site, "Publish the pilot report?")
+            link = get_email_link(await send_poll_email(site, 'name:"Rural Access WG"', "Publish the pilot report?"))
             await take_screenshots(browser, "vote-by-mail", link, width=390, max_height=820)
+
+
+async def send_poll_email(site: Site, settings: str, question: str) -> EmailMessage:
+    """Have Priya open a poll in a group with the given `/group settings`, and return the email that Amina receives."""
+    coordinator = await create_web_group(site)
+    await join_by_email(site, site.make_client())
+    priya = site.world.get_actor("Priya")
+    await priya.send('/member join "civil society"')
+    await coordinator.send(f"/group settings {settings}")
+    await site.world.advance(days=7)
+    site.mail_server.take_emails()  # Discard the notices of that week.
+    await priya.send(f'/poll open "{question}" closes:"in 5 days"')
+    await site.world.advance(days=1)
+    (email,) = site.mail_server.take_emails()
+    return email
 
 
 async def take_screenshots(
