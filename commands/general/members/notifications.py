@@ -556,6 +556,8 @@ def _describe_membership(kind: str, name: Bold, actor: LazyText | None) -> LazyT
 
 def _is_guide(role: str) -> bool:
     """Return whether a rotation's role is "guide" in any supported language. Roles are stored as typed."""
+    if role == Role.FACILITATOR.value:
+        return False  # Most groups rotate only this role, and need not load every catalogue.
     return any(
         fold_case_and_accents(role) == fold_case_and_accents(translate_text(_GUIDE.source, language, _GUIDE.context))
         for language in list_languages()
