@@ -57,6 +57,8 @@ class ScheduleDigest(Command):
     aliases = (
         "digest {every}",
         "digest set",
+        "digest time",
+        "digest set time",
         "digest off {to} every:never",
         "digest stop {to} every:never",
         "digest disable {to} every:never",
