@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import json
 
+from bot.addresses import WEB_PLATFORM, ChannelRef
+from bot.models.interactions import Request, RequestSource
+from storage.polls import polls
 from tests.support.samples.sample_member_lists import OPENSLIDES
 from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, open_draft_poll
 from tests.support.scenarios.new_groups import activate_group
@@ -112,6 +115,14 @@ async def test_recently_removed_email_member_can_vote_in_recall(site: Site) -> N
         "/ask/poll.vote?group=1",
     ):
         assert "Shall we publish" not in (await visitor.get(address)).visible_text
+
+    # She may open the ballot's page, but not run the command behind it.
+    poll = await site.world.read_db(lambda tx: polls.find_by_number(tx, 1, 2))
+    assert poll is not None
+    (account,) = await site.world.read_db(lambda tx: site.platform.links.list_accounts_by_email(tx, KAJA))
+    channel = ChannelRef(WEB_PLATFORM, "", "group-1")
+    request = Request("", account, channel, RequestSource.CLICK, path="poll show", arguments={"poll": poll.key})
+    await ana.submit_request(request, expect="refusal")
 
 
 async def test_election_tally_appears_on_page_and_in_json(site: Site) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import AsyncIterator, Iterator
 from pathlib import Path
 from typing import Any
@@ -135,6 +136,28 @@ async def test_reissued_address_does_not_inherit_the_account(sso_site: Site) -> 
     # Signing out still revokes the link that is in this browser's history.
     await client.click("Sign out on this device", await client.get("/account"))
     assert "This link has expired" in (await client.get(get_email_link(email))).visible_text
+
+
+async def test_session_revoked_during_sign_in_cannot_replace_the_identity(
+    sso_site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    owner = sso_site.make_client()
+    await owner.get(str(await authorize_at_provider(owner, "amina")))
+    account = await owner.get("/account")
+    thief = sso_site.make_client()
+    await thief.click("Email me a link", await thief.get("/in"), mail=AMINA_EMAIL)
+    (email,) = sso_site.mail_server.take_emails()
+    await thief.click("Account", await thief.get(get_email_link(email)))
+    callback = await authorize_at_provider(thief, "successor")
+    loop = asyncio.get_running_loop()
+    sign = jwt.encode  # The provider calls this in its own thread, while the callback waits for the token.
+
+    def revoke_and_sign(*args: Any, **kwargs: Any) -> str:
+        asyncio.run_coroutine_threadsafe(owner.click("Sign out everywhere", account), loop).result()
+        return sign(*args, **kwargs)
+
+    monkeypatch.setattr(jwt, "encode", revoke_and_sign)
+    assert "was first used with another account" in (await assert_refused(thief, callback)).visible_text
 
 
 async def test_response_to_another_request_signs_nobody_in(sso_site: Site, caplog: pytest.LogCaptureFixture) -> None:
