@@ -184,7 +184,9 @@ async def test_amendment_in_the_last_call_leaves_as_long_to_confirm(
     details = await show(tea, edited)
     assert "Closes Wednesday 9 December" in details
     assert "2 votes will not count until they are confirmed." in details
-    assert "1 to confirm" in await fetch_page_as(ana, f"/tea/{edited}")
+    page = await fetch_page_as(ana, f"/tea/{edited}")
+    assert "1 to confirm" in page
+    assert page.lower().count("shown after the poll closes") == 2, "once for the result, and once for the names"
     await tea.world.advance(days=6)
     result = await show(tea, edited)
     assert "2 votes on an earlier version were not confirmed" in result
