@@ -44,6 +44,7 @@ from tests.storage.migration_fixtures import (
 from tests.storage.stored_formats import describe_json, list_formats, list_unsupported
 from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor, World
+from tests.support.scenarios.backups import dump_and_load
 from tests.support.scenarios.invitations import KAJA
 from tests.support.web.site import SECRET, open_site
 
@@ -153,27 +154,33 @@ async def test_database_is_upgraded_and_its_unfinished_work_continues(
 
 @for_each_release
 async def test_backup_is_upgraded_and_restored(
-    release: str, empty_database_url: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    release: str,
+    empty_database_url: str,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    request: pytest.FixtureRequest,
 ) -> None:
-    database = Database(empty_database_url)
+    url = empty_database_url
+    database = Database(url)
     clock = VirtualClock(datetime.fromisoformat(read_samples(release)["at"]))
     if database.path:
         unpack_file(release, "backup.gz", database.path)
     else:
         load_dump(database, release)
-        with database.engine.begin() as connection:  # As after pg_dump --no-unlogged-table-data.
-            connection.exec_driver_sql("DELETE FROM poll_secret")
+        url = dump_and_load(request.getfixturevalue("databases"), url)
+        database = Database(url)
+        assert not read_rows(database)["poll_secret"]
     add_migration(tmp_path, monkeypatch)
     with pytest.raises(StorageError, match="convenor migrate"):
-        await restore_backup(empty_database_url, None, clock)
+        await restore_backup(url, None, clock)
     migrate_database(database, clock.now())
     if database.path:
         with pytest.raises(StorageError, match="convenor restore"):
             restore_check.require_not_backup(database)
 
-    await restore_backup(empty_database_url, None, clock)
+    await restore_backup(url, None, clock)
 
-    world = World(empty_database_url)
+    world = World(url)
     world.simulation.clock.advance_to(clock.now())
     await world.simulation.open()
     await world.get_actor("hal").send("/vote P-6 Cleo", "#tea")
