@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import subprocess
 from pathlib import Path
 
 import pytest
-from sqlalchemy.engine import make_url
 
 from bot.app.restore import NotABackupError, restore_backup
 from storage.db.database import Database
@@ -15,10 +13,16 @@ from storage.polls.secret_keys import KEY_FILE_SUFFIX
 from tests.support.database.postgres import DatabasePool
 from tests.support.database.verification import assert_verified
 from tests.support.harness import START, Actor, World
-from tests.support.scenarios.backups import create_backup, restore_from_backup
+from tests.support.scenarios.backups import create_backup, dump_and_load, restore_from_backup
 from tests.support.scenarios.chat_and_email import open_chat_and_email_world
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
-from tests.support.scenarios.offices import advance_past_poll, cast_ballots, list_holders, list_positions
+from tests.support.scenarios.offices import (
+    advance_past_poll,
+    cast_ballots,
+    list_holders,
+    list_positions,
+    open_nominations,
+)
 from tests.support.scenarios.poll_group import list_audit_kinds
 from tests.support.scenarios.proxies import grant_proxy
 from tests.support.web.site import fetch_page_as
@@ -102,6 +106,33 @@ async def test_restore_keeps_proxy_votes_and_items_but_restarts_a_secret_ballot(
     await assert_verified(world)
 
 
+@pytest.mark.optional
+async def test_comment_period_letter_and_nominations_resume_and_members_are_told(world: World) -> None:
+    ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
+    await ana.send("/group settings public:yes address:tea")
+    await world.advance(days=7)
+    await ana.send('/call "Draft" asks:comments items:"Scope | Fees" closes:"in 7 days"')
+    await ana.send('/call "Letter" asks:signatures closes:"in 7 days"')
+    await open_nominations(ana, role="facilitator")
+    backup = create_backup(world)
+    await advance_past_poll(world)
+
+    result = await restore_from_backup(world, backup)
+
+    loss = "erased any submissions and withdrawals between Tue 8 Dec, 09:00 and Wed 16 Dec, 09:00."
+    assert " ".join(result.list_dms("ben")).count(f"Closes Mon 21 Dec, 09:00. A server failure {loss}") == 3
+    assert "check your vote" not in " ".join(result.posts)
+    for short_id in ("P-1", "P-2", "P-3"):
+        assert any(post.startswith(short_id) and loss in post for post in result.posts), "the card"
+        assert (await fetch_page_as(ben, f"/tea/{short_id}")).count("A server failure erased") == 1, short_id
+    await world.advance(days=2)
+    for line in ('/comment P-1.2 "Too high"', "/signature add P-2 myself", '/election nominate P-3 "I am Ben."'):
+        await ben.send(line)
+    await world.advance(days=3, hours=1)
+    await ana.send("/vote P-101 yes")
+    await assert_verified(world)
+
+
 async def test_short_ids_of_lost_entities_are_not_reused(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await ana.send('/poll "Green tea?" closes:"in 9 days"')
@@ -154,25 +185,6 @@ async def test_sqlite_backup_is_rejected_until_restore_is_run(world: World) -> N
     path.unlink()
     with pytest.raises(NotABackupError, match="Copy the backup to that path first"):
         await restore_backup(world.url, None, world.simulation.clock)
-
-
-def dump_and_load(databases: DatabasePool, url: str) -> str:
-    """Copy a database into a new one with the options of docs/how-to/databases.md, and return the new URL."""
-    (programs,) = databases.admin.execute("SELECT setting FROM pg_config WHERE name = 'BINDIR'").fetchall()[0]
-    if not Path(programs, "pg_dump").exists():
-        pytest.skip("the server's pg_dump is not on this machine")
-    target = databases.create_database()
-    name = make_url(target).database
-    databases.admin.execute(f'DROP DATABASE "{name}"')
-    databases.admin.execute(f'CREATE DATABASE "{name}"')
-    source_option, target_option = (f"--dbname={item.replace('+psycopg', '')}" for item in (url, target))
-    dump = subprocess.check_output(
-        [f"{programs}/pg_dump", "--format=custom", "--no-unlogged-table-data", source_option]
-    )
-    subprocess.run(
-        [f"{programs}/pg_restore", "--no-owner", "--single-transaction", target_option], input=dump, check=True
-    )
-    return target
 
 
 async def test_postgresql_dump_is_restored(databases: DatabasePool) -> None:

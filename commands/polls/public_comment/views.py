@@ -38,6 +38,7 @@ from commands.governance.objections.commands import ListComments, ObjectionKindC
 from commands.polls.models import PollDetails
 from commands.polls.views import elections, labels, open_letter
 from commands.polls.views.details import list_background_fields
+from commands.polls.views.edits import format_restore_notice
 from commands.polls.views.labels import make_details_button
 from commands.polls.views.opening import format_public_opening_time
 from storage.objections.comments import CommentCounts
@@ -103,9 +104,12 @@ def _render_status(details: PollDetails) -> StatusLine:
 def _format_invitation(details: PollDetails) -> LazyText:
     poll = details.poll
     if poll.method == VotingMethod.NOMINATIONS:
-        return elections.format_candidates(details.candidates)
-    invitation = Text("Anyone can sign.") if _is_letter(poll) else Text("Anyone can comment.")
-    return Text("{notice} You do not need to join the group.", notice=Bold(invitation))
+        invitation: LazyText = elections.format_candidates(details.candidates)
+    else:
+        notice = Text("Anyone can sign.") if _is_letter(poll) else Text("Anyone can comment.")
+        invitation = Text("{notice} You do not need to join the group.", notice=Bold(notice))
+    loss = format_restore_notice(poll)
+    return join_lines(invitation, loss) if loss else invitation
 
 
 def _format_deadline(details: PollDetails) -> LazyText:

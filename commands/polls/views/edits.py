@@ -84,15 +84,23 @@ def _format_correction(edit: PollEdit) -> LazyText:
 
 
 def format_restore_notice(poll: Poll) -> Text | None:
-    """Say which of a poll's votes were lost in a restore, or return None if there was none."""
+    """Say which of a poll's votes or submissions were lost in a restore, or return None if there was none."""
     if poll.restore is None:
         return None
+    since = ShortDateTime(poll.restore.backup_made_at)
     until = ShortDateTime(poll.restore.restored_at)
+    if poll.is_open_call:
+        return Text(
+            "A server failure erased any submissions and withdrawals between {since} and {until}."
+            " If you made one, please repeat it.",
+            since=since,
+            until=until,
+        )
     if poll.rules.is_secret:
         return Text("A server failure erased all votes cast before {until}. Please vote again.", until=until)
     return Text(
         "A server failure erased any votes cast or changed between {since} and {until}. Please check your vote.",
-        since=ShortDateTime(poll.restore.backup_made_at),
+        since=since,
         until=until,
     )
 

@@ -4,20 +4,25 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from bot.i18n import Bold, ShortDateTime, Text
 from bot.models.polls.poll_rules import PollRestore
+from bot.rendering.phrases import ensure_full_stop, join_sentences
+from bot.rendering.reply_json import serialize_text
 from commands.context import Context
 from commands.polls.models import MIN_TIME_OPEN_AFTER_LOST_VOTES
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import keep_open_for
-from storage.account import delivery_log
+from commands.polls.views.edits import format_restore_notice
+from storage.account import change_notices, delivery_log
 from storage.audit_kinds import PollAudit
+from storage.members import memberships
 from storage.polls import ballots, participation, secret_ballots
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, VoteVisibility
 
 
-def resume_voting(ctx: Context, poll: Poll, backup_made_at: datetime) -> None:
-    """Keep a restored poll's named votes, extend it if necessary, and ask its voters to check theirs.
+def resume_poll(ctx: Context, poll: Poll, backup_made_at: datetime) -> None:
+    """Keep a restored poll's named votes or submissions, extend it if necessary, and ask people to check theirs.
 
     A secret ballot starts again, even if a snapshot has kept its key. It may have been counted since the backup, and
     the difference between the two counts would reveal the votes that were lost.
@@ -28,8 +33,11 @@ def resume_voting(ctx: Context, poll: Poll, backup_made_at: datetime) -> None:
         return
     facts = keep_open_for(ctx, poll, MIN_TIME_OPEN_AFTER_LOST_VOTES)
     seq = log_poll_event(ctx, poll, PollAudit.RESUMED, None, facts)
-    ballots.mark_ballots_to_check(ctx.tx, poll.id, seq)
-    _notify_roll(ctx, poll)
+    if poll.is_open_call:
+        _notify_members(ctx, poll, seq)
+    else:
+        ballots.mark_ballots_to_check(ctx.tx, poll.id, seq)
+        _notify_roll(ctx, poll)
 
 
 def restart_secret_ballot(ctx: Context, poll: Poll) -> None:
@@ -38,6 +46,15 @@ def restart_secret_ballot(ctx: Context, poll: Poll) -> None:
     secret_ballots.restart_with_new_secret(ctx.tx, poll.id, ctx.generate_key())
     log_poll_event(ctx, poll, PollAudit.RESTARTED, None, facts, change=PollChangeKind.RENEWED)
     _notify_roll(ctx, poll)
+
+
+def _notify_members(ctx: Context, poll: Poll, seq: int) -> None:
+    """Tell every member of the loss, because nothing records whose submissions it included."""
+    question = Bold(ensure_full_stop(poll.question))
+    deadline = Text("{question} Closes {time}.", question=question, time=ShortDateTime(poll.closes_at))
+    headline = serialize_text(join_sentences(deadline, format_restore_notice(poll)))
+    person_ids = memberships.list_active_person_ids(ctx.tx, poll.group_id)
+    change_notices.add_change_notice(ctx, seq, poll.question, person_ids, headline=headline, deadline=poll.closes_at)
 
 
 def _notify_roll(ctx: Context, poll: Poll) -> None:
