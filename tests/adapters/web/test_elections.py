@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 
-from bot.addresses import WEB_PLATFORM, ChannelRef
+from bot.addresses import ChannelRef
 from bot.models.interactions import Request, RequestSource
 from storage.polls import polls
 from tests.support.samples.sample_member_lists import OPENSLIDES
@@ -120,9 +121,11 @@ async def test_recently_removed_email_member_can_vote_in_recall(site: Site) -> N
     poll = await site.world.read_db(lambda tx: polls.find_by_number(tx, 1, 2))
     assert poll is not None
     (account,) = await site.world.read_db(lambda tx: site.platform.links.list_accounts_by_email(tx, KAJA))
-    channel = ChannelRef(WEB_PLATFORM, "", "group-1")
-    request = Request("", account, channel, RequestSource.CLICK, path="poll show", arguments={"poll": poll.key})
-    await ana.submit_request(request, expect="refusal")
+    channel = ChannelRef.for_private_conversation(account)
+    arguments = {"group": "1", "poll": poll.key}
+    request = Request("", account, channel, RequestSource.PAGE, path="poll show", arguments=arguments)
+    await ana.submit_request(request)
+    await ana.submit_request(replace(request, source=RequestSource.CLICK), expect="refusal")
 
 
 async def test_election_tally_appears_on_page_and_in_json(site: Site) -> None:
