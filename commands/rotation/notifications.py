@@ -17,6 +17,7 @@ from bot.models.delivery_log import Speed
 from bot.models.interactions import MessageContent
 from bot.models.invitations import InviteeTopic
 from bot.models.members import MemberAccess
+from bot.models.notifications import MemberState
 from bot.rendering.phrases import with_group_name
 from commands.context import Context
 from commands.delivery import forecast
@@ -35,7 +36,7 @@ from commands.rotation.rules.roster import Roster, find_next_facilitator_turn, m
 from storage.account import delivery_log, linking, notifications, reach
 from storage.engine import outbox
 from storage.groups import groups
-from storage.members import memberships, people
+from storage.members import invitations, memberships, people
 from storage.rotation import rotations, turns
 from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnStatus
 from storage.session import UnitOfWork
@@ -78,18 +79,23 @@ def _find_inbox_item(ctx: Context, turn: Turn, member: MemberAccess) -> InboxIte
     holder = turn.find_holder(number)
     is_asked = holder is not None and holder.state == AssigneeStatus.AWAITING_CONFIRMATION
     if member.is_coordinator and not is_asked and needs_coordinator(turn, ctx.now):
-        return views.make_vacancy_notice(turn, ctx.now, is_backup_notified=_is_backup_notified(ctx, turn))
+        return views.make_vacancy_notice(turn, ctx.now, partial(_can_learn_of_turn, ctx, turn))
     if holder is not None:
         return _find_holder_item(ctx, turn, holder)
     return _find_loss_notice(ctx, turn, number)
 
 
-def _is_backup_notified(ctx: Context, turn: Turn) -> bool:
-    if turn.backup_number is None:
-        return False
-    person_ids = notifications.list_person_ids_for_participants(ctx.tx, turn.group_id, [turn.backup_number])
+def _can_learn_of_turn(ctx: Context, turn: Turn, number: int) -> bool:
+    """Return whether messages reach a participant. An invitee must have been emailed the turn, or still can be."""
+    person_ids = notifications.list_person_ids_for_participants(ctx.tx, turn.group_id, [number])
     states = reach.get_member_states(ctx.tx, turn.group_id, ctx.now, person_ids)
-    return any(state.is_notified for state in states.values())
+    if MemberState.INVITED not in states.values():
+        return any(state.is_notified for state in states.values())
+    for person_id, (_, emails) in invitations.get_names_and_emails(ctx.tx, turn.group_id, person_ids).items():
+        if not invitations.get_allowance(emails, turn.group_id).can_send(has_new_poll=False):
+            items = notifications.list_notified_items(ctx.tx, person_id)
+            return any(item.entity_key == turn.key and item.is_delivered for item in items)
+    return True
 
 
 def _find_holder_item(ctx: Context, turn: Turn, holder: TurnAssignment) -> InboxItem | None:

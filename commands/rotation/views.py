@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 from functools import partial, reduce
@@ -435,8 +435,11 @@ def make_called_off_notice(turn: Turn) -> InboxItem:
     return _make_notice(turn, text, f"called off {turn.rescheduled_at}")
 
 
-def make_vacancy_notice(turn: Turn, now: datetime, *, is_backup_notified: bool) -> InboxItem:
-    """Build the inbox item that asks a coordinator to choose a holder for a turn."""
+def make_vacancy_notice(turn: Turn, now: datetime, is_notified: Callable[[int], bool]) -> InboxItem:
+    """Build the inbox item that asks a coordinator to choose a holder for a turn.
+
+    `is_notified` says whether the participant with a given number hears of the turn.
+    """
     text = Text("No one is available to serve as facilitator from {day}.", day=ShortDay(turn.starts_at))
     if turn.rotation.role != FACILITATOR_ROLE_NAME:
         text = Text(
@@ -448,10 +451,19 @@ def make_vacancy_notice(turn: Turn, now: datetime, *, is_backup_notified: bool) 
             text = Text("No one is currently serving as {role}.", role=turn.rotation.role)
     if turn.holders:
         reason = _format_cover_reason(turn, now)
+        holder = _find_holder_to_cover(turn, now)
+        if (
+            holder
+            and holder.state == AssigneeStatus.AWAITING_CONFIRMATION
+            and not is_notified(holder.participant_number)
+        ):
+            reason = Plural(
+                "{names} cannot be reached.", "{names} cannot be reached.", n=1, names=_format_names([holder])
+            )
         text = Text("{turn} {reason} No one has taken over yet.", turn=_format_turn(turn), reason=reason)
     if turn.backup:
         request = _format_cover_request(turn)
-        if not is_backup_notified:
+        if not is_notified(turn.backup.number):
             request = Text("The backup, {name}, cannot be reached.", name=turn.backup.name)
         text = Text("{reason} {request}", reason=text, request=request)
     title = Text("{turn}: this turn needs cover.", turn=format_role_and_day(turn))

@@ -68,6 +68,7 @@ async def test_task_can_be_completed_from_its_email(site: Site) -> None:
     ana, _ = await invite_kaja(site)
     await ana.send('/action add "Book the room" who:Kaja')
     (email,) = await receive(site, days=1)
+    assert "Kaja will not be notified until" in (await ana.send("/action edit A-1 due:friday")).text
     browser = site.make_client()
     page = await browser.get(get_email_link(email))
     assert "Decline invitation" in page.visible_text
@@ -79,6 +80,27 @@ async def test_invitee_is_offered_a_turn(site: Site) -> None:
     ana, _ = await invite_kaja(site)
     await ana.send('/rotation create facilitator "every monday" confirmed:yes')
     assert any("Your turn" in read(email) for email in await receive(site, days=14))
+
+
+@pytest.mark.parametrize(
+    ("pool", "emails_left", "expected"),
+    [
+        ("Kaja, @ben", 0, "Kaja cannot be reached."),
+        ("Kaja, @ben", 1, "There has been no response from Kaja."),
+        ("@ben, Kaja", 0, "The backup, Kaja, cannot be reached."),
+    ],
+)
+async def test_coordinator_learns_whether_an_invitee_was_asked_to_serve(
+    site: Site, pool: str, emails_left: int, expected: str
+) -> None:
+    ana, _ = await invite_kaja(site)
+    await ana.send("/member add @ben government")
+    for _ in range(MAX_EMAILS_WITHOUT_NEW_POLL - emails_left):
+        await ana.send("/member reinvite Kaja")
+        await site.world.advance(days=3 if site.world.now.weekday() == FRIDAY else 1)
+    await ana.send(f'/rotation create "scribe" "every thursday" pool:"{pool}" confirmed:yes')
+    later = await site.world.advance(days=6)
+    assert any("needs cover" in post and expected in " ".join(post.split()) for post in later.posts)
 
 
 async def test_polls_end_after_twelve_emails_and_inviting_again_resets_nothing(site: Site) -> None:
