@@ -103,6 +103,7 @@ async def test_last_call_is_a_new_poll_for_an_invitee(tea: ChatAndEmailWorld) ->
     await tea.world.advance(days=11)
     emails = await tea.world.read_db(lambda tx: list(tx.exec(select(InviteeEmail))))
     assert sorted(email.queued_at.day for email in emails if email.has_new_poll) == [2, 9]
+    assert min(email.received_at.day for email in tea.received if "Last call: Vote by" in email.text) == 9
 
 
 async def test_only_a_holiday_announced_before_the_poll_delays_it(tea: ChatAndEmailWorld) -> None:
@@ -139,6 +140,16 @@ async def test_binding_poll_is_not_counted_while_its_platform_is_down(tea: ChatA
     assert "Closes Tuesday 1 December 2026, 12:1" in await show(tea, "P-1")
     card, _announcement = tea.list_messages("#main", "Adopt?")
     assert "12:1" in card.text
+
+
+async def test_voter_hears_the_new_deadline_after_an_outage(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll "Adopt?" closes:"in 9 days"')
+    await tea.world.advance(hours=22)
+    tea.chat.outage = make_outage_error()
+    await tea.world.advance(minutes=130)
+    tea.chat.outage = None
+    await tea.world.advance(days=1)
+    assert "10 Dec, 11:1" in tea.list_messages("ben", "Adopt?")[-1].text
 
 
 async def test_round_that_opens_late_does_not_lengthen_the_next(tea: ChatAndEmailWorld) -> None:

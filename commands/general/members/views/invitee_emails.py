@@ -169,7 +169,8 @@ def _render_facts(part: EmailPart, locale: UserLocale, now: datetime) -> FieldLi
         title = format_plain_text(remove_group_name(item.to_list_item(now).title), locale)
         lines: list[LazyText] = [verbatim_text(truncate_text(remove_links(title), MAX_TITLE_LENGTH))]
         if item.due_at and item.invitee_topic is InviteeTopic.BINDING_POLL:
-            lines.append(Text("Vote by {closes}", closes=item.due_at))
+            deadline = Text("Vote by {closes}", closes=item.due_at)
+            lines.append(Text("Last call: {text}", text=deadline) if item.is_last_call else deadline)
         elif item.due_at and item.invitee_topic is InviteeTopic.ACTION_ITEM:
             due = DueDate(item.due_at)
             lines.append(Text("Due {due}.", due=due) if now < item.due_at else Text("It was due {due}.", due=due))
