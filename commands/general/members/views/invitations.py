@@ -98,6 +98,8 @@ def render_import_preview(
     error_lines = [*errors[:MAX_LISTED_ERRORS]]
     if more := len(errors) - len(error_lines):
         error_lines.append(Plural("{n} more line is invalid.", "{n} more lines are invalid.", n=more))
+    if errors:
+        error_lines.append(Text("People on invalid lines will not be added."))
     if as_table:  # Errors come first.
         blocks += [*map(Paragraph, error_lines), *((_render_table(invited),) if invited else ())]
     elif invited or error_lines:
