@@ -163,6 +163,28 @@ def list_lapsed(session: Session, person_id: int, since: datetime, *, is_stand_i
     return list(session.exec(query, params={"person": person_id}))
 
 
+PROXY_INBOX_QUERIES = tuple(
+    _ALTERNATES.where(
+        col(side.person_id) == _PERSON,
+        _BOTH_CURRENT,
+        col(Alternate.accepted_at).is_not(None),
+        col(Alternate.proxy_until).is_not(None),
+    )
+    for side in (_HOLDER, _OTHER)
+)
+"""The inbox queries for a person who has given a proxy, and for one who has accepted one."""
+
+
+def list_expired_proxies(session: Session, person_id: int, since: datetime, now: datetime) -> list[Alternate]:
+    """List the proxies that a person gave or held, and that have expired since a given time."""
+    has_expired = col(Alternate.proxy_until).between(since, now)
+    return [
+        proxy
+        for query in PROXY_INBOX_QUERIES
+        for proxy in session.exec(query.where(has_expired), params={"person": person_id})
+    ]
+
+
 def list_partner_numbers(session: Session, group_id: int, number: int) -> list[int]:
     """List the participants whose arrangements with a participant have lapsed."""
     query = _LAPSED.where(

@@ -98,6 +98,7 @@ feature = Feature[UnitOfWork](
         hooks.make_inbox_hook(
             notifications.list_lapsed_arrangement_items, precheck=alternate_storage.LAPSED_INBOX_QUERIES
         ),
+        hooks.make_inbox_hook(notifications.list_expired_proxy_items, precheck=alternate_storage.PROXY_INBOX_QUERIES),
         hooks.make_inbox_hook(
             notifications.list_inbox_items,
             precheck=(

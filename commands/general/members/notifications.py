@@ -335,15 +335,30 @@ def list_lapsed_arrangement_items(ctx: Context) -> Iterable[InboxItem]:
                 text = Text(
                     "{name} has left the group, and is no longer your alternate.", name=lapsed.stand_in.participant.name
                 )
-            other_group = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, lapsed.member.group_id)
-            members = button_for(Text("Members"), ListMembers, lapsed.member.group_id)
-            yield InboxItem(
-                with_group_name(other_group, text),
-                (members,),
-                is_informational=True,
-                entity_key_override=f"alternate {lapsed.id}",
-                web_link_target=members,
-            )
+            yield _make_lapse_notice(ctx, lapsed, text)
+
+
+def list_expired_proxy_items(ctx: Context) -> Iterable[InboxItem]:
+    """Yield a notice of each recently expired proxy that the caller gave or held."""
+    for proxy in alternates.list_expired_proxies(ctx.tx, ctx.person_id, _get_start_of_recent_changes(ctx), ctx.now):
+        text = Text(
+            "The proxy that {name} held for {other} has expired.",
+            name=proxy.stand_in.participant.name,
+            other=proxy.member.participant.name,
+        )
+        yield _make_lapse_notice(ctx, proxy, text)
+
+
+def _make_lapse_notice(ctx: Context, lapsed: alternates.Alternate, text: Text) -> InboxItem:
+    other_group = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, lapsed.member.group_id)
+    members = button_for(Text("Members"), ListMembers, lapsed.member.group_id)
+    return InboxItem(
+        with_group_name(other_group, text),
+        (members,),
+        is_informational=True,
+        entity_key_override=f"alternate {lapsed.id}",
+        web_link_target=members,
+    )
 
 
 def list_conflict_of_interest_items(ctx: Context) -> Iterable[InboxItem]:

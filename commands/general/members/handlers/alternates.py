@@ -282,6 +282,8 @@ def _answer_request(ctx: Context, caller: Member, other: Member, *, accepted: bo
             name=other.name,
         )
     else:
+        for member in (caller, other):  # Both are told when it expires.
+            delivery_log.schedule_notification_planning(ctx.tx, member.person_id, until)
         text = Text(
             "You hold a proxy for {name} until {day}. After your own vote in a poll, you can vote for them.",
             name=other.name,
