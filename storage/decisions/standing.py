@@ -120,5 +120,5 @@ def load_caller_info(
     member = find_membership_with_standing(session, group, caller.person.id)
     if member is None or not _is_party(session, member):
         return caller
-    person = replace(caller.person, is_deactivated=True, has_lost_platform_role=True)
+    person = replace(caller.person, is_deactivated=True, is_former_member=True)
     return CallerInfo(person, people.get_group(session, group), None)
