@@ -74,13 +74,15 @@ def _make_forecast(
 
 
 def count_reminder_deliveries(ctx: Context, poll: Poll) -> Counter[str]:
-    """Count a poll's private reminders by their `DeliveryState` or, for an absence or outage, `DeliveryReason`."""
+    """Count a poll's private reminders by their `DeliveryState` or, if they were held back, `DeliveryReason`."""
     counts = Counter[str]()
     for state, reason, count in delivery_log.count_latest_outcomes(ctx.tx, poll.key):
         if state in (DeliveryState.SENT, DeliveryState.QUEUED):
             counts[state] += count
         elif reason in (DeliveryReason.DOWNTIME, DeliveryReason.OUTAGE):
             counts[DeliveryReason.OUTAGE] += count
+        elif reason in (DeliveryReason.AWAY, DeliveryReason.INVITATION_LIMIT):
+            counts[reason] += count
         else:
-            counts[DeliveryReason.AWAY if reason is DeliveryReason.AWAY else DeliveryState.FAILED] += count
+            counts[DeliveryState.FAILED] += count
     return counts

@@ -123,6 +123,11 @@ def render_reminder_deliveries(counts: Counter[str]) -> Footnote | None:
             "{n} not reminded because of an outage",
             n=counts[DeliveryReason.OUTAGE],
         ),
+        Plural(
+            "{n} not reminded because of the limit for invitees",
+            "{n} not reminded because of the limit for invitees",
+            n=counts[DeliveryReason.INVITATION_LIMIT],
+        ),
     )
     shown = [phrase for phrase in phrases if phrase.n]
     return Footnote(Text("Individual reminders: {counts}.", counts=join_and(*shown))) if shown else None

@@ -32,6 +32,13 @@ async def receive(site: Site, **duration: float) -> list[EmailMessage]:
     return [email for email in site.mail_server.take_emails() if str(email["To"]).lower().startswith("kaja")]
 
 
+async def resend_invitation(site: Site, ana: Actor, times: int) -> None:
+    """Use up some of Kaja's emails, one on each working day."""
+    for _ in range(times):
+        await ana.send("/member reinvite Kaja")
+        await site.world.advance(days=3 if site.world.now.weekday() == FRIDAY else 1)
+
+
 async def accept(site: Site, invitation: EmailMessage) -> None:
     browser = site.make_client()
     await browser.click("Accept invitation", await browser.get(get_email_link(invitation)))
@@ -95,12 +102,19 @@ async def test_coordinator_learns_whether_an_invitee_was_asked_to_serve(
 ) -> None:
     ana, _ = await invite_kaja(site)
     await ana.send("/member add @ben government")
-    for _ in range(MAX_EMAILS_WITHOUT_NEW_POLL - emails_left):
-        await ana.send("/member reinvite Kaja")
-        await site.world.advance(days=3 if site.world.now.weekday() == FRIDAY else 1)
+    await resend_invitation(site, ana, times=MAX_EMAILS_WITHOUT_NEW_POLL - emails_left)
     await ana.send(f'/rotation create "scribe" "every thursday" pool:"{pool}" confirmed:yes')
     later = await site.world.advance(days=6)
     assert any("needs cover" in post and expected in " ".join(post.split()) for post in later.posts)
+
+
+async def test_invitee_whose_reminder_is_held_back_is_not_called_unreachable(site: Site) -> None:
+    ana, _ = await invite_kaja(site)
+    await resend_invitation(site, ana, times=MAX_EMAILS_WITHOUT_NEW_POLL)
+    await ana.send('/poll open "Adopt?" closes:"in 4 days"')
+    assert len(await receive(site, days=3, hours=1)) > MAX_EMAILS_WITHOUT_NEW_POLL
+    details = " ".join((await ana.send("/poll show P-1")).text.split())
+    assert "1 not reminded because of the limit for invitees" in details
 
 
 async def test_polls_end_after_twelve_emails_and_inviting_again_resets_nothing(site: Site) -> None:
