@@ -76,9 +76,10 @@ def make_inbox_hook(*functions: ListInboxItems, precheck: tuple[object, ...] = (
 
     Args:
         *functions: Each lists what is pending for the caller, in all their groups.
-        precheck: SELECT statements with the parameters `person` and `now`. If none finds a row, the functions are not
-            called. The prechecks of all features run as one query, which keeps the inbox fast. Without any, the
-            functions are always called. Give functions that need different prechecks a hook each.
+        precheck: SELECT statements with the parameters `person`, `now` and `news_since`, which is `NEWS_PERIOD`
+            earlier. If none finds a row, the functions are not called. The prechecks of all features run as one
+            query, which keeps the inbox fast. Without any, the functions are always called. Give functions that need
+            different prechecks a hook each.
     """
     return inbox_source_hook(InboxSource(functions, precheck))
 

@@ -11,6 +11,7 @@ from typing import Any, Final
 
 import sqlalchemy as sa
 
+from storage.account.change_notices import ChangeNotice
 from storage.audit import AuditEntry
 from storage.db.base import UtcDateTime, get_table
 from storage.db.registry import metadata
@@ -23,6 +24,8 @@ _SCENARIO_WEEKS: Final = 20
 """An upper bound on the length of the scenario. The copies are placed before it."""
 _ID_OFFSET: Final = 10_000
 """Larger than any id or number in the original week. Copies count downwards, so their ids are older too."""
+_SHORT_LIVED_TABLES: Final = (get_table(JobEntry), get_table(ChangeNotice))
+"""A job is deleted when it has run, and expired notices when the next one is added."""
 
 
 def read_primary_keys(path: Path) -> PrimaryKeys:
@@ -36,7 +39,7 @@ def read_primary_keys(path: Path) -> PrimaryKeys:
 
 def copy_into_past_weeks(path: Path, before: PrimaryKeys, after: PrimaryKeys, weeks: int) -> None:
     """Copy the rows that were added between `before` and `after`, in their current state, into past weeks."""
-    added = {table: after[table] - before[table] for table in after if table is not get_table(JobEntry)}
+    added = {table: after[table] - before[table] for table in after if table not in _SHORT_LIVED_TABLES}
     with closing(sqlite3.connect(path)) as database, database:
         database.row_factory = sqlite3.Row
         for table, keys in added.items():
