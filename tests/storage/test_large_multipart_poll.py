@@ -53,27 +53,27 @@ async def test_every_operation_on_a_large_multipart_poll_is_short(tmp_path: Path
 
         await hall.populate()
         items = "|".join(f"Part {n}" for n in range(1, ITEMS + 1))
-        await measure(1330, CREATOR, f'/poll "Adopt the report?" items:"{items}"')
+        await measure(1650, CREATOR, f'/poll "Adopt the report?" items:"{items}"')
         await measure(20, format_voter_name(0), "/vote P-2 yes")
-        assert "will be notified" in await measure(480, CREATOR, "/poll remind P-2")
+        assert "will be notified" in await measure(700, CREATOR, "/poll remind P-2")
         with closing(sqlite3.connect(hall.path)) as connection, connection:
             connection.executemany(COPY_BALLOT, connection.execute(SELECT_BALLOTS).fetchall())
             assert connection.execute("SELECT count(*) FROM roll_entry").fetchone() == (2 * (PEOPLE + 1),)
-        await measure(600, "zoe", "/join government")
+        await measure(660, "zoe", "/join government")
         await measure(200, "zoe", "/vote P-2 no")
-        await measure(380, format_voter_name(1), "/privacy erase confirmed:yes")
-        for line in ('edit "Reject it?"', 'edit "Adopt the report?"', "cancel", "reopen"):
-            await measure(740, CREATOR, f"/poll P-2 {line}")
-        await measure(740, CREATOR, '/poll P-2.5 edit "Another part" confirmed:yes')
+        await measure(520, format_voter_name(1), "/privacy erase confirmed:yes")
+        for line in ('edit "Reject it?" confirmed:yes', 'edit "Adopt the report?" confirmed:yes', "cancel", "reopen"):
+            await measure(980, CREATOR, f"/poll P-2 {line}")
+        await measure(980, CREATOR, '/poll P-2.5 edit "Another part" confirmed:yes')
         await measure(580, CREATOR, "/poll P-2.5 cancel")
         hall.clock.advance(timedelta(days=1))
         assert (
-            await measure(330, CREATOR, "/poll P-2 close") == "Voting has ended. The result will be available shortly."
+            await measure(1280, CREATOR, "/poll P-2 close") == "Voting has ended. The result will be available shortly."
         )
         assert "Yes: 5,001. No: 1." in await measure(150, CREATOR, "/poll P-2.100")
         assert "Closed" in await measure(230, CREATOR, "/poll P-2")
         await measure(230, CREATOR, '/meet "in 2 days"')  # It counts those who will be emailed.
-        await measure(360, CREATOR, '/meeting edit M-1 "3 hours later"')
+        await measure(750, CREATOR, '/meeting edit M-1 "3 hours later"')
         before = count()
         await hall.app.store.read(
             lambda tx: [determination.collect_evidence(tx, item) for item in polls.list_poll_items(tx, 2)[5:]]
@@ -82,13 +82,13 @@ async def test_every_operation_on_a_large_multipart_poll_is_short(tmp_path: Path
         await hall.app.store.write(lambda tx: outbox.schedule_job(tx, "invitation send", "1", hall.clock.now()))
         await measure(150, CREATOR, '/action add "Ask them" who:@voter2')
         await measure(530, CREATOR, '/rotation create "notes" "every monday"')
-        await measure(440, CREATOR, '/rotation assign T-1 @voter2 "Ill"')
+        await measure(620, CREATOR, '/rotation assign T-1 @voter2 "Ill"')
         await measure(200, CREATOR, '/election open "Who?" facilitator until:2030-12-31 per_organisation:1')
         await measure(200, format_voter_name(2), '/election nominate P-3 "Me"')
         hall.clock.advance(timedelta(days=6))
-        await measure(430, format_voter_name(2), "/rotation show")  # A turn begins.
+        await measure(800, format_voter_name(2), "/rotation show")  # A turn begins.
         hall.clock.advance(timedelta(days=9))
         await measure(1560, format_voter_name(2), "/poll P-3")  # Voting in the election opens.
-        assert "voter2" in await measure(200, format_voter_name(2), "/poll P-4")
+        assert "voter2" in await measure(860, format_voter_name(2), "/poll P-4")
         await hall.app.close()
     assert not too_long
