@@ -228,7 +228,7 @@ class RandomHistory:
             for day in days
             if day.weekday() in weekdays
         )
-        return [candidate for candidate in times if self.now <= candidate <= self.end]
+        return [candidate for candidate in times if candidate >= self.now]
 
     def _count_tasks(self, kind: str, channel: str) -> int:
         return sum(task.kind == kind and task.channel == channel for task in self.tasks)
@@ -334,14 +334,15 @@ class RandomHistory:
 
     async def _set_timezone(self, name: str) -> None:
         timezone = self.random.choice(ZONES)
+        old, new = ZoneInfo(self.settings[name][-1].timezone), ZoneInfo(timezone)
         if await self._send(name, f'/settings zone:"{timezone}"', self._list_channels(name)[0], expect="any"):
             self.settings[name].append(replace(self.settings[name][-1], since=self.now, timezone=timezone))
-            # A person's own repeating reminders keep their local time.
+            # A person's own repeating reminders keep their local time, and no day is repeated or left out.
             for reminder in self.reminders:
                 if reminder.schedule and reminder.recipient == name:
                     past = [due for due in reminder.times if due <= self.now]
-                    upcoming = [due for due in self._list_times(timezone, *reminder.schedule) if due > self.now]
-                    reminder.times = past + upcoming
+                    upcoming = [due.astimezone(old).replace(tzinfo=new) for due in reminder.times if due > self.now]
+                    reminder.times = past + [max(due.astimezone(UTC), self.now) for due in upcoming]
 
     async def _change_settings(self, name: str = "") -> None:
         name = name or self.random.choice(PEOPLE)
