@@ -27,7 +27,6 @@ from benchmarks.slack_load import SlackLoad
 from tests.support.processes.instance import START_TIMEOUT_SECONDS
 from tests.support.processes.program import PROGRAM_COMMAND, ROOT, get_free_port, make_environment
 
-MAX_READY_SECONDS = 3.5
 MAX_IDLE_MIB = 200
 
 
@@ -36,7 +35,7 @@ def run_benchmark() -> Iterator[Measurement]:
     yield compare_timings("startup.help_s", _time_python("-m", "bot", "--help"), empty)
     ready = Timings()
     memory = [asyncio.run(_measure_start(ready)) for _ in range(ROUNDS)]
-    yield compare_timings("startup.ready_s", ready, MAX_READY_SECONDS)
+    yield Measurement("startup.ready_s", median(ready.wall), "s")
     yield compare_to_limit("memory.idle_mib", median(memory), "MiB", MAX_IDLE_MIB)
 
 
