@@ -50,7 +50,7 @@ class OutageMode(StrEnum):
     NO_ROUTE = "no route"
     SERVER_ERROR = "503"
     TOKEN_REJECTED = "token refused"
-    RESPONSE_LOST = "posted, but the answer is lost; then 503"
+    RESPONSE_LOST = "Slack loses one answer; Discord answers 503"
 
 
 @dataclass(slots=True)
@@ -109,8 +109,10 @@ class TwoPlatformBot:
 
     def list_channel_texts(self) -> list[list[str]]:
         """Return the texts in the group's channel without markup, for each platform."""
+        # If only a response is lost, Slack keeps working, so its reminders expire a day after they were posted.
+        expired = [message for message in self.slack.deleted_messages if "Errand" in message.block_text]
         by_platform = (
-            [message.block_text for message in self.slack.messages if message.channel == SLACK.channel],
+            [message.block_text for message in self.slack.messages + expired if message.channel == SLACK.channel],
             # Long messages continue in threads.
             [
                 get_text(message)

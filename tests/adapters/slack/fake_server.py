@@ -97,6 +97,7 @@ class FakeSlack:
         self.calls: list[tuple[str, Json]] = []
         self.violations: list[str] = []
         self.messages: list[FakeMessage] = []
+        self.deleted_messages: list[FakeMessage] = []
         self.views: dict[str, Json] = {}
         self.home_tabs: dict[str, Json] = {}
         self.users: dict[str, Json] = {}
@@ -409,6 +410,7 @@ class FakeSlack:
         if not matches:
             raise _ApiError("message_not_found")
         self.messages.remove(matches[0])
+        self.deleted_messages.append(matches[0])
         return {"channel": params["channel"], "ts": params["ts"]}
 
     def _pins_add(self, params: Json) -> Json:
