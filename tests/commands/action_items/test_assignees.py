@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.support.harness import World
-from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.groups import GOVERNMENT, create_group
 
 
 async def test_simultaneous_assignments_share_one_prompt_message(world: World) -> None:
@@ -68,3 +68,17 @@ async def test_progress_note_is_shown_in_the_details_and_the_digest(world: World
     await ben.send('/action note A-1 "Half done"')
     assert "ben, Tue 1 Dec: “Half done”" in (await cleo.send("/action show A-1")).text
     assert "Updates\nDraft. ben, Tue 1 Dec: “Half done”" in (await cleo.send("/digest show")).text
+
+
+async def test_number_of_owners_is_limited(world: World) -> None:
+    (ana,) = await create_group(world, members={"ana": GOVERNMENT})
+    member_list = " | ".join(f"@m{number}, government" for number in range(200))
+    await ana.send(f"/member import {member_list}")
+    assert (
+        "at most 200 assignees"
+        in (await ana.send('/action "Read it" who:government due:friday', expect="refusal")).text
+    )
+    assert (
+        "too large to assign an"
+        in (await ana.send('/action "Read it" who:everybody due:friday', expect="refusal")).text
+    )

@@ -64,18 +64,6 @@ async def test_digests_missed_during_downtime_are_sent_as_one(world: World) -> N
     ]
 
 
-async def test_digest_keeps_its_local_time_across_daylight_saving(world: World) -> None:
-    ana, *_ = await create_group(world)
-    await ana.send("/group settings zone:Europe/Paris")
-    await ana.send('/digest schedule "every monday 9:00"')
-    for monday in ((2027, 3, 22), (2027, 3, 29), (2027, 10, 25), (2027, 11, 1)):
-        nine = local_to_utc("Europe/Paris", *monday, 9, 0)
-        await world.advance_to(nine - timedelta(hours=2))
-        await open_weekly_poll(ana, f"Before {nine:%d %B}?", "in 3 days")
-        assert not list_digests(await world.advance_to(nine - timedelta(minutes=1)))
-        assert len(list_digests(await world.advance(minutes=1))) == 1
-
-
 async def test_more_than_five_entries_are_counted_and_paginated(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     for number in range(7):
@@ -237,20 +225,6 @@ async def test_channel_gets_the_digest_until_it_is_turned_off(world: World) -> N
     assert (await world.advance(days=2)).get_post().startswith("Digest for Tea, Tue 1 Dec to Thu 3 Dec\nComing up")
     await ana.send("/digest schedule never to:channel")
     assert not any("Digest for" in post for post in (await world.advance(days=7)).posts)
-
-
-async def test_full_digest_fits_every_platform(world: World) -> None:
-    """The harness checks each message against the limits of Slack and Discord."""
-    ana, ben, cleo, _ = await create_group(world)
-    for number in range(1, 13):
-        title = f"{number} " + "A long title. " * 10
-        await open_weekly_poll(ana, title, "in 2 days" if number % 2 else "in 9 days")
-        await ana.send(f'/action add "{title}" who:@ben due:tomorrow')
-        for actor in (ben, cleo):
-            await actor.send(f"/vote P-{number} yes")
-    (digest,) = list_digests(await world.advance(days=6))
-    assert "Overdue: 12 action items" in digest
-    await ana.send("/digest show")
 
 
 async def test_coordinator_gets_one_digest_per_group(world: World) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 
 from bot.models.audit_export import parse_checkpoint
+from tests.commands.digests.test_digests import list_digests, open_weekly_poll
 from tests.support.chat import expected_views
 from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import START, Actor, World
@@ -84,3 +85,17 @@ async def test_coordinator_digest_matches_expected_view(world: World) -> None:
         ends="Mon 21 Dec",
         replacements={"380-ee51…": fingerprint},
     )
+
+
+async def test_full_digest_fits_every_platform(world: World) -> None:
+    """The harness checks each message against the limits of Slack and Discord."""
+    ana, ben, cleo, _ = await create_group(world)
+    for number in range(1, 13):
+        title = f"{number} " + "A long title. " * 10
+        await open_weekly_poll(ana, title, "in 2 days" if number % 2 else "in 9 days")
+        await ana.send(f'/action add "{title}" who:@ben due:tomorrow')
+        for actor in (ben, cleo):
+            await actor.send(f"/vote P-{number} yes")
+    (digest,) = list_digests(await world.advance(days=6))
+    assert "Overdue: 12 action items" in digest
+    await ana.send("/digest show")

@@ -14,7 +14,6 @@ from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_gr
 from tests.support.scenarios.poll_group import (
     list_audit_facts,
     list_audit_kinds,
-    send_batch,
     send_before_jobs,
 )
 
@@ -164,13 +163,6 @@ async def test_concurrent_close_requests_close_the_poll_once(world: World) -> No
     posts = [*(await world.advance(hours=0)).posts, *(await world.advance(days=8)).posts]
     assert sum(post.startswith("Adopt?\n✓ Passed,") for post in posts) == 1
     assert (await list_audit_kinds(world, "P-1")).count("poll.closed") == 1
-
-
-async def test_results_of_many_polls_are_batched_into_few_posts(world: World) -> None:
-    ana, *_ = await create_group(world)
-    await send_batch(world, ((ana, f'/poll "Tea {number}?" friday') for number in range(32)))
-    *_, full, rest = (await world.advance(days=4)).posts
-    assert [post.count("\nNo result.") for post in (full, rest)] == [30, 2]
 
 
 async def test_poll_due_during_downtime_closes_after_the_lost_time_with_all_votes(world: World) -> None:

@@ -13,6 +13,8 @@ from bot.models.interactions import Reply
 from bot.ports import PendingDelivery
 from tests.support.chat.expected_views import assert_matches_view, render_notation
 from tests.support.harness import Actor, World
+from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.poll_group import send_batch
 from tests.support.scenarios.twelve_members import DRAFT, VENUES, click_vote_buttons
 
 OPEN_PLACEHOLDERS: dict[str, Any] = {"closes": "Tue 8 Dec, 09:00", "m": 12, "name": "ana", "id": "P-1"}
@@ -245,3 +247,10 @@ async def test_undo_deletes_the_card(world: World, twelve_members: list[Actor]) 
     await people[0].click("Undo")
     with pytest.raises(AssertionError):
         world.get_message("P-1")
+
+
+async def test_results_of_many_polls_are_batched_into_few_posts(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await send_batch(world, ((ana, f'/poll "Tea {number}?" friday') for number in range(32)))
+    *_, full, rest = (await world.advance(days=4)).posts
+    assert [post.count("\nNo result.") for post in (full, rest)] == [30, 2]
