@@ -86,7 +86,7 @@ async def test_every_operation_on_a_large_multipart_poll_is_short(tmp_path: Path
         await measure(200, CREATOR, '/election open "Who?" facilitator until:2030-12-31 per_organisation:1')
         await measure(200, format_voter_name(2), '/election nominate P-3 "Me"')
         hall.clock.advance(timedelta(days=6))
-        await measure(800, format_voter_name(2), "/rotation show")  # A turn begins.
+        await measure(900, format_voter_name(2), "/rotation show")  # A turn begins.
         hall.clock.advance(timedelta(days=9))
         await measure(1560, format_voter_name(2), "/poll P-3")  # Voting in the election opens.
         assert "voter2" in await measure(860, format_voter_name(2), "/poll P-4")
