@@ -125,8 +125,8 @@ async def test_recently_removed_email_member_can_vote_in_recall(site: Site) -> N
     arguments = {"group": "1", "poll": poll.key}
     request = Request("", account, channel, RequestSource.PAGE, path="poll show", arguments=arguments)
     await ana.submit_request(request)
-    refusal = await ana.submit_request(replace(request, source=RequestSource.CLICK), expect="refusal")
-    assert refusal.text.startswith("You are not a member of")
+    response = await ana.submit_request(replace(request, source=RequestSource.CLICK), expect="refusal")
+    assert response.text.startswith("You are not a member of")
 
 
 async def test_election_tally_appears_on_page_and_in_json(site: Site) -> None:
