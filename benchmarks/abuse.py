@@ -34,9 +34,10 @@ from benchmarks.group_builder import temporary_folder
 from benchmarks.measure import get_cpu_seconds
 from bot.addresses import AccountRef, ChannelRef
 from bot.app.bootstrap import App, build_app
+from bot.contracts.interactions import PlatformInfo, Reply, Request, RequestSource
 from bot.frozen import frozen
-from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
-from bot.ports import EMAIL_ADDRESS_NAMESPACE, TrackedEmail
+from bot.ports.store import TrackedEmail
+from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE
 from bot.system import SystemClock, VirtualClock
 from storage.groups import groups
 from storage.polls import polls

@@ -10,7 +10,7 @@ from statistics import median
 
 from benchmarks.group_builder import CREATOR, BenchGroup, format_voter_name, temporary_folder
 from benchmarks.measure import Measurement, Timings, compare_timings
-from bot.models.interactions import Reply
+from bot.contracts.interactions import Reply
 from bot.rendering.plain_text import render_plain_reply
 
 SIZES = (100, 10_000, 100_000)

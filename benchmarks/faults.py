@@ -27,7 +27,7 @@ from typing import Any
 
 from benchmarks import failover, outages, restores
 from benchmarks.measure import ZERO_COUNTS, FaultCounts
-from bot.models.interactions import Reply
+from bot.contracts.interactions import Reply
 from bot.system import SystemClock, VirtualClock, generate_key
 from storage import audit
 from storage.engine import outbox

@@ -13,9 +13,9 @@ import sqlalchemy as sa
 
 from adapters.console.simulation import MAIN_CHANNEL, make_console_account, make_console_channel
 from bot.app.bootstrap import App, build_app
+from bot.contracts.interactions import PlatformInfo, Reply, Request, RequestSource, Response
 from bot.jobs.runner import run_scheduled_job
-from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, Response
-from bot.ports import QueuePriority
+from bot.ports.queues import QueuePriority
 from bot.system import VirtualClock
 from storage.db.base import get_table
 from storage.groups.tables import Account, Membership, Participant, Person, StakeholderGroup

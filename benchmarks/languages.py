@@ -10,10 +10,10 @@ from typing import Any
 
 from adapters.console.simulation import make_console_account, make_console_channel
 from benchmarks.measure import ROUNDS, Measurement, Throughput, compare_throughput, time_call
+from bot.contracts.interactions import Request, RequestSource
 from bot.engine.dispatcher import Engine
 from bot.framework.registry import Registry
 from bot.i18n import catalog, input_words
-from bot.models.interactions import Request, RequestSource
 from bot.system import SystemClock, generate_key
 from commands import FEATURES
 

@@ -15,9 +15,9 @@ from benchmarks.group_builder import CREATOR, BenchGroup, format_voter_name, tem
 from benchmarks.measure import Measurement, compare_to_limit
 from bot.addresses import ChannelRef, MessageRef
 from bot.app.bootstrap import build_app
+from bot.contracts.interactions import MessageContent
 from bot.jobs.outbox_dispatcher import BATCH_SIZE
-from bot.models.interactions import MessageContent
-from bot.ports import QueuePriority
+from bot.ports.queues import QueuePriority
 from commands.polls.models import POLL_CARD_KIND, RESULT_MESSAGE_KIND
 from storage.engine import outbox
 from storage.polls import polls

@@ -9,7 +9,7 @@ from itertools import count
 from pathlib import Path
 
 from benchmarks.measure import ZERO_COUNTS, FaultCounts
-from bot.models.interactions import UserLocale
+from bot.contracts.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.polls.views.result import make_outcome_from_vote_count
 from storage.db.database import Database

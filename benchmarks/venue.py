@@ -27,8 +27,8 @@ from adapters.console.simulation import advance_clock
 from benchmarks.group_builder import temporary_folder
 from bot.addresses import AccountRef, ChannelRef
 from bot.app.bootstrap import build_app
-from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
-from bot.ports import EMAIL_ADDRESS_NAMESPACE
+from bot.contracts.interactions import PlatformInfo, Reply, Request, RequestSource
+from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE
 from bot.system import SystemClock, VirtualClock
 from storage.services.database_vault import DatabaseVault
 from tests.support.processes.instance import run_instance

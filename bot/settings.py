@@ -32,7 +32,7 @@ from pydantic_settings import (
     SettingsError,
 )
 
-from bot.models.webhooks import IpNetworks
+from bot.contracts.webhooks import IpNetworks
 
 DEFAULT_DATABASE_URL = "sqlite:///convenor.db"
 ENV_FILE = ".env"

@@ -33,8 +33,8 @@ from cosmic_ray.plugins import get_operator
 
 AREAS = {
     "counting": {
-        "bot/models/polls": "houses results thresholds verdict",
-        "commands/polls/rules": """
+        "bot/domain/polls": "houses results thresholds verdict",
+        "commands/polls/domain": """
             affiliation_caps counting early_close elections item_results item_scores
             quorum rankings runoffs scores silence totals
         """,
@@ -55,7 +55,7 @@ AREAS = {
     },
     "rotation": {
         "commands/rotation": "jobs handlers/opt_out handlers/turns",
-        "commands/rotation/rules": "confirmation next_turn order plan roster schedule",
+        "commands/rotation/domain": "confirmation next_turn order plan roster schedule",
         "commands/rotation/services": "answers participation planning swaps",
     },
     "disclosure": {
@@ -63,7 +63,7 @@ AREAS = {
         "commands/governance/objections/services": "anonymous",
         "commands/polls": "queries/results queries/votes rules/disclosure rules/reach selectors/details",
     },
-    "notifications": {"bot/models": "delivery_log", "commands/delivery": "[a-z]*"},
+    "notifications": {"bot/domain": "delivery_log", "commands/common/delivery": "[a-z]*"},
     "poll services": {"commands/polls/services": "**/[a-z]*"},
 }
 """The files of each area: by folder, glob patterns without `.py`."""

@@ -22,7 +22,8 @@ from tempfile import TemporaryDirectory
 
 from bot.errors import ErrorCode
 from bot.frozen import frozen
-from bot.ports import Clock, Gateway
+from bot.ports.clock import Clock
+from bot.ports.gateways import Gateway
 from storage import audit
 from storage.db.database import Database
 from tests.support.database.sqlite_pool import SqlitePool

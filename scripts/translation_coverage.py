@@ -28,8 +28,8 @@ from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
 from adapters.email.gateway import OutgoingEmail, render_email
 from adapters.web.services.pages import PublicPages
+from bot.contracts.interactions import Form, MessageContent, Response, UserLocale
 from bot.i18n import Text, catalog
-from bot.models.interactions import Form, MessageContent, Response, UserLocale
 from bot.rendering.formatter import PlainMarkup, extract_placeholders
 from bot.rendering.plain_text import (
     render_plain_form,

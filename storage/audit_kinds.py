@@ -3,7 +3,7 @@
 The feature that writes a kind describes it in `Feature.audit_kinds`.
 """
 
-from bot.models.audit_chain import AuditKind
+from bot.domain.audit_chain import AuditKind
 
 
 class ActionItemAudit(AuditKind):

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 
 from aiohttp import ClientSession, TraceConfig, TraceRequestEndParams, TraceRequestStartParams
 
-from bot.ports import Clock
+from bot.ports.clock import Clock
 
 _MAX_RESPONSE_TIME = timedelta(seconds=30)
 """Slower responses are ignored, because the machine may have been suspended before they were read."""

@@ -13,11 +13,11 @@ from typing import Final, Protocol, TypeVar
 
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, Heading, Paragraph
+from bot.contracts.interactions import MessageContent, UserLocale
 from bot.delivery_failures import DeliveryFailure
 from bot.errors import GatewayError
 from bot.i18n import verbatim_text
-from bot.models.interactions import MessageContent, UserLocale
-from bot.ports import CheckResult, Gateway
+from bot.ports.gateways import CheckResult, Gateway
 from bot.system import generate_key
 
 R = TypeVar("R")

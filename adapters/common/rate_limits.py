@@ -9,7 +9,7 @@ from contextlib import suppress
 from datetime import datetime, timedelta
 from typing import Any, Final
 
-from bot.ports import Clock
+from bot.ports.clock import Clock
 
 _MAX_KEYS: Final = 10_000
 """Users or networks to track. The least recently added are evicted first."""

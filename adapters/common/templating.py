@@ -23,12 +23,12 @@ from markupsafe import Markup
 from adapters.common.html.markdown import render_markdown
 from adapters.common.html.markup import HtmlMarkup, render_inline
 from bot import i18n
+from bot.contracts.interactions import UserLocale
 from bot.dates.timezones import get_timezone
 from bot.file_cache import CacheEntry
 from bot.framework.payloads import encode_payload
 from bot.i18n import LazyText, Plural, Text, TextArg
 from bot.i18n.catalog import format_long_date, format_short_month, get_text_direction
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text
 from bot.rendering.phrases import ensure_full_stop, round_percent
 

@@ -17,9 +17,9 @@ from adapters.console.play import run_script_line
 from adapters.console.script import ClickLine, CommandLine, ScriptLine, WaitLine, parse_script
 from adapters.console.simulation import AppFactory, Simulation, StepResult
 from adapters.console.users import ConsoleUsers
+from bot.contracts.interactions import UserLocale
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, ShortDateTime, Text
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import format_plain_text, format_short_date
 from bot.rendering.text_width import PAGE_WIDTH, display_width, pad_to_width
 from bot.system import VirtualClock

@@ -6,9 +6,9 @@ from collections.abc import Iterator, Sequence
 
 from adapters.console.layout import wrap_text
 from adapters.console.terminal import LineStyle, Terminal
+from bot.contracts.arguments import join_list, split_list
+from bot.contracts.interactions import FieldType, Form, FormField, UserLocale, list_param_names_of_field
 from bot.i18n import Code, LazyText, Text
-from bot.models.arguments import join_list, split_list
-from bot.models.interactions import FieldType, Form, FormField, UserLocale, list_param_names_of_field
 from bot.rendering.formatter import format_plain_text
 
 _MULTIPLE_CHOICE_TYPES = (FieldType.MULTI_SELECT, FieldType.CHECKBOXES)

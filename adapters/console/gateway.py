@@ -8,7 +8,7 @@ from datetime import datetime
 from functools import cached_property
 
 from bot.addresses import ChannelRef, MessageRef
-from bot.models.interactions import MessageContent
+from bot.contracts.interactions import MessageContent
 from bot.rendering.plain_text import render_plain_text
 
 CONSOLE_PLATFORM = "console"

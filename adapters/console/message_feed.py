@@ -10,9 +10,9 @@ from adapters.console.layout import indent_text, summarize_edit
 from adapters.console.terminal import LineStyle, Terminal
 from bot.addresses import PRIVATE_CHANNEL_PREFIX, ChannelRef, MessageRef
 from bot.blocks import Block, Button, ButtonRow, Select, to_chat_blocks
+from bot.contracts.interactions import UserLocale
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_text
 

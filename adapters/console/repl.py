@@ -10,8 +10,8 @@ from adapters.console.pipe import PipeTerminal
 from adapters.console.session import ConsoleSession, QuitRequestedError
 from adapters.console.simulation import SimulatedApp
 from adapters.console.terminal import CompletionCandidate, Terminal
+from bot.contracts.interactions import UserLocale
 from bot.i18n import Code, Text
-from bot.models.interactions import UserLocale
 from bot.system import OffsetClock
 
 FIRST_RUN_HINTS = (

@@ -27,8 +27,8 @@ from adapters.console.users import (
     make_console_channel,
 )
 from bot.addresses import ChannelRef
+from bot.contracts.interactions import Form, Reply, Request, UserLocale
 from bot.i18n import Code, LazyText, Text
-from bot.models.interactions import Form, Reply, Request, UserLocale
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.plain_text import render_plain_reply
 from bot.system import OffsetClock, VirtualClock

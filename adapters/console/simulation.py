@@ -23,13 +23,14 @@ from adapters.console.users import (
 )
 from bot.addresses import ChannelRef
 from bot.blocks import Block, Button
+from bot.contracts.interactions import Form, Reply, Request, Response, UserLocale
 from bot.engine.adapter_support import list_mentioned_user_groups
 from bot.engine.dispatcher import Engine
 from bot.errors import ErrorCode
 from bot.frozen import frozen
 from bot.jobs.scheduler import Scheduler
-from bot.models.interactions import Form, Reply, Request, Response, UserLocale
-from bot.ports import Clock, Gateway
+from bot.ports.clock import Clock
+from bot.ports.gateways import Gateway
 from bot.rendering.formatter import format_plain_text, sanitize_text
 from bot.rendering.plain_text import (
     list_numbered_buttons,

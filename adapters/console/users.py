@@ -13,15 +13,8 @@ from dataclasses import dataclass, field, replace
 from adapters.console.gateway import CONSOLE_PLATFORM, CONSOLE_WORKSPACE
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button
-from bot.models.interactions import (
-    Form,
-    PlatformInfo,
-    PlatformUserGroup,
-    Request,
-    RequestSource,
-    SystemActor,
-)
-from bot.models.member_sync import MemberStatus
+from bot.contracts.interactions import Form, PlatformInfo, PlatformUserGroup, Request, RequestSource, SystemActor
+from bot.contracts.member_sync import MemberStatus
 from bot.system import generate_key
 
 MAIN_CHANNEL = "#main"

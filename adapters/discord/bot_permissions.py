@@ -10,8 +10,8 @@ from typing import Final
 
 import discord
 
+from bot.contracts.interactions import OptionalPermission
 from bot.i18n import Text
-from bot.models.interactions import OptionalPermission
 
 VIEW_CHANNEL_PERMISSION: Final = discord.Permissions.view_channel.flag
 SEND_MESSAGES_PERMISSION: Final = discord.Permissions.send_messages.flag

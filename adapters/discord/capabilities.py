@@ -2,8 +2,8 @@
 
 from typing import Final
 
+from bot.contracts.interactions import PlatformCapabilities
 from bot.i18n import Bold, Code, Text
-from bot.models.interactions import PlatformCapabilities
 
 CAPABILITIES: Final = PlatformCapabilities(
     has_message_links=True,

@@ -29,8 +29,8 @@ from adapters.discord.rendering import (
 )
 from adapters.discord.terminology import PLAIN_MARKUP
 from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
+from bot.contracts.interactions import MessageContent
 from bot.i18n import LazyText, Text
-from bot.models.interactions import MessageContent
 from bot.rendering.formatter import format_text
 from bot.rendering.truncation import truncate_text
 

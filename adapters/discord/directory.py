@@ -19,9 +19,8 @@ from adapters.discord.internals import Route
 from adapters.discord.markup import PLATFORM
 from adapters.discord.member_sync import fetch_role_holders
 from bot.addresses import AccountRef
-from bot.frozen import frozen
-from bot.models.arguments import split_list
-from bot.models.interactions import (
+from bot.contracts.arguments import split_list
+from bot.contracts.interactions import (
     MAX_USER_GROUP_SIZE,
     PlatformUserGroup,
     Request,
@@ -29,7 +28,8 @@ from bot.models.interactions import (
     assign_mention_handle,
     format_mention_handle,
 )
-from bot.ports import UnavailableError
+from bot.frozen import frozen
+from bot.ports.store import UnavailableError
 from bot.rendering.formatter import sanitize_text
 
 log = logging.getLogger(__name__)

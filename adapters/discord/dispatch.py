@@ -22,6 +22,7 @@ from adapters.discord.markup import PLATFORM
 from adapters.discord.member_events import DiscordMemberEvents
 from adapters.discord.modals import MODAL_ID_PREFIX, PREVIEW_MODAL_ID_PREFIX, parse_modal_values
 from bot.blocks import Paragraph
+from bot.contracts.interactions import FieldType, Form, Reply, Request, RequestSource, Response
 from bot.engine.adapter_support import (
     list_mentioned_user_groups,
     save_paged_request,
@@ -33,9 +34,8 @@ from bot.framework.buttons import CONTINUE_DRAFT_PATH
 from bot.framework.pagination import get_requested_page
 from bot.framework.payloads import decode_payload, decode_selection
 from bot.i18n import Text
-from bot.models.interactions import FieldType, Form, Reply, Request, RequestSource, Response
 from bot.parse.tokenizer import UnclosedQuoteError, is_quoted_text, tokenize_line
-from bot.ports import T
+from bot.ports.store import T
 from bot.rendering.formatter import sanitize_text
 
 log = logging.getLogger(__name__)

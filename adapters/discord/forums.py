@@ -14,8 +14,8 @@ from adapters.discord.rendering import PushNotificationMessage
 from adapters.discord.terminology import PLAIN_MARKUP
 from bot.addresses import ChannelRef
 from bot.blocks import Tone
+from bot.contracts.interactions import MessageContent
 from bot.i18n import Text
-from bot.models.interactions import MessageContent
 from bot.rendering.formatter import format_text
 from bot.rendering.truncation import truncate_text
 

@@ -15,7 +15,8 @@ from fastapi import APIRouter, Request, Response
 from fastapi.responses import JSONResponse
 
 from adapters.discord import internals
-from bot.ports import CheckResult, Clock
+from bot.ports.clock import Clock
+from bot.ports.gateways import CheckResult
 
 log = logging.getLogger(__name__)
 

@@ -15,9 +15,9 @@ from adapters.discord.bot_permissions import (
 )
 from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef, ChannelRef
+from bot.contracts.interactions import PlatformInfo
+from bot.contracts.member_sync import MemberStatus
 from bot.frozen import frozen
-from bot.models.interactions import PlatformInfo
-from bot.models.member_sync import MemberStatus
 from bot.rendering.formatter import sanitize_text
 
 

@@ -27,7 +27,7 @@ from adapters.discord.member_events import DiscordMemberEvents
 from adapters.discord.member_sync import is_members_intent_allowed
 from adapters.discord.messages import is_addressed_to_bot
 from adapters.discord.rate_limit import MAX_RATELIMIT_TIMEOUT_SECONDS, DiscordRateLimiter
-from bot.ports import Clock
+from bot.ports.clock import Clock
 
 log = logging.getLogger(__name__)
 

@@ -17,7 +17,8 @@ from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef, ChannelRef
 from bot.delivery_failures import DeliveryFailure
 from bot.errors import GatewayError
-from bot.ports import CheckResult, Clock
+from bot.ports.clock import Clock
+from bot.ports.gateways import CheckResult
 
 _CHANNEL_PATTERN: Final = re.compile(r"(?:https://(?:\w+\.)?discord\.com/channels/[0-9]+/)?([0-9]{17,20})/?")
 _SUBJECT: Final = "Discord live test"

@@ -19,6 +19,7 @@ import discord
 
 from adapters.discord import limits
 from adapters.discord.terminology import PLAIN_MARKUP
+from bot.contracts.interactions import UserLocale
 from bot.framework.commands import Shortcut
 from bot.framework.params import (
     BoolParam,
@@ -35,7 +36,6 @@ from bot.frozen import frozen
 from bot.i18n import LazyText, Text, verbatim_text
 from bot.i18n.catalog import SOURCE_LANGUAGE, find_supported_language, translate_text
 from bot.i18n.input_words import translate_command_word
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import format_text
 from bot.rendering.truncation import truncate_text
 

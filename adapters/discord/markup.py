@@ -10,8 +10,8 @@ from adapters.discord.command_mentions import NO_COMMAND_MENTIONS, CommandMentio
 from adapters.discord.page_ids import PageIds
 from adapters.discord.terminology import PLAIN_MARKUP, apply_discord_terminology
 from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.contracts.interactions import UserLocale
 from bot.i18n import DueDate, LazyText, ShortDateArg, ShortDateTime, ShortDay
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import format_badge_label, format_block_quote, format_date_with_city
 
 PLATFORM: Final = "discord"

@@ -14,10 +14,10 @@ from adapters.discord.interaction import InteractionInfo
 from adapters.discord.markup import PLATFORM
 from adapters.discord.member_sync import make_platform_info
 from bot.addresses import AccountRef, ChannelRef
+from bot.contracts.interactions import PlatformInfo, Request, RequestSource, Response, SystemActor
 from bot.delivery_failures import RECOVERABLE_DELIVERY_FAILURES
 from bot.engine.dispatcher import Engine
-from bot.models.interactions import PlatformInfo, Request, RequestSource, Response, SystemActor
-from bot.ports import T
+from bot.ports.store import T
 from bot.system import generate_key
 
 

@@ -15,10 +15,10 @@ from adapters.discord.errors import REQUEST_ERRORS
 from adapters.discord.internals import get_role_ids
 from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef, ChannelRef
+from bot.contracts.interactions import PlatformInfo
+from bot.contracts.member_sync import MemberStatus, MemberSyncRequest
 from bot.jobs.member_sync import SYNC_CHECK_INTERVAL_SECONDS
-from bot.models.interactions import PlatformInfo
-from bot.models.member_sync import MemberStatus, MemberSyncRequest
-from bot.ports import UnavailableError
+from bot.ports.store import UnavailableError
 from bot.rendering.formatter import sanitize_text
 
 log = logging.getLogger(__name__)

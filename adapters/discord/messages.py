@@ -17,11 +17,11 @@ from adapters.discord.errors import REQUEST_ERRORS
 from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button, ButtonRow, ButtonStyle
+from bot.contracts.interactions import PlatformInfo, Reply, Request, RequestSource, Response
 from bot.engine.addressed_messages import GREETING_PATH, read_addressed_message
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError
 from bot.i18n import Code, Text
-from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, Response
 from bot.rendering.formatter import sanitize_text
 
 RUN_MESSAGE_PATH: Final = "mention"

@@ -24,11 +24,11 @@ from adapters.discord.limits import (
 from adapters.discord.markup import PLATFORM, DiscordMarkup
 from adapters.discord.terminology import PLAIN_MARKUP
 from bot.blocks import disambiguate_labels
+from bot.contracts.arguments import join_list, split_list
+from bot.contracts.interactions import FieldType, Form, FormField, UserLocale
 from bot.dates.timezones import to_local_date
 from bot.engine.suggestions import SUGGESTED_DATES
 from bot.i18n import LazyText, ShortDateTime, ShortDay, Text
-from bot.models.arguments import join_list, split_list
-from bot.models.interactions import FieldType, Form, FormField, UserLocale
 from bot.rendering.formatter import format_short_date, format_text
 from bot.rendering.role_labels import capitalize_first
 from bot.rendering.truncation import format_one_line, truncate_text

@@ -18,8 +18,8 @@ from adapters.discord.bot_permissions import (
 from adapters.discord.errors import REQUEST_ERRORS
 from adapters.discord.terminology import PLAIN_MARKUP
 from bot.addresses import ChannelRef
-from bot.models.interactions import UserLocale
-from bot.ports import CheckResult
+from bot.contracts.interactions import UserLocale
+from bot.ports.gateways import CheckResult
 from bot.rendering.formatter import format_text
 
 GuildChannel = discord.abc.GuildChannel

@@ -23,10 +23,10 @@ from adapters.discord.modals import render_modal
 from adapters.discord.previews import render_preview
 from adapters.discord.rendering import make_action_row, render_blocks, render_reply
 from bot.blocks import ButtonRow, Paragraph
+from bot.contracts.interactions import Attachment, Form, Reply, Response, Suggestions, UserLocale
 from bot.framework.buttons import make_edit_draft_button
 from bot.framework.pagination import make_pagination_buttons
 from bot.i18n import Code, Text
-from bot.models.interactions import Attachment, Form, Reply, Response, Suggestions, UserLocale
 from bot.rendering.truncation import format_one_line
 
 log = logging.getLogger(__name__)

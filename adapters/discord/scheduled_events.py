@@ -14,7 +14,7 @@ from adapters.discord.bot_permissions import VIEW_CHANNEL_PERMISSION
 from adapters.discord.errors import DiscordApiError
 from adapters.discord.internals import Route
 from bot.addresses import ChannelRef, MessageRef
-from bot.models.interactions import MessageContent
+from bot.contracts.interactions import MessageContent
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.plain_text import render_plain_text
 from bot.rendering.truncation import truncate_text

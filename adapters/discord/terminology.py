@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from bot.models.interactions import UserLocale
+from bot.contracts.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup
 
 

@@ -32,17 +32,20 @@ from adapters.email.page_links import make_links_absolute, make_urls_for_linked_
 from adapters.email.poll_text import PollText, insert_poll_texts, load_poll_texts
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Heading, ListItem, Select
+from bot.contracts.calendar_event import CalendarEvent
+from bot.contracts.interactions import MessageContent, UserLocale
 from bot.delivery_failures import DeliveryFailure
+from bot.domain.notifications import OPT_OUT_COMMAND
 from bot.engine.platform import PlatformServices
 from bot.errors import DeliveryOutcome, GatewayError
 from bot.framework.payloads import encode_payload
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.frozen import frozen
 from bot.i18n import LazyText, Plural, ShortDateArg, Text
-from bot.models.calendar_event import CalendarEvent
-from bot.models.interactions import MessageContent, UserLocale
-from bot.models.notifications import OPT_OUT_COMMAND
-from bot.ports import EMAIL_ADDRESS_NAMESPACE, CheckResult, Clock, MessageSearchUnsupportedError, T, TrackedEmail
+from bot.ports.clock import Clock
+from bot.ports.gateways import CheckResult, MessageSearchUnsupportedError
+from bot.ports.store import T, TrackedEmail
+from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE
 from bot.rendering.formatter import format_plain_text, sanitize_text
 from bot.rendering.plain_text import list_numbered_buttons, render_push_notification_text
 from bot.rendering.truncation import truncate_text

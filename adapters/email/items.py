@@ -10,11 +10,11 @@ from adapters.common.links.buttons import make_button_url
 from adapters.common.links.signing import LinkSigner
 from adapters.email.poll_text import PollText, find_vote_arguments
 from bot.blocks import Block, Button, ListItem
+from bot.contracts.interactions import UserLocale
 from bot.framework.params import EntityParam
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.models.interactions import UserLocale
 
 
 @frozen

@@ -13,11 +13,11 @@ from typing import Final, Generic
 from adapters.common.html.markup import EmailMarkup, EmailSubjectMarkup
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef
 from bot.blocks import Block, ButtonRow, Footnote, Select
+from bot.contracts.interactions import MessageContent
+from bot.domain.members import GroupProfile
 from bot.engine.platform import PlatformServices
 from bot.i18n import Text
-from bot.models.interactions import MessageContent
-from bot.models.members import GroupProfile
-from bot.ports import T, TrackedEmail
+from bot.ports.store import T, TrackedEmail
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_text, render_push_notification_text
 

@@ -14,6 +14,7 @@ from adapters.common.links.signing import LinkSigner
 from adapters.email.items import EmailItem
 from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, ListItem, Paragraph
+from bot.contracts.interactions import Request, RequestSource, UserLocale
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError
 from bot.framework import visibility
@@ -22,8 +23,7 @@ from bot.framework.context import CommandContext
 from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.interactions import Request, RequestSource, UserLocale
-from bot.ports import T
+from bot.ports.store import T
 from bot.rendering.phrases import join_lines, with_label
 from bot.rendering.plain_text import render_plain_text
 

@@ -16,11 +16,13 @@ from adapters.email.inbound.replies import EmailReplyHandler
 from adapters.email.inbound.sandbox import SandboxedEmailParser
 from bot.addresses import WEB_PLATFORM, ChannelRef, parse_email_address
 from bot.blocks import Paragraph
+from bot.contracts.interactions import UserLocale
 from bot.engine.platform import PlatformServices
 from bot.errors import GatewayError
 from bot.i18n import Text
-from bot.models.interactions import UserLocale
-from bot.ports import CheckResult, Clock, T
+from bot.ports.clock import Clock
+from bot.ports.gateways import CheckResult
+from bot.ports.store import T
 from bot.settings import Settings
 from bot.system import generate_key
 

@@ -8,12 +8,12 @@ from typing import Final
 from adapters.common.command_paths import CHOICE_PARAM, KEEP_VOTE_CHOICE, RENDER_POLL_EMAIL_COMMAND_PATH, VOTE_PATH
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Block, ButtonRow, FieldList, Footnote, Heading, Paragraph
+from bot.contracts.interactions import MessageContent, Reply, Request, RequestSource
 from bot.engine.dispatcher import Engine
 from bot.framework.signature import GROUP_PARAM
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.models.interactions import MessageContent, Reply, Request, RequestSource
-from bot.ports import T
+from bot.ports.store import T
 from bot.rendering.plain_text import list_numbered_buttons
 
 MAX_POLL_WORDS: Final = 300

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from bot.models.interactions import PlatformCapabilities
+from bot.contracts.interactions import PlatformCapabilities
 
 CAPABILITIES: Final = PlatformCapabilities(
     has_message_links=True,

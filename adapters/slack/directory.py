@@ -18,11 +18,11 @@ from adapters.slack.interaction import get_nested_object
 from adapters.slack.markup import PLATFORM
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
 from bot.addresses import AccountRef, ChannelRef
+from bot.contracts.interactions import PlatformInfo, assign_mention_handle
+from bot.contracts.member_sync import MemberStatus
 from bot.dates import find_timezone
 from bot.frozen import frozen
-from bot.models.interactions import PlatformInfo, assign_mention_handle
-from bot.models.member_sync import MemberStatus
-from bot.ports import ChatOperations, Store, UnavailableError
+from bot.ports.store import ChatOperations, Store, UnavailableError
 from bot.rendering.formatter import sanitize_text
 
 log = logging.getLogger(__name__)

@@ -42,6 +42,7 @@ from adapters.slack.responses import PrivateResponder, make_modal_origin
 from adapters.slack.user_groups import UserGroupResolver, replace_user_group_mentions
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Paragraph
+from bot.contracts.interactions import Form, PlatformInfo, Reply, Request, RequestSource, Response, UserLocale
 from bot.engine.adapter_support import find_picked_channel, list_mentioned_user_groups, save_paged_request
 from bot.engine.addressed_messages import read_addressed_message
 from bot.engine.dispatcher import Engine
@@ -51,7 +52,6 @@ from bot.framework.payloads import decode_payload, decode_selection
 from bot.frozen import frozen
 from bot.i18n import Code, Text, verbatim_text
 from bot.i18n.catalog import negotiate_language
-from bot.models.interactions import Form, PlatformInfo, Reply, Request, RequestSource, Response, UserLocale
 from bot.rendering.plain_text import render_plain_text
 
 log = logging.getLogger(__name__)

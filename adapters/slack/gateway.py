@@ -27,11 +27,12 @@ from adapters.slack.rendering import RenderedMessage, render_message
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
 from bot.addresses import PRIVATE_CHANNEL_PREFIX, ROLE_CHANNEL_PREFIX, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Paragraph
+from bot.contracts.interactions import MessageContent
 from bot.delivery_failures import DeliveryFailure
 from bot.errors import GatewayError
-from bot.models.interactions import MessageContent
 from bot.parse.command_finder import ROOT_COMMAND
-from bot.ports import MessageSearchUnsupportedError, UnavailableError
+from bot.ports.gateways import MessageSearchUnsupportedError
+from bot.ports.store import UnavailableError
 
 NO_AUTO_PARSING_KWARGS: Final[dict[str, Any]] = {"parse": "none", "link_names": False}
 """Arguments that stop Slack from turning text into links and mentions, as it would in edits."""

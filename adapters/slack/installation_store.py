@@ -16,7 +16,8 @@ from slack_sdk.oauth.installation_store.async_installation_store import AsyncIns
 from slack_sdk.oauth.state_store.async_state_store import AsyncOAuthStateStore
 
 from adapters.slack.workspaces import Installation
-from bot.ports import EXPIRING_NAMESPACE_PREFIX, UnavailableError, Vault
+from bot.ports.store import UnavailableError
+from bot.ports.vault import EXPIRING_NAMESPACE_PREFIX, Vault
 from bot.system import generate_key
 
 log = logging.getLogger(__name__)

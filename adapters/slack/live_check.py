@@ -35,10 +35,11 @@ from adapters.slack.rendering import Json, render_message
 from adapters.slack.responses import render_home_view
 from adapters.slack.workspaces import WorkspaceRegistry
 from bot.addresses import AccountRef, ChannelRef
+from bot.contracts.interactions import Form, MessageContent, Reply, Response
 from bot.engine.platform import Sample, SampleFactory
 from bot.errors import GatewayError
-from bot.models.interactions import Form, MessageContent, Reply, Response
-from bot.ports import CheckResult, UnavailableError
+from bot.ports.gateways import CheckResult
+from bot.ports.store import UnavailableError
 
 _CHANNEL_PATTERN: Final = re.compile(r"(?:https://[\w.-]+\.slack\.com/\S+/)?([CG][A-Z0-9]+)/?")
 _SUBJECT: Final = "Slack live test"

@@ -13,9 +13,9 @@ from adapters.slack.interaction import Payload, SlackInteraction, get_nested_obj
 from adapters.slack.markup import PLATFORM
 from adapters.slack.workspaces import Installation, NotInstalledError, WorkspaceRegistry
 from bot.addresses import AccountRef, ChannelRef
-from bot.models.interactions import PlatformInfo, Request, RequestSource, Response, SystemActor
-from bot.models.member_sync import MemberStatus
-from bot.ports import ChatOperations, Store
+from bot.contracts.interactions import PlatformInfo, Request, RequestSource, Response, SystemActor
+from bot.contracts.member_sync import MemberStatus
+from bot.ports.store import ChatOperations, Store
 
 log = logging.getLogger(__name__)
 

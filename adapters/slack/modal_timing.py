@@ -8,12 +8,12 @@ from __future__ import annotations
 from enum import Enum, auto
 from typing import Any
 
+from bot.contracts.interactions import Request
 from bot.engine.dispatcher import LONG_LINE_LENGTH, Engine
 from bot.engine.entity_finder import find_lookup_for_omitted_id
 from bot.engine.prompts import may_show_overview
 from bot.errors import CommandError
 from bot.framework.buttons import EDIT_DRAFT_PATH
-from bot.models.interactions import Request
 from bot.parse.values import require_valid_input
 
 

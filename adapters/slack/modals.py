@@ -35,19 +35,12 @@ from adapters.slack.rendering import (
     split_into_section_blocks,
 )
 from bot.blocks import Block, Divider, Footnote, Quote, disambiguate_labels
+from bot.contracts.arguments import join_list, split_list
+from bot.contracts.interactions import FieldType, Form, FormField, Suggestion, UserLocale, list_param_names_of_field
 from bot.dates.timezones import get_timezone
 from bot.errors import FieldError
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text
-from bot.models.arguments import join_list, split_list
-from bot.models.interactions import (
-    FieldType,
-    Form,
-    FormField,
-    Suggestion,
-    UserLocale,
-    list_param_names_of_field,
-)
 from bot.rendering.formatter import format_text
 from bot.rendering.phrases import join_sentences
 from bot.rendering.truncation import truncate_text

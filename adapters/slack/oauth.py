@@ -25,7 +25,8 @@ from adapters.slack.http_mode import BOLT_PAYLOAD_ERRORS
 from adapters.slack.installation_store import InstallationStore, SignedStateStore
 from adapters.slack.manifest import OPTIONAL_OAUTH_SCOPE_CONSEQUENCES, REQUIRED_OAUTH_SCOPES
 from adapters.slack.workspaces import silent_logger
-from bot.ports import UnavailableError, Vault
+from bot.ports.store import UnavailableError
+from bot.ports.vault import Vault
 
 log = logging.getLogger(__name__)
 

@@ -31,8 +31,8 @@ from bot.blocks import (
     split_overflow_menu,
     to_blocks,
 )
+from bot.contracts.interactions import ChannelAlert, MessageContent, UserLocale
 from bot.framework.pagination import make_pagination_buttons
-from bot.models.interactions import ChannelAlert, MessageContent, UserLocale
 
 
 def render_post_pages(content: MessageContent, max_pages: int) -> list[RenderedMessage]:

@@ -39,10 +39,10 @@ from bot.blocks import (
     disambiguate_labels,
     to_chat_blocks,
 )
+from bot.contracts.interactions import MessageContent, UserLocale
 from bot.framework.payloads import encode_payload
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.models.interactions import MessageContent, UserLocale
 from bot.rendering.formatter import format_text
 from bot.rendering.plain_text import (
     drop_empty_columns,

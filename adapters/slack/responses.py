@@ -32,12 +32,12 @@ from adapters.slack.rendering import Json, RenderedMessage, render_blocks, rende
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block, ButtonRow, Paragraph
+from bot.contracts.interactions import Form, Reply, UserLocale
 from bot.framework.buttons import make_edit_draft_button
 from bot.framework.error_replies import render_internal_error
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text, verbatim_text
-from bot.models.interactions import Form, Reply, UserLocale
-from bot.ports import UnavailableError
+from bot.ports.store import UnavailableError
 
 log = logging.getLogger(__name__)
 

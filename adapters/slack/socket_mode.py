@@ -24,7 +24,7 @@ from adapters.common.proxy import find_proxy
 from adapters.slack.errors import AUTH_ERROR_CODES, get_error_code
 from adapters.slack.http_mode import BOLT_PAYLOAD_ERRORS
 from adapters.slack.workspaces import silent_logger
-from bot.ports import UnavailableError
+from bot.ports.store import UnavailableError
 
 log = logging.getLogger(__name__)
 

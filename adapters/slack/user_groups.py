@@ -15,10 +15,8 @@ from adapters.slack.errors import API_EXCEPTION_TYPES, AUTH_ERROR_CODES, get_err
 from adapters.slack.limits import MAX_SELECT_OPTIONS
 from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
 from bot.addresses import AccountRef
-from bot.frozen import frozen
-from bot.i18n import verbatim_text
-from bot.models.arguments import split_list
-from bot.models.interactions import (
+from bot.contracts.arguments import split_list
+from bot.contracts.interactions import (
     MAX_USER_GROUP_SIZE,
     FieldType,
     Form,
@@ -28,7 +26,9 @@ from bot.models.interactions import (
     UserGroupLookupFailure,
     format_mention_handle,
 )
-from bot.ports import UnavailableError
+from bot.frozen import frozen
+from bot.i18n import verbatim_text
+from bot.ports.store import UnavailableError
 from bot.rendering.formatter import sanitize_text
 
 log = logging.getLogger(__name__)

@@ -28,7 +28,8 @@ from adapters.slack.errors import (
 )
 from adapters.slack.markup import WORKSPACE_URLS_BY_TEAM_ID
 from bot.frozen import frozen
-from bot.ports import Clock, UnavailableError
+from bot.ports.clock import Clock
+from bot.ports.store import UnavailableError
 
 log = logging.getLogger(__name__)
 

@@ -19,12 +19,12 @@ from starlette.requests import cookie_parser
 from adapters.common.http import get_path, get_query
 from adapters.web.http.client_limits import ClientLimitError
 from adapters.web.views.layout import PageLayout
+from bot.contracts.interactions import UserLocale
 from bot.dates.timezones import find_timezone
 from bot.framework.error_replies import make_error_reference
 from bot.i18n import Text
 from bot.i18n.catalog import find_supported_language
-from bot.models.interactions import UserLocale
-from bot.ports import UnavailableError
+from bot.ports.store import UnavailableError
 from bot.system import generate_key
 
 log = logging.getLogger(__name__)

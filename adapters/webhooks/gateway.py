@@ -14,10 +14,10 @@ from yarl import URL
 
 from adapters.common.proxy import find_proxy
 from bot.addresses import ChannelRef, MessageRef
+from bot.contracts.interactions import MessageContent
+from bot.contracts.webhooks import SIGNING_SECRET_PREFIX, IpNetworks, WebhookRequest, is_allowed_destination
 from bot.errors import DeliveryOutcome, GatewayError
-from bot.models.interactions import MessageContent
-from bot.models.webhooks import SIGNING_SECRET_PREFIX, IpNetworks, WebhookRequest, is_allowed_destination
-from bot.ports import Clock
+from bot.ports.clock import Clock
 
 WEBHOOK_TIMEOUT_SECONDS: Final = 15.0
 """This is shorter than the outbox dispatcher's timeout, which would be treated as an outage."""

@@ -22,7 +22,7 @@ from bot.app.logs import hide_url_credentials
 from bot.app.samples import make_samples
 from bot.engine.platform import LiveCheckPlatform
 from bot.i18n import catalog
-from bot.ports import CheckResult
+from bot.ports.gateways import CheckResult
 from bot.rendering.formatter import sanitize_text
 from bot.settings import InvalidSettingsError, Settings
 

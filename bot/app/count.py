@@ -19,7 +19,7 @@ from bot.i18n import Code, LazyText, Plural, Text, verbatim_text
 
 if TYPE_CHECKING:
     from bot.blocks import Block
-    from bot.models.random_draw import DrawPick
+    from bot.domain.random_draw import DrawPick
     from commands.polls.tally.elections import BallotSet
 
 SUBCOMMAND_HELP: Final = {
@@ -184,7 +184,7 @@ def _get_option_index(election: BallotSet, parameter: str, text: str) -> int:
 
 def _parse_majority(election: BallotSet, argument: str) -> tuple[int, Fraction]:
     """Parse `Option=3:1` or `Option=3` into the option's index and its ratio."""
-    from bot.models.charter_values import parse_ratio
+    from bot.domain.charter_values import parse_ratio
 
     name, _, ratio = argument.rpartition("=")
     option = _get_option_index(election, "majority", name.strip())
@@ -204,7 +204,7 @@ def _parse_majority(election: BallotSet, argument: str) -> tuple[int, Fraction]:
 
 def _run_draw(options: Namespace) -> str:
     """Perform the draw and return the output. Raise CommandError for invalid input."""
-    from bot.models.random_draw import (
+    from bot.domain.random_draw import (
         MAX_POOL_SIZE,
         compute_required_entropy_bits,
         draw_picks,
@@ -302,7 +302,7 @@ def _format_json(data: dict[str, Any]) -> str:
 def _format_blocks(blocks: Sequence[Block]) -> str:
     """Render blocks as plain text, with long lines wrapped."""
     from bot.app.process import get_terminal_language
-    from bot.models.interactions import UserLocale
+    from bot.contracts.interactions import UserLocale
     from bot.rendering.plain_text import render_plain_text
     from bot.rendering.text_width import PAGE_WIDTH, display_width, wrap_lines
 
@@ -313,7 +313,7 @@ def _format_blocks(blocks: Sequence[Block]) -> str:
 
 def _format_plain(text: LazyText) -> str:
     from bot.app.process import get_terminal_language
-    from bot.models.interactions import UserLocale
+    from bot.contracts.interactions import UserLocale
     from bot.rendering.formatter import format_plain_text
 
     return format_plain_text(text, UserLocale(get_terminal_language()))

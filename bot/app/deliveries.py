@@ -10,7 +10,7 @@ from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
-    from bot.ports import OutageStatus
+    from bot.ports.queues import OutageStatus
     from storage.account.delivery_log import NamedNotification
 
 HELP_TEXT: Final = "print the delivery log of reminders, digests and other notifications"
@@ -72,7 +72,7 @@ def render_delivery_log(url: str, options: Namespace, now: datetime) -> str:
 def _read_log(url: str, since: datetime) -> tuple[Sequence[NamedNotification], Sequence[OutageStatus]]:
     import asyncio
 
-    from bot.ports import UnavailableError
+    from bot.ports.store import UnavailableError
     from storage.account import delivery_log
     from storage.db.database import Database
     from storage.services.store import Store

@@ -12,8 +12,8 @@ from bot.frozen import frozen
 from storage.audit_kinds import GroupAudit
 
 if TYPE_CHECKING:
-    from bot.models.calendar_event import CalendarEvent
-    from bot.models.members import GroupProfile
+    from bot.contracts.calendar_event import CalendarEvent
+    from bot.domain.members import GroupProfile
     from storage.db.database import Database, ProgressCallback
     from storage.session import UnitOfWork
 

@@ -12,8 +12,8 @@ from adapters.web.routes.guides import HANDOVER_GUIDE_URL_PATH
 from adapters.web.views import guides
 from adapters.web.views.layout import PageContext, PageLayout, make_site_links_absolute
 from bot import __version__
-from bot.models.interactions import UserLocale
-from bot.ports import CheckResult
+from bot.contracts.interactions import UserLocale
+from bot.ports.gateways import CheckResult
 from bot.settings import Settings
 from storage.db.database import Database
 from storage.services import health

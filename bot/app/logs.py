@@ -9,7 +9,7 @@ from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
 
-from bot.ports import UnavailableError
+from bot.ports.store import UnavailableError
 
 _OWN_LOGGER_NAMES = ("bot", "adapters", "commands", "storage")
 _FIELDS = (

@@ -13,7 +13,7 @@ from prometheus_client.registry import Collector
 from bot import __version__
 from bot.engine.dispatcher import Engine
 from bot.jobs.outbox_dispatcher import OutboxDispatcher
-from bot.ports import Clock
+from bot.ports.clock import Clock
 from storage.services import outages
 from storage.session import UnitOfWork
 

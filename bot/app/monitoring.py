@@ -8,7 +8,9 @@ from collections.abc import Awaitable, Callable
 from datetime import datetime, timedelta
 
 from bot.engine.dispatcher import Engine
-from bot.ports import Clock, OutageStatus, UnavailableError
+from bot.ports.clock import Clock
+from bot.ports.queues import OutageStatus
+from bot.ports.store import UnavailableError
 from storage.services import outages
 from storage.services.outages import QueueBacklog
 from storage.session import UnitOfWork

@@ -9,13 +9,13 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from bot.addresses import WEB_PLATFORM
+from bot.contracts.interactions import CapabilityRegistry, PlatformCapabilities
 from bot.engine.platform import Platform, PlatformSettingsError
-from bot.models.interactions import CapabilityRegistry, PlatformCapabilities
 
 if TYPE_CHECKING:
     from bot.framework.feature import Feature
     from bot.framework.signature import CommandSignature
-    from bot.ports import Clock
+    from bot.ports.clock import Clock
     from bot.settings import Settings
     from storage.session import UnitOfWork
 

@@ -7,13 +7,13 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from bot.app.bootstrap import build_app
+from bot.contracts.interactions import Request, RequestSource, SystemActor
+from bot.domain.members import CallerInfo
 from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.jobs.runner import SCHEDULER_CHANNEL
-from bot.models.interactions import Request, RequestSource, SystemActor
-from bot.models.members import CallerInfo
-from bot.ports import QueuePriority
-from commands.general.audit.handlers import after_restore
+from bot.ports.queues import QueuePriority
+from commands.governance.audit.handlers import after_restore
 from storage.account import delivery_log, linking, revocations
 from storage.db.database import Database, ProgressCallback
 from storage.engine import outbox, vault

@@ -18,8 +18,8 @@ from adapters.console.script import ScriptLine, parse_script
 from adapters.console.simulation import Simulation
 from adapters.console.users import MAIN_CHANNEL, make_console_channel
 from bot.app.bootstrap import build_app
+from bot.contracts.interactions import Request, RequestSource
 from bot.engine.platform import Sample
-from bot.models.interactions import Request, RequestSource
 from bot.rendering.plain_text import list_numbered_buttons
 from bot.system import SystemClock, VirtualClock
 

@@ -11,7 +11,7 @@ from bot.frozen import frozen
 if TYPE_CHECKING:
     from datetime import datetime
 
-    from bot.models.audit_export import PublishedAuditLog
+    from bot.domain.audit_export import PublishedAuditLog
 
 HELP_TEXT: Final = "verify an audit log (record.json) downloaded from a group's page"
 HELP_EXAMPLES: Final = """
@@ -62,7 +62,7 @@ def verify_audit_file(
         InvalidAuditFileError: A file is not an audit log.
         IncompleteHashError: `seen` is not a complete hash.
     """
-    from bot.models import audit_export
+    from bot.domain import audit_export
 
     checkpoint = audit_export.parse_checkpoint(seen) if seen is not None else None
     if seen is not None and checkpoint is None:

@@ -17,10 +17,10 @@ from adapters.web.views import guides
 from adapters.web.views.layout import TEMPLATES
 from bot import file_cache
 from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, ChannelRef
+from bot.contracts.interactions import Request, RequestSource
 from bot.engine.queries import run_queries
 from bot.errors import CommandError
 from bot.i18n import catalog
-from bot.models.interactions import Request, RequestSource
 from storage.groups import groups
 
 if TYPE_CHECKING:

@@ -10,6 +10,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from bot.addresses import AccountRef, ChannelRef
+from bot.contracts.interactions import Request, RequestSource, Suggestions, fields_to_arguments
 from bot.engine.dispatcher import Engine
 from bot.engine.execution import get_lane
 from bot.engine.suggestions import list_allowed_suggestions
@@ -18,10 +19,9 @@ from bot.framework import drafts
 from bot.framework.buttons import CONTINUE_DRAFT_PATH
 from bot.framework.params import CLEARED, PersonParam
 from bot.framework.permissions import require_permission
-from bot.models.interactions import Request, RequestSource, Suggestions, fields_to_arguments
 from bot.parse.parser import PreparedCommand
 from bot.parse.values import clean_autocomplete_prefix, require_valid_input
-from bot.ports import T, UnavailableError
+from bot.ports.store import T, UnavailableError
 
 log = logging.getLogger(__name__)
 

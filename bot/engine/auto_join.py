@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bot.blocks import ButtonRow, Paragraph
+from bot.contracts.interactions import Reply
 from bot.errors import MembershipRequiredError
 from bot.framework import drafts
 from bot.framework.context import CommandContext
@@ -22,9 +23,8 @@ from bot.framework.signature import (
     OPEN_FORM_FLAG,
 )
 from bot.i18n import Text
-from bot.models.interactions import Reply
 from bot.parse.parser import PreparedCommand
-from bot.ports import Draft, T
+from bot.ports.store import Draft, T
 
 
 def offer_to_join(ctx: CommandContext[T], prepared: PreparedCommand[T], error: MembershipRequiredError) -> Reply:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from itertools import islice
 
+from bot.contracts.interactions import Request, Suggestion, Suggestions
 from bot.engine.adapter_support import read_suggestions
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError
@@ -16,10 +17,9 @@ from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.i18n import verbatim_text
 from bot.i18n.catalog import fold_case_and_accents
 from bot.i18n.input_words import translate_command_word
-from bot.models.interactions import Request, Suggestion, Suggestions
 from bot.parse.command_finder import CommandMatch
 from bot.parse.parser import CommandParser
-from bot.ports import T
+from bot.ports.store import T
 from bot.rendering.truncation import truncate_text
 
 _MAX_QUERY_LENGTH = 100

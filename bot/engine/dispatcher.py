@@ -24,6 +24,8 @@ from typing import Final, Generic
 
 from bot.addresses import AccountRef
 from bot.blocks import Footnote, Paragraph
+from bot.contracts.interactions import Form, Reply, Request, RequestSource, Response, SystemActor, UserLocale
+from bot.domain.members import PersonProfile, resolve_locale
 from bot.engine import auto_join, prompts
 from bot.engine.entity_finder import find_lookup_for_omitted_id, infer_omitted_entity_id
 from bot.engine.execution import CommandExecutor, CommandStepRunner, execute_idempotently, get_lane, sync_membership
@@ -41,12 +43,12 @@ from bot.framework.signature import GROUP_PARAM, NEXT_DRAFT_ARGUMENT
 from bot.framework.steps import StepsRequired
 from bot.i18n import Text
 from bot.i18n.catalog import find_supported_language
-from bot.models.interactions import Form, Reply, Request, RequestSource, Response, SystemActor, UserLocale
-from bot.models.members import PersonProfile, resolve_locale
 from bot.parse.command_finder import UnknownNameError
 from bot.parse.parser import CommandParser, PreparedCommand
 from bot.parse.values import parse_group_argument, require_valid_input
-from bot.ports import Clock, CommitOutcomeUnknownError, QueuedMessage, Store, T, UnavailableError
+from bot.ports.clock import Clock
+from bot.ports.queues import QueuedMessage
+from bot.ports.store import CommitOutcomeUnknownError, Store, T, UnavailableError
 from bot.tracing import Span, trace
 
 log = logging.getLogger(__name__)

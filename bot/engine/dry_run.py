@@ -6,10 +6,10 @@ from collections.abc import Callable
 from copy import copy
 from typing import Any, Generic, NoReturn
 
+from bot.contracts.interactions import CapabilityRegistry, Request, Response
 from bot.engine.dispatcher import Engine
 from bot.frozen import frozen
-from bot.models.interactions import CapabilityRegistry, Request, Response
-from bot.ports import R, Store, T
+from bot.ports.store import R, Store, T
 
 
 class _RollbackError(Exception):

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
+from bot.contracts.interactions import RequestSource, Suggestion
 from bot.engine.forms import make_group_choice_form
 from bot.engine.suggestions import list_allowed_suggestions
 from bot.errors import CommandError
@@ -16,10 +17,9 @@ from bot.framework.permissions import membership_required_error
 from bot.framework.registry import Registry
 from bot.framework.signature import Param
 from bot.i18n import Code, Text
-from bot.models.interactions import RequestSource, Suggestion
 from bot.parse.parser import PreparedCommand
 from bot.parse.values import convert_arguments
-from bot.ports import T
+from bot.ports.store import T
 from bot.rendering.phrases import join_lines
 
 

@@ -8,6 +8,8 @@ from typing import Final, Generic, TypeVar
 
 from bot.addresses import AccountRef
 from bot.blocks import Paragraph
+from bot.contracts.interactions import UNSET_LOCALE, Reply, Request, RequestSource
+from bot.domain.members import RoleSyncMode
 from bot.engine.forms import is_missing_arguments_error
 from bot.errors import CommandError, ErrorCode, NothingChanged
 from bot.framework import drafts
@@ -22,11 +24,10 @@ from bot.framework.permissions import drop_refused_buttons, require_permission
 from bot.framework.signature import GROUP_PARAM
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.interactions import UNSET_LOCALE, Reply, Request, RequestSource
-from bot.models.members import RoleSyncMode
 from bot.parse.parser import PreparedCommand, prepare_command
 from bot.parse.resolver import resolve_arguments
-from bot.ports import Draft, QueuedMessage, Store, T
+from bot.ports.queues import QueuedMessage
+from bot.ports.store import Draft, Store, T
 from bot.rendering.reply_json import deserialize_reply
 
 R = TypeVar("R")

@@ -7,6 +7,16 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final, Generic
 
+from bot.contracts.arguments import join_list, split_list
+from bot.contracts.interactions import (
+    DEFAULT_SUBMIT_LABEL,
+    FieldType,
+    Form,
+    FormField,
+    RequestSource,
+    Suggestion,
+    list_param_names_of_field,
+)
 from bot.engine.suggestions import list_suggestions
 from bot.errors import CommandError, FieldError
 from bot.framework.commands import GroupScope
@@ -37,19 +47,9 @@ from bot.framework.permissions import can_use_command, list_own_group_contexts
 from bot.framework.signature import GROUP_PARAM, PREFILLED_ARGUMENT, CommandSignature, Param
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text, verbatim_text
-from bot.models.arguments import join_list, split_list
-from bot.models.interactions import (
-    DEFAULT_SUBMIT_LABEL,
-    FieldType,
-    Form,
-    FormField,
-    RequestSource,
-    Suggestion,
-    list_param_names_of_field,
-)
 from bot.parse.resolver import resolve_arguments
 from bot.parse.values import DEFAULT_CHOICE_KEYWORD, convert_arguments, is_clearing
-from bot.ports import T
+from bot.ports.store import T
 
 _MAX_QUOTED_LENGTH: Final = 100
 _MAX_PEOPLE_IN_WEB_MENU: Final = 2000

@@ -6,10 +6,13 @@ from collections.abc import Awaitable, Callable, Sequence
 from typing import Generic, Protocol, runtime_checkable
 
 from bot.addresses import ChannelRef
+from bot.contracts.interactions import MessageContent, Response
 from bot.engine.dispatcher import Engine
 from bot.frozen import frozen
-from bot.models.interactions import MessageContent, Response
-from bot.ports import CheckResult, Clock, Gateway, T, Vault
+from bot.ports.clock import Clock
+from bot.ports.gateways import CheckResult, Gateway
+from bot.ports.store import T
+from bot.ports.vault import Vault
 
 
 class PlatformSettingsError(Exception):

@@ -10,15 +10,15 @@ from contextlib import suppress
 from typing import Generic, Protocol
 
 from bot.addresses import AccountRef
+from bot.contracts.interactions import Request, RequestSource
+from bot.domain.members import has_profile_changed
 from bot.engine.execution import get_lane, has_membership_status_changed, may_change_membership
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.member_events import MemberStatusReported, ProfileReported
 from bot.framework.signature import GROUP_PARAM
-from bot.models.interactions import Request, RequestSource
-from bot.models.members import has_profile_changed
 from bot.parse.parser import PreparedCommand
-from bot.ports import Store, T, UnavailableError
+from bot.ports.store import Store, T, UnavailableError
 
 
 class MembershipStatusVerifier(Protocol):

@@ -13,6 +13,8 @@ from typing import Final
 
 from bot.addresses import AccountRef
 from bot.blocks import Button, ButtonRow, Paragraph
+from bot.contracts.arguments import format_command_line
+from bot.contracts.interactions import FieldType, Form, Reply, RequestSource, Response, fields_to_arguments
 from bot.engine.forms import generate_form, make_group_choice_form
 from bot.errors import CommandError, ErrorCode
 from bot.framework import drafts
@@ -40,12 +42,10 @@ from bot.framework.signature import (
     CommandSignature,
 )
 from bot.i18n import Code, Text, verbatim_text
-from bot.models.arguments import format_command_line
-from bot.models.interactions import FieldType, Form, Reply, RequestSource, Response, fields_to_arguments
 from bot.parse.parser import PreparedCommand, expand_batch
 from bot.parse.resolver import validate_arguments
 from bot.parse.usage import MAX_SUGGESTION_LABEL_LENGTH, add_unbound_words_to_text_argument, render_usage
-from bot.ports import T
+from bot.ports.store import T
 from bot.rendering.truncation import truncate_text
 
 _MAX_SUGGESTED_LINES: Final = 6

@@ -7,6 +7,7 @@ from datetime import datetime
 from functools import partial
 from typing import Any, Final
 
+from bot.contracts.interactions import Suggestion
 from bot.dates import AmbiguousDateError, parse_datetime
 from bot.errors import CommandError
 from bot.framework import visibility
@@ -29,14 +30,11 @@ from bot.framework.permissions import require_permission
 from bot.framework.signature import GROUP_PARAM, CommandSignature, Param
 from bot.i18n import Code, LongDate, Text, verbatim_text
 from bot.i18n.catalog import format_weekday_date
-from bot.models.interactions import (
-    Suggestion,
-)
 from bot.parse.dates import make_ambiguity_prompt
 from bot.parse.resolver import resolve_arguments
 from bot.parse.schedule import complete_reschedule_phrase, parse_schedule, parse_schedules
 from bot.parse.values import DEFAULT_CHOICE_KEYWORD, ArgumentConversionError, convert_arguments
-from bot.ports import T
+from bot.ports.store import T
 from bot.rendering.formatter import localize_datetime
 
 SUGGESTED_DATES: Final = (

@@ -8,7 +8,7 @@ from contextlib import asynccontextmanager
 from typing import Final
 from weakref import WeakValueDictionary
 
-from bot.models.interactions import SystemActor
+from bot.contracts.interactions import SystemActor
 
 PAUSE_SECONDS: Final = 0.025
 """About the time of two votes, and too short for a person to notice."""

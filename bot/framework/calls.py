@@ -14,11 +14,11 @@ from functools import partial
 from typing import Any
 
 from bot.blocks import Button, ButtonStyle, Select, SelectOption
+from bot.contracts.arguments import join_list
 from bot.framework.buttons import ButtonValues, make_undo_buttons_for_path
 from bot.framework.commands import Command
 from bot.framework.signature import GROUP_PARAM, OPEN_FORM_FLAG, SKIP_CONFIRMATION_PARAM
 from bot.i18n import LazyText
-from bot.models.arguments import join_list
 
 Call = Callable[..., Command]
 """A command's class, or a `partial` of it with some of its arguments. Arguments that are None are left out."""

@@ -20,9 +20,9 @@ from dataclasses import dataclass, field, fields
 from enum import Enum, Flag, auto
 from typing import ClassVar, Final, TypeVar, dataclass_transform
 
+from bot.contracts.auth import AuthLevel
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.auth import AuthLevel
 
 
 class Permission(Enum):

@@ -9,6 +9,9 @@ from typing import TYPE_CHECKING, Generic, Protocol
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button
+from bot.contracts.auth import AuthLevel
+from bot.contracts.interactions import Reply, Request, RequestSource, SystemActor, UserLocale
+from bot.domain.members import CallerInfo, GroupProfile, MemberAccess, PersonProfile, resolve_locale
 from bot.errors import permission_denied_error
 from bot.framework.buttons import ButtonValues
 from bot.framework.calls import Call, format_arguments, get_command
@@ -17,10 +20,8 @@ from bot.framework.payloads import is_undo
 from bot.framework.summaries import BEGINNING_OF_TIME, SummaryContext
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text, to_text, verbatim_text
-from bot.models.auth import AuthLevel
-from bot.models.interactions import Reply, Request, RequestSource, SystemActor, UserLocale
-from bot.models.members import CallerInfo, GroupProfile, MemberAccess, PersonProfile, resolve_locale
-from bot.ports import Draft, T, WebServices
+from bot.ports.store import Draft, T
+from bot.ports.web import WebServices
 from bot.rendering.formatter import format_plain_text, remove_isolates
 
 if TYPE_CHECKING:

@@ -14,13 +14,15 @@ from typing import Final, TypeGuard
 
 from bot.addresses import ChannelRef, format_platform_name
 from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
+from bot.contracts.interactions import CapabilityRegistry, Reply
 from bot.delivery_failures import RECOVERABLE_DELIVERY_FAILURES, DeliveryFailure, parse_failure_reason
 from bot.framework.messages import MIN_CARD_EDIT_INTERVAL
 from bot.framework.signature import UNDO_FLAG
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, replace_text_args
-from bot.models.interactions import CapabilityRegistry, Reply
-from bot.ports import Clock, OutageStatus, PendingDelivery, QueuedMessage, Store, T, UnavailableError
+from bot.ports.clock import Clock
+from bot.ports.queues import OutageStatus, PendingDelivery, QueuedMessage
+from bot.ports.store import Store, T, UnavailableError
 
 MAX_DELIVERY_WAIT: Final = timedelta(seconds=1.5)
 """How long a reply waits to learn whether its messages were posted."""

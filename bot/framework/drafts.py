@@ -17,6 +17,8 @@ from urllib.parse import quote
 
 from bot.addresses import AccountRef
 from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
+from bot.contracts.interactions import PlatformInfo, Reply, Request, RequestSource, fields_to_arguments
+from bot.domain.members import has_profile_changed
 from bot.errors import CommandError, ErrorCode
 from bot.framework.buttons import CONTINUE_DRAFT_PATH, EDIT_DRAFT_PATH
 from bot.framework.context import CommandContext
@@ -28,9 +30,7 @@ from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import UNDO_FLAG, CommandSignature
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, fields_to_arguments
-from bot.models.members import has_profile_changed
-from bot.ports import Draft, RequestOperations, Store, T
+from bot.ports.store import Draft, RequestOperations, Store, T
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 
 _PERMALINK_FIELD: Final = f"{ENTITY_KEY_PREFIX}link"

@@ -6,9 +6,9 @@ from datetime import datetime
 
 from bot.addresses import GROUP_ID_LINK_PREFIX, ChannelRef, MessageRef
 from bot.blocks import Block, Button
+from bot.domain.delivery_log import Speed
 from bot.frozen import frozen
 from bot.i18n import LazyText, Link, TextArg
-from bot.models.delivery_log import Speed
 
 
 @frozen(kw_only=True)

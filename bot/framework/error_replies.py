@@ -6,14 +6,14 @@ from collections.abc import Sequence
 from typing import Any
 
 from bot.blocks import Button, ButtonRow, Paragraph, to_blocks
+from bot.contracts.interactions import Reply, RequestSource, UserLocale
+from bot.domain.members import Role
 from bot.errors import CommandError, ErrorCode, FieldError, not_found_error
 from bot.framework.context import CommandContext
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import GROUP_PARAM
 from bot.i18n import Code, LazyText, Text, join_and, verbatim_text
-from bot.models.interactions import Reply, RequestSource, UserLocale
-from bot.models.members import Role
-from bot.ports import UnavailableError
+from bot.ports.store import UnavailableError
 from bot.rendering.phrases import join_lines
 
 _MAX_NAME_LENGTH = 300

@@ -9,8 +9,8 @@ from datetime import datetime
 from enum import StrEnum
 
 from bot.addresses import ChannelRef
+from bot.contracts.interactions import Reply
 from bot.frozen import frozen
-from bot.models.interactions import Reply
 
 
 @frozen

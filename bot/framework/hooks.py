@@ -16,6 +16,9 @@ from enum import Enum, auto
 from typing import Any, Final, Generic, TypeVar
 
 from bot.blocks import Block, Button
+from bot.contracts.calendar_event import CalendarEvent
+from bot.domain.members import GroupProfile
+from bot.domain.schemas import OverviewSection
 from bot.framework.context import CommandContext
 from bot.framework.email_updates import EmailUpdate
 from bot.framework.inbox import InboxItem
@@ -29,9 +32,6 @@ from bot.framework.summaries import (
     SummarySection,
 )
 from bot.frozen import frozen
-from bot.models.calendar_event import CalendarEvent
-from bot.models.members import GroupProfile
-from bot.models.schemas import OverviewSection
 
 C = TypeVar("C")
 

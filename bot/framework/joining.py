@@ -13,14 +13,14 @@ from typing import Final
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button, ButtonRow, Footnote, Select, SelectOption
+from bot.contracts.interactions import PlatformInfo, Reply, Request, RequestSource
+from bot.domain.members import GroupProfile
 from bot.framework import drafts
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
 from bot.framework.signature import GROUP_PARAM, JOIN_SECRET_ARGUMENT, NEXT_DRAFT_ARGUMENT, get_signature
 from bot.i18n import LazyText, Text
-from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
-from bot.models.members import GroupProfile
-from bot.ports import Draft, T
+from bot.ports.store import Draft, T
 from bot.rendering.phrases import format_participation_policy
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
 

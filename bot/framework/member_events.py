@@ -5,10 +5,10 @@ from __future__ import annotations
 from datetime import timedelta
 
 from bot.addresses import AccountRef
+from bot.contracts.interactions import PlatformUserGroup
+from bot.domain.members import MembershipId, Role
 from bot.framework.events import Event
 from bot.frozen import frozen
-from bot.models.interactions import PlatformUserGroup
-from bot.models.members import MembershipId, Role
 
 
 @frozen

@@ -6,11 +6,12 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Final
 
+from bot.contracts.interactions import MessageContent
 from bot.framework import outage_summary
 from bot.framework.context import MessageContext
 from bot.framework.registry import Registry
-from bot.models.interactions import MessageContent
-from bot.ports import OUTAGE_SUMMARY_KIND, OutboxMessage, T
+from bot.ports.queues import OUTAGE_SUMMARY_KIND, OutboxMessage
+from bot.ports.store import T
 
 MIN_CARD_EDIT_INTERVAL: Final = timedelta(seconds=3)
 """The shortest time between two edits of a card."""

@@ -16,7 +16,7 @@ from bot.framework.commands import Command
 from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text
-from bot.ports import T
+from bot.ports.store import T
 
 SWITCH_MODULES_PATH: Final = "group modules"
 """The command that switches modules on and off."""

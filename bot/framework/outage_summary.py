@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.blocks import Block, ButtonRow, Divider, Paragraph
+from bot.contracts.interactions import MessageContent
 from bot.framework.context import MessageContext
 from bot.i18n import Text
-from bot.models.interactions import MessageContent
-from bot.ports import T
+from bot.ports.store import T
 
 
 def render_outage_summary(context: MessageContext[T]) -> MessageContent | None:

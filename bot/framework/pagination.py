@@ -8,8 +8,8 @@ from __future__ import annotations
 from typing import Final
 
 from bot.blocks import Button
+from bot.contracts.interactions import Request
 from bot.i18n import Text
-from bot.models.interactions import Request
 
 SHOW_MORE_PATH: Final = "more"
 """The path of the buttons that show another page."""

@@ -8,11 +8,11 @@ from typing import Annotated, Any, Final, TypeVar
 
 from bot.addresses import AccountRef
 from bot.dates import DayBoundary
+from bot.domain.members import MembershipId
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.catalog import fold_case_and_accents
 from bot.i18n.input_words import fold_and_expand_contractions, get_folded_translations, to_english_keywords
-from bot.models.members import MembershipId
 
 V = TypeVar("V")
 

@@ -10,8 +10,8 @@ import re
 from collections.abc import Iterable
 from urllib.parse import quote, unquote
 
+from bot.contracts.interactions import Request, RequestSource
 from bot.framework.signature import UNDO_FLAG
-from bot.models.interactions import Request, RequestSource
 
 ENTITY_KEY_PREFIX = "\x1f"
 """The prefix of an entity's key in a draft. It cannot be typed, because control characters are rejected."""

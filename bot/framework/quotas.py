@@ -10,13 +10,13 @@ from datetime import datetime
 
 from bot.blocks import Button
 from bot.dates.timezones import start_of_day
+from bot.domain.audit_chain import AuditKind
+from bot.domain.members import Role
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.i18n import LazyText
-from bot.models.audit_chain import AuditKind
-from bot.models.members import Role
-from bot.ports import T
+from bot.ports.store import T
 
 
 @frozen(kw_only=True)
@@ -26,7 +26,7 @@ class DailyQuota:
     member_limit: int
     """The daily limit for established members."""
     new_member_limit: int
-    """The limit for non-members, and for members within `bot.models.members.NEW_MEMBER_PERIOD`."""
+    """The limit for non-members, and for members within `bot.domain.members.NEW_MEMBER_PERIOD`."""
     facilitator_limit: int
     """The daily limit for facilitators."""
     format_limit_reached: Callable[[int], LazyText]

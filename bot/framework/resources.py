@@ -7,11 +7,11 @@ from collections.abc import Callable, Sequence
 from typing import TypeVar, get_type_hints
 
 from bot.blocks import Button, ButtonStyle
+from bot.domain.schemas import Action, RequestBody, Schema
 from bot.errors import CommandError, ErrorCode, FieldError
 from bot.framework.commands import Command
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.models.schemas import Action, RequestBody, Schema
 
 R = TypeVar("R")
 

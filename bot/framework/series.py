@@ -5,6 +5,7 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Annotated, Final
 
+from bot.contracts.interactions import FieldType, Form, Suggestion
 from bot.dates.series import (
     DayRange,
     Series,
@@ -13,7 +14,6 @@ from bot.dates.series_phrase import SeriesPhrase, parse_series_phrase
 from bot.framework.commands import Command
 from bot.framework.params import Cleared, CustomParam, TextParam, ValueSyntax
 from bot.i18n import Code, Text, join_and, join_or
-from bot.models.interactions import FieldType, Form, Suggestion
 
 SERIES_FIELDS: Final = ("every", "until", "skip", "pause", "starts", "unskip")
 """The parameters of `SeriesEdit` in the order of a form, most important first."""

@@ -8,11 +8,11 @@ from datetime import timedelta
 from operator import methodcaller
 from typing import Any, Generic, Protocol, TypeVar
 
+from bot.contracts.interactions import PlatformUserGroup, Reply
 from bot.framework.context import CommandContext
 from bot.framework.member_events import RoleHoldersListed
 from bot.frozen import frozen
-from bot.models.interactions import PlatformUserGroup, Reply
-from bot.ports import T
+from bot.ports.store import T
 
 R = TypeVar("R")
 

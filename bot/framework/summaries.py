@@ -14,11 +14,11 @@ from bot.blocks import Breakdown, Button, Chart, ListItem, Tone
 from bot.dates.series import (
     Series,
 )
+from bot.domain.members import GroupProfile
+from bot.domain.schemas import Schema
 from bot.frozen import frozen
 from bot.i18n import LazyText
-from bot.models.members import GroupProfile
-from bot.models.schemas import Schema
-from bot.ports import T
+from bot.ports.store import T
 
 if TYPE_CHECKING:
     from bot.framework.registry import Registry

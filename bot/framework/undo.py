@@ -20,6 +20,7 @@ from typing import Any, Final
 from pydantic import TypeAdapter
 
 from bot.blocks import Block, Button, ButtonRow, StatusLine, to_blocks
+from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.buttons import (
     make_undo_buttons_for_path,
@@ -32,8 +33,7 @@ from bot.framework.permissions import require_permission
 from bot.framework.signature import get_signature
 from bot.framework.steps import AdaptedStepRunner, StepRunner, StepsRequired
 from bot.i18n import LazyText, Text
-from bot.models.interactions import Reply
-from bot.ports import Draft, T
+from bot.ports.store import Draft, T
 from bot.rendering.phrases import format_text_or_erased_placeholder
 
 UNDO_PERIOD: Final = timedelta(hours=1)

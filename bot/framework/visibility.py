@@ -10,12 +10,12 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime
 
+from bot.contracts.interactions import SystemActor
+from bot.domain.members import GroupProfile, PersonProfile
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.registry import Registry
-from bot.models.interactions import SystemActor
-from bot.models.members import GroupProfile, PersonProfile
-from bot.ports import T
+from bot.ports.store import T
 
 
 def is_entity_visible(ctx: CommandContext[T], kind: str, entity: object) -> bool:

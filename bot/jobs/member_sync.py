@@ -15,10 +15,11 @@ from datetime import timedelta
 from typing import Final, Generic, Protocol
 
 from bot.addresses import AccountRef, ChannelRef
+from bot.contracts.interactions import PlatformInfo, Reply, Request, RequestSource, SystemActor
+from bot.contracts.member_sync import MemberSyncRequest
 from bot.engine.dispatcher import Engine
-from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, SystemActor
-from bot.models.member_sync import MemberSyncRequest
-from bot.ports import Clock, MemberSyncOperations, Store, T, UnavailableError
+from bot.ports.clock import Clock
+from bot.ports.store import MemberSyncOperations, Store, T, UnavailableError
 from bot.system import generate_key
 
 log = logging.getLogger(__name__)

@@ -16,27 +16,16 @@ from typing import Final, Generic
 
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Footnote
+from bot.contracts.interactions import MessageContent
 from bot.delivery_failures import RECOVERABLE_DELIVERY_FAILURES, DeliveryFailure
 from bot.errors import DeliveryOutcome, GatewayError
 from bot.framework.messages import MIN_CARD_EDIT_INTERVAL, render_message
 from bot.framework.registry import Registry
 from bot.i18n import Text
-from bot.models.interactions import MessageContent
-from bot.ports import (
-    OUTAGE_SUMMARY_KIND,
-    Clock,
-    ConversationGateway,
-    Gateway,
-    JobQueue,
-    MessageSearchUnsupportedError,
-    NextDueTimes,
-    OutageStatus,
-    OutboxMessage,
-    PartialDeliveryError,
-    QueuePriority,
-    Store,
-    T,
-)
+from bot.ports.clock import Clock
+from bot.ports.gateways import ConversationGateway, Gateway, MessageSearchUnsupportedError, PartialDeliveryError
+from bot.ports.queues import OUTAGE_SUMMARY_KIND, JobQueue, NextDueTimes, OutageStatus, OutboxMessage, QueuePriority
+from bot.ports.store import Store, T
 from bot.tracing import Span, trace
 
 log = logging.getLogger(__name__)

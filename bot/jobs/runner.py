@@ -5,13 +5,14 @@ from __future__ import annotations
 from enum import StrEnum
 
 from bot.addresses import ChannelRef
+from bot.contracts.interactions import Request, RequestSource, SystemActor
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.feature import Job
-from bot.models.interactions import Request, RequestSource, SystemActor
 from bot.parse.values import ArgumentConversionError
-from bot.ports import ScheduledJob, T
+from bot.ports.queues import ScheduledJob
+from bot.ports.store import T
 
 SCHEDULER_CHANNEL = ChannelRef("clock", "", "@clock")
 """The channel that the requests of jobs come from. No group uses it."""

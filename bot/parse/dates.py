@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import Final
 
+from bot.contracts.interactions import UserLocale
 from bot.dates import (
     AmbiguousDateError,
     DateCandidate,
@@ -24,9 +25,8 @@ from bot.framework.context import CommandContext
 from bot.i18n import Code, LazyText, LongDate, ShortDateTime, ShortDay, Text, verbatim_text
 from bot.i18n.catalog import format_month_day
 from bot.i18n.input_words import compile_localized_pattern
-from bot.models.interactions import UserLocale
 from bot.parse.values import ArgumentConversionError
-from bot.ports import T
+from bot.ports.store import T
 
 MAX_YEARS_AHEAD: Final = 5
 MAX_SCHEDULE_TIME_AHEAD: Final = timedelta(days=366 * MAX_YEARS_AHEAD)

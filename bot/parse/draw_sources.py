@@ -1,13 +1,13 @@
-"""Parsing of the sources of a verifiable draw, and later of their numbers (see `bot.models.random_draw`)."""
+"""Parsing of the sources of a verifiable draw, and later of their numbers (see `bot.domain.random_draw`)."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from typing import Final
 
+from bot.domain.random_draw import normalize_source_numbers
 from bot.errors import CommandError, invalid_argument_error
 from bot.i18n import Code, Text
-from bot.models.random_draw import normalize_source_numbers
 
 MAX_DRAW_SOURCES: Final = 10
 

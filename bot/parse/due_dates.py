@@ -7,7 +7,7 @@ from datetime import datetime
 from bot.dates.timezones import get_timezone, is_end_of_day, local_to_utc
 from bot.errors import past_date_error
 from bot.framework.context import CommandContext
-from bot.ports import T
+from bot.ports.store import T
 
 
 def resolve_due_date(ctx: CommandContext[T], field: str, requested: datetime, timezone: str) -> datetime:

@@ -8,9 +8,9 @@ from __future__ import annotations
 from typing import Final
 
 from bot.addresses import AccountRef, ChannelRef
+from bot.contracts.interactions import Request, SystemActor
 from bot.i18n import input_words
 from bot.i18n.catalog import SOURCE_LANGUAGE
-from bot.models.interactions import Request, SystemActor
 
 _MAX_CACHE_SIZE: Final = 10_000
 

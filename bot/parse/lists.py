@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from string import ascii_lowercase
 from typing import Final
 
+from bot.contracts.arguments import split_list
 from bot.i18n.input_words import compile_localized_pattern
-from bot.models.arguments import split_list
 
 _ASCII_PUNCTUATION: Final = str.maketrans("，、،；؛", ",,,;;")
 _BULLETS: Final = "-–—•*·▪◦‣☐"

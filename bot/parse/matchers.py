@@ -9,6 +9,7 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
+from bot.contracts.arguments import LIST_SEPARATORS
 from bot.dates.durations import is_duration
 from bot.dates.predicates import (
     START_DATE_PREPOSITIONS,
@@ -23,7 +24,6 @@ from bot.dates.time_ranges import TimeRange, parse_time_range
 from bot.framework.params import ChoiceParam, CustomParam, DateTimeParam, EntityParam, ValueSyntax
 from bot.framework.signature import Param
 from bot.i18n.input_words import compile_localized_pattern, make_keyword_set
-from bot.models.arguments import LIST_SEPARATORS
 from bot.parse.date_ranges import parse_date_range
 from bot.parse.lists import parse_list
 from bot.parse.tokenizer import SHORT_ID_PATTERN, Token, join_tokens_unquoted

@@ -7,7 +7,7 @@ from typing import Any, Final
 
 from bot.framework.context import CommandContext
 from bot.i18n import Code, LazyText, Text
-from bot.ports import PersonMatch
+from bot.ports.store import PersonMatch
 from bot.rendering.phrases import join_commas
 
 _MAX_CANDIDATES: Final = 5

@@ -8,6 +8,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any, Final, Generic
 
+from bot.contracts.interactions import Request, RequestSource, Suggestion
 from bot.errors import CommandError, ErrorCode, FieldError
 from bot.framework import payloads
 from bot.framework.buttons import COMMAND_MENU_PARAM, COMMAND_MENU_PATH
@@ -30,7 +31,6 @@ from bot.framework.signature import (
 )
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.models.interactions import Request, RequestSource, Suggestion
 from bot.parse.binder import bind_tokens
 from bot.parse.command_finder import ROOT_COMMAND, CommandFinder, CommandMatch
 from bot.parse.languages import InputLanguageCache
@@ -45,7 +45,7 @@ from bot.parse.tokenizer import (
 )
 from bot.parse.usage import make_excess_words_error, make_unbound_tokens_error
 from bot.parse.values import convert_arguments, normalize_line_breaks
-from bot.ports import T
+from bot.ports.store import T
 
 _MAX_BATCH_SIZE: Final = 20
 """The number of entities that one line may change."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot.contracts.interactions import FieldType, FormField, Suggestion
 from bot.dates import find_timezone
 from bot.dates.timezone_lookup import find_timezone_by_place_name, suggest_timezones
 from bot.dates.timezones import get_city_name, list_regional_timezones
@@ -18,7 +19,6 @@ from bot.i18n.catalog import (
     negotiate_language,
 )
 from bot.i18n.input_words import to_english_keywords
-from bot.models.interactions import FieldType, FormField, Suggestion
 
 AUTO_KEYWORD = "auto"
 """The input that clears a personal choice, so that the platform's or the group's setting applies again."""

@@ -1,6 +1,6 @@
 """The command parameter and the form fields with which a group chooses its quorum rule.
 
-`commands.polls.rules.quorum` converts the rule to a number of voters.
+`commands.polls.domain.quorum` converts the rule to a number of voters.
 """
 
 from __future__ import annotations
@@ -9,11 +9,11 @@ from datetime import timedelta
 from fractions import Fraction
 from typing import Final
 
+from bot.contracts.interactions import FieldType, FormField, Suggestion
+from bot.domain.charter_values import MIN_VOTERS_FOR_DECISION, QuorumRule
 from bot.framework.params import CustomParam
 from bot.i18n import LazyText, Text
 from bot.i18n.input_words import matches_any_translation
-from bot.models.charter_values import MIN_VOTERS_FOR_DECISION, QuorumRule
-from bot.models.interactions import FieldType, FormField, Suggestion
 
 DEFAULT_QUORUM: Final = QuorumRule(Fraction(1, 2), timedelta(days=3))
 HALF_QUORUM: Final = QuorumRule(Fraction(1, 2))

@@ -10,6 +10,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Final
 
+from bot.contracts.interactions import UserLocale
 from bot.dates import (
     DayBoundary,
     InvalidDateError,
@@ -40,7 +41,6 @@ from bot.framework.params import DateTimeParam
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, ShortDateTime, ShortDay, Text, join_or
 from bot.i18n.input_words import compile_localized_pattern
-from bot.models.interactions import UserLocale
 from bot.parse.dates import (
     ASK_IF_NEXT_YEAR_THRESHOLD,
     JUST_PASSED_DATE_LOOKBACK,
@@ -55,7 +55,7 @@ from bot.parse.dates import (
 from bot.parse.matchers import split_time_list
 from bot.parse.series import apply_series_phrase, get_next_occurrence, make_series
 from bot.parse.values import ArgumentConversionError, validate_duration
-from bot.ports import T
+from bot.ports.store import T
 
 _OF_MONTH: Final = r"\b{of the month}\b"
 

@@ -41,7 +41,7 @@ from bot.parse.dates import (
 )
 from bot.parse.lists import parse_list
 from bot.parse.values import ArgumentConversionError
-from bot.ports import T
+from bot.ports.store import T
 
 MAX_BREAKS: Final = 20
 """The most breaks that a series or a group can have ahead. Their descriptions list them all."""

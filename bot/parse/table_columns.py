@@ -10,10 +10,10 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
+from bot.contracts.arguments import split_list
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.catalog import fold_case_and_accents
-from bot.models.arguments import split_list
 
 EMAIL_PATTERN: Final = re.compile(r"<?\"?(?:['‘“]?mailto:)?([^\s<>()\[\],;:\"@]+@[^\s<>()\[\],;:\"]*)\"?>?")
 """Anything that is meant as an address. Malformed ones match too, so that they are refused and not taken as names."""

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.models.audit_report import AuditLogDamage, VerificationReport
-from bot.models.interactions import UserLocale
+from bot.contracts.interactions import UserLocale
+from bot.domain.audit_report import AuditLogDamage, VerificationReport
 from bot.rendering.formatter import format_plain_text
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
+from bot.domain.delivery_log import DeliveryReason
 from bot.i18n import Text
-from bot.models.delivery_log import DeliveryReason
 
 MAX_LISTED_NAMES: Final = 5
 

@@ -7,8 +7,8 @@ from datetime import datetime
 from typing import Final
 
 from bot.blocks import Block, Paragraph, Quote
+from bot.domain.disclosures import DisclosureChoice, DisclosureQuestion
 from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, verbatim_text
-from bot.models.disclosures import DisclosureChoice, DisclosureQuestion
 from bot.rendering.phrases import format_overflow_count, join_commas
 
 MAX_CONTACTS_IN_CHAT: Final = 10

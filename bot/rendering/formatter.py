@@ -16,7 +16,9 @@ from functools import cache, lru_cache
 from typing import Protocol, assert_never, runtime_checkable
 
 from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.contracts.interactions import UserLocale
 from bot.dates.timezones import get_city_name, get_timezone
+from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES
 from bot.frozen import frozen
 from bot.i18n import (
     Badge,
@@ -43,8 +45,6 @@ from bot.i18n import (
     catalog,
     get_source_text,
 )
-from bot.models.interactions import UserLocale
-from bot.models.members import SELECTABLE_STAKEHOLDER_NAMES
 from bot.rendering.text_width import FIRST_WIDE_CHARACTER
 
 log = logging.getLogger(__name__)

@@ -13,9 +13,9 @@ from typing import Final
 
 from icalendar import Calendar, Event, vText
 
+from bot.contracts.calendar_event import CalendarEvent
+from bot.contracts.interactions import UserLocale
 from bot.i18n import LazyText, Text, join_and
-from bot.models.calendar_event import CalendarEvent
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import format_plain_text, sanitize_text
 
 _PRODUCT_ID: Final = "-//Convenor//Working groups//EN"

@@ -8,6 +8,7 @@ from fractions import Fraction
 from functools import reduce
 from typing import Protocol
 
+from bot.domain.charters import Charter
 from bot.i18n import (
     Badge,
     Bold,
@@ -22,7 +23,6 @@ from bot.i18n import (
     to_text,
     verbatim_text,
 )
-from bot.models.charters import Charter
 from bot.rendering.role_labels import capitalize_first
 from bot.rendering.text_width import FIRST_WIDE_CHARACTER
 

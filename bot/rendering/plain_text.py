@@ -28,11 +28,8 @@ from bot.blocks import (
     Table,
     to_chat_blocks,
 )
-from bot.errors import FieldError
-from bot.frozen import frozen
-from bot.i18n import Bold, Code, LazyText, Plural, Text, TextArg, TextList, join_and
-from bot.models.arguments import format_command_line, join_list, quote_argument
-from bot.models.interactions import (
+from bot.contracts.arguments import format_command_line, join_list, quote_argument
+from bot.contracts.interactions import (
     Form,
     FormField,
     MessageContent,
@@ -42,6 +39,9 @@ from bot.models.interactions import (
     fields_to_arguments,
     list_param_names_of_field,
 )
+from bot.errors import FieldError
+from bot.frozen import frozen
+from bot.i18n import Bold, Code, LazyText, Plural, Text, TextArg, TextList, join_and
 from bot.rendering.formatter import Markup, PlainMarkup, format_text, translate_parameter_names
 from bot.rendering.text_width import (
     COLUMN_GAP,

@@ -19,9 +19,9 @@ from typing import Any, Final
 from bot import blocks, i18n
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import Paragraph
+from bot.contracts.interactions import Reply
 from bot.errors import ErrorCode, FieldError
 from bot.i18n import LazyText, Plural, Text
-from bot.models.interactions import Reply
 
 # ASCII output survives any database, even with a lone surrogate. Values have no cycles.
 _encode = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime
 
+from bot.domain.members import Role
 from bot.i18n import LazyText, Plural, ShortDay, StakeholderName, Text, TextArg
-from bot.models.members import Role
 
 
 def format_role(role: Role) -> Text:

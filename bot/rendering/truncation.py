@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
+from bot.contracts.interactions import UserLocale
 from bot.i18n import LazyText, Text, TextArg, replace_text_args
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import format_plain_text
 
 _MIN_TITLE_LENGTH: Final = 20

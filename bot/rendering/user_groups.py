@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import MAX_USER_GROUP_SIZE, PlatformUserGroup, UserGroupLookupFailure
 from bot.i18n import Code, LazyText, Text
-from bot.models.interactions import MAX_USER_GROUP_SIZE, PlatformUserGroup, UserGroupLookupFailure
 
 
 def explain_lookup_failure(user_group: PlatformUserGroup) -> LazyText | None:

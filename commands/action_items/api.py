@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from bot.models.interactions import Reply
+from bot.contracts.interactions import Reply
 from commands.action_items import services, views
 from commands.action_items.commands import AddActionItem, MediationCommand
 from commands.action_items.notifications import render_delivery_notes
-from commands.context import Context
+from commands.common.context import Context
 
 
 def add_mediation(

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
+from bot.domain.audit_chain import AuditKind
 from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAct
 from bot.i18n import Plural, Text
-from bot.models.audit_chain import AuditKind
 from storage.audit_kinds import ActionItemAudit
 
 AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {

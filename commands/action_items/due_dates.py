@@ -16,9 +16,9 @@ from bot.i18n import Code, Text
 from bot.parse.due_dates import resolve_due_date
 from bot.parse.series import NO_OCCURRENCE_TEXT, edit_series, make_series
 from commands.action_items.commands import AddActionItem, EditActionItem
+from commands.action_items.domain import find_next_due_time
 from commands.action_items.models import DueDates
-from commands.action_items.rules import find_next_due_time
-from commands.context import Context
+from commands.common.context import Context
 from storage import action_items
 from storage.action_items import ActionItem
 

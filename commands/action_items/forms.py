@@ -6,18 +6,18 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from bot.contracts.arguments import join_list
+from bot.contracts.interactions import FieldType, Form, FormField, RequestSource, Suggestion
+from bot.domain.invitations import InviteeTopic
 from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.i18n import Text
-from bot.models.arguments import join_list
-from bot.models.interactions import FieldType, Form, FormField, RequestSource, Suggestion
-from bot.models.invitations import InviteeTopic
 from commands.action_items.commands import AddActionItem
+from commands.action_items.domain import WEEK
 from commands.action_items.due_dates import format_due_field
-from commands.action_items.lookup import find_decision
-from commands.action_items.rules import WEEK
+from commands.action_items.selectors import find_decision
 from commands.action_items.views import format_recurrence
-from commands.context import Context
-from commands.delivery.forecast import warn_of_unreached_members
+from commands.common.context import Context
+from commands.common.delivery.forecast import warn_of_unreached_members
 from storage.action_items import ActionItem
 from storage.polls.polls import Poll
 

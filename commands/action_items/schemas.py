@@ -7,7 +7,7 @@ from typing import Annotated
 
 from pydantic import AwareDatetime, Field
 
-from bot.models.schemas import (
+from bot.domain.schemas import (
     Action,
     Break,
     CsvCell,

@@ -11,20 +11,19 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final
 
+from bot.domain.audit_chain import AuditValue, format_timestamp
+from bot.domain.members import GroupStatus
 from bot.errors import invalid_argument_error, require_change
 from bot.framework.events import ActionItemChanged
 from bot.framework.params import CLEARED, get_edited_value
 from bot.framework.undo import UNDO_PERIOD, undo_conflict_error
 from bot.i18n import DueDate, Text
-from bot.models.audit_chain import AuditValue, format_timestamp
-from bot.models.members import GroupStatus
 from bot.rendering.reply_json import serialize_text
-from commands.action_items import rules, views
+from commands.action_items import domain, views
 from commands.action_items.commands import AddActionItem, AssignedMembers, EditActionItem
 from commands.action_items.due_dates import edit_due_dates, make_due_dates
 from commands.action_items.events import ActionItemAssigning, ActionItemEnding, ActionItemReopening
 from commands.action_items.jobs import REPEAT_JOB, reschedule_reminders_and_refresh_card
-from commands.action_items.lookup import find_decision
 from commands.action_items.models import ItemChange, ItemSnapshot
 from commands.action_items.permissions import (
     require_can_assign_to,
@@ -33,7 +32,8 @@ from commands.action_items.permissions import (
     require_poll_allows_follow_up,
     require_room_for_note,
 )
-from commands.context import Context
+from commands.action_items.selectors import find_decision
+from commands.common.context import Context
 from storage import action_items, audit
 from storage.account import change_notices, delivery_log, notifications
 from storage.action_items import ActionAssignment, ActionItem, ActionItemStatus, ProgressNote
@@ -132,7 +132,7 @@ def continue_series(ctx: Context, item: ActionItem) -> None:
     if item.series is None or item.ended_at is not None or group.status is GroupStatus.CLOSED:
         return
     if item.is_suspended or _has_backlog(ctx, item):
-        REPEAT_JOB.schedule(ctx.tx, item, ctx.now + rules.DAY)
+        REPEAT_JOB.schedule(ctx.tx, item, ctx.now + domain.DAY)
     else:
         _add_next_occurrence(replace(ctx, group_or_none=group), item)
 
@@ -153,7 +153,7 @@ def follow_holidays(ctx: Context, item: ActionItem) -> None:
         REPEAT_JOB.schedule(ctx.tx, item, ctx.now)
     elif item.due_at == item.occurrence_at:
         previous = ctx.tx.get_one(ActionItem, item.previous_id).occurrence_at if item.previous_id else None
-        due_at = rules.find_next_due_time(series, previous, ctx.now, group.timezone, group.holidays)
+        due_at = domain.find_next_due_time(series, previous, ctx.now, group.timezone, group.holidays)
         is_omitted = series.is_omitted(item.occurrence_at, group.timezone, group.holidays)
         if due_at and (is_omitted or series.get_period_end(due_at, group.timezone) < item.occurrence_at):
             item.occurrence_at = due_at
@@ -161,7 +161,7 @@ def follow_holidays(ctx: Context, item: ActionItem) -> None:
 
 
 def _has_backlog(ctx: Context, item: ActionItem) -> bool:
-    for _ in range(rules.MAX_OPEN_OCCURRENCES - 1):
+    for _ in range(domain.MAX_OPEN_OCCURRENCES - 1):
         if item.previous_id is None:
             return False
         item = ctx.tx.get_one(ActionItem, item.previous_id)
@@ -174,7 +174,7 @@ def _add_next_occurrence(ctx: Context, item: ActionItem) -> None:
     """Pass an action item's series on to a copy that is due on the next date, if there is one."""
     if item.series is None:
         return
-    due_at = rules.find_next_due_time(item.series, item.occurrence_at, ctx.now, ctx.group.timezone, ctx.group.holidays)
+    due_at = domain.find_next_due_time(item.series, item.occurrence_at, ctx.now, ctx.group.timezone, ctx.group.holidays)
     if due_at is None:
         return
     following = ActionItem(

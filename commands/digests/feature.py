@@ -8,7 +8,7 @@ from bot.framework.events import GroupCreated, GroupHolidayChanged, GroupTimezon
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.digests import handlers, jobs, listeners, lookup, overview, queries
+from commands.digests import handlers, jobs, listeners, overview, resources, selectors
 from commands.digests.notifications import issues, personal, pinned_card
 from storage.audit_kinds import DigestAudit
 from storage.digests import pinned_card as pinned_card_storage
@@ -20,13 +20,13 @@ feature = Feature[UnitOfWork](
     name="digest",
     aliases=("summary", "recap"),
     description=Text("Digests of the group’s activity"),
-    resources=queries.RESOURCES,
+    resources=resources.RESOURCES,
     commands=collect_handlers(handlers.router),
     jobs=(handle_job(schedules.SEND_DIGEST_JOB, jobs.send_digest),),
     entity_lookups=(
         EntityLookup(
             "digest",
-            lookup.get_schedule_and_lock_group,
+            selectors.get_schedule_and_lock_group,
             format_id=lambda schedule: str(schedule.key),
         ),
     ),

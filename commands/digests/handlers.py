@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.blocks import ButtonRow
+from bot.contracts.interactions import Reply
 from bot.dates.series import (
     Series,
 )
@@ -13,10 +14,9 @@ from bot.framework.params import CLEARED
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
-from bot.models.interactions import Reply
 from bot.parse.series import add_breaks, parse_breaks, remove_breaks
 from bot.rendering.button_limit import fit_buttons
-from commands.context import Context
+from commands.common.context import Context
 from commands.digests import services, views
 from commands.digests.commands import (
     DigestAudience,
@@ -27,11 +27,8 @@ from commands.digests.commands import (
     SubscribeToDigest,
     UnsubscribeFromDigest,
 )
-from commands.digests.lookup import (
-    get_personal_schedule,
-    list_unreached_names,
-)
 from commands.digests.notifications.issues import render_chat_digest
+from commands.digests.selectors import get_personal_schedule, list_unreached_names
 from commands.digests.summaries import collect_digest, make_caller_context
 from storage.account import reach
 from storage.digests import subscriptions

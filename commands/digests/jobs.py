@@ -8,13 +8,13 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.addresses import ChannelRef
-from bot.models.delivery_log import MIN_DELAY_LOGGED_AS_LATE, DeliveryReason, NotificationKind
-from bot.models.members import GroupStatus
-from bot.ports import QueuePriority
-from commands.context import Context
+from bot.domain.delivery_log import MIN_DELAY_LOGGED_AS_LATE, DeliveryReason, NotificationKind
+from bot.domain.members import GroupStatus
+from bot.ports.queues import QueuePriority
+from commands.common.context import Context
 from commands.digests import services
-from commands.digests.lookup import list_chat_channels, list_recipient_settings
 from commands.digests.notifications.issues import DIGEST_MESSAGE, WEEKLY_DIGEST_MESSAGE
+from commands.digests.selectors import list_chat_channels, list_recipient_settings
 from storage.account import delivery_log
 from storage.account.delivery_log import Notification
 from storage.digests import pinned_card

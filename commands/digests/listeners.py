@@ -10,11 +10,11 @@ from bot.dates.series import (
     Series,
 )
 from bot.dates.timezones import to_local_date
+from bot.domain.members import GroupProfile
 from bot.framework.events import GroupCreated, GroupHolidayChanged, GroupTimezoneChanged
 from bot.framework.summaries import GroupSeries
 from bot.i18n import Text
-from bot.models.members import GroupProfile
-from commands.context import Context
+from commands.common.context import Context
 from commands.digests import services
 from commands.digests.commands import DEFAULT_RECURRENCE
 from storage.digests import schedules

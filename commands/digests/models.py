@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from bot.domain.members import GroupProfile
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryItem
 from bot.frozen import frozen
-from bot.models.members import GroupProfile
 
 DigestItem = SummaryItem | InboxItem
 

@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from functools import partial
 
 from bot.blocks import Block, ButtonRow, FieldList, Paragraph
+from bot.domain.members import GroupProfile
 from bot.framework.calls import button_for
 from bot.framework.summaries import SummarySection
 from bot.i18n import Bold, Text
-from bot.models.members import GroupProfile
 from bot.rendering.phrases import join_lines
 from commands.action_items.commands import ListActionItems
-from commands.context import Context
+from commands.common.context import Context
 from commands.digests.commands import ShowDigest
 from commands.governance.decisions.commands import ListDecisions
 from commands.polls.commands import ListPolls

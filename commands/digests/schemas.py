@@ -5,7 +5,7 @@ from __future__ import annotations
 from pydantic import AwareDatetime
 
 from bot.blocks import Tone
-from bot.models.schemas import Action, Break, FilterNumber, Schema, SinglePage
+from bot.domain.schemas import Action, Break, FilterNumber, Schema, SinglePage
 from commands.digests.commands import DigestAudience
 
 

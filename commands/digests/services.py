@@ -11,16 +11,16 @@ from bot.dates.series import (
     Series,
 )
 from bot.dates.series_phrase import SeriesPhrase
+from bot.domain.members import GroupProfile
 from bot.errors import invalid_argument_error, require_change
 from bot.framework.summaries import SummaryContext
 from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.members import GroupProfile
 from bot.parse.series import get_next_occurrence, make_series
-from bot.ports import QueuePriority
-from commands.context import Context
-from commands.digests.lookup import find_schedule, get_personal_schedule, list_chat_channels
+from bot.ports.queues import QueuePriority
+from commands.common.context import Context
+from commands.digests.selectors import find_schedule, get_personal_schedule, list_chat_channels
 from commands.digests.summaries import collect_digest, select_unreported_poll_keys
 from storage import audit
 from storage.audit_kinds import DigestAudit

@@ -7,16 +7,16 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.addresses import ChannelRef, MessageRef
+from bot.domain.audit_export import AuditCheckpoint
+from bot.domain.members import GroupProfile, PersonProfile
 from bot.framework.inbox import InboxItem
 from bot.framework.registry import Registry
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import Bold, LazyText, Link, Text, TextArg
-from bot.models.audit_export import AuditCheckpoint
-from bot.models.members import GroupProfile, PersonProfile
 from bot.rendering.phrases import ensure_full_stop, with_label
-from commands.context import Context
+from commands.common.context import Context
+from commands.digests.domain import MAX_LINES_PER_SECTION, WEEK, is_news
 from commands.digests.models import DigestContent, DigestItem
-from commands.digests.rules import MAX_LINES_PER_SECTION, WEEK, is_news
 from storage import audit
 from storage.account import notifications
 from storage.digests.schedules import DigestIssue, DigestSchedule

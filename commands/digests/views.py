@@ -8,10 +8,13 @@ from datetime import datetime
 from functools import partial
 
 from bot.blocks import Block, Breakdown, Button, ButtonRow, Heading, ListItem, Paragraph, StatusLine, Tone
+from bot.contracts.interactions import Reply
 from bot.dates.series import (
     Series,
     list_remaining_breaks,
 )
+from bot.domain.members import GroupProfile
+from bot.domain.notifications import DAY
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.email_updates import link_title_to_entity_page
 from bot.framework.inbox import InboxItem
@@ -19,9 +22,6 @@ from bot.framework.params import CLEARED
 from bot.framework.series import format_days_argument, format_removal_label
 from bot.framework.summaries import SummaryItem
 from bot.i18n import Bold, LazyText, Plural, ShortDateTime, ShortDay, Text, TimezoneCity, join_and, verbatim_text
-from bot.models.interactions import Reply
-from bot.models.members import GroupProfile
-from bot.models.notifications import DAY
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
 from bot.rendering.phrases import join_lines, join_with_overflow_count
 from commands.digests.commands import (
@@ -32,8 +32,8 @@ from commands.digests.commands import (
     SubscribeToDigest,
     UnsubscribeFromDigest,
 )
+from commands.digests.domain import MAX_LINES_PER_SECTION, WEEK
 from commands.digests.models import DigestContent, DigestItem
-from commands.digests.rules import MAX_LINES_PER_SECTION, WEEK
 
 _NO_ACTIVITY = Paragraph(Text("There was no activity in this period."))
 

@@ -6,14 +6,14 @@ import re
 from collections.abc import Sequence
 from itertools import islice
 
+from bot.contracts.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
+from bot.contracts.interactions import Suggestion, SystemActor
 from bot.errors import not_found_error
 from bot.framework.calls import button_for
 from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
-from bot.models.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
-from bot.models.interactions import Suggestion, SystemActor
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.commands import ListPolls
 from commands.polls.models import AwaitingPoll
 from commands.polls.selectors.own_voter import get_own_voters

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from bot.blocks import Footnote
+from bot.contracts.interactions import ChannelAlert
 from bot.i18n import Text
-from bot.models.interactions import ChannelAlert
-from commands.context import Context
+from commands.common.context import Context
 from storage.groups import groups
 from storage.reminders import Reminder
 

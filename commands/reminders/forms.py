@@ -6,14 +6,14 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from bot.contracts.interactions import FieldType, Form, FormField, RequestSource, Suggestion
 from bot.dates.timezones import get_timezone
+from bot.domain.invitations import InviteeTopic
 from bot.framework.series import SERIES_FIELDS, add_series_subtitle
 from bot.i18n import Text
-from bot.models.interactions import FieldType, Form, FormField, RequestSource, Suggestion
-from bot.models.invitations import InviteeTopic
 from bot.rendering.truncation import truncate_text
-from commands.context import Context
-from commands.delivery.forecast import warn_of_unreached_members
+from commands.common.context import Context
+from commands.common.delivery.forecast import warn_of_unreached_members
 from commands.reminders.commands import AudienceKeyword
 from storage.reminders import Reminder
 

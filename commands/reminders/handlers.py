@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from bot.blocks import Button
+from bot.contracts.interactions import Reply
 from bot.errors import CommandError, FormRequired
 from bot.framework.buttons import undo_expired_error
 from bot.framework.commands import Command
@@ -14,8 +15,7 @@ from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Text, verbatim_text
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.reminders import recipients, services, views
 from commands.reminders.commands import (
     AddReminder,
@@ -28,7 +28,6 @@ from commands.reminders.commands import (
     SnoozeReminder,
 )
 from commands.reminders.forms import customize_add_form, customize_edit_form
-from commands.reminders.lookup import iter_group_contexts
 from commands.reminders.models import AUTHOR
 from commands.reminders.permissions import (
     can_cancel,
@@ -39,6 +38,7 @@ from commands.reminders.permissions import (
     require_recipient,
 )
 from commands.reminders.recipients import render_delivery_notes
+from commands.reminders.selectors import iter_group_contexts
 from commands.reminders.services import ReminderChange
 from storage import reminders
 from storage.reminders import Reminder

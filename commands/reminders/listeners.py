@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from bot.domain.members import GroupProfile, resolve_locale
 from bot.framework.events import GroupHolidayChanged, GroupTimezoneChanged, MembersRemoved
 from bot.framework.member_events import PersonTimezoneChanged
 from bot.framework.summaries import GroupSeries
 from bot.i18n import Text
-from bot.models.members import GroupProfile, resolve_locale
-from commands.context import Context
-from commands.reminders import rules
+from commands.common.context import Context
+from commands.reminders import domain
 from commands.reminders.jobs import schedule_reminder
 from commands.reminders.services import log_group_reminder
 from storage import reminders
@@ -27,7 +27,7 @@ def reschedule_for_holiday(ctx: Context, event: GroupHolidayChanged) -> None:
         if reminder.is_personal:
             continue
         is_being_sent = reminder.due_at is not None and reminder.due_at <= ctx.now
-        due_at = rules.find_next_due_time(reminder, ctx.group, ctx.now)
+        due_at = domain.find_next_due_time(reminder, ctx.group, ctx.now)
         if due_at != reminder.due_at and not is_being_sent:
             reminder.due_at = due_at
             schedule_reminder(ctx, reminder)
@@ -55,7 +55,7 @@ def _follow_timezone(ctx: Context, reminder: Reminder) -> None:
         author = people.find_person(ctx.tx, person_id) if person_id else None
         timezone = resolve_locale(author, group).timezone if author else reminder.timezone
     if timezone != reminder.timezone:
-        rules.move_to_timezone(reminder, timezone)
+        domain.move_to_timezone(reminder, timezone)
         schedule_reminder(ctx, reminder)
 
 
@@ -65,7 +65,7 @@ def cancel_removed_members_reminders(ctx: Context, event: MembersRemoved) -> Non
         return
     for participant in event.participant_numbers:
         for reminder in reminders.list_group_reminders(ctx.tx, ctx.group.id, participant):
-            rules.mark_cancelled(reminder)
+            domain.mark_cancelled(reminder)
             schedule_reminder(ctx, reminder)
             log_group_reminder(ctx, ReminderAudit.CANCELLED, reminder)
 

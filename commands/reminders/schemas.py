@@ -6,7 +6,7 @@ from typing import Literal
 
 from pydantic import AwareDatetime, Field
 
-from bot.models.schemas import Action, FilterText, PersonRef, Schema, SeriesDetails, SinglePage
+from bot.domain.schemas import Action, FilterText, PersonRef, Schema, SeriesDetails, SinglePage
 
 
 class Reminder(Schema):

@@ -17,9 +17,9 @@ from bot.i18n import Code, Text
 from bot.parse.schedule import complete_reschedule_phrase, parse_schedule
 from bot.parse.series import change_time_of_day, edit_series, get_next_occurrence, make_series
 from bot.parse.values import ArgumentConversionError
-from commands import moderation
-from commands.context import Context
-from commands.reminders import recipients, rules
+from commands.common import moderation
+from commands.common.context import Context
+from commands.reminders import domain, recipients
 from commands.reminders.alerts import authorize_alert
 from commands.reminders.commands import NEW_TIME_PARAM, AddReminder, EditReminder
 from commands.reminders.forms import format_time_field
@@ -140,7 +140,7 @@ def _make_edited_copy(ctx: Context, command: EditReminder) -> Reminder:
         if not edited.is_personal:
             require_at_most_daily(edited.series)
         if (edited.series, edited.is_personal) != (original.series, original.is_personal):
-            edited.due_at = rules.find_next_due_time(edited, ctx.group, ctx.now)
+            edited.due_at = domain.find_next_due_time(edited, ctx.group, ctx.now)
     elif command.edited_series_fields:
         example = Code(Text("every tuesday"))
         text = Text(
@@ -184,7 +184,7 @@ def snooze_reminder(ctx: Context, reminder: Reminder, until: datetime) -> Remind
         _spend_audience_quota(ctx, reminder)
     before = ReminderSnapshot.model_validate(reminder)
     fired_at = reminder.fired_at
-    rules.mark_snoozed(reminder, until)
+    domain.mark_snoozed(reminder, until)
     authorize_alert(ctx, reminder)
     return replace(_save_change(ctx, reminder, before), fired_at=fired_at)
 
@@ -192,7 +192,9 @@ def snooze_reminder(ctx: Context, reminder: Reminder, until: datetime) -> Remind
 def complete_reminder(ctx: Context, reminder: Reminder, *, was_sent: bool) -> ReminderChange | None:
     """Mark one occurrence as done. Return None if it had been sent, so that the due time stays."""
     before = ReminderSnapshot.model_validate(reminder)
-    rules.mark_completed(reminder, ctx.group, ctx.now, was_sent=was_sent or rules.was_sent_recently(reminder, ctx.now))
+    domain.mark_completed(
+        reminder, ctx.group, ctx.now, was_sent=was_sent or domain.was_sent_recently(reminder, ctx.now)
+    )
     if reminder.due_at == before.due_at:
         return None
     return _save_change(ctx, reminder, before)
@@ -203,7 +205,7 @@ def cancel_reminder(ctx: Context, reminder: Reminder, reason: str) -> ReminderCh
     if reminder.author_number != ctx.membership.participant_number:
         return _cancel_as_facilitator(ctx, reminder, reason)
     before = ReminderSnapshot.model_validate(reminder)
-    rules.mark_cancelled(reminder)
+    domain.mark_cancelled(reminder)
     return _save_change(ctx, reminder, before)
 
 
@@ -230,7 +232,7 @@ def _cancel_as_facilitator(ctx: Context, reminder: Reminder, reason: str) -> Rem
     if reminder.due_at is None and reminder.fired_at is None:
         raise CommandError(Text("This reminder has already ended."))
     before = ReminderSnapshot.model_validate(reminder)
-    rules.mark_cancelled(reminder)
+    domain.mark_cancelled(reminder)
     schedule_reminder(ctx, reminder)
     facts = audit.make_affected_facts(ctx, [reminder.author_number])
     seq = moderation.record_hiding(
@@ -280,7 +282,7 @@ def undo_change(ctx: Context, saved: ReminderChange) -> Reminder:
 
 
 def _is_in_holiday(ctx: Context, reminder: Reminder) -> bool:
-    holidays = rules.list_holidays(reminder, ctx.group)
+    holidays = domain.list_holidays(reminder, ctx.group)
     if reminder.series is None or reminder.due_at is None:
         return False
     return find_break(holidays, reminder.series.get_day(reminder.due_at, reminder.timezone)) is not None

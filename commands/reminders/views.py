@@ -19,13 +19,13 @@ from bot.blocks import (
     Part,
     StatusLine,
 )
+from bot.contracts.interactions import Reply
+from bot.domain.delivery_log import Speed
+from bot.domain.invitations import InviteeTopic
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
 from bot.i18n import LazyText, Link, RelativeTime, ShortDateTime, Text, verbatim_text
-from bot.models.delivery_log import Speed
-from bot.models.interactions import Reply
-from bot.models.invitations import InviteeTopic
 from bot.rendering.phrases import join_lines, with_group_name, with_label
 from commands.reminders.commands import (
     CancelReminder,

@@ -5,6 +5,7 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Annotated
 
+from bot.contracts.interactions import PlatformUserGroup
 from bot.dates import DayBoundary
 from bot.dates.series_phrase import SeriesPhrase
 from bot.framework.commands import (
@@ -36,8 +37,7 @@ from bot.framework.params import (
 )
 from bot.framework.series import RECURRENCE_PARAM, SeriesEdit
 from bot.i18n import Code, Text, join_or
-from bot.models.interactions import PlatformUserGroup
-from commands.rotation.rules.role_input import EVERY_MEETING, parse_role_name, parse_turn_schedule
+from commands.rotation.domain.role_input import EVERY_MEETING, parse_role_name, parse_turn_schedule
 from storage.rotation.rotations import Rotation, TurnSharingRule
 from storage.rotation.turns import Turn
 

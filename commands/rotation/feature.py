@@ -7,7 +7,7 @@ from bot.framework.events import MeetingDatesChanged, MemberLeft, MembersChanged
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.rotation import jobs, listeners, lookup, notifications, queries, summaries
+from commands.rotation import jobs, listeners, lookup, notifications, resources, summaries
 from commands.rotation.audit_kinds import AUDIT_KINDS
 from commands.rotation.handlers import create, edit, end, opt_out, show, turns
 from commands.rotation.services import platform_role
@@ -19,7 +19,7 @@ feature = Feature[UnitOfWork](
     name="rotation",
     aliases=("rota", "roster", "oncall", "on-call"),
     description=Text("Rotations: take turns as facilitator or in other roles"),
-    resources=queries.RESOURCES,
+    resources=resources.RESOURCES,
     commands=collect_handlers(create.router, edit.router, show.router, turns.router, opt_out.router, end.router),
     jobs=(
         handle_job(platform_role.CHECK_ROLE_SYNC_JOB, jobs.report_failed_role_sync),

@@ -6,20 +6,20 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Final
 
+from bot.contracts.arguments import join_list
+from bot.contracts.form_previews import FormPreview
+from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
 from bot.dates.series_phrase import parse_series_phrase
 from bot.errors import CommandError
 from bot.framework import hooks
 from bot.framework.series import add_series_subtitle
 from bot.i18n import Plural, ShortDay, StakeholderName, Text
-from bot.models.arguments import join_list
-from bot.models.form_previews import FormPreview
-from bot.models.interactions import FieldType, Form, FormField, Suggestion
 from bot.rendering.phrases import join_with_overflow_count
-from commands.context import Context
+from commands.common.context import Context
 from commands.rotation.commands import PLATFORM_ROLE_FIELD_LABEL, CreateRotation
+from commands.rotation.domain.role_input import EVERY_MEETING, FACILITATOR_ROLE_NAME
 from commands.rotation.lookup import list_members_available_for_turn
 from commands.rotation.preview import make_rotation_preview
-from commands.rotation.rules.role_input import EVERY_MEETING, FACILITATOR_ROLE_NAME
 from commands.rotation.selectors import (
     describe_schedule,
     list_pool_names,

@@ -5,8 +5,8 @@ Jobs run late after downtime. Members are not notified of what has already passe
 
 from __future__ import annotations
 
-from commands.context import Context
-from commands.rotation.rules.roster import make_roster
+from commands.common.context import Context
+from commands.rotation.domain.roster import make_roster
 from commands.rotation.services.planning import replan_turns
 from storage.account import delivery_log
 from storage.members import memberships, people

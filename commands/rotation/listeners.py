@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from bot.domain.members import GroupProfile
 from bot.framework.events import MeetingDatesChanged, MemberLeft, MembersChanged
 from bot.framework.summaries import GroupSeries
 from bot.i18n import LazyText, Text
-from bot.models.members import GroupProfile
 from bot.rendering.phrases import join_lines
-from commands.context import Context
+from commands.common.context import Context
 from commands.rotation import views
+from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
+from commands.rotation.domain.roster import make_roster
 from commands.rotation.notifications import make_cover_forecast
-from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
-from commands.rotation.rules.roster import make_roster
 from commands.rotation.services.planning import replan_turns
 from storage import audit
 from storage.audit_kinds import RotationAudit

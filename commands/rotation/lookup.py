@@ -7,25 +7,25 @@ from contextlib import suppress
 from datetime import UTC, datetime
 from functools import partial
 
+from bot.contracts.interactions import Suggestion, SystemActor
 from bot.dates import DayBoundary
 from bot.dates.predicates import is_date
+from bot.domain.members import Role
 from bot.errors import CommandError, ErrorCode, invalid_argument_error, not_found_error
 from bot.framework.feature import SuggestionFilter, passes_guard
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.framework.params import PersonRef
 from bot.i18n import Code, Text, join_and, verbatim_text
 from bot.i18n.input_words import compile_localized_pattern, make_keyword_set
-from bot.models.interactions import Suggestion, SystemActor
-from bot.models.members import Role
 from bot.parse.dates import parse_datetime_argument
 from bot.parse.matchers import SELF_KEYWORDS
 from bot.parse.member_names import format_ambiguous_name
 from bot.parse.tokenizer import parse_short_id_number
 from bot.parse.values import ArgumentConversionError
-from commands.context import Context
+from commands.common.context import Context
 from commands.rotation import views
+from commands.rotation.domain.role_input import list_role_synonyms, normalize_role_name
 from commands.rotation.permissions import require_can_serve
-from commands.rotation.rules.role_input import list_role_synonyms, normalize_role_name
 from storage.db.normalize import filter_matches, normalize_name
 from storage.groups import groups
 from storage.groups.tables import StakeholderGroup

@@ -9,7 +9,7 @@ from typing import Any
 
 from bot.dates.series import Series
 from bot.frozen import frozen
-from commands.rotation.rules.schedule import TurnPeriod
+from commands.rotation.domain.schedule import TurnPeriod
 from storage.groups.tables import Participant
 from storage.rotation.rotations import PlatformRole, Rotation, TurnSharingRule
 from storage.rotation.turns import Turn

@@ -8,22 +8,22 @@ from datetime import datetime
 from functools import partial
 
 from bot.blocks import Block, Paragraph
+from bot.contracts.interactions import MessageContent
+from bot.domain.delivery_log import Speed
+from bot.domain.invitations import InviteeTopic
+from bot.domain.members import MemberAccess
+from bot.domain.notifications import MemberState
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text, join_and
-from bot.models.delivery_log import Speed
-from bot.models.interactions import MessageContent
-from bot.models.invitations import InviteeTopic
-from bot.models.members import MemberAccess
-from bot.models.notifications import MemberState
 from bot.rendering.phrases import with_group_name
-from commands.context import Context
-from commands.delivery import forecast
+from commands.common.context import Context
+from commands.common.delivery import forecast
 from commands.rotation import views
 from commands.rotation.commands import RotationSection, ShowRotation, SyncPlatformRole
-from commands.rotation.rules.confirmation import (
+from commands.rotation.domain.confirmation import (
     DAY,
     TurnOfferKind,
     find_turn_offer_kind,
@@ -31,8 +31,8 @@ from commands.rotation.rules.confirmation import (
     needs_coordinator,
     needs_cover,
 )
-from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
-from commands.rotation.rules.roster import Roster, find_next_facilitator_turn, make_duty
+from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
+from commands.rotation.domain.roster import Roster, find_next_facilitator_turn, make_duty
 from storage.account import delivery_log, linking, notifications, reach
 from storage.engine import outbox
 from storage.groups import groups

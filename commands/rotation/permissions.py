@@ -5,9 +5,9 @@ from __future__ import annotations
 from bot.errors import CommandError
 from bot.framework.buttons import undo_expired_error
 from bot.i18n import ShortDay, Text
-from commands.context import Context
+from commands.common.context import Context
 from commands.rotation import views
-from commands.rotation.rules.confirmation import find_turn_offer_kind
+from commands.rotation.domain.confirmation import find_turn_offer_kind
 from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn

@@ -7,14 +7,14 @@ from dataclasses import replace
 from datetime import datetime
 from itertools import islice
 
+from bot.contracts.form_previews import FormPreview, NoticeKind, PlannedNotice, PlannedTurn, format_notice_time
 from bot.dates.timezones import to_local_date
 from bot.i18n import Plural, Text, join_and
-from bot.models.form_previews import FormPreview, NoticeKind, PlannedNotice, PlannedTurn, format_notice_time
-from commands.context import Context
-from commands.rotation.rules.confirmation import get_notice_start
-from commands.rotation.rules.plan import plan_rotations
-from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
-from commands.rotation.rules.schedule import TurnPeriod
+from commands.common.context import Context
+from commands.rotation.domain.confirmation import get_notice_start
+from commands.rotation.domain.plan import plan_rotations
+from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
+from commands.rotation.domain.schedule import TurnPeriod
 from commands.rotation.selectors import (
     load_states,
 )

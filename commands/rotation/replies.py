@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Reply
 from bot.framework.undo import make_undo_buttons
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.rotation import views
 from commands.rotation.commands import EditRotation
 from commands.rotation.models import RotationEdit, SkippedPeriod

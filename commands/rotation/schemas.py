@@ -6,7 +6,7 @@ from enum import StrEnum
 
 from pydantic import AwareDatetime
 
-from bot.models.schemas import (
+from bot.domain.schemas import (
     Action,
     CsvCell,
     Exportable,

@@ -9,15 +9,15 @@ from bot.dates.series import (
     describe_breaks,
     list_remaining_breaks,
 )
+from bot.domain.members import GroupProfile
 from bot.framework import hooks
 from bot.framework.summaries import SummaryContext
 from bot.i18n import LazyText, StakeholderName, Text, TextArg
-from bot.models.members import GroupProfile
-from commands.context import Context
+from commands.common.context import Context
 from commands.rotation import views
-from commands.rotation.rules.next_turn import NextTurn, find_next_turns
-from commands.rotation.rules.plan import RotationState
-from commands.rotation.rules.schedule import MeetingSchedule, TurnSchedule
+from commands.rotation.domain.next_turn import NextTurn, find_next_turns
+from commands.rotation.domain.plan import RotationState
+from commands.rotation.domain.schedule import MeetingSchedule, TurnSchedule
 from storage import audit
 from storage.audit_kinds import TurnAudit
 from storage.groups import groups

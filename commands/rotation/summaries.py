@@ -7,15 +7,15 @@ from collections.abc import Iterable, Sequence
 from datetime import datetime
 from typing import Final
 
+from bot.contracts.calendar_event import CalendarEvent
+from bot.domain.members import GroupStatus
 from bot.framework import hooks
 from bot.framework.summaries import CountsByStakeholderGroup, SummaryContext, SummaryItem, SummarySection
 from bot.i18n import Plural, Text, join_and
-from bot.models.calendar_event import CalendarEvent
-from bot.models.members import GroupStatus
 from commands.rotation import views
-from commands.rotation.rules.next_turn import NextTurn, find_next_turns
-from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
-from commands.rotation.rules.roster import find_next_facilitator_turn
+from commands.rotation.domain.next_turn import NextTurn, find_next_turns
+from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
+from commands.rotation.domain.roster import find_next_facilitator_turn
 from commands.rotation.selectors import (
     load_active_states,
 )

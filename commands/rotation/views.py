@@ -24,7 +24,10 @@ from bot.blocks import (
     StatusLine,
     to_blocks,
 )
+from bot.contracts.interactions import Reply
 from bot.dates.series import format_day
+from bot.domain.delivery_log import Speed
+from bot.domain.invitations import InviteeTopic
 from bot.framework.buttons import (
     make_command_menu,
     make_continue_button,
@@ -46,11 +49,8 @@ from bot.i18n import (
     join_and,
     verbatim_text,
 )
-from bot.models.delivery_log import Speed
-from bot.models.interactions import Reply
-from bot.models.invitations import InviteeTopic
 from bot.rendering.phrases import join_lines, split_lines, with_label
-from commands.general.account.commands import ShowHelp
+from commands.community.account.commands import ShowHelp
 from commands.polls.commands import OpenPoll
 from commands.rotation.commands import (
     ConfirmTurn,
@@ -65,8 +65,7 @@ from commands.rotation.commands import (
     SkipTurn,
     SwapTurn,
 )
-from commands.rotation.models import AcceptedSwap, SkippedPeriod
-from commands.rotation.rules.confirmation import (
+from commands.rotation.domain.confirmation import (
     DAY,
     TurnOfferKind,
     find_turn_offer_kind,
@@ -75,10 +74,11 @@ from commands.rotation.rules.confirmation import (
     list_unable_holders,
     needs_cover,
 )
-from commands.rotation.rules.next_turn import NextTurn
-from commands.rotation.rules.plan import RotationState
-from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
-from commands.rotation.rules.schedule import get_last_day
+from commands.rotation.domain.next_turn import NextTurn
+from commands.rotation.domain.plan import RotationState
+from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
+from commands.rotation.domain.schedule import get_last_day
+from commands.rotation.models import AcceptedSwap, SkippedPeriod
 from storage.groups.tables import Participant
 from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation, TurnSharingRule

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from bot.blocks import Block, FieldList, Paragraph
+from bot.contracts.interactions import UserLocale
+from bot.domain.charters import Charter
+from bot.domain.polls.poll_rules import RollSize
 from bot.i18n import LazyText
-from bot.models.charters import Charter
-from bot.models.interactions import UserLocale
-from bot.models.polls.poll_rules import RollSize
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.governance.charters.lookup import load_presets
+from commands.governance.charters.selectors import load_presets
 from commands.governance.charters.views import overview
 from commands.polls.api.opening import group_rules
 from tests.support.docs.documents import ROOT

@@ -11,10 +11,10 @@ from collections.abc import Iterator
 from urllib.parse import quote
 
 from bot.app.bootstrap import render_platform_manifest
+from bot.contracts.interactions import UserLocale
 from bot.framework.commands import Command, Permission
 from bot.framework.params import BoolParam, ChoiceParam
 from bot.framework.signature import Param, get_signature
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.settings import Settings
 from commands import FEATURES

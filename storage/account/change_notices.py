@@ -8,9 +8,9 @@ import sqlalchemy as sa
 from sqlalchemy.orm import contains_eager, defer, joinedload
 from sqlmodel import Field, Relationship, col, delete, func, select, update
 
+from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, Speed
+from bot.domain.members import GroupProfile, PersonProfile
 from bot.i18n import Text
-from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, Speed
-from bot.models.members import GroupProfile, PersonProfile
 from storage.account import delivery_log
 from storage.account.notifications import NotifiedItem
 from storage.audit import AuditEntry, make_personal_text_expression

@@ -6,8 +6,8 @@ from typing import Final
 from sqlmodel import Field, col, delete, select
 
 from bot.addresses import AccountRef
+from bot.contracts.auth import EMAIL_CHANGE_REVERT_PERIOD
 from bot.i18n import Text
-from bot.models.auth import EMAIL_CHANGE_REVERT_PERIOD
 from storage.db.base import Model, account_column, datetime_column
 from storage.db.session import Session
 from storage.engine.outbox import IS_CARD_CONDITION, OutboxEntry

@@ -9,10 +9,10 @@ import sqlalchemy as sa
 from sqlmodel import col
 
 from bot.addresses import AccountRef, ChannelRef
+from bot.domain.delivery_log import DeliveryReason
+from bot.domain.members import InvitationStatus
+from bot.domain.notifications import MemberState, NotificationFrequency
 from bot.frozen import frozen
-from bot.models.delivery_log import DeliveryReason
-from bot.models.members import InvitationStatus
-from bot.models.notifications import MemberState, NotificationFrequency
 from storage.account import notifications
 from storage.account.notifications import NotificationPreferences, NotificationSettings
 from storage.db.session import Session

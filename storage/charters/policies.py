@@ -5,7 +5,7 @@ from typing import NamedTuple
 import sqlalchemy as sa
 from sqlmodel import col, select
 
-from bot.models.disclosures import DisclosureQuestion
+from bot.domain.disclosures import DisclosureQuestion
 from storage.db.session import Session
 from storage.groups.modules import select_records
 from storage.groups.tables import MEMBERSHIP_NOT_ENDED_CONDITION, Group, Membership

@@ -9,7 +9,7 @@ from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm.exc import StaleDataError
 
 from bot.i18n import Text
-from bot.ports import UnavailableError
+from bot.ports.store import UnavailableError
 
 
 class StorageErrorKind(StrEnum):

@@ -8,7 +8,7 @@ import sqlalchemy as sa
 from sqlmodel import col, func, select
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.models.members import CallerInfo
+from bot.domain.members import CallerInfo
 from storage import action_items
 from storage.db.session import Session
 from storage.decisions.appeals import AppealCase

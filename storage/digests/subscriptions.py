@@ -5,8 +5,8 @@ from datetime import datetime
 import sqlalchemy as sa
 from sqlmodel import Field, col, delete, select
 
+from bot.domain.members import GroupStatus
 from bot.i18n import Text
-from bot.models.members import GroupStatus
 from storage.db.base import Model, personal_column
 from storage.db.session import Session
 from storage.digests.schedules import DigestIssue, DigestSchedule, ScheduleAudience

@@ -15,7 +15,7 @@ from sqlmodel import Field, col, delete, select
 
 from bot.addresses import to_canonical_mailbox
 from bot.frozen import frozen
-from bot.ports import EMAIL_ADDRESS_NAMESPACE, EXPIRING_NAMESPACE_PREFIX
+from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE, EXPIRING_NAMESPACE_PREFIX
 from storage.db.base import Model, RetainedText
 from storage.db.cipher import make_cipher
 from storage.db.session import Session

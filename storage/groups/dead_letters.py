@@ -8,7 +8,7 @@ from sqlmodel import col, delete, func, select, update
 
 from bot.addresses import ChannelRef
 from bot.delivery_failures import DeliveryFailure
-from bot.ports import QueuedMessage
+from bot.ports.queues import QueuedMessage
 from storage.db.session import Session
 from storage.engine.outbox import (
     IS_HELD_CONDITION,

@@ -12,7 +12,7 @@ import sqlalchemy as sa
 from sqlmodel import col
 
 from bot.addresses import WEB_ADDRESS_PREFIX, ChannelRef
-from bot.models.members import GroupProfile
+from bot.domain.members import GroupProfile
 from storage.db.session import Session
 from storage.groups import groups
 from storage.groups.tables import (

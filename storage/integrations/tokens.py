@@ -10,9 +10,9 @@ from hashlib import sha256
 from sqlmodel import Field, col, delete, select, update
 
 from bot.addresses import AccountRef
+from bot.contracts.auth import AuthLevel
 from bot.i18n import Text
-from bot.models.auth import AuthLevel
-from bot.ports import TokenGrant
+from bot.ports.store import TokenGrant
 from storage.db.base import Model, account_column, datetime_column, enum_column
 from storage.db.session import Session
 from storage.groups.tables import Account

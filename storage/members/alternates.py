@@ -10,8 +10,8 @@ import sqlalchemy as sa
 from sqlalchemy.orm import aliased
 from sqlmodel import Field, Relationship, col, select
 
+from bot.domain.members import MembershipId
 from bot.i18n import Text
-from bot.models.members import MembershipId
 from storage.db.base import Model, datetime_column, personal_column
 from storage.db.session import Session
 from storage.groups.tables import Membership

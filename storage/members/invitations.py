@@ -8,8 +8,8 @@ import sqlalchemy as sa
 from sqlalchemy.orm import aliased
 from sqlmodel import Field, col, delete, func, select
 
-from bot.models.invitations import MAX_EMAILS, MAX_EMAILS_WITHOUT_NEW_POLL, EmailAllowance
-from bot.models.members import InvitationStatus, JoinMethod, MembershipId
+from bot.domain.invitations import MAX_EMAILS, MAX_EMAILS_WITHOUT_NEW_POLL, EmailAllowance
+from bot.domain.members import InvitationStatus, JoinMethod, MembershipId
 from storage.db.base import Model, RetainedText, datetime_column
 from storage.db.session import Session
 from storage.groups.tables import (

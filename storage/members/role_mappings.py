@@ -7,7 +7,7 @@ import sqlalchemy as sa
 from sqlmodel import Field, Relationship, col, func, select
 
 from bot.addresses import ChannelRef
-from bot.models.members import Role
+from bot.domain.members import Role
 from storage.db.base import Model, RetainedText, address_column, datetime_column, enum_column
 from storage.db.session import Session
 from storage.groups.tables import (

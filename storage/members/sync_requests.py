@@ -10,8 +10,8 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.models.member_sync import MemberSyncRequest
-from bot.models.members import GroupStatus
+from bot.contracts.member_sync import MemberSyncRequest
+from bot.domain.members import GroupStatus
 from storage.db.session import Session
 from storage.groups.tables import (
     DEACTIVATED_MEMBERSHIP_CONDITION,

@@ -9,7 +9,7 @@ from sqlmodel import col, select
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.delivery_failures import DeliveryFailure
-from bot.models.members import Role
+from bot.domain.members import Role
 from storage.db.row_changes import update_rows
 from storage.db.session import Session
 from storage.groups import dead_letters, groups

@@ -10,7 +10,7 @@ import sqlalchemy as sa
 from sqlalchemy.orm import aliased
 from sqlmodel import col, func, select
 
-from bot.models.polls.methods import VotingMethod
+from bot.domain.polls.methods import VotingMethod
 from storage.audit import make_personal_text_expression
 from storage.db.session import Session
 from storage.groups.tables import ACTIVE_MEMBERSHIP_CONDITION, IS_FACILITATOR_CONDITION, Membership

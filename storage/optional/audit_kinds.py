@@ -1,6 +1,6 @@
 """The kinds of audit entry of the optional features."""
 
-from bot.models.audit_chain import AuditKind
+from bot.domain.audit_chain import AuditKind
 
 
 class GlossaryAudit(AuditKind):

@@ -14,8 +14,8 @@ from sqlalchemy.orm import aliased, contains_eager, joinedload
 from sqlmodel import Field, Relationship, col, func, select
 from sqlmodel.sql.expression import SelectOfScalar
 
+from bot.domain.members import GroupProfile, GroupStatus
 from bot.frozen import frozen
-from bot.models.members import GroupProfile, GroupStatus
 from storage.db.base import (
     EPOCH,
     Model,

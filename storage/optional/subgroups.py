@@ -12,8 +12,8 @@ import sqlalchemy as sa
 from sqlalchemy.orm import aliased, contains_eager
 from sqlmodel import Field, Relationship, col, func, select
 
+from bot.domain.members import GroupProfile, GroupStatus
 from bot.frozen import frozen
-from bot.models.members import GroupProfile, GroupStatus
 from storage.db.base import Model, RetainedText, datetime_column, enum_column, get_relationship
 from storage.db.session import Session
 from storage.groups.modules import select_records

@@ -5,7 +5,7 @@ from datetime import datetime
 import sqlalchemy as sa
 from sqlmodel import col, select
 
-from bot.models.members import GroupStatus
+from bot.domain.members import GroupStatus
 from storage.db.session import Session
 from storage.groups.tables import ACTIVE_MEMBERSHIP_CONDITION, Group, Membership, select_rows_in_person_groups
 from storage.polls.polls import Poll

@@ -3,9 +3,9 @@
 import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
+from bot.domain.disclosures import DisclosureQuestion
+from bot.domain.members import Role
 from bot.i18n import Text
-from bot.models.disclosures import DisclosureQuestion
-from bot.models.members import Role
 from storage.db.base import Model, participant_key, participant_relationship, personal_column
 from storage.db.session import Session
 from storage.disclosures import IS_GENERAL_CONDITION, Disclosure

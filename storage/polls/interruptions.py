@@ -6,7 +6,7 @@ from typing import Final
 from sqlmodel import Field, col, select, update
 from sqlmodel.sql.expression import SelectOfScalar
 
-from bot.models.polls.poll_rules import sum_roll_sizes
+from bot.domain.polls.poll_rules import sum_roll_sizes
 from storage.db.base import Model, datetime_column
 from storage.db.session import Session
 from storage.db.upsert import upsert

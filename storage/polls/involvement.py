@@ -9,7 +9,7 @@ from typing import Any
 import sqlalchemy as sa
 from sqlmodel import col, func, select
 
-from bot.models.disclosures import DisclosureQuestion
+from bot.domain.disclosures import DisclosureQuestion
 from storage.db.session import Session
 from storage.disclosures import Disclosure
 from storage.objections.objections import Objection, ObjectionKind, ObjectionSupporter, is_about_poll_condition

@@ -6,8 +6,8 @@ from datetime import datetime
 import sqlalchemy as sa
 from sqlmodel import col, select
 
-from bot.models.delivery_log import NotificationKind
-from bot.models.members import MembershipId
+from bot.domain.delivery_log import NotificationKind
+from bot.domain.members import MembershipId
 from storage.account.delivery_log import Notification
 from storage.db.base import get_table
 from storage.db.session import Session

@@ -7,8 +7,8 @@ from typing import ClassVar
 import sqlalchemy as sa
 from sqlmodel import Field, col, func, select
 
+from bot.domain.polls.edits import PollEdit
 from bot.i18n import Text
-from bot.models.polls.edits import PollEdit
 from storage.audit import AuditEntry, make_personal_text_expression
 from storage.db.base import (
     Model,

@@ -13,8 +13,8 @@ from sqlalchemy.orm import aliased
 from sqlmodel import col, func, select
 from sqlmodel.sql.expression import Select
 
+from bot.domain.members import MembershipId
 from bot.frozen import frozen
-from bot.models.members import MembershipId
 from storage.db.session import Session
 from storage.groups.tables import Membership
 from storage.polls.ballots import (

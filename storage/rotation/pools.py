@@ -8,8 +8,8 @@ from typing import NamedTuple
 import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
+from bot.domain.members import NEW_MEMBER_PERIOD, Role
 from bot.i18n import Text
-from bot.models.members import NEW_MEMBER_PERIOD, Role
 from storage.account.notifications import IS_UNREACHABLE_CONDITION
 from storage.db.base import Model, participant_key, personal_column
 from storage.db.session import Session

@@ -10,8 +10,8 @@ from sqlalchemy.orm import aliased
 from sqlmodel import col, func, select
 
 from bot.addresses import GROUP_ID_LINK_PREFIX
+from bot.domain.members import GroupStatus, Role, is_active_member
 from bot.frozen import frozen
-from bot.models.members import GroupStatus, Role, is_active_member
 from storage.action_items import ActionItem
 from storage.db.session import Session
 from storage.groups.tables import (

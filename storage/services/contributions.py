@@ -12,8 +12,8 @@ from typing import Any
 import sqlalchemy as sa
 from sqlmodel import col, select
 
+from bot.domain import audit_chain
 from bot.frozen import frozen
-from bot.models import audit_chain
 from storage.audit import MEMBERS_ONLY_FACTS_FIELD, AuditEntry, HashedValue, PersonalValue
 from storage.db.base import get_table
 from storage.db.session import Session

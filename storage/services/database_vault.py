@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sqlmodel import select
 
-from bot.ports import Store, UnavailableError
+from bot.ports.store import Store, UnavailableError
 from storage.db.cipher import make_cipher
 from storage.db.session import Session
 from storage.db.upsert import upsert

@@ -19,7 +19,7 @@ from sqlmodel import col, select
 
 from bot.addresses import ChannelRef
 from bot.frozen import frozen
-from bot.ports import COMMAND_SECRETS_NAMESPACE, EMAIL_ADDRESS_NAMESPACE
+from bot.ports.vault import COMMAND_SECRETS_NAMESPACE, EMAIL_ADDRESS_NAMESPACE
 from storage.account.delivery_log import NOTIFICATION_PLANNING_BATCH_JOB, NotificationPlanningBatch
 from storage.db import export_file
 from storage.db.base import get_table, list_columns

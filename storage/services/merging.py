@@ -12,9 +12,9 @@ from sqlalchemy.orm import aliased
 from sqlmodel import col, select
 
 from bot.addresses import AccountRef
+from bot.domain.delivery_log import DeliveryState
+from bot.domain.members import GroupStatus, MembershipId
 from bot.frozen import frozen
-from bot.models.delivery_log import DeliveryState
-from bot.models.members import GroupStatus, MembershipId
 from storage.account import linking
 from storage.account.change_notices import ChangeNotice
 from storage.account.delivery_log import DeliveryLogEntry

@@ -7,8 +7,8 @@ import sqlalchemy as sa
 from sqlalchemy.orm import aliased
 from sqlmodel import col, func, select
 
+from bot.domain.members import GroupStatus
 from bot.i18n import Text
-from bot.models.members import GroupStatus
 from storage.audit import AuditEntry
 from storage.db.base import Model, datetime_column, personal_column
 from storage.db.session import Session

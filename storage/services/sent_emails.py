@@ -7,7 +7,7 @@ from sqlmodel import Field, col, delete, func, select
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.i18n import Text
-from bot.ports import MAX_INVITATIONS_PER_DAY, EmailQuota, TrackedEmail
+from bot.ports.store import MAX_INVITATIONS_PER_DAY, EmailQuota, TrackedEmail
 from storage.account import delivery_log
 from storage.db.base import (
     Model,

@@ -18,10 +18,10 @@ from typing import Any, Final, NamedTuple
 import sqlalchemy as sa
 
 import storage.db.registry  # noqa: F401 - declares all audited tables
+from bot.domain import audit_chain
+from bot.domain.audit_chain import ValidChain
+from bot.domain.audit_report import AuditLogDamage, VerificationReport
 from bot.i18n import Code, Text, TextArg
-from bot.models import audit_chain
-from bot.models.audit_chain import ValidChain
-from bot.models.audit_report import AuditLogDamage, VerificationReport
 from storage import audit
 from storage.audit import AuditEntry, PersonalValue
 from storage.audit_kinds import PollAudit

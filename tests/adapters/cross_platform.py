@@ -18,10 +18,10 @@ from adapters.slack.directory import UserDirectory
 from adapters.slack.member_sync import SlackMemberSource
 from bot.addresses import ChannelRef
 from bot.app.bootstrap import App
+from bot.contracts.interactions import PlatformInfo
+from bot.contracts.member_sync import MemberSyncRequest
 from bot.jobs.member_sync import MemberSync
-from bot.models.interactions import PlatformInfo
-from bot.models.member_sync import MemberSyncRequest
-from bot.ports import UnavailableError
+from bot.ports.store import UnavailableError
 from bot.system import OffsetClock, VirtualClock
 from tests.adapters.discord import payloads
 from tests.adapters.discord.harness import DiscordHarness

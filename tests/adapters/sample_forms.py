@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import UTC, datetime
 
 from bot.addresses import AccountRef
+from bot.contracts.interactions import FieldType, Form, FormField, Suggestion, UserLocale
 from bot.i18n import Text
-from bot.models.interactions import FieldType, Form, FormField, Suggestion, UserLocale
 
 SAMPLE_TIME = datetime(2026, 12, 4, 22, 30, tzinfo=UTC)
 """A time at which it is already 5 December in Nairobi."""

@@ -30,9 +30,9 @@ from bot.blocks import (
     StatusLine,
     Table,
 )
+from bot.contracts.interactions import MessageContent, UserLocale
 from bot.frozen import frozen
 from bot.i18n import Bold, DueDate, Link, RelativeTime, ShortDateTime, ShortDay, Text, verbatim_text
-from bot.models.interactions import MessageContent, UserLocale
 from bot.rendering.plain_text import render_plain_text
 from tests.adapters.discord import contract
 from tests.adapters.discord.limit_checks import make_message_body

@@ -9,9 +9,9 @@ import pytest
 from adapters.discord.rendering import render_card
 from adapters.slack.pagination import render_post_pages
 from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph
+from bot.contracts.interactions import MessageContent, UserLocale
 from bot.framework.calls import SELECTED, select_for
 from bot.i18n import Text
-from bot.models.interactions import MessageContent, UserLocale
 from commands.polls.commands import CastVote
 from tests.adapters.discord.limit_checks import serialize_components
 

@@ -10,11 +10,11 @@ from typing import Any
 import pytest
 
 from bot.app.bootstrap import App
+from bot.contracts.interactions import Form, RequestSource, Response, list_param_names_of_field
 from bot.framework.buttons import EDIT_DRAFT_PATH
 from bot.framework.params import EntityParam
 from bot.framework.payloads import encode_payload
 from bot.frozen import frozen
-from bot.models.interactions import Form, RequestSource, Response, list_param_names_of_field
 from bot.parse.parser import PreparedCommand
 from storage.groups import groups
 from storage.session import UnitOfWork

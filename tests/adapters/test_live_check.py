@@ -16,10 +16,10 @@ from adapters.slack.platform import SlackPlatform
 from bot.app.bootstrap import build_app
 from bot.app.check import hide_secrets
 from bot.app.samples import load_sample_script
+from bot.contracts.interactions import Form, FormField
 from bot.engine.platform import Sample
 from bot.i18n import verbatim_text
-from bot.models.interactions import Form, FormField
-from bot.ports import CheckResult
+from bot.ports.gateways import CheckResult
 from bot.settings import Settings
 from bot.system import SystemClock, VirtualClock
 from tests.adapters.discord import fake_permissions, payloads

@@ -18,9 +18,9 @@ from adapters.web.routes.oidc import check_provider
 from adapters.webhooks.alerts import send_alert
 from adapters.webhooks.gateway import WebhookGateway
 from bot.addresses import ChannelRef
+from bot.contracts.interactions import MessageContent, UserLocale
+from bot.contracts.webhooks import WebhookRequest
 from bot.errors import GatewayError
-from bot.models.interactions import MessageContent, UserLocale
-from bot.models.webhooks import WebhookRequest
 from bot.settings import Settings
 from bot.system import SystemClock
 from tests.support.chat.parsing import SIGNATURES

@@ -17,6 +17,7 @@ from bot.blocks import (
     SelectOption,
     disambiguate_labels,
 )
+from bot.contracts.interactions import UserLocale
 from bot.framework.buttons import remove_closed_group_buttons
 from bot.framework.commands import Command, GroupScope
 from bot.framework.payloads import (
@@ -27,7 +28,6 @@ from bot.framework.payloads import (
     encode_payload,
 )
 from bot.i18n import Code, LazyText, Text, verbatim_text
-from bot.models.interactions import UserLocale
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_text
 from tests.adapters.discord.limit_checks import serialize_components
 

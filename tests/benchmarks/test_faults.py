@@ -10,7 +10,7 @@ import pytest
 from benchmarks import failover, faults, outages, restores
 from benchmarks.measure import FaultCounts
 from bot.app import bootstrap
-from bot.models.interactions import Reply
+from bot.contracts.interactions import Reply
 from bot.rendering.plain_text import render_plain_reply
 from bot.system import VirtualClock
 from tests.storage.crash import make_request

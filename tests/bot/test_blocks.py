@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from bot.blocks import Button, ButtonRow, FieldList, Heading, Paragraph, Quote, StatusLine, Table
+from bot.contracts.interactions import Reply
 from bot.i18n import Bold, Text, verbatim_text
-from bot.models.interactions import Reply
 from bot.rendering.phrases import join_lines, split_lines
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 

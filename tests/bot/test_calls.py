@@ -11,7 +11,7 @@ from bot.framework.calls import SELECTED, button_for, by_number, select_for, und
 from bot.framework.payloads import encode_payload
 from bot.i18n import Text
 from commands import FEATURES
-from commands.general.members.commands import SetAbsence
+from commands.community.members.commands import SetAbsence
 from commands.polls.commands import CastVote, OpenPoll
 from scripts.typed_buttons import list_untyped_lines
 

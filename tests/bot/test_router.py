@@ -2,12 +2,12 @@
 
 import pytest
 
+from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter, collect_handlers
-from bot.models.interactions import Reply
 from commands import FEATURES
 from commands.action_items.commands import AddActionItem, CancelActionItem
 from commands.action_items.permissions import require_can_cancel
-from commands.context import Context
+from commands.common.context import Context
 from commands.reminders.permissions import require_can_edit
 from storage.action_items import ActionItem
 from storage.reminders import Reminder

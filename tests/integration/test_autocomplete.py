@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import FieldType
 from bot.framework.params import EntityParam
 from bot.framework.signature import get_signature
-from bot.models.interactions import FieldType
 from commands import FEATURES
 from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import GNSO, create_closed_poll, determine_outcome

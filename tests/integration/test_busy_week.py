@@ -20,8 +20,9 @@ from adapters.console.users import list_mentioned_names
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.app.bootstrap import build_app
 from bot.blocks import Paragraph
-from bot.models.interactions import MessageContent
-from bot.ports import Clock, Gateway
+from bot.contracts.interactions import MessageContent
+from bot.ports.clock import Clock
+from bot.ports.gateways import Gateway
 from bot.rendering.plain_text import render_plain_text
 from tests.support.chat import chat_preview
 from tests.support.harness import AppUnderTest, InteractionResult, World

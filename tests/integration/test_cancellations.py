@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from bot.domain.notifications import DEFAULT_NOTIFICATION_HOUR
 from bot.frozen import frozen
-from bot.models.notifications import DEFAULT_NOTIFICATION_HOUR
 from commands import FEATURES
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 
 from bot.blocks import Paragraph, Tone, find_status_tone
-from bot.models.interactions import MessageContent
+from bot.contracts.interactions import MessageContent
 from bot.rendering.plain_text import render_plain_text
 from tests.support.chat.expected_views import assert_matches_view, list_payload_texts, render_notation
 from tests.support.harness import START, World

@@ -8,12 +8,12 @@ from functools import partial
 import pytest
 
 from bot.blocks import Button
+from bot.contracts.interactions import Form, Reply, Response
 from bot.errors import ErrorCode
 from bot.framework.buttons import make_command_menu
 from bot.framework.registry import Registry
 from bot.i18n import Text
-from bot.models.interactions import Form, Reply, Response
-from commands.general.account.feature import feature as account_feature
+from commands.community.account.feature import feature as account_feature
 from tests.support.harness import Actor, World, format_response
 from tests.support.samples import sample_feature
 from tests.support.scenarios.sample_group import get_sample_group_id, list_sample_audit_kinds

@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 
 from bot.delivery_failures import DeliveryFailure
+from bot.domain.delivery_log import DeliveryReason, DeliveryState, NotificationKind
 from bot.errors import GatewayError
-from bot.models.delivery_log import DeliveryReason, DeliveryState, NotificationKind
 from storage.account import delivery_log
 from storage.services import personal_data
 from storage.session import UnitOfWork

@@ -20,9 +20,9 @@ import pytest
 from adapters.console.script import parse_wait_duration
 from adapters.email.gateway import OutgoingEmail, render_email
 from adapters.web.pages import GROUP, list_pages
+from bot.contracts.interactions import Reply
+from bot.domain.polls.methods import VotingMethod
 from bot.i18n import Text
-from bot.models.interactions import Reply
-from bot.models.polls.methods import VotingMethod
 from storage.action_items import ActionItemStatus
 from storage.decisions.decisions import DecisionStatus
 from storage.objections.objections import ObjectionStatus

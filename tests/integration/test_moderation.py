@@ -6,7 +6,7 @@ from collections.abc import AsyncIterator
 
 import pytest
 
-from bot.models.audit_export import compare_with_older_log, parse_audit_file
+from bot.domain.audit_export import compare_with_older_log, parse_audit_file
 from storage.services.verification import verify_group
 from tests.support.harness import Actor
 from tests.support.scenarios.groups import create_group, publish_group

@@ -9,9 +9,9 @@ import pytest
 
 from adapters.console.completion import CommandCompleter
 from adapters.console.simulation import MAIN_CHANNEL, make_console_channel
+from bot.contracts.interactions import Form, UserLocale
 from bot.errors import ErrorCode
-from bot.models.interactions import Form, UserLocale
-from commands.governance.charters.lookup import load_presets
+from commands.governance.charters.selectors import load_presets
 from tests.support.chat.parsing import REGISTRY
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group, publish_group

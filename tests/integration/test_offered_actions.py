@@ -11,11 +11,11 @@ import pytest
 
 from adapters.console.users import make_console_channel
 from bot.blocks import Button
+from bot.contracts.interactions import Reply, Request
 from bot.engine.dry_run import handle_dry_run
 from bot.errors import ErrorCode
 from bot.framework.buttons import parse_button
 from bot.i18n import verbatim_text
-from bot.models.interactions import Reply, Request
 from tests.support.chat.buttons import list_clickable
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group, publish_group

@@ -5,7 +5,7 @@ If one of these tests fails, the guarantee has become stronger and the document 
 
 from __future__ import annotations
 
-from bot.models.members import Role
+from bot.domain.members import Role
 from tests.support.harness import Actor, World
 from tests.support.scenarios.offices import (
     STEERING_NAMES,

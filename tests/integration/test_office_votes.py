@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.models.members import Role
+from bot.domain.members import Role
 from storage.polls import polls, voter_rolls
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, World

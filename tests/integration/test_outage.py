@@ -8,8 +8,8 @@ import pytest
 
 from adapters.console.gateway import RecordingGateway
 from bot.addresses import ChannelRef, MessageRef
+from bot.contracts.interactions import MessageContent
 from bot.errors import GatewayError
-from bot.models.interactions import MessageContent
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 

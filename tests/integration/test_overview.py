@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from adapters.slack.responses import MAX_HOME_TAB_BLOCKS, render_home_view
-from bot.models.interactions import Reply
+from bot.contracts.interactions import Reply
 from tests.adapters.slack import contract, limit_checks
 from tests.support.chat.expected_views import render_notation
 from tests.support.harness import Actor, World

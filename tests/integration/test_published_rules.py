@@ -10,7 +10,7 @@ import pytest
 from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
 from adapters.console.simulation import StepResult
-from bot.models.interactions import Reply
+from bot.contracts.interactions import Reply
 from tests.support.harness import World, format_response
 
 SCRIPTS = {

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 
 from adapters.console.users import make_console_channel
 from bot.blocks import Block, Button
-from bot.models.interactions import Reply
+from bot.contracts.interactions import Reply
 from tests.support.chat.buttons import list_clickable
 from tests.support.docs import new_features
 from tests.support.harness import Actor, World

@@ -8,7 +8,7 @@ from datetime import timedelta
 import pytest
 from sqlmodel import col, func, select
 
-from commands.delivery import forecast, mentions
+from commands.common.delivery import forecast, mentions
 from storage.account import delivery_log
 from storage.polls.voter_rolls import RollEntry
 from storage.session import UnitOfWork

@@ -9,9 +9,9 @@ import pytest
 from sqlmodel import col, select
 
 from bot.delivery_failures import DeliveryFailure
+from bot.domain.notifications import MemberState
 from bot.errors import GatewayError
-from bot.models.notifications import MemberState
-from bot.ports import TrackedEmail
+from bot.ports.store import TrackedEmail
 from storage.account import reach
 from storage.groups.tables import Account, Membership
 from storage.polls.voter_rolls import RollEntry

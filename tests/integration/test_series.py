@@ -13,10 +13,10 @@ from zoneinfo import ZoneInfo
 import pytest
 from sqlmodel import select
 
+from bot.contracts.interactions import Form
 from bot.dates.recurrence import Recurrence
 from bot.dates.series import DayRange, Series
 from bot.errors import ErrorCode
-from bot.models.interactions import Form
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
 from storage.polls import poll_series
 from storage.polls.polls import Poll

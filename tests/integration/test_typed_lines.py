@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
+from bot.contracts.interactions import Form, Reply
 from bot.errors import ErrorCode
-from bot.models.interactions import Form, Reply
 from bot.parse.values import MAX_COMMAND_LENGTH
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import list_numbered_buttons

@@ -8,14 +8,14 @@ import pytest
 
 from adapters.discord.markup import DiscordMarkup
 from adapters.slack.markup import SlackMarkup
+from bot.contracts.interactions import UserLocale
 from bot.i18n import Text
-from bot.models.interactions import UserLocale
 from bot.rendering import phrases
 from bot.rendering.formatter import Markup, PlainMarkup, format_text
 from bot.rendering.plain_text import render_plain_text
 from commands import FEATURES
-from commands.general.groups.commands import CharterPresetChoice
-from commands.governance.charters.lookup import load_presets
+from commands.community.groups.commands import CharterPresetChoice
+from commands.governance.charters.selectors import load_presets
 from tests.support.harness import World
 from tests.support.scenarios.consensus_group import GNSO
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group

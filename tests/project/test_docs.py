@@ -283,11 +283,11 @@ main("Add memos")
 plugins = "--disable-plugin-autoload -p pytest_asyncio.plugin -p pytest_timeout -p no:cacheprovider"
 sys.exit(pytest.main(["-q", "--timeout=0", *plugins.split(), *sys.argv[1:]]))  # The outer test has the time limit.
 """
-_TUTORIAL_TESTS = ("tests/commands/general/memos/test_memos.py",)
+_TUTORIAL_TESTS = ("tests/commands/community/memos/test_memos.py",)
 _TESTS_OF_EVERY_FEATURE = (
     "tests/integration/test_reachability.py",
     "tests/project/test_source_tree.py::test_commands_with_the_same_noun_belong_to_related_features",
-    "tests/commands/general/account/test_help_views.py",
+    "tests/commands/community/account/test_help_views.py",
     "tests/storage/test_releases.py::test_next_release_can_be_made",
 )
 
@@ -309,8 +309,8 @@ def test_new_feature_tutorial_works(tmp_path: Path, tests: tuple[str, ...]) -> N
         path = tmp_path / name
         path.parent.mkdir(exist_ok=True)
         path.write_text(code, encoding="utf-8")
-    (tmp_path / "tests/commands/general/memos/__init__.py").touch()
-    (tmp_path / "commands/general/memos/__init__.py").write_text('"""Memos."""\n')
+    (tmp_path / "tests/commands/community/memos/__init__.py").touch()
+    (tmp_path / "commands/community/memos/__init__.py").write_text('"""Memos."""\n')
     features = tmp_path / "commands" / "__init__.py"
     features.write_text(features.read_text().replace('    "polls",\n', '    "polls",\n    "general.memos",\n'))
     result = subprocess.run(

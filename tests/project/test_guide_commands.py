@@ -26,7 +26,8 @@ from bot.app.arguments import SUBCOMMAND_HELP
 from bot.app.bootstrap import App, build_app, make_web_and_email_platforms
 from bot.errors import ErrorCode
 from bot.parse.command_finder import map_names_to_implied_arguments
-from bot.ports import Clock, Gateway
+from bot.ports.clock import Clock
+from bot.ports.gateways import Gateway
 from bot.settings import Settings
 from storage.services.database_vault import DatabaseVault
 from tests.adapters.discord import payloads

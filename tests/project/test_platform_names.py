@@ -14,8 +14,8 @@ EXEMPT = (
     "bot/addresses.py",  # Defines the addresses that Convenor serves itself.
     "bot/settings.py",  # Each platform has its own settings.
     "storage/migrations/",
-    "commands/general/groups/rules.py",  # Reserves URL paths such as /slack.
-    "commands/optional/letters/rules.py",  # Lists email providers such as web.de.
+    "commands/community/groups/domain.py",  # Reserves URL paths such as /slack.
+    "commands/optional/letters/domain.py",  # Lists email providers such as web.de.
 )
 NAME_OR_PREFIX = re.compile(r"(slack|discord|console|web)(:\S*)?|webhook:\S*")
 

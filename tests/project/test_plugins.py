@@ -16,8 +16,8 @@ import sqlalchemy as sa
 
 from bot.addresses import AccountRef
 from bot.app import plugins
+from bot.contracts.interactions import PlatformCapabilities
 from bot.engine.platform import PlatformSettingsError
-from bot.models.interactions import PlatformCapabilities
 from storage.db.base import EPOCH
 from storage.groups.tables import Group
 from tests.support.processes.program import PROGRAM_COMMAND, ROOT, get_free_port, make_environment

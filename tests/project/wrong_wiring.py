@@ -6,11 +6,11 @@
 from __future__ import annotations
 
 from bot.addresses import ChannelRef
+from bot.domain.polls.methods import VotingMethod
 from bot.framework.events import GroupTimezoneChanged, MemberLeft
 from bot.framework.feature import handle_job, listen_for
 from bot.framework.router import guard_for
-from bot.models.polls.methods import VotingMethod
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.jobs import close_due_poll
 from commands.polls.permissions import require_can_close
 from commands.reminders.handlers import router as reminder_router

@@ -23,9 +23,9 @@ from pathlib import Path
 
 from benchmarks.measure import FaultCounts
 from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.contracts.interactions import MessageContent, PlatformInfo, Reply, Request, RequestSource
+from bot.domain import audit_chain
 from bot.jobs import scheduler
-from bot.models import audit_chain
-from bot.models.interactions import MessageContent, PlatformInfo, Reply, Request, RequestSource
 from bot.rendering.plain_text import render_plain_reply, render_plain_text
 from bot.system import SystemClock, VirtualClock
 from storage import audit

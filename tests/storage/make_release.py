@@ -18,7 +18,7 @@ from typing import Any
 from bot import __version__
 from bot.app.export import export_group
 from bot.framework.payloads import encode_payload
-from commands.governance.charters.lookup import load_presets
+from commands.governance.charters.selectors import load_presets
 from storage.db.database import MIGRATIONS_DIR, Database
 from storage.services.backup import create_backup
 from tests.storage.migration_fixtures import RELEASES_DIR, fill_database, write_dump

@@ -16,7 +16,7 @@ import sqlalchemy as sa
 from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
 from bot.addresses import WEB_PLATFORM, AccountRef
-from bot.ports import EmailQuota, TrackedEmail
+from bot.ports.store import EmailQuota, TrackedEmail
 from storage.account import delegations, email_changes, revocations
 from storage.db.database import MIGRATIONS_DIR, Database, get_latest_schema_version
 from storage.groups import mailing_lists

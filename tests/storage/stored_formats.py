@@ -21,15 +21,15 @@ import sqlalchemy as sa
 from pydantic import TypeAdapter
 
 from adapters.common.links import claims
+from bot.domain.charters import PollPolicy
+from bot.domain.polls.poll_rules import _PARSERS
 from bot.engine.dispatcher import DRAFT_BUTTON_PATHS
 from bot.framework.buttons import COMMAND_MENU_PARAM, COMMAND_MENU_PATH
 from bot.framework.params import ChoiceParam
 from bot.framework.registry import Registry
 from bot.framework.signature import CONTROL_ARGUMENT_NAMES, get_signature
 from bot.framework.undo import _get_state_adapter
-from bot.models.charters import PollPolicy
-from bot.models.polls.poll_rules import _PARSERS
-from bot.ports import QueuePriority
+from bot.ports.queues import QueuePriority
 from bot.rendering.reply_json import _DECODERS_BY_TAG, _ENCODERS, _TYPES_BY_TAG
 from commands import FEATURES
 from storage.account.delivery_log import NotificationPlanningBatch

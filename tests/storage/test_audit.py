@@ -12,11 +12,12 @@ import pytest
 import sqlalchemy as sa
 from sqlmodel import col
 
+from bot.domain import audit_chain
 from bot.framework.registry import Registry
-from bot.models import audit_chain
-from bot.ports import Clock, Gateway
-from commands.general.audit.feature import feature as audit_feature
-from commands.general.audit.handlers import verification
+from bot.ports.clock import Clock
+from bot.ports.gateways import Gateway
+from commands.governance.audit.feature import feature as audit_feature
+from commands.governance.audit.handlers import verification
 from storage import audit
 from storage.audit import AuditEntry, PersonalValue
 from storage.db.base import get_table

@@ -3,8 +3,8 @@
 import pytest
 
 from bot.addresses import AccountRef
-from bot.models.delivery_log import DeliveryReason
-from bot.models.interactions import CapabilityRegistry, PlatformCapabilities
+from bot.contracts.interactions import CapabilityRegistry, PlatformCapabilities
+from bot.domain.delivery_log import DeliveryReason
 from storage.account import notifications
 from storage.db.database import Database
 from storage.services.store import Store

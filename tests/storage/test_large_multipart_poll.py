@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from benchmarks.group_builder import CREATOR, BenchGroup, format_voter_name
-from bot.models.interactions import Reply
+from bot.contracts.interactions import Reply
 from bot.rendering.plain_text import render_plain_reply
 from commands.polls.api.results import determination
 from storage.engine import outbox

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sqlalchemy as sa
 from sqlmodel import col
 
-from bot.models.members import MembershipId, Role
+from bot.domain.members import MembershipId, Role
 from storage.db.base import get_table
 from storage.groups.tables import Membership, Person
 from storage.integrations import recipients

@@ -18,10 +18,10 @@ import sqlalchemy as sa
 from pydantic import TypeAdapter
 
 from bot.app.restore import restore_backup
+from bot.contracts.interactions import RequestSource
+from bot.domain.charters import Charter
 from bot.errors import ErrorCode
 from bot.framework.payloads import decode_payload
-from bot.models.charters import Charter
-from bot.models.interactions import RequestSource
 from bot.rendering.reply_json import deserialize_reply
 from bot.system import VirtualClock
 from commands import FEATURES

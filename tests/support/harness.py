@@ -20,13 +20,14 @@ from typing import Literal, Protocol, TypeVar, cast
 
 from adapters.console.gateway import RecordedMessage
 from adapters.console.simulation import DM_CHANNEL, MAIN_CHANNEL, Simulation, StepResult, make_console_channel
+from bot.contracts.interactions import Form, MessageContent, PlatformUserGroup, Reply, Request, Response
 from bot.engine.adapter_support import suggest_autocomplete_values
 from bot.engine.dispatcher import Engine
 from bot.errors import ErrorCode
 from bot.framework.signature import CommandSignature
 from bot.jobs.scheduler import Scheduler
-from bot.models.interactions import Form, MessageContent, PlatformUserGroup, Reply, Request, Response
-from bot.ports import Clock, Gateway
+from bot.ports.clock import Clock
+from bot.ports.gateways import Gateway
 from bot.rendering.plain_text import render_plain_form, render_plain_reply
 from bot.system import VirtualClock
 from storage.services.job_queue import DatabaseJobQueue

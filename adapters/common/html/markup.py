@@ -14,9 +14,9 @@ from html import escape
 from jinja2 import Environment, PackageLoader, StrictUndefined
 
 from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
+from bot.contracts.interactions import UserLocale
 from bot.frozen import frozen
 from bot.i18n import DueDate, LazyText, ShortDateArg, ShortDay
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import (
     PlainMarkup,
     append_relative_date,

@@ -21,11 +21,11 @@ from bot.blocks import (
     Select,
     StatusLine,
 )
+from bot.contracts.interactions import UserLocale
 from bot.framework.buttons import CANCEL_CONFIRMATION_PATH, COMMAND_MENU_PATH
 from bot.framework.payloads import decode_payload
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.models.interactions import UserLocale
 from bot.rendering.phrases import split_lines
 
 

@@ -12,9 +12,9 @@ from urllib.parse import urlencode
 
 from adapters.common.links.signing import LinkSigner
 from bot.blocks import Button
+from bot.contracts.interactions import UserLocale
 from bot.framework.payloads import decode_payload, encode_payload
 from bot.i18n import verbatim_text
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import format_plain_text
 
 

@@ -12,8 +12,8 @@ from enum import StrEnum
 from typing import ClassVar, NamedTuple
 
 from bot.addresses import WEB_PLATFORM, AccountRef
+from bot.contracts.auth import EMAIL_CHANGE_REVERT_PERIOD, SIGN_IN_LINK_LIFETIME, AuthLevel
 from bot.frozen import frozen
-from bot.models.auth import EMAIL_CHANGE_REVERT_PERIOD, SIGN_IN_LINK_LIFETIME, AuthLevel
 
 
 class GroupCreationGrant(StrEnum):

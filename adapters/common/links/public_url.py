@@ -19,7 +19,9 @@ from urllib.parse import urlsplit
 from adapters.common.links.signing import LinkSigner
 from adapters.common.proxy import find_proxy
 from bot.i18n import LazyText, Text
-from bot.ports import CheckResult, UnavailableError, Vault
+from bot.ports.gateways import CheckResult
+from bot.ports.store import UnavailableError
+from bot.ports.vault import Vault
 from bot.settings import Settings
 
 log = logging.getLogger(__name__)

@@ -15,6 +15,7 @@ from typing import Generic
 
 from adapters.common.links.claims import LinkClaims, OpenedLink, PageClaims, SessionClaims
 from bot.blocks import Block, Button, ListItem
+from bot.contracts.interactions import Request
 from bot.engine.dispatcher import DRAFT_BUTTON_PATHS
 from bot.engine.platform import PlatformServices
 from bot.errors import CommandError
@@ -24,9 +25,9 @@ from bot.framework.commands import Permission
 from bot.framework.params import EntityParam
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import GROUP_PARAM, CommandSignature
-from bot.models.interactions import Request
 from bot.parse.parser import convert_menu_choice_to_click
-from bot.ports import EXPIRING_NAMESPACE_PREFIX, T
+from bot.ports.store import T
+from bot.ports.vault import EXPIRING_NAMESPACE_PREFIX
 
 
 def make_link_scope_hashes(buttons: Iterable[Button], signatures: Mapping[str, CommandSignature]) -> tuple[str, ...]:

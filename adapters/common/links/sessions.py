@@ -29,7 +29,9 @@ from adapters.common.links.short import expand_short_link
 from adapters.common.links.signing import BadSignatureError, LinkExpiredError, LinkSigner
 from bot.addresses import AccountRef
 from bot.frozen import frozen
-from bot.ports import EMAIL_ADDRESS_NAMESPACE, AccessOperations, Clock, Store, Vault
+from bot.ports.clock import Clock
+from bot.ports.store import AccessOperations, Store
+from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE, Vault
 from bot.system import generate_key
 
 _REVOKED_NAMESPACE: Final = "plain.web ended"

@@ -8,7 +8,7 @@ from hashlib import sha256
 from typing import Final
 
 from bot.addresses import AccountRef
-from bot.ports import EXPIRING_NAMESPACE_PREFIX, Vault
+from bot.ports.vault import EXPIRING_NAMESPACE_PREFIX, Vault
 from bot.system import generate_key
 
 DECLINE_INVITATION_SUFFIX: Final = "/no"

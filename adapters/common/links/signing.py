@@ -18,16 +18,11 @@ from pydantic import TypeAdapter
 from adapters.common.links.claims import Claims, EventClaims, LinkClaims, PageClaims, RevertEmailClaims
 from adapters.common.rate_limits import JoinRequestTracker
 from bot.addresses import AccountRef
+from bot.contracts.webhooks import IpNetworks
 from bot.i18n import LazyText
-from bot.models.webhooks import IpNetworks
-from bot.ports import (
-    COMMAND_SECRETS_NAMESPACE,
-    EMAIL_ADDRESS_NAMESPACE,
-    EXPIRING_NAMESPACE_PREFIX,
-    Clock,
-    UnavailableError,
-    Vault,
-)
+from bot.ports.clock import Clock
+from bot.ports.store import UnavailableError
+from bot.ports.vault import COMMAND_SECRETS_NAMESPACE, EMAIL_ADDRESS_NAMESPACE, EXPIRING_NAMESPACE_PREFIX, Vault
 from bot.system import generate_key
 
 EVENT_URL_PATH: Final = "/convenor/event.ics"

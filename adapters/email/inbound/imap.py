@@ -22,7 +22,8 @@ from urllib.parse import unquote, urlsplit
 
 from adapters.common.links.public_url import is_loopback_url
 from adapters.email.inbound.parser import MAX_EMAIL_BYTES
-from bot.ports import Clock, UnavailableError
+from bot.ports.clock import Clock
+from bot.ports.store import UnavailableError
 
 if TYPE_CHECKING:
     from imap_tools import BaseMailBox

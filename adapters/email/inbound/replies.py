@@ -21,10 +21,11 @@ from adapters.email.inbound.imap import MailboxAction
 from adapters.email.inbound.parser import InboundEmail, list_own_message_id_local_parts
 from adapters.email.inbound.sandbox import SandboxedEmailParser, UnreadableEmailError
 from bot.addresses import WEB_PLATFORM, ChannelRef, fold_email_case, is_same_email_address
+from bot.contracts.interactions import Reply, Request, RequestSource, SystemActor
 from bot.engine.platform import PlatformServices
 from bot.errors import ErrorCode
-from bot.models.interactions import Reply, Request, RequestSource, SystemActor
-from bot.ports import EMAIL_ADDRESS_NAMESPACE, T, TrackedEmail, UnavailableError
+from bot.ports.store import T, TrackedEmail, UnavailableError
+from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE
 
 log = logging.getLogger(__name__)
 

@@ -30,10 +30,10 @@ from adapters.web.http.problems import (
     make_not_found_error,
 )
 from adapters.web.routing import GROUP_PATTERN
+from bot.domain.schemas import CursorPage, RequestBody, WebhookEvent
 from bot.framework.registry import Registry
 from bot.framework.resources import Mutation, Query, WebhookEventType
 from bot.framework.signature import get_signature
-from bot.models.schemas import CursorPage, RequestBody, WebhookEvent
 
 _Endpoint = Callable[..., Coroutine[Any, Any, Response]]
 _DESCRIPTION: Final = (

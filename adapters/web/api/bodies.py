@@ -16,7 +16,9 @@ from pydantic import (
     create_model,
 )
 
+from bot.contracts.arguments import join_list
 from bot.dates.series_phrase import join_series_phrase
+from bot.domain.schemas import RequestBody, RequestDay, RequestPersonId, RequestTime, Schema, format_time_argument
 from bot.framework.params import (
     CLEARED,
     BoolParam,
@@ -33,8 +35,6 @@ from bot.framework.params import (
     ValueSyntax,
 )
 from bot.framework.signature import SKIP_CONFIRMATION_PARAM, CommandSignature, Param
-from bot.models.arguments import join_list
-from bot.models.schemas import PersonId, RequestBody, RequestDay, RequestTime, Schema, format_time_argument
 from bot.rendering.role_labels import capitalize_first
 
 _MAX_ITEMS: Final = 100
@@ -165,9 +165,9 @@ def _get_annotation(param: Param, id_prefixes: Mapping[str, str]) -> Any:
         case DateTimeParam():
             return RequestTime
         case EntityParam(syntax=ValueSyntax.PEOPLE):
-            return _make_union(_make_list(PersonId) | _Name, "a list of ids of people, or a name")
+            return _make_union(_make_list(RequestPersonId) | _Name, "a list of ids of people, or a name")
         case PersonParam():
-            item = _make_union(PersonId | _Name, "the id or the name of a person")
+            item = _make_union(RequestPersonId | _Name, "the id or the name of a person")
         case EntityParam() if prefix := id_prefixes[kind.kind]:
             item = Annotated[str, Field(pattern=rf"^{prefix}-[0-9]{{1,9}}(\.[0-9]{{1,3}})?$", examples=[f"{prefix}-1"])]
         case EntityParam():

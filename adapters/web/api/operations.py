@@ -6,11 +6,11 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Final
 
+from bot.contracts.auth import AuthLevel
 from bot.framework.commands import Command
 from bot.framework.permissions import get_min_auth
 from bot.framework.resources import Mutation, Query
 from bot.frozen import frozen
-from bot.models.auth import AuthLevel
 
 API_PREFIX: Final = "/api/v1"
 ACCOUNT_PREFIX: Final = f"{API_PREFIX}/me"

@@ -20,7 +20,7 @@ from adapters.web.routing import create_page_router
 from adapters.web.views.guides import DOCS_DIR
 from adapters.web.views.layout import STATIC_DIR
 from bot.framework.registry import Registry
-from bot.ports import T
+from bot.ports.store import T
 
 REFERENCE_PATH: Final = "/api/docs"
 _BUILT_IN_DESCRIPTION_FILE: Final = DOCS_DIR / "reference" / "openapi.json"

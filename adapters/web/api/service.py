@@ -20,17 +20,8 @@ from adapters.web.http.problems import ApiError, FieldProblem, ProblemCode, make
 from adapters.web.routing import parse_accept_language
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import ButtonRow, Select
-from bot.engine.dispatcher import Engine
-from bot.engine.queries import run_queries
-from bot.errors import CommandError, ErrorCode, FieldError
-from bot.framework.error_replies import render_command_error
-from bot.framework.resources import Query
-from bot.framework.signature import SKIP_CONFIRMATION_PARAM
-from bot.frozen import frozen
-from bot.i18n import Text
-from bot.i18n.catalog import find_supported_language
-from bot.models.auth import AuthLevel
-from bot.models.interactions import (
+from bot.contracts.auth import AuthLevel
+from bot.contracts.interactions import (
     Form,
     PlatformInfo,
     Reply,
@@ -40,8 +31,18 @@ from bot.models.interactions import (
     SystemActor,
     UserLocale,
 )
-from bot.models.schemas import RequestBody, Schema
-from bot.ports import Clock, T, TokenGrant, UnavailableError
+from bot.domain.schemas import RequestBody, Schema
+from bot.engine.dispatcher import Engine
+from bot.engine.queries import run_queries
+from bot.errors import CommandError, ErrorCode, FieldError
+from bot.framework.error_replies import render_command_error
+from bot.framework.resources import Query
+from bot.framework.signature import SKIP_CONFIRMATION_PARAM
+from bot.frozen import frozen
+from bot.i18n import Text
+from bot.i18n.catalog import find_supported_language
+from bot.ports.clock import Clock
+from bot.ports.store import T, TokenGrant, UnavailableError
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.plain_text import render_plain_text
 from bot.system import generate_key

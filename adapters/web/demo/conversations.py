@@ -10,9 +10,9 @@ from pydantic import BaseModel
 
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block, Footnote
+from bot.contracts.interactions import Form, MessageContent, Reply, Response
 from bot.frozen import frozen
-from bot.models.interactions import Form, MessageContent, Reply, Response
-from bot.ports import Clock
+from bot.ports.clock import Clock
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 from bot.system import generate_key
 

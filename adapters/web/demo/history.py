@@ -11,8 +11,8 @@ from typing import Any, Final
 from adapters.console.users import ConsoleUsers, make_console_channel
 from adapters.web.demo.conversations import DemoChat
 from bot.addresses import AccountRef
+from bot.contracts.interactions import Reply
 from bot.engine.dispatcher import Engine
-from bot.models.interactions import Reply
 from bot.rendering.plain_text import render_plain_reply
 
 HISTORY_START: Final = datetime(2026, 8, 3, 9, tzinfo=UTC)

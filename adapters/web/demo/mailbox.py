@@ -13,7 +13,8 @@ from pydantic import BaseModel
 
 from adapters.common.links.signing import LinkSigner
 from adapters.email.gateway import EmailGateway
-from bot.ports import Clock, T
+from bot.ports.clock import Clock
+from bot.ports.store import T
 from bot.settings import Settings
 
 MAX_EMAILS: Final = 20

@@ -36,14 +36,14 @@ from adapters.web.routing import LOCAL_PATH, create_page_router, make_redirect, 
 from adapters.web.views.forms import add_form_errors, parse_submission
 from adapters.web.views.layout import STATIC_DIR, PageLayout
 from bot.addresses import ChannelRef, MessageRef
+from bot.contracts.interactions import Form, Reply, Request, Response, UserLocale
+from bot.domain.members import MemberAccess, Role
 from bot.engine.platform import PlatformServices
 from bot.engine.queries import make_viewer, run_queries
 from bot.framework.buttons import EDIT_DRAFT_PATH
 from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
 from bot.jobs.scheduler import Scheduler
-from bot.models.interactions import Form, Reply, Request, Response, UserLocale
-from bot.models.members import MemberAccess, Role
 from bot.parse.command_finder import ROOT_COMMAND
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_reply
 from bot.rendering.role_labels import format_role

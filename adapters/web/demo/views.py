@@ -19,6 +19,7 @@ from adapters.web.views.forms import render_html_form
 from adapters.web.views.layout import TEMPLATES
 from bot.addresses import MessageRef
 from bot.blocks import Breakdown, FieldList, split_overflow_menu, to_chat_blocks
+from bot.contracts.interactions import UserLocale
 from bot.framework.context import CommandContext
 from bot.framework.modules import get_unlisted_paths
 from bot.framework.permissions import can_use_command
@@ -26,7 +27,6 @@ from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from bot.i18n.catalog import format_weekday_date
-from bot.models.interactions import UserLocale
 from bot.rendering.plain_text import render_table_rows_as_lines
 
 CHAT_PATH: Final = "/demo/chat"

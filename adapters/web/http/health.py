@@ -12,7 +12,7 @@ from fastapi.responses import JSONResponse, PlainTextResponse
 
 from adapters.common.http import get_address_key
 from adapters.web.http.client_limits import ClientLimiter
-from bot.ports import UnavailableError
+from bot.ports.store import UnavailableError
 
 _READINESS_TIMEOUT_SECONDS: Final = 5.0
 """A readiness check that takes longer counts as failed."""

@@ -12,9 +12,9 @@ from fastapi import Response
 from fastapi.exceptions import RequestValidationError
 from starlette.exceptions import HTTPException
 
+from bot.domain.schemas import Schema
 from bot.framework.error_replies import make_error_reference
-from bot.models.schemas import Schema
-from bot.ports import UnavailableError
+from bot.ports.store import UnavailableError
 from bot.system import generate_key
 
 log = logging.getLogger(__name__)

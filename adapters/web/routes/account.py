@@ -18,10 +18,10 @@ from adapters.web.routing import create_page_router, get_return_path, make_redir
 from adapters.web.services.requests import make_page_claims, make_request
 from adapters.web.services.sign_in import CHANGE_EMAIL_TEXTS, SIGN_IN_EMAIL_TEXTS
 from adapters.web.services.site import WebSite
+from bot.contracts.interactions import RequestSource
 from bot.errors import CommandError
 from bot.framework.permissions import require_permission
 from bot.i18n import LazyText, Text
-from bot.models.interactions import RequestSource
 
 router = create_page_router()
 

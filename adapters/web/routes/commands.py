@@ -33,11 +33,11 @@ from adapters.web.views.endings import get_subject_destination
 from adapters.web.views.form_controls import REFRESH_INPUT
 from adapters.web.views.forms import parse_submission, render_submitted_text_for_copying
 from bot.blocks import Button, Heading, Paragraph
+from bot.contracts.interactions import Form, Reply, RequestSource
+from bot.domain.members import Role
 from bot.engine.queries import load_subject
 from bot.errors import ErrorCode, FieldError
 from bot.i18n import Text, join_and
-from bot.models.interactions import Form, Reply, RequestSource
-from bot.models.members import Role
 
 router = create_page_router()
 

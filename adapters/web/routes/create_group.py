@@ -40,10 +40,10 @@ from adapters.web.views.forms import (
 from adapters.web.views.layout import PageContext
 from bot.addresses import WEB_PLATFORM, ChannelRef, MessageRef, parse_email_address
 from bot.blocks import Block, ButtonRow, Heading, Paragraph, Table
+from bot.contracts.interactions import Form, FormField, Reply, Request, RequestSource, Response, UserLocale
 from bot.engine.dry_run import handle_dry_run
 from bot.errors import FieldError
 from bot.i18n import LazyText, Link, Plural, Text
-from bot.models.interactions import Form, FormField, Reply, Request, RequestSource, Response, UserLocale
 from bot.system import generate_key
 
 CREATOR_NAME_FIELD = "own_name"

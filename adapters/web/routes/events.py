@@ -12,11 +12,11 @@ from adapters.common.links.claims import EventClaims
 from adapters.common.links.signing import EVENT_URL_PATH
 from adapters.web.dependencies import SiteDep
 from adapters.web.routing import create_page_router, negotiate_locale
+from bot.contracts.calendar_event import CalendarEvent
 from bot.framework import hooks
 from bot.framework.registry import Registry
 from bot.i18n import Text
-from bot.models.calendar_event import CalendarEvent
-from bot.ports import T
+from bot.ports.store import T
 
 router = create_page_router()
 

@@ -15,7 +15,7 @@ from adapters.web.routing import create_page_router, make_redirect
 from adapters.web.views import guides
 from adapters.web.views.guides import HELP_URL_PATH, INDEX_URL_PATH
 from adapters.web.views.layout import PageContext, PageLayout
-from bot.models.interactions import UserLocale
+from bot.contracts.interactions import UserLocale
 
 SERVER_SETUP_GUIDE_URL_PATH: Final = f"{HELP_URL_PATH}/how-to/server"
 API_GUIDE_URL_PATH: Final = f"{HELP_URL_PATH}/reference/api"

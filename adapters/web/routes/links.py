@@ -45,12 +45,12 @@ from adapters.web.views.forms import convert_arguments_to_form_fields, prefill_f
 from adapters.web.views.layout import PageContext
 from bot.addresses import ChannelRef
 from bot.blocks import Button, ButtonRow, ButtonStyle, Heading
+from bot.contracts.interactions import Form, Reply, Request, RequestSource, Response, SystemActor
+from bot.domain.notifications import OPT_OUT_COMMAND, render_unsubscribe_prompt
 from bot.framework.buttons import INBOX_PATH
 from bot.framework.signature import GROUP_PARAM, OPEN_FORM_FLAG
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Text
-from bot.models.interactions import Form, Reply, Request, RequestSource, Response, SystemActor
-from bot.models.notifications import OPT_OUT_COMMAND, render_unsubscribe_prompt
 from bot.system import generate_key
 
 router = create_page_router()

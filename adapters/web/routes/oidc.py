@@ -28,10 +28,10 @@ from adapters.web.routing import create_page_router, get_return_path, make_redir
 from adapters.web.services.sign_in import OIDC_PATH
 from adapters.web.services.site import WebSite
 from bot.addresses import normalize_email
+from bot.contracts.auth import AuthLevel
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.auth import AuthLevel
-from bot.ports import CheckResult
+from bot.ports.gateways import CheckResult
 from bot.settings import OidcProvider
 from bot.system import generate_key
 

@@ -22,7 +22,7 @@ from adapters.web.routing import (
 )
 from adapters.web.services.pages import PageSession, PublicPages
 from bot.i18n.catalog import find_supported_language
-from bot.ports import T
+from bot.ports.store import T
 
 _GROUP_URL: Final = re.compile(
     rf"/({GROUP_PATTERN})(?:/([A-Z]-{SHORT_ID_NUMBER_PATTERN}|[a-z]+|{PERIOD_PATTERN}))?(\.[a-z]+)?"

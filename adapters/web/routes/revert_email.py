@@ -21,10 +21,10 @@ from adapters.web.dependencies import SiteDep
 from adapters.web.routing import PageError, create_page_router, negotiate_locale, parse_accept_language
 from adapters.web.views.layout import PageContext
 from bot.addresses import WEB_PLATFORM, ChannelRef
+from bot.contracts import interactions
+from bot.contracts.interactions import PlatformInfo, Reply, RequestSource, SystemActor
 from bot.errors import ErrorCode
 from bot.i18n import Text
-from bot.models import interactions
-from bot.models.interactions import PlatformInfo, Reply, RequestSource, SystemActor
 
 _HTTP_STATUS: Final = {None: 200, ErrorCode.BUSY: 503, ErrorCode.INTERNAL_ERROR: 500}
 

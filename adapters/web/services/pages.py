@@ -43,6 +43,9 @@ from adapters.web.views.layout import (
 from adapters.web.views.link_buttons import ButtonUrlResolver
 from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, AccountRef, ChannelRef
 from bot.blocks import Button
+from bot.contracts.auth import AuthLevel
+from bot.contracts.interactions import PlatformInfo, Reply, Request, RequestSource, SystemActor
+from bot.domain.schemas import CursorPage, Listable, S, Schema, Viewer
 from bot.engine.dispatcher import Engine
 from bot.engine.queries import load_viewer, run_queries
 from bot.engine.user_queue import PerUserQueue
@@ -53,16 +56,7 @@ from bot.framework.resources import InvalidFiltersError
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.catalog import find_supported_language
-from bot.models.auth import AuthLevel
-from bot.models.interactions import (
-    PlatformInfo,
-    Reply,
-    Request,
-    RequestSource,
-    SystemActor,
-)
-from bot.models.schemas import CursorPage, Listable, S, Schema, Viewer
-from bot.ports import T
+from bot.ports.store import T
 
 PAGE_CACHE_SECONDS: Final = 10.0
 """How long a public page is cached."""

@@ -9,8 +9,8 @@ import fastapi
 from adapters.common.links.claims import PageClaims, SessionClaims
 from adapters.web.routing import parse_accept_language, parse_timezone_cookie
 from bot.addresses import WEB_PLATFORM, ChannelRef
-from bot.models.auth import AuthLevel
-from bot.models.interactions import PlatformInfo, Request, RequestSource
+from bot.contracts.auth import AuthLevel
+from bot.contracts.interactions import PlatformInfo, Request, RequestSource
 
 
 def make_request(

@@ -28,14 +28,7 @@ from adapters.web.views.layout import TEMPLATES, PageContext, PageLayout
 from adapters.web.views.link_buttons import ButtonUrlResolver
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef
 from bot.blocks import Heading
-from bot.engine.dispatcher import Engine
-from bot.engine.queries import load_subject, load_viewer, run_queries
-from bot.errors import CommandError, ErrorCode
-from bot.framework.context import CommandContext
-from bot.framework.signature import CommandSignature
-from bot.frozen import frozen
-from bot.i18n import Text
-from bot.models.interactions import (
+from bot.contracts.interactions import (
     DEFAULT_SUBMIT_LABEL,
     FieldType,
     Form,
@@ -46,8 +39,15 @@ from bot.models.interactions import (
     UserLocale,
     list_param_names_of_field,
 )
-from bot.models.schemas import Viewer
-from bot.ports import T
+from bot.domain.schemas import Viewer
+from bot.engine.dispatcher import Engine
+from bot.engine.queries import load_subject, load_viewer, run_queries
+from bot.errors import CommandError, ErrorCode
+from bot.framework.context import CommandContext
+from bot.framework.signature import CommandSignature
+from bot.frozen import frozen
+from bot.i18n import Text
+from bot.ports.store import T
 
 SIGN_IN_REDIRECT_FIELD_NAME: Final = "go"
 """The name of the button that signs in a user who arrived by link, and then opens another page."""

@@ -40,13 +40,14 @@ from bot.addresses import (
     to_canonical_mailbox,
 )
 from bot.blocks import Paragraph
+from bot.contracts.auth import LINK_CODE_LIFETIME_MINUTES, SIGN_IN_LINK_LIFETIME
+from bot.contracts.interactions import Reply, Request, RequestSource, UserLocale
 from bot.engine.platform import PlatformServices
 from bot.errors import GatewayError
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.models.auth import LINK_CODE_LIFETIME_MINUTES, SIGN_IN_LINK_LIFETIME
-from bot.models.interactions import Reply, Request, RequestSource, UserLocale
-from bot.ports import EMAIL_ADDRESS_NAMESPACE, EmailQuota, T
+from bot.ports.store import EmailQuota, T
+from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import prevent_url_autolinking
 from bot.settings import OidcProvider

@@ -32,22 +32,14 @@ from adapters.web.views.form_controls import REFRESH_INPUT, SubmittedInputs
 from adapters.web.views.forms import add_form_errors, parse_submission, render_submitted_text_for_copying
 from adapters.web.views.layout import PageContext
 from bot.addresses import WEB_PLATFORM, ChannelRef, to_canonical_mailbox
+from bot.contracts.auth import AuthLevel
+from bot.contracts.interactions import Form, FormField, Reply, Request, RequestSource, Response, fields_to_arguments
 from bot.engine.queries import load_subject
 from bot.errors import ErrorCode, FieldError
 from bot.framework.buttons import CANCEL_CONFIRMATION_PATH, CONTINUE_DRAFT_PATH, EDIT_DRAFT_PATH
 from bot.framework.signature import SKIP_CONFIRMATION_PARAM
 from bot.i18n import LazyText, Text
-from bot.models.auth import AuthLevel
-from bot.models.interactions import (
-    Form,
-    FormField,
-    Reply,
-    Request,
-    RequestSource,
-    Response,
-    fields_to_arguments,
-)
-from bot.ports import EMAIL_ADDRESS_NAMESPACE
+from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE
 from bot.rendering.plain_text import list_numbered_buttons
 from bot.rendering.reply_json import deserialize_reply
 from bot.system import generate_key

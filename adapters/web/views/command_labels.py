@@ -9,6 +9,7 @@ from typing import Generic
 
 from bot.addresses import ChannelRef
 from bot.blocks import Button
+from bot.contracts.interactions import Request, RequestSource, SystemActor
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError
 from bot.framework.commands import GroupScope, Menu, Permission
@@ -16,9 +17,8 @@ from bot.framework.params import BoolParam, ChoiceParam
 from bot.framework.signature import CommandSignature, Param
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text, verbatim_text
-from bot.models.interactions import Request, RequestSource, SystemActor
 from bot.parse.tokenizer import tokenize_line
-from bot.ports import T
+from bot.ports.store import T
 
 
 def is_command_open_to_visitors(signature: CommandSignature) -> bool:

@@ -13,13 +13,13 @@ from adapters.web.pages.account import INBOX_PAGE
 from adapters.web.views.layout import TEMPLATES
 from bot.addresses import GROUP_ID_LINK_PREFIX
 from bot.blocks import Block, ButtonRow, ButtonStyle, FieldList, Heading, Paragraph, Select, StatusLine
+from bot.contracts.interactions import Reply
 from bot.engine.dispatcher import DRAFT_BUTTON_PATHS
 from bot.engine.queries import Subject
 from bot.framework.buttons import remove_buttons
 from bot.framework.drafts import find_undo_button
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.models.interactions import Reply
 from bot.rendering.phrases import is_essential, split_lines
 from bot.rendering.plain_text import list_numbered_buttons
 

@@ -12,11 +12,11 @@ from xml.etree import ElementTree as ET
 
 from fastapi import Response
 
+from bot.contracts.interactions import UserLocale
 from bot.dates.timezones import get_timezone
+from bot.domain.schemas import CsvCell, CursorPage, Exportable, FeedEntry, Listable, Schema, Tabular
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.interactions import UserLocale
-from bot.models.schemas import CsvCell, CursorPage, Exportable, FeedEntry, Listable, Schema, Tabular
 from bot.rendering.formatter import format_plain_text, remove_isolates
 
 JSON_CONTENT_TYPE: Final = "application/json; charset=utf-8"

@@ -12,12 +12,12 @@ from contextlib import suppress
 from datetime import UTC, date, datetime, time, timedelta
 from typing import Final
 
+from bot.contracts.arguments import LIST_SEPARATORS, join_list, split_list
+from bot.contracts.interactions import FieldType, FormField, UserLocale
 from bot.dates.recurrence import parse_recurrence
 from bot.dates.timezones import get_weekend_days, local_to_utc, to_local_date
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.models.arguments import LIST_SEPARATORS, join_list, split_list
-from bot.models.interactions import FieldType, FormField, UserLocale
 
 REFRESH_INPUT: Final = "refresh"
 """Asks for the form again. A button's value may also be `week <date>` or `remove <index or value> <input>`."""

@@ -13,14 +13,8 @@ from adapters.web.views import form_controls
 from adapters.web.views.form_controls import FIELD_PREFIX, REFRESH_INPUT, ScheduleControl, SubmittedInputs, WeekControl
 from adapters.web.views.layout import TEMPLATES
 from bot.blocks import Heading, Quote
-from bot.dates.timezones import get_timezone, local_to_utc
-from bot.errors import FieldError
-from bot.framework.payloads import decode_payload, decode_selection
-from bot.frozen import frozen
-from bot.i18n import Code, LazyText, RelativeTime, Text, TimezoneCity, verbatim_text
-from bot.i18n.catalog import format_full_date
-from bot.models.arguments import join_list
-from bot.models.interactions import (
+from bot.contracts.arguments import join_list
+from bot.contracts.interactions import (
     FieldType,
     Form,
     FormField,
@@ -30,6 +24,12 @@ from bot.models.interactions import (
     fields_to_arguments,
     list_param_names_of_field,
 )
+from bot.dates.timezones import get_timezone, local_to_utc
+from bot.errors import FieldError
+from bot.framework.payloads import decode_payload, decode_selection
+from bot.frozen import frozen
+from bot.i18n import Code, LazyText, RelativeTime, Text, TimezoneCity, verbatim_text
+from bot.i18n.catalog import format_full_date
 from bot.rendering.phrases import join_lines
 
 _MIN_RECOVERED_LENGTH = 12

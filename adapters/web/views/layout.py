@@ -15,6 +15,9 @@ from fastapi.responses import HTMLResponse
 from adapters.common.html.renderer import EMPTY_HTML, Html
 from adapters.common.templating import create_environment, use_locale
 from adapters.web.pages import has_group_page, list_plugin_packages
+from bot.contracts.arguments import split_list
+from bot.contracts.interactions import UserLocale
+from bot.domain.schemas import Viewer
 from bot.frozen import frozen
 from bot.i18n import LazyText, TimezoneCity
 from bot.i18n.catalog import (
@@ -24,9 +27,6 @@ from bot.i18n.catalog import (
     get_native_language_name,
     list_languages,
 )
-from bot.models.arguments import split_list
-from bot.models.interactions import UserLocale
-from bot.models.schemas import Viewer
 from bot.rendering.phrases import format_inbox_title, format_open_item_counts, format_participation_policy
 
 STATIC_DIR = Path(__file__).parents[1] / "static"

@@ -8,12 +8,12 @@ from urllib.parse import quote, urlencode
 
 from adapters.web.pages import GROUP, list_pages
 from bot.blocks import Button
+from bot.contracts.interactions import Reply, Response
 from bot.engine.dispatcher import Engine
 from bot.framework.commands import GroupScope, Menu, NewMenuItem
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.frozen import frozen
-from bot.models.interactions import Reply, Response
-from bot.ports import T
+from bot.ports.store import T
 
 
 @frozen

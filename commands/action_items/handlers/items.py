@@ -5,6 +5,8 @@ from __future__ import annotations
 from functools import partial
 
 from bot.blocks import Button
+from bot.contracts.interactions import Reply, RequestSource
+from bot.domain.delivery_log import Speed
 from bot.errors import (
     FormRequired,
     invalid_argument_error,
@@ -17,8 +19,6 @@ from bot.framework.params import get_edited_value
 from bot.framework.router import CommandRouter, guard_for
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
-from bot.models.delivery_log import Speed
-from bot.models.interactions import Reply, RequestSource
 from commands.action_items import services, views
 from commands.action_items.commands import (
     NOBODY,
@@ -40,7 +40,6 @@ from commands.action_items.events import (
     added_in_meeting_hook,
 )
 from commands.action_items.forms import customize_action_item_form, customize_edit_form
-from commands.action_items.lookup import format_assignee_numbers, get_action_item
 from commands.action_items.models import ItemChange, ItemSnapshot
 from commands.action_items.notifications import render_change_warnings, render_delivery_notes
 from commands.action_items.permissions import (
@@ -61,7 +60,8 @@ from commands.action_items.permissions import (
     require_part_pending,
     require_poll_allows_follow_up,
 )
-from commands.context import Context
+from commands.action_items.selectors import format_assignee_numbers, get_action_item
+from commands.common.context import Context
 from storage import action_items
 from storage.action_items import ActionItem, ActionItemStatus
 from storage.audit_kinds import ActionItemAudit

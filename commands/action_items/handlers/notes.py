@@ -1,4 +1,4 @@
-"""Handlers for progress notes, which follow the rules in commands/moderation.py."""
+"""Handlers for progress notes, which follow the rules in commands/common/moderation.py."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from functools import partial
 from typing import Any
 
+from bot.contracts.interactions import Form, Reply
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
 from bot.framework.calls import undo_buttons_for
 from bot.framework.quotas import DailyQuota, require_remaining_quota
@@ -13,13 +14,12 @@ from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Code, Plural, Text, verbatim_text
-from bot.models.interactions import Form, Reply
-from commands import moderation
-from commands.action_items import lookup, services, views
+from commands.action_items import selectors, services, views
 from commands.action_items.commands import AddProgressNote, DeleteProgressNote, EditProgressNote, HideProgressNote
 from commands.action_items.notifications import render_change_warnings
 from commands.action_items.permissions import require_can_add_note, require_open
-from commands.context import Context
+from commands.common import moderation
+from commands.common.context import Context
 from storage import audit
 from storage.account import change_notices
 from storage.action_items import ActionItem, ProgressNote
@@ -91,7 +91,7 @@ class EditedNote:
 
 def undo_edit_note(ctx: Context, saved: EditedNote) -> Reply:
     """Restore the text of a note through another edit, so that it stays marked as edited."""
-    item = lookup.get_action_item(ctx, saved.action_key, is_key=True)
+    item = selectors.get_action_item(ctx, saved.action_key, is_key=True)
     if _get_own_note(ctx, item, saved.number).text != saved.new_text:
         raise undo_conflict_error()
     return edit_progress_note(ctx, EditProgressNote(action=item, note=saved.number, text=saved.old_text))
@@ -125,7 +125,7 @@ class RemovedNote:
 
 def undo_delete_note(ctx: Context, saved: RemovedNote) -> Reply:
     """Restore a deleted note, unless a facilitator has hidden it since."""
-    item = lookup.get_action_item(ctx, saved.action_key, is_key=True)
+    item = selectors.get_action_item(ctx, saved.action_key, is_key=True)
     note = ctx.tx.get(ProgressNote, saved.note_id)
     if note is None or note.hiding_seq is not None:
         raise undo_conflict_error()
@@ -153,7 +153,7 @@ def delete_progress_note(ctx: Context, command: DeleteProgressNote) -> Reply:
 
 def undo_hide_note(ctx: Context, saved: RemovedNote) -> Reply:
     """Stop hiding a note. One that its author had deleted stays deleted."""
-    item = lookup.get_action_item(ctx, saved.action_key, is_key=True)
+    item = selectors.get_action_item(ctx, saved.action_key, is_key=True)
     note = ctx.tx.get(ProgressNote, saved.note_id)
     if note is None or note.hiding_seq is None:
         raise undo_conflict_error()

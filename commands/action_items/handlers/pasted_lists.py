@@ -7,7 +7,10 @@ from dataclasses import replace
 from typing import Final
 
 from bot.blocks import ButtonRow, ButtonStyle, StatusLine
+from bot.contracts.interactions import Reply
 from bot.dates.predicates import resembles_date_word
+from bot.domain.delivery_log import Speed
+from bot.domain.invitations import InviteeTopic
 from bot.errors import CommandError, ErrorCode, invalid_argument_error, require_valid_fields
 from bot.framework import drafts
 from bot.framework.buttons import make_continue_button, make_edit_draft_button
@@ -17,9 +20,6 @@ from bot.framework.signature import GROUP_PARAM, SKIP_CONFIRMATION_PARAM, get_si
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Plural, Text
-from bot.models.delivery_log import Speed
-from bot.models.interactions import Reply
-from bot.models.invitations import InviteeTopic
 from bot.parse.binder import bind_tokens
 from bot.parse.matchers import is_mention
 from bot.parse.resolver import validate_arguments
@@ -28,13 +28,13 @@ from bot.parse.usage import make_unbound_tokens_error
 from bot.parse.values import convert_arguments
 from bot.rendering.phrases import join_lines
 from bot.rendering.role_labels import capitalize_first
-from commands.action_items import lookup, services, views
+from commands.action_items import selectors, services, views
 from commands.action_items.commands import NOBODY, AddActionItem, ImportActionItems
 from commands.action_items.due_dates import make_due_dates
 from commands.action_items.models import PastedItem
 from commands.action_items.permissions import require_can_assign_to, require_decision_in_force
-from commands.context import Context
-from commands.delivery import forecast
+from commands.common.context import Context
+from commands.common.delivery import forecast
 from storage.action_items import ActionItemStatus
 
 router = CommandRouter()
@@ -58,7 +58,7 @@ class ImportedItems:
 def undo_import(ctx: Context, saved: ImportedItems) -> Reply:
     """Cancel the action items of a list, unless somebody has worked on one."""
     for key in saved.keys:
-        item = lookup.get_action_item(ctx, key, is_key=True)
+        item = selectors.get_action_item(ctx, key, is_key=True)
         if not item.is_untouched:
             raise undo_conflict_error()
         services.end_item(ctx, item, ActionItemStatus.CANCELLED)
@@ -186,7 +186,7 @@ def _is_assignee_list(ctx: Context, text: str) -> bool:
     if all(map(is_mention, text.split())):
         return True
     try:
-        lookup.resolve_assignees(ctx, text, is_key=False)
+        selectors.resolve_assignees(ctx, text, is_key=False)
     except CommandError as error:
         return error.code is not ErrorCode.NOT_FOUND
     return True

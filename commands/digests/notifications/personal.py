@@ -16,18 +16,18 @@ from bot.dates.series import (
     find_break,
 )
 from bot.dates.timezones import to_local_date
+from bot.domain.notifications import DAY
 from bot.framework.calls import button_for
 from bot.framework.inbox import DueDigest, InboxItem, RenderedDigest
 from bot.framework.summaries import SummaryContext
 from bot.i18n import Text
-from bot.models.notifications import DAY
 from bot.rendering.phrases import with_group_name
-from commands.context import Context
+from commands.common.context import Context
 from commands.digests import views
 from commands.digests.commands import ShowDigest
+from commands.digests.domain import WEEK, is_weekly
 from commands.digests.models import DigestContent
 from commands.digests.notifications import issues
-from commands.digests.rules import WEEK, is_weekly
 from commands.digests.summaries import collect_digest
 from storage.account import notifications
 from storage.account.notifications import NotificationSettings

@@ -9,24 +9,24 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, Part, to_blocks
+from bot.contracts.interactions import MessageContent
+from bot.domain.members import GroupProfile, GroupStatus, JoinPolicy
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
 from bot.framework.joining import render_join_control, render_participation_policy
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Link, Text, join_and, to_text
-from bot.models.interactions import MessageContent
-from bot.models.members import GroupProfile, GroupStatus, JoinPolicy
 from bot.rendering.phrases import join_lines
-from commands.digests.rules import WEEK
+from commands.community.account.commands import ShowInbox, ShowNewMenu
+from commands.community.members.commands import JoinGroup
+from commands.digests.domain import WEEK
 from commands.digests.summaries import (
     list_same_platform_channels,
     list_section_items,
     make_audit_log_url,
     make_lines_with_card_links,
 )
-from commands.general.account.commands import ShowInbox, ShowNewMenu
-from commands.general.members.commands import JoinGroup
 from storage import audit
 from storage.groups import groups
 from storage.members import people, role_mappings

@@ -2,14 +2,14 @@
 
 from typing import Annotated
 
+from bot.contracts.auth import AuthLevel
+from bot.domain.charter_values import QuorumRule
+from bot.domain.charters import Charter, CharterOverride
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, Page, Permission
 from bot.framework.params import BoolParam, CustomParam, EntityParam, IntParam
 from bot.i18n import Code, Text, join_or
-from bot.models.auth import AuthLevel
-from bot.models.charter_values import QuorumRule
-from bot.models.charters import Charter, CharterOverride
 from bot.parse.quorum import QUORUM_LABEL, QUORUM_PARAM
-from commands.governance.charters.rules import parse_overrides
+from commands.governance.charters.domain import parse_overrides
 
 MAX_CHARTER_OVERRIDES_LENGTH = 600
 """Maximum length of all overrides together, in characters."""

@@ -8,7 +8,7 @@ from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, list
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.governance.charters import lookup, notifications, permissions, queries, summaries
+from commands.governance.charters import notifications, permissions, resources, selectors, summaries
 from commands.governance.charters.handlers import adoption, show
 from commands.polls.api.opening import BindingPollEnded
 from storage.audit_kinds import CharterAudit
@@ -17,13 +17,13 @@ from storage.session import UnitOfWork
 feature = Feature[UnitOfWork](
     name="charter",
     description=Text("Charter: the group’s decision rules"),
-    resources=queries.RESOURCES,
+    resources=resources.RESOURCES,
     commands=collect_handlers(show.router, adoption.router),
     entity_lookups=(
         EntityLookup(
             "preset",
-            lookup.get_preset,
-            lookup.suggest_presets,
+            selectors.get_preset,
+            selectors.suggest_presets,
             lambda charter: str(charter.preset),
             related_details={"poll": show.get_charter_poll_details},
         ),

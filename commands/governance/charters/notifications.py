@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import MessageContent
+from bot.domain.members import GroupProfile
 from bot.framework.context import MessageContext
-from bot.models.interactions import MessageContent
-from bot.models.members import GroupProfile
 from commands.governance.charters.views import overview
 from storage.charters import charters
 from storage.members import people

@@ -6,7 +6,7 @@ from enum import StrEnum
 
 from pydantic import AwareDatetime
 
-from bot.models.schemas import Action, FilterNumber, FilterText, Schema, SinglePage
+from bot.domain.schemas import Action, FilterNumber, FilterText, Schema, SinglePage
 
 
 class PresetCategory(StrEnum):

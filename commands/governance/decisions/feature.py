@@ -15,15 +15,7 @@ from commands.action_items.events import (
     ActionItemEnding,
     ActionItemReopening,
 )
-from commands.governance.decisions import (
-    commands,
-    jobs,
-    lookup,
-    notifications,
-    permissions,
-    queries,
-    summaries,
-)
+from commands.governance.decisions import commands, jobs, notifications, permissions, resources, selectors, summaries
 from commands.governance.decisions.commands import LAPSE_APPEALS_JOB
 from commands.governance.decisions.handlers import (
     appeals,
@@ -76,7 +68,7 @@ feature = Feature[UnitOfWork](
         mediation.router,
         show.router,
     ),
-    resources=queries.RESOURCES,
+    resources=resources.RESOURCES,
     jobs=(
         handle_job(commands.IMPLEMENTATION_UPDATE_REQUEST_JOB, jobs.request_quarterly_status_update),
         handle_job(LAPSE_APPEALS_JOB, jobs.lapse_unsupported_appeals),
@@ -84,15 +76,15 @@ feature = Feature[UnitOfWork](
     entity_lookups=(
         EntityLookup(
             "decision",
-            lookup.get_decision,
-            lookup.suggest_decisions,
+            selectors.get_decision,
+            selectors.suggest_decisions,
             short_id_prefix="D",
             related_details={"poll": show.render_decision_details_for_poll},
             get_start_time=lambda decision: decision.poll.began_at,
         ),
         # These values stay raw text, because the valid outcomes and meanings depend on the poll.
-        EntityLookup("designation", lambda ctx, raw, is_key: raw, lookup.suggest_consensus_designations, str),
-        EntityLookup("meaning", lambda ctx, raw, is_key: raw, lookup.suggest_adoption_meanings_of_designation, str),
+        EntityLookup("designation", lambda ctx, raw, is_key: raw, selectors.suggest_consensus_designations, str),
+        EntityLookup("meaning", lambda ctx, raw, is_key: raw, selectors.suggest_adoption_meanings_of_designation, str),
     ),
     listeners=(
         listen_for(ActionItemAssigning, mediation.require_neutral_new_mediators),

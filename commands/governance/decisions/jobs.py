@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from bot.models.members import GroupStatus
-from commands.context import Context
+from bot.domain.members import GroupStatus
+from commands.common.context import Context
 from commands.governance.decisions.commands import IMPLEMENTATION_UPDATE_REQUEST_JOB
+from commands.governance.decisions.domain import IMPLEMENTATION_UPDATE_INTERVAL
 from commands.governance.decisions.handlers.appeals import recompute_decision_status
 from commands.governance.decisions.handlers.implementation import needs_status_update, request_status_update
-from commands.governance.decisions.lookup import (
-    list_current_challenges_and_appeals,
-    load_implementation_history,
-)
-from commands.governance.decisions.rules import IMPLEMENTATION_UPDATE_INTERVAL
+from commands.governance.decisions.selectors import list_current_challenges_and_appeals, load_implementation_history
 from storage import audit
 from storage.audit_kinds import DecisionAudit
 from storage.decisions.appeals import AppealStatus

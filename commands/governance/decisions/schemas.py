@@ -7,7 +7,7 @@ from typing import Annotated, ClassVar, Literal
 
 from pydantic import AwareDatetime, Field
 
-from bot.models.schemas import (
+from bot.domain.schemas import (
     Action,
     CsvCell,
     FeedEntry,

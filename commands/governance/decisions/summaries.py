@@ -6,23 +6,20 @@ from collections import Counter
 from collections.abc import Iterable
 from datetime import datetime
 
+from bot.contracts.calendar_event import CalendarEvent
 from bot.framework.summaries import DecisionSummary, MinutesLine, SummaryContext, SummaryItem
 from bot.i18n import RelativeTime, Text
-from bot.models.calendar_event import CalendarEvent
 from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
 from bot.rendering.phrases import with_label
-from commands.context import Context
-from commands.governance.decisions.lookup import (
-    load_implementation_histories,
-    load_implementation_history,
-)
+from commands.common.context import Context
 from commands.governance.decisions.models import (
     WHOLE_DECISION_ITEM_NUMBER,
     ImplementationHistory,
     ImplementationProgress,
     ImplementationStatus,
 )
-from commands.governance.decisions.queries import make_list_item
+from commands.governance.decisions.resources import make_list_item
+from commands.governance.decisions.selectors import load_implementation_histories, load_implementation_history
 from commands.governance.decisions.views import cards
 from commands.governance.decisions.views import implementation as views
 from commands.polls.api import results

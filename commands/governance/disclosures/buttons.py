@@ -4,9 +4,9 @@ from functools import partial
 from typing import Final
 
 from bot.blocks import Button
+from bot.domain.disclosures import DisclosureQuestion
 from bot.framework.calls import button_for, unparsed
 from bot.i18n import Text
-from bot.models.disclosures import DisclosureQuestion
 from commands.governance.disclosures.commands import Disclose
 
 _BUTTON_LABELS: Final = {

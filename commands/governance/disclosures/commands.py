@@ -2,12 +2,12 @@
 
 from typing import Annotated, Final
 
+from bot.domain.disclosures import DisclosureQuestion
 from bot.framework.commands import Command, FormSpec, Permission
 from bot.framework.params import BoolParam, ChoiceParam, EntityParam, LongTextParam, TextParam, ValueSyntax
 from bot.i18n import Text
-from bot.models.disclosures import DisclosureQuestion
 from bot.rendering.disclosure_labels import QUESTION_LABELS
-from commands.governance.disclosures.rules import ANSWER_CHOICES, MAX_JURISDICTION_LENGTH, MAX_NOTE_LENGTH
+from commands.governance.disclosures.domain import ANSWER_CHOICES, MAX_JURISDICTION_LENGTH, MAX_NOTE_LENGTH
 from storage.polls.polls import Poll
 
 POLL_OR_DECISION_KIND: Final = "poll or decision"

@@ -8,7 +8,7 @@ from bot.framework.events import MembersChanged
 from bot.framework.feature import EntityLookup, Feature, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.governance.disclosures import commands, jobs, lookup, notifications, queries
+from commands.governance.disclosures import commands, jobs, notifications, resources, selectors
 from commands.governance.disclosures.handlers import answers, interests, show
 from storage import disclosures
 from storage.audit_kinds import MemberAudit, PolicyAudit
@@ -17,19 +17,19 @@ from storage.session import UnitOfWork
 feature = Feature[UnitOfWork](
     name="disclose",
     description=Text("Statements of interest and other disclosures"),
-    resources=queries.RESOURCES,
+    resources=resources.RESOURCES,
     commands=collect_handlers(answers.router),
     jobs=(handle_job(jobs.YEARLY_STATEMENT_JOB, jobs.request_yearly_statement_confirmation),),
     entity_lookups=(
         EntityLookup(
             commands.POLL_OR_DECISION_KIND,
-            lookup.get_poll_by_any_id,
+            selectors.get_poll_by_any_id,
             lambda ctx, raw, accepts: ctx.registry.entities["poll"].suggest(ctx, raw, accepts),
             related_details={"poll": show.get_poll_details, "decided poll": show.get_poll_details},
         ),
         EntityLookup(
-            lookup.STATEMENT_AUTHOR_KIND,
-            lookup.get_interest_statement_author,
+            selectors.STATEMENT_AUTHOR_KIND,
+            selectors.get_interest_statement_author,
             format_id=str,
         ),
     ),

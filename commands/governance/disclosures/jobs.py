@@ -6,9 +6,9 @@ from typing import Final
 
 from dateutil.relativedelta import relativedelta
 
-from commands.context import Context
-from commands.governance.disclosures.lookup import STATEMENT_AUTHOR_KIND
+from commands.common.context import Context
 from commands.governance.disclosures.notifications import get_confirmation_key
+from commands.governance.disclosures.selectors import STATEMENT_AUTHOR_KIND
 from storage import disclosures
 from storage.account import delivery_log
 from storage.engine.outbox import JobType

@@ -10,13 +10,13 @@ from functools import partial
 from typing import Final
 
 from bot.blocks import Button
+from bot.domain.disclosures import DisclosureChoice, DisclosureQuestion
 from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Text, verbatim_text
-from bot.models.disclosures import DisclosureChoice, DisclosureQuestion
 from bot.rendering.phrases import with_group_name, with_label
-from commands.context import Context
-from commands.general.members.commands import ShowMember
+from commands.common.context import Context
+from commands.community.members.commands import ShowMember
 from commands.governance.disclosures.buttons import make_disclose_button
 from commands.governance.disclosures.commands import Disclose
 from commands.governance.disclosures.views import PROMPTS

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from bot.domain.disclosures import PROPOSER_QUESTIONS, DisclosureQuestion
+from bot.domain.members import Role
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error
 from bot.i18n import Code, Text, join_and
-from bot.models.disclosures import PROPOSER_QUESTIONS, DisclosureQuestion
-from bot.models.members import Role
-from commands.context import Context
+from commands.common.context import Context
 from storage import disclosures
 from storage.charters.policies import ParticipationPolicy
 from storage.polls.polls import Poll

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pydantic import AwareDatetime
 
-from bot.models.disclosures import DisclosureChoice, DisclosureQuestion
-from bot.models.schemas import Action, PersonRef, Schema
+from bot.domain.disclosures import DisclosureChoice, DisclosureQuestion
+from bot.domain.schemas import Action, PersonRef, Schema
 
 
 class ProposerAnswer(Schema):

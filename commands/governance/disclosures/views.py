@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from bot.blocks import Block, Paragraph, Table
+from bot.domain.disclosures import DisclosureQuestion
 from bot.i18n import LazyText, Text, verbatim_text
-from bot.models.disclosures import DisclosureQuestion
 from bot.rendering.disclosure_labels import (
     QUESTION_LABELS,
     format_answer,

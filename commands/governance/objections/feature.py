@@ -10,7 +10,7 @@ from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
-from commands.governance.objections import commands, listeners, lookup, notifications, queries, summaries
+from commands.governance.objections import commands, listeners, lookup, notifications, resources, summaries
 from commands.governance.objections.handlers import amendments, comments, show
 from commands.governance.objections.handlers import objections as objection_handlers
 from commands.governance.objections.models import MAILING_LIST_RESPONSE_MESSAGE_KIND
@@ -37,7 +37,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     commands=collect_handlers(objection_handlers.router, comments.router, amendments.router, show.router),
-    resources=queries.RESOURCES,
+    resources=resources.RESOURCES,
     entity_lookups=(
         EntityLookup(
             "objection",

@@ -6,13 +6,13 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.framework.quotas import require_remaining_quota
 from bot.i18n import Text, verbatim_text
-from bot.models.interactions import FieldType, Form, FormField, Suggestion
 from bot.rendering.phrases import format_participant, join_lines
-from commands.context import Context
-from commands.governance.objections import permissions, rules
+from commands.common.context import Context
+from commands.governance.objections import domain, permissions
 from commands.governance.objections.commands import MAX_ORGANIZATION_LENGTH
 from commands.governance.objections.services import anonymous, raising
 from commands.governance.objections.services.discussion import DISCUSSION_QUOTA
@@ -37,7 +37,7 @@ def customize_objection_form(ctx: Context, arguments: Mapping[str, Any], form: F
     poll: Poll | None = arguments.get("poll")
     if poll is None:
         return form
-    if rules.is_comment_requested(poll, arguments.get("kind")):
+    if domain.is_comment_requested(poll, arguments.get("kind")):
         return _make_comment_form(ctx, poll, form)
 
     permissions.require_not_quick_poll(poll)

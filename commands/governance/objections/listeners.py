@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework.events import MembersRemoved
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import format_participant
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.objections.commands import UNRESOLVED_STATUSES
 from commands.governance.objections.models import Submission
 from commands.governance.objections.services import anonymous, raising, settling

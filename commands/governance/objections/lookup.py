@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.addresses import AccountRef
+from bot.contracts.interactions import Suggestion
 from bot.errors import invalid_argument_error, not_found_error
 from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
-from bot.models.interactions import Suggestion
 from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.objections.commands import UNRESOLVED_STATUSES
-from commands.governance.objections.rules import is_new_wording
+from commands.governance.objections.domain import is_new_wording
 from commands.governance.objections.views import cards
 from commands.polls.api.voting import guests
 from storage.db.normalize import filter_matches

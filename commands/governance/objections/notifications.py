@@ -6,12 +6,12 @@ from collections.abc import Iterable
 from dataclasses import replace
 from itertools import groupby, islice
 
+from bot.contracts.interactions import MessageContent
+from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
 from bot.framework.context import MessageContext
 from bot.framework.feature import passes_guard
 from bot.framework.inbox import InboxItem
-from bot.models.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
-from bot.models.interactions import MessageContent
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.objections import lookup, permissions
 from commands.governance.objections.views import cards, discussion, public_comments
 from storage import audit

@@ -7,7 +7,7 @@ from typing import Literal
 
 from pydantic import AwareDatetime, Field
 
-from bot.models.schemas import Action, CursorPage, Schema, StakeholderGroupRef, Tabular
+from bot.domain.schemas import Action, CursorPage, Schema, StakeholderGroupRef, Tabular
 from commands.polls.api.timeline import Vote
 
 

@@ -8,8 +8,8 @@ from bot.framework.feature import Feature, handle_job
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
+from commands.common.offices.terms_of_office import TERM_END_JOB
 from commands.governance.terms import handlers, jobs, notifications, summaries
-from commands.offices.terms_of_office import TERM_END_JOB
 from storage.audit_kinds import MemberAudit
 from storage.offices import elections, seat_limits, terms_of_office
 from storage.session import UnitOfWork

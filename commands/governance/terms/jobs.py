@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from bot.models.members import GroupStatus
-from commands.context import Context
-from commands.offices import terms_of_office
+from bot.domain.members import GroupStatus
+from commands.common.context import Context
+from commands.common.offices import terms_of_office
 from storage.account import delivery_log
 from storage.digests import pinned_card
 from storage.members import people

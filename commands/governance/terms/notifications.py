@@ -6,23 +6,23 @@ from collections.abc import Iterable, Iterator
 from datetime import datetime
 from hashlib import sha256
 
+from bot.domain.members import TERM_RENEWAL_PERIOD, Role
 from bot.framework.calls import button_for
 from bot.framework.hooks import ButtonSlot
 from bot.framework.inbox import InboxItem
 from bot.i18n import Plural, Text
-from bot.models.members import TERM_RENEWAL_PERIOD, Role
 from bot.rendering.phrases import with_group_name
 from bot.rendering.role_labels import format_ended_term_count
-from commands.context import Context
-from commands.general.members.commands import ListMembers
-from commands.governance.terms.commands import EndExpiredTerms
-from commands.offices import seat_limits, terms_of_office
-from commands.offices.elections import (
+from commands.common.context import Context
+from commands.common.offices import seat_limits, terms_of_office
+from commands.common.offices.elections import (
     get_latest_election_poll,
     list_affiliation_shortages,
     list_holders_counted_for_affiliation_limit,
 )
-from commands.offices.labels import format_member_names
+from commands.common.offices.labels import format_member_names
+from commands.community.members.commands import ListMembers
+from commands.governance.terms.commands import EndExpiredTerms
 from storage.groups import groups
 from storage.offices import elections
 from storage.offices.seat_limits import get_seat_holders, list_seat_limits

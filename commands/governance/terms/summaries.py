@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from bot.domain.members import GroupStatus
+from bot.domain.schemas import OverviewEntry, OverviewSection
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import LazyText, Text
-from bot.models.members import GroupStatus
-from bot.models.schemas import OverviewEntry, OverviewSection
 from bot.rendering.role_labels import format_ended_term_count
-from commands.context import Context
+from commands.common.context import Context
+from commands.common.offices import seat_limits, terms_of_office
 from commands.governance.terms import views
-from commands.offices import seat_limits, terms_of_office
 from storage.members import memberships
 from storage.session import UnitOfWork
 

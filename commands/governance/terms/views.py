@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.blocks import Button
+from bot.contracts.interactions import Reply
+from bot.domain.members import Role
 from bot.i18n import Bold, LazyText, Text, join_and
-from bot.models.interactions import Reply
-from bot.models.members import Role
 from bot.rendering.phrases import (
     format_name_or_placeholder,
     join_lines,
 )
 from bot.rendering.role_labels import format_term_end
-from commands.offices.labels import format_member_names
-from commands.offices.terms_of_office import Office
+from commands.common.offices.labels import format_member_names
+from commands.common.offices.terms_of_office import Office
 from storage.members.memberships import Member
 
 

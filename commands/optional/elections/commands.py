@@ -4,6 +4,8 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Annotated, Final
 
+from bot.contracts.auth import AuthLevel
+from bot.domain.members import ROLE_ALIASES, GroupProfile
 from bot.framework.commands import (
     Command,
     Confirm,
@@ -22,8 +24,6 @@ from bot.framework.params import (
     TextParam,
 )
 from bot.i18n import Text
-from bot.models.auth import AuthLevel
-from bot.models.members import ROLE_ALIASES, GroupProfile
 from storage.engine.outbox import JobType, format_id_subject
 from storage.polls.polls import Poll
 

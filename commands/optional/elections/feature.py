@@ -10,14 +10,7 @@ from bot.framework.hooks import ButtonSlot
 from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.optional.elections import (
-    commands,
-    jobs,
-    lookup,
-    notifications,
-    permissions,
-    queries,
-)
+from commands.optional.elections import commands, jobs, notifications, permissions, resources, selectors
 from commands.optional.elections.handlers import (
     candidacy,
     details,
@@ -46,11 +39,11 @@ feature = Feature[UnitOfWork](
     ),
     commands=collect_handlers(candidacy.router, nominations.router),
     jobs=(handle_job(commands.EXPIRE_SEAT_OFFERS_JOB, jobs.expire_seat_offers),),
-    resources=queries.RESOURCES,
+    resources=resources.RESOURCES,
     entity_lookups=(
         EntityLookup(
             commands.ELECTION_JOB_GROUP_ENTITY_TYPE,
-            lookup.get_group_by_id,
+            selectors.get_group_by_id,
             format_id=lambda group: str(group.id),
             related_details={"poll": details.render_election_details},
         ),

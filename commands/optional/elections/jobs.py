@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.models.members import SEAT_OFFER_ACCEPTANCE_PERIOD, GroupProfile, GroupStatus
-from commands.context import Context
-from commands.offices.elections import (
+from bot.domain.members import SEAT_OFFER_ACCEPTANCE_PERIOD, GroupProfile, GroupStatus
+from commands.common.context import Context
+from commands.common.offices.elections import (
     get_latest_election_poll,
 )
 from commands.optional.elections.handlers.vacancies import update_seat_offers

@@ -7,18 +7,18 @@ from dataclasses import replace
 from functools import partial
 
 from bot.blocks import Button
+from bot.domain.members import SEAT_OFFER_ACCEPTANCE_PERIOD
 from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Text
-from bot.models.members import SEAT_OFFER_ACCEPTANCE_PERIOD
-from commands.context import Context
-from commands.general.groups.commands import SwitchModules
-from commands.offices.elections import (
+from commands.common.context import Context
+from commands.common.offices.elections import (
     get_latest_election_poll,
 )
+from commands.community.groups.commands import SwitchModules
 from commands.optional.elections import views
 from commands.optional.elections.commands import ElectedRole, OpenElection
-from commands.optional.elections.lookup import list_winners_who_vacated_seat
+from commands.optional.elections.selectors import list_winners_who_vacated_seat
 from storage import audit
 from storage.groups import groups
 from storage.members import memberships

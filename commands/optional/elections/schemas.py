@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pydantic import AwareDatetime
 
-from bot.models.members import Role
-from bot.models.schemas import Action, PersonRef, Schema
+from bot.domain.members import Role
+from bot.domain.schemas import Action, PersonRef, Schema
 
 
 class Candidate(Schema):

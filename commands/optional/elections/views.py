@@ -8,6 +8,8 @@ from datetime import datetime
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, StatusLine
+from bot.contracts.interactions import Reply
+from bot.domain.delivery_log import Speed
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.i18n import (
@@ -21,8 +23,6 @@ from bot.i18n import (
     join_and,
     verbatim_text,
 )
-from bot.models.delivery_log import Speed
-from bot.models.interactions import Reply
 from bot.rendering.phrases import (
     ensure_full_stop,
     format_name_or_placeholder,
@@ -32,7 +32,7 @@ from bot.rendering.phrases import (
     with_group_name,
 )
 from bot.rendering.role_labels import format_role, format_term_end, format_term_number, with_term_end
-from commands.offices.labels import format_member_names
+from commands.common.offices.labels import format_member_names
 from commands.optional.elections.commands import OpenElection, WithdrawCandidacy
 from commands.polls.commands import CancelPoll, NominateCandidate, ShowPoll
 from storage.members.memberships import Member

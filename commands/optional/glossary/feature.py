@@ -9,7 +9,7 @@ from bot.framework.hooks import ButtonSlot
 from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.optional.glossary import commands, handlers, lookup, queries
+from commands.optional.glossary import commands, handlers, resources, selectors
 from storage.optional import glossary
 from storage.optional.audit_kinds import GlossaryAudit
 from storage.session import UnitOfWork
@@ -28,12 +28,12 @@ feature = Feature[UnitOfWork](
         ),
     ),
     commands=collect_handlers(handlers.router),
-    resources=queries.RESOURCES,
+    resources=resources.RESOURCES,
     entity_lookups=(
         EntityLookup(
             commands.GLOSSARY_ENTITY,
-            lookup.get_glossary_entry,
-            lookup.suggest_glossary_entries,
+            selectors.get_glossary_entry,
+            selectors.suggest_glossary_entries,
             lambda entry: str(entry.term),
             which_entity_question=Text("Which glossary term do you mean?"),
         ),

@@ -11,6 +11,8 @@ from typing import Any, Final
 from pydantic import BaseModel
 
 from bot.blocks import Block, Button, ButtonRow, FieldList, Footnote, Heading, Paragraph, StatusLine
+from bot.contracts.interactions import Form, Reply
+from bot.domain.schemas import OverviewEntry, OverviewSection
 from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.framework.calls import button_for
 from bot.framework.feature import passes_guard
@@ -23,8 +25,6 @@ from bot.framework.signature import get_signature
 from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Bold, Code, LazyText, Text, verbatim_text
-from bot.models.interactions import Form, Reply
-from bot.models.schemas import OverviewEntry, OverviewSection
 from bot.parse.urls import is_secure_url
 from bot.rendering.phrases import (
     format_name_or_placeholder,
@@ -33,7 +33,7 @@ from bot.rendering.phrases import (
     join_lines,
     with_label,
 )
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.glossary.commands import (
     AddGlossaryEntry,
     EditGlossaryEntry,
@@ -41,8 +41,8 @@ from commands.optional.glossary.commands import (
     ListResources,
     RemoveGlossaryEntry,
 )
-from commands.optional.glossary.lookup import search_resources
 from commands.optional.glossary.permissions import require_can_edit_entry
+from commands.optional.glossary.selectors import search_resources
 from storage import audit
 from storage.db.normalize import contains_words, normalize_name, normalize_term
 from storage.groups import groups

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.errors import permission_denied_error
 from bot.i18n import Text
-from commands.context import Context
+from commands.common.context import Context
 from storage.optional.glossary import GlossaryEntry
 
 

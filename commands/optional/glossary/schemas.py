@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pydantic import AwareDatetime
 
-from bot.models.schemas import Action, CursorPage, FilterText, Schema
+from bot.domain.schemas import Action, CursorPage, FilterText, Schema
 
 
 class LibraryResource(Schema):

@@ -6,11 +6,11 @@ from collections.abc import Sequence
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph
+from bot.domain.delivery_log import Speed
 from bot.errors import CommandError, ErrorCode
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Text
-from bot.models.delivery_log import Speed
 from bot.rendering.phrases import (
     join_lines,
     join_sentences,

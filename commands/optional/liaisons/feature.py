@@ -10,14 +10,7 @@ from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.optional.liaisons import (
-    commands,
-    jobs,
-    lookup,
-    notifications,
-    queries,
-    summaries,
-)
+from commands.optional.liaisons import commands, jobs, notifications, resources, selectors, summaries
 from commands.optional.liaisons.handlers import mediation, requests, show, transitions
 from commands.optional.liaisons.handlers.transitions import FOLLOW_UP_JOB
 from commands.optional.subgroups.commands import ApplyToParentGroup
@@ -39,21 +32,21 @@ feature = Feature[UnitOfWork](
         ),
     ),
     commands=collect_handlers(requests.router, show.router, mediation.router),
-    resources=queries.RESOURCES,
+    resources=resources.RESOURCES,
     jobs=(handle_job(FOLLOW_UP_JOB, jobs.lapse_offer_or_send_reminder),),
     entity_lookups=(
         EntityLookup(
             "liaison",
-            lookup.get_request,
-            lookup.suggest_requests,
+            selectors.get_request,
+            selectors.suggest_requests,
             short_id_prefix="Q",
             which_entity_question=Text("Which liaison request do you mean?"),
-            get_start_time=lookup.get_time_for_public_visibility_check,
+            get_start_time=selectors.get_time_for_public_visibility_check,
         ),
         EntityLookup(
             "liaison recipient",
-            lookup.get_recipient,
-            lookup.suggest_recipients,
+            selectors.get_recipient,
+            selectors.suggest_recipients,
             lambda recipient: recipient.unique_name,
         ),
     ),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.liaisons.handlers import transitions
 from storage.optional.liaisons import LiaisonEventKind, LiaisonSide, LiaisonStatus
 

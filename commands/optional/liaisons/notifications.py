@@ -9,19 +9,19 @@ from functools import cache
 from itertools import islice
 
 from bot.blocks import Button, Paragraph
+from bot.contracts.interactions import MessageContent, UserLocale
+from bot.domain.delivery_log import MAX_ITEMS_FOR_NOTIFICATION_PLANNING, NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD
 from bot.framework.context import MessageContext
 from bot.framework.email_updates import EmailUpdate
 from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem
 from bot.framework.summaries import SummaryContext
 from bot.i18n import verbatim_text
-from bot.models.delivery_log import MAX_ITEMS_FOR_NOTIFICATION_PLANNING, NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD
-from bot.models.interactions import MessageContent, UserLocale
 from bot.rendering.phrases import join_lines, with_group_name
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.liaisons import views
-from commands.optional.liaisons.lookup import make_liaison_view
+from commands.optional.liaisons.domain import DUE_SOON_OR_RECENT_CHANGE_PERIOD
 from commands.optional.liaisons.permissions import list_allowed_buttons
-from commands.optional.liaisons.rules import DUE_SOON_OR_RECENT_CHANGE_PERIOD
+from commands.optional.liaisons.selectors import make_liaison_view
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.optional import liaisons

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bot.blocks import Button
+from bot.domain.members import Role
 from bot.errors import CommandError, permission_denied_error
 from bot.framework.calls import button_for
 from bot.framework.error_replies import explain_required_role
@@ -10,18 +11,17 @@ from bot.framework.permissions import can_use_command
 from bot.framework.quotas import get_quota_day_start
 from bot.framework.signature import get_signature
 from bot.i18n import ShortDay, Text
-from bot.models.members import Role
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.liaisons import views
 from commands.optional.liaisons.commands import ListLiaisonRequests
-from commands.optional.liaisons.lookup import find_offering_member, make_liaison_view_for_caller
-from commands.optional.liaisons.rules import (
+from commands.optional.liaisons.domain import (
     MAX_DAILY_REQUESTS_PER_RECIPIENT,
     MAX_EVENTS_PER_REQUEST,
     MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT,
     WEEK,
     WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED,
 )
+from commands.optional.liaisons.selectors import find_offering_member, make_liaison_view_for_caller
 from storage.optional import liaisons, subgroups
 from storage.optional.liaisons import LiaisonSide, LiaisonStatus
 from storage.optional.subgroups import LiaisonTargetGroup

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pydantic import AwareDatetime
 
-from bot.models.schemas import Action, CsvCell, CursorPage, FeedEntry, Filters, Listable, Schema
+from bot.domain.schemas import Action, CsvCell, CursorPage, FeedEntry, Filters, Listable, Schema
 from storage.optional.liaisons import LiaisonEventKind, LiaisonStatus
 
 

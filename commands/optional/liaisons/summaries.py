@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from bot.domain.schemas import OverviewEntry, OverviewSection
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Text, verbatim_text
-from bot.models.schemas import OverviewEntry, OverviewSection
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.liaisons import views
-from commands.optional.liaisons.lookup import (
+from commands.optional.liaisons.selectors import (
     MAX_REQUESTS_COUNTED_IN_TOTALS,
     list_liaison_views_for_caller,
     list_visible_requests,

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from bot.models.members import GroupStatus
-from commands.context import Context
-from commands.optional.meetings.handlers.proceedings import adjourn_meeting, approve_minutes, begin_meeting
-from commands.optional.meetings.handlers.scheduling import announce_meeting_if_due
-from commands.optional.meetings.notifications import repost_meeting_card_if_start_is_near
-from commands.optional.meetings.rules.timing import (
+from bot.domain.members import GroupStatus
+from commands.common.context import Context
+from commands.optional.meetings.domain.timing import (
     FINAL_REMINDER_LEAD_TIME,
     find_next_status_transition_time,
 )
+from commands.optional.meetings.handlers.proceedings import adjourn_meeting, approve_minutes, begin_meeting
+from commands.optional.meetings.handlers.scheduling import announce_meeting_if_due
+from commands.optional.meetings.notifications import repost_meeting_card_if_start_is_near
 from storage.account import delivery_log
 from storage.members import people
 from storage.optional.meetings.meetings import Meeting, MeetingStatus

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime, timedelta
 
+from bot.contracts.calendar_event import CalendarEvent
+from bot.domain.members import GroupProfile
 from bot.framework.summaries import CountsByStakeholderGroup, SummaryContext, SummaryItem
 from bot.i18n import ShortDay, Text, verbatim_text
-from bot.models.calendar_event import CalendarEvent
-from bot.models.members import GroupProfile
 from commands.optional.meetings.handlers import agenda
 from commands.optional.meetings.handlers.minutes import compile_minutes
 from commands.optional.meetings.views import cards

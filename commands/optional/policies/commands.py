@@ -3,11 +3,11 @@
 from collections.abc import Mapping
 from typing import Annotated, Final
 
+from bot.contracts.arguments import join_list
+from bot.domain.disclosures import DisclosureQuestion
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Permission
 from bot.framework.params import ChoiceParam, CustomParam, TextParam
 from bot.i18n import Text
-from bot.models.arguments import join_list
-from bot.models.disclosures import DisclosureQuestion
 from bot.parse.lists import parse_list
 from bot.rendering.disclosure_labels import QUESTION_LABELS
 

@@ -8,7 +8,7 @@ from bot.framework.feature import Feature
 from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.optional.policies import commands, handlers, queries
+from commands.optional.policies import commands, handlers, resources
 from storage.audit_kinds import PolicyAudit
 from storage.charters import policies
 from storage.session import UnitOfWork
@@ -28,7 +28,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     commands=collect_handlers(handlers.router),
-    resources=queries.RESOURCES,
+    resources=resources.RESOURCES,
     audit_kinds={
         PolicyAudit.CHANGED: OrdinaryAct(Text("Participation policy changed")),
     },

@@ -7,6 +7,9 @@ from dataclasses import replace
 from typing import Any, Final
 
 from bot.blocks import Block, ButtonRow, FieldList, Heading, Paragraph
+from bot.contracts.arguments import join_list, split_list
+from bot.contracts.interactions import FieldType, Form, Reply, RequestSource, Suggestion
+from bot.domain.disclosures import DisclosureQuestion
 from bot.errors import FormRequired, require_change
 from bot.framework.calls import button_for
 from bot.framework.router import CommandRouter
@@ -14,10 +17,7 @@ from bot.framework.signature import get_signature
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Bold, Text, join_and, verbatim_text
-from bot.models.arguments import join_list, split_list
-from bot.models.disclosures import DisclosureQuestion
-from bot.models.interactions import FieldType, Form, Reply, RequestSource, Suggestion
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.policies.commands import (
     CLEAR_KEYWORDS,
     NAMED_QUESTION_LABELS,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.models.schemas import Action, Schema
+from bot.domain.schemas import Action, Schema
 
 
 class Policy(Schema):

@@ -7,7 +7,7 @@ from bot.framework.feature import Feature
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.optional.reports import queries, summaries
+from commands.optional.reports import resources, summaries
 from commands.optional.reports.handlers import show
 from storage.session import UnitOfWork
 
@@ -16,7 +16,7 @@ feature = Feature[UnitOfWork](
     description=Text("Activity reports for any period"),
     # Reports belong to no module, so that no coordinator can hide their use of powers.
     commands=collect_handlers(show.router),
-    resources=queries.RESOURCES,
+    resources=resources.RESOURCES,
     hooks=(
         hooks.summary_items_hook(
             {

@@ -6,7 +6,7 @@ from datetime import date
 
 from pydantic import AwareDatetime
 
-from bot.models.schemas import FilterText, Schema, StakeholderGroupRef, Tabular
+from bot.domain.schemas import FilterText, Schema, StakeholderGroupRef, Tabular
 
 
 class StakeholderTurnout(Schema):

@@ -10,7 +10,7 @@ from bot.dates.timezones import to_local_date
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Link, Text
 from commands.optional.reports import views
-from commands.optional.reports.rules import ReportingPeriod
+from commands.optional.reports.domain import ReportingPeriod
 from storage.groups import groups
 from storage.members import people
 from storage.session import UnitOfWork

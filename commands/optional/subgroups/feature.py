@@ -8,15 +8,7 @@ from bot.framework.feature import EntityLookup, Feature, handle_job
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
-from commands.optional.subgroups import (
-    commands,
-    handlers,
-    jobs,
-    lookup,
-    notifications,
-    queries,
-    summaries,
-)
+from commands.optional.subgroups import commands, handlers, jobs, notifications, resources, selectors, summaries
 from storage.optional import subgroups
 from storage.optional.audit_kinds import SubgroupAudit
 from storage.session import UnitOfWork
@@ -25,19 +17,19 @@ feature = Feature[UnitOfWork](
     name="subgroup",
     description=Text("Parent groups and subgroups"),
     commands=collect_handlers(handlers.router),
-    resources=queries.RESOURCES,
+    resources=resources.RESOURCES,
     jobs=(handle_job(commands.ANNOUNCE_MANDATE_END_JOB, jobs.announce_mandate_end),),
     entity_lookups=(
         EntityLookup(
             "other group",
-            lookup.get_other_group,
-            lookup.suggest_other_groups,
+            selectors.get_other_group,
+            selectors.suggest_other_groups,
             lambda other: other.unique_name,
         ),
         EntityLookup(
             "parent link",
-            lookup.get_parent_or_subgroup_link,
-            lookup.suggest_parent_or_subgroup_links,
+            selectors.get_parent_or_subgroup_link,
+            selectors.suggest_parent_or_subgroup_links,
             lambda link: link.key,
         ),
     ),

@@ -8,19 +8,19 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
+from bot.contracts.interactions import FieldType, Form, Reply
+from bot.domain import audit_chain
+from bot.domain.audit_chain import AuditValue
 from bot.errors import CommandError, permission_denied_error, require_change
 from bot.framework.calls import button_for
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import ShortDay, Text
-from bot.models import audit_chain
-from bot.models.audit_chain import AuditValue
-from bot.models.interactions import FieldType, Form, Reply
 from bot.parse.due_dates import resolve_due_date
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.liaisons.commands import ListLiaisonRequests
-from commands.optional.subgroups import lookup, views
+from commands.optional.subgroups import selectors, views
 from commands.optional.subgroups.commands import (
     ANNOUNCE_MANDATE_END_JOB,
     ApplyToParentGroup,
@@ -271,7 +271,7 @@ def show_related_groups(ctx: Context, command: ListRelatedGroups) -> Reply:
     """List the group's parent and subgroups, including pending applications."""
     group_id = ctx.group.id
     blocks = list[Block]()
-    links = [link for link, _ in lookup.list_visible_links(ctx)]
+    links = [link for link, _ in selectors.list_visible_links(ctx)]
     for link in links:
         blocks.append(Paragraph(views.format_link_status(link, ctx.now)))
         if ctx.is_coordinator:

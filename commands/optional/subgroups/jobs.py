@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.subgroups.notifications import notify_coordinators
 from storage.digests import pinned_card
 from storage.optional.subgroups import ParentLink

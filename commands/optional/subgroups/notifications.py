@@ -9,7 +9,7 @@ from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Text
 from bot.rendering.phrases import with_group_name
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.subgroups import views
 from commands.optional.subgroups.commands import ListRelatedGroups
 from storage.account import delivery_log

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.errors import CommandError, permission_denied_error
 from bot.i18n import Text
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.subgroups import views
 from storage.optional.subgroups import ParentLink, ParentLinkStatus
 

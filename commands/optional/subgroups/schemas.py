@@ -6,7 +6,7 @@ from typing import Literal
 
 from pydantic import AwareDatetime
 
-from bot.models.schemas import Action, Schema, SinglePage
+from bot.domain.schemas import Action, Schema, SinglePage
 
 
 class RelatedGroup(Schema):

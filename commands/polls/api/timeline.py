@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from commands.polls.queries.votes import make_vote
+from commands.polls.resources.votes import make_vote
 from commands.polls.schemas import Vote
 from commands.polls.selectors.details import NAMED_VOTE_STATES
 from commands.polls.selectors.timeline import PollEvent, TimelineEntry, list_timeline

@@ -6,16 +6,16 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any
 
+from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
+from bot.domain.members import Role
+from bot.domain.polls.choices import format_option_key
+from bot.domain.polls.extra_texts import get_extra_texts
+from bot.domain.polls.methods import VotingMethod
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.framework.series import add_series_subtitle
 from bot.i18n import ShortDateTime, Text, join_and, to_text
-from bot.models.interactions import FieldType, Form, FormField, Suggestion
-from bot.models.members import Role
-from bot.models.polls.choices import format_option_key
-from bot.models.polls.extra_texts import get_extra_texts
-from bot.models.polls.methods import VotingMethod
 from bot.rendering.phrases import join_sentences
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.models import is_quick_poll
 from commands.polls.permissions import require_can_edit_series
 from commands.polls.selectors import text_version

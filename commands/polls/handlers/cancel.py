@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.commands import CancelPoll, ReopenPoll
 from commands.polls.permissions import require_can_cancel, require_can_reopen
 from commands.polls.services.closing import cancelling, reopening

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from bot.blocks import ButtonRow
+from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
-from bot.models.interactions import Reply
-from commands.context import Context
-from commands.polls.changes import ChosenTime
+from commands.common.context import Context
 from commands.polls.commands import ChoosePollTime
+from commands.polls.domain.changes import ChosenTime
 from commands.polls.forms.managing import customize_time_form
 from commands.polls.permissions import require_can_choose_time
 from commands.polls.services.closing import time_choice

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Reply
 from bot.dates.predicates import is_date, split_date_alternatives
 from bot.framework.router import CommandRouter
-from bot.models.interactions import Reply
-from commands.context import Context
-from commands.polls.changes import EditConflict, EditPreview
+from commands.common.context import Context
 from commands.polls.commands import EditPoll
+from commands.polls.domain.changes import EditConflict, EditPreview
 from commands.polls.forms.managing import customize_edit_form
 from commands.polls.permissions import require_can_reword
 from commands.polls.services.editing import reviewing, rewording

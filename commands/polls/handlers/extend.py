@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
-from bot.models.interactions import Reply
-from commands.context import Context
-from commands.polls.changes import Extension
+from commands.common.context import Context
 from commands.polls.commands import ExtendPoll
+from commands.polls.domain.changes import Extension
 from commands.polls.permissions import require_can_extend
 from commands.polls.services.editing import extending
 from commands.polls.views import managing

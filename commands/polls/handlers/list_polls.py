@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from functools import partial
 
+from bot.contracts.interactions import Reply
 from bot.framework.calls import page_button_for, unparsed
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.commands import ListPolls
 from commands.polls.selectors.outcome import get_outcomes_by_poll_id
 from commands.polls.selectors.own_voter import get_own_voters

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.commands import OpenConsensusOrPublicCall, OpenPoll
 from commands.polls.forms.new_poll import customize_call_form, customize_poll_form
 from commands.polls.permissions import can_repeat_poll

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls import permissions
-from commands.polls.changes import HiddenOption
 from commands.polls.commands import AddPollOption, HidePollOption, RemovePollOption
+from commands.polls.domain.changes import HiddenOption
 from commands.polls.forms.managing import customize_hiding_form, customize_removal_form
 from commands.polls.services.editing import option_changes, option_hiding
 from commands.polls.views import editing

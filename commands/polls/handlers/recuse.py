@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Reply
+from bot.domain.disclosures import DisclosureQuestion
 from bot.errors import FormRequired
 from bot.framework.router import CommandRouter
-from bot.models.disclosures import DisclosureQuestion
-from bot.models.interactions import Reply
 from bot.parse.values import uses_entity_keys
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.disclosures.commands import Disclose
 from commands.polls.commands import RecuseFromPoll
 from commands.polls.permissions import can_vote, require_can_recuse

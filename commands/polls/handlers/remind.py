@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.commands import RemindVoters
 from commands.polls.permissions import require_can_remind
 from commands.polls.services import notices

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
-from bot.models.interactions import Reply
-from commands.context import Context
-from commands.polls.changes import ScheduleChange
+from commands.common.context import Context
 from commands.polls.commands import ReschedulePoll
+from commands.polls.domain.changes import ScheduleChange
 from commands.polls.permissions import require_can_reschedule
 from commands.polls.services.editing import rescheduling
 from commands.polls.views import managing

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from bot.domain.members import GroupProfile
 from bot.framework.events import GroupHolidayChanged
 from bot.framework.series import format_ended_by_holiday
 from bot.framework.summaries import GroupSeries
 from bot.i18n import Text
-from bot.models.members import GroupProfile
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.services import series
 from storage.polls import poll_series
 from storage.polls.polls import Poll

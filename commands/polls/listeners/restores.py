@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.framework.events import DatabaseRestored
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.services.editing.restarting import resume_poll
 from storage.polls import polls
 from storage.polls.states import PollStatus

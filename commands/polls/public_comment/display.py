@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.blocks import Block, ButtonRow
+from bot.contracts.interactions import Reply
 from bot.i18n import verbatim_text
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls import permissions
 from commands.polls.models import PollDetails
 from commands.polls.public_comment import guests, views

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from bot.domain.members import JoinMethod
 from bot.errors import permission_denied_error
 from bot.i18n import Text
-from bot.models.members import JoinMethod
 from bot.rendering.phrases import prevent_url_autolinking
-from commands.context import Context
+from commands.common.context import Context
 from storage.account import erased_accounts, linking
 from storage.members import memberships
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from functools import partial
 
 from bot.blocks import Button
+from bot.domain.members import GroupProfile
 from bot.framework.calls import button_for
 from bot.i18n import Text
-from bot.models.members import GroupProfile
-from bot.ports import WebServices
+from bot.ports.web import WebServices
 from commands.governance.objections.commands import RespondToObjection
 from storage.objections import comments
 from storage.objections.comments import PollWithUnansweredComments

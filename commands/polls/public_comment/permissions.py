@@ -7,8 +7,8 @@ from functools import partial
 from bot.errors import CommandError
 from bot.framework.calls import button_for
 from bot.i18n import ShortDay, Text
-from commands.context import Context
-from commands.general.groups.commands import UpdateGroupSettings
+from commands.common.context import Context
+from commands.community.groups.commands import UpdateGroupSettings
 
 
 def require_public_group(ctx: Context) -> None:

@@ -19,11 +19,11 @@ from bot.blocks import (
     Tone,
     to_blocks,
 )
+from bot.domain.polls.methods import VotingMethod
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import button_for
 from bot.framework.feature import RelatedDetails
 from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, verbatim_text
-from bot.models.polls.methods import VotingMethod
 from bot.rendering.disclosure_labels import format_ai_notices
 from bot.rendering.phrases import (
     ensure_full_stop,

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from bot.domain.polls.methods import VotingMethod
 from bot.frozen import frozen
-from bot.models.polls.methods import VotingMethod
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.models import is_informal
 from storage.polls import poll_changes
 from storage.polls.poll_changes import PollChange

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from bot.models.polls.poll_rules import sum_roll_sizes
-from commands.polls.rules.ballot_export import BallotExport, export_ballots
+from bot.domain.polls.poll_rules import sum_roll_sizes
+from commands.polls.domain.ballot_export import BallotExport, export_ballots
 from commands.polls.selectors.outcome import get_outcome
 from storage.polls import ballots, ties
 from storage.polls.polls import Poll

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from bot.models.members import GroupStatus
-from commands.context import Context
+from bot.domain.members import GroupStatus
+from commands.common.context import Context
 from commands.polls.models import CallerVote
 from commands.polls.selectors import text_version
 from commands.polls.selectors.choices import get_overall_choice

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from bot.models.delivery_log import Speed
-from commands.context import Context
-from commands.delivery.forecast import Forecast, make_forecast
+from bot.domain.delivery_log import Speed
+from commands.common.context import Context
+from commands.common.delivery.forecast import Forecast, make_forecast
 from commands.polls.views.chosen_time import make_calendar_event
 from storage.account import delivery_log
 from storage.audit import find_actor_number

@@ -5,11 +5,11 @@ from __future__ import annotations
 from datetime import timedelta
 from functools import partial
 
+from bot.domain.polls.methods import OBJECT
 from bot.errors import CommandError
 from bot.framework.calls import button_for
 from bot.i18n import Plural, RelativeTime, ShortDateTime, Text
-from bot.models.polls.methods import OBJECT
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.commands import CancelPoll
 from commands.polls.models import MIN_TIME_OPEN_AFTER_LOST_VOTES, MIN_TIME_OPEN_AFTER_VOTER_REMOVAL, is_informal
 from commands.polls.selectors.batches import needs_batched_count

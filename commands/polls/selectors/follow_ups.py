@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from bot.blocks import Button
-from bot.models.notifications import MemberState
-from commands.context import Context
+from bot.domain.notifications import MemberState
+from commands.common.context import Context
 from commands.polls.commands import RemindVoters
 from commands.polls.selectors.reach import LiveTurnout, RollReach
 from commands.polls.selectors.voter_lists import can_name_non_voters

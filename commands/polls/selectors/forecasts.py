@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 
-from bot.models.delivery_log import DeliveryReason, DeliveryState, Speed
-from bot.models.invitations import InviteeTopic
-from commands.context import Context
-from commands.delivery import forecast
-from commands.polls.changes import AffectedVoters, NotEmailed
+from bot.domain.delivery_log import DeliveryReason, DeliveryState, Speed
+from bot.domain.invitations import InviteeTopic
+from commands.common.context import Context
+from commands.common.delivery import forecast
+from commands.polls.domain.changes import AffectedVoters, NotEmailed
 from storage.account import delivery_log
 from storage.members import people
 from storage.polls import participation, voter_rolls

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.blocks import Block
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.selectors.outcome import get_item_outcomes
 from commands.polls.views import items as views
 from storage.polls import polls

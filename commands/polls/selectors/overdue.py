@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.selectors.details import list_awaited_groups
 from storage.polls import interruptions
 from storage.polls.polls import Poll

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from commands.context import Context
+from commands.common.context import Context
 from storage.polls import voters
 from storage.polls.polls import Poll
 from storage.polls.voters import Voter

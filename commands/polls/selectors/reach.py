@@ -6,14 +6,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 
+from bot.domain.notifications import MemberState
+from bot.domain.polls.results import PollResult, ResultRow
+from bot.domain.polls.verdict import ResultReason
 from bot.frozen import frozen
-from bot.models.notifications import MemberState
-from bot.models.polls.results import PollResult, ResultRow
-from bot.models.polls.verdict import ResultReason
-from commands.context import Context
+from commands.common.context import Context
+from commands.polls.domain.reach import UnnotifiedVoter, add_reach
+from commands.polls.domain.silence import LAST_CALL_PERIOD, list_silent_rows
 from commands.polls.models import is_informal
-from commands.polls.rules.reach import UnnotifiedVoter, add_reach
-from commands.polls.rules.silence import LAST_CALL_PERIOD, list_silent_rows
 from commands.polls.selectors.working_days import get_poll_calendar
 from storage.account.reach import MemberReach, get_member_reach
 from storage.polls import participation, polls

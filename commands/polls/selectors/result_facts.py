@@ -5,8 +5,8 @@ The result of a secret poll contains only what may be published.
 
 from __future__ import annotations
 
-from bot.models.audit_chain import AuditValue
-from bot.models.polls.results import PollResult, ResultRow
+from bot.domain.audit_chain import AuditValue
+from bot.domain.polls.results import PollResult, ResultRow
 
 
 def make_public_result_facts(result: PollResult) -> dict[str, AuditValue]:

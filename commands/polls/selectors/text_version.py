@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot.contracts.interactions import Form
+from bot.domain.delivery_log import NEWS_PERIOD
 from bot.i18n import LazyText
-from bot.models.delivery_log import NEWS_PERIOD
-from bot.models.interactions import Form
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.views import edits
 from storage.polls import poll_changes
 from storage.polls.polls import Poll

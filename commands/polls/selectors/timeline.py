@@ -9,7 +9,7 @@ from itertools import islice
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import format_name_or_placeholder
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.selectors.versions import MAX_VERSIONS_LISTED, iter_versions
 from commands.polls.selectors.voter_lists import can_see_votes, list_reasons
 from commands.polls.views.edits import format_restore_notice

@@ -5,9 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from bot.models.polls.methods import OBJECT
-from commands.context import Context
-from commands.polls.versions import Amendment, Version, Wording, compare_since, list_rewordings, supports_keeping_votes
+from bot.domain.polls.methods import OBJECT
+from commands.common.context import Context
+from commands.polls.domain.versions import (
+    Amendment,
+    Version,
+    Wording,
+    compare_since,
+    list_rewordings,
+    supports_keeping_votes,
+)
 from storage.polls import poll_changes
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus

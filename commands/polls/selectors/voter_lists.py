@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from bot.errors import not_found_error
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.selectors.choices import get_overall_choice
 from commands.polls.selectors.details import can_show_named_votes
 from commands.polls.views import conflicts

@@ -6,9 +6,9 @@ from datetime import datetime, timedelta
 from itertools import islice
 
 from bot.dates.timezones import to_local_date
-from bot.models.members import GroupProfile
-from bot.models.notifications import MAX_HOLIDAY
-from commands.polls.rules.working_time import WorkingCalendar
+from bot.domain.members import GroupProfile
+from bot.domain.notifications import MAX_HOLIDAY
+from commands.polls.domain.working_time import WorkingCalendar
 from storage.polls import office_votes
 from storage.polls.polls import Poll
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME
-from commands.context import Context
+from bot.domain.delivery_log import MAX_REMINDER_LEAD_TIME
+from commands.common.context import Context
 from commands.polls.models import (
     CLOSE_POLL_JOB,
     MIN_POLL_DURATION_FOR_REMINDER,

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from bot.models.delivery_log import Speed
-from commands.context import Context
-from commands.delivery.forecast import Forecast, make_forecast
+from bot.domain.delivery_log import Speed
+from commands.common.context import Context
+from commands.common.delivery.forecast import Forecast, make_forecast
 from commands.polls.selectors.forecasts import forecast_for_roll
 from commands.polls.services.audit_log import log_poll_event
 from storage.account import change_notices, delivery_log, notifications

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime
 
+from bot.contracts.calendar_event import CalendarEvent
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Code, Text
-from bot.models.calendar_event import CalendarEvent
 from commands.polls.views import chosen_time
 from storage.polls import chosen_times, reporting
 from storage.polls.states import PollStatus

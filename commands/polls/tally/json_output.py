@@ -15,8 +15,8 @@ from dataclasses import fields, is_dataclass
 from fractions import Fraction
 from typing import Any, Final
 
+from bot.contracts.interactions import UserLocale
 from bot.i18n import Plural, Text
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import format_plain_text
 from commands.polls.tally import outcomes
 from commands.polls.tally.elections import BallotSet, OptionIndex

@@ -7,10 +7,10 @@ from dataclasses import replace
 from difflib import get_close_matches
 from typing import Final
 
+from bot.domain.random_draw import draw_random_order
 from bot.errors import CommandError, ErrorCode, invalid_argument_error
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, Text, join_and
-from bot.models.random_draw import draw_random_order
 from commands.polls.tally.debian import count_debian
 from commands.polls.tally.elections import BallotSet, DrawOrder, PreferenceProfile, make_preference_profile
 from commands.polls.tally.instant_runoff import count_instant_runoff

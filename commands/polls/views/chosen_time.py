@@ -21,16 +21,16 @@ from bot.blocks import (
     StatusLine,
     Tone,
 )
+from bot.contracts.calendar_event import CalendarEvent
+from bot.contracts.interactions import Attachment, Reply
+from bot.domain.members import GroupProfile
+from bot.domain.polls.results import PollResult
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Link, Text, TextArg, to_text, verbatim_text
-from bot.models.calendar_event import CalendarEvent
-from bot.models.interactions import Attachment, Reply
-from bot.models.members import GroupProfile
-from bot.models.polls.results import PollResult
 from bot.rendering.phrases import format_participant, join_lines, join_sentences, with_group_name
 from commands.polls.commands import PollSectionChoice
+from commands.polls.domain.time_slots import find_time_slot_end, is_all_day_slot
 from commands.polls.models import RESULT_EMAIL_KEY_PREFIX
-from commands.polls.rules.time_slots import find_time_slot_end, is_all_day_slot
 from commands.polls.views import labels
 from storage.groups.tables import Participant
 from storage.polls.polls import Poll

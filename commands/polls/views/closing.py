@@ -6,12 +6,13 @@ from dataclasses import replace
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph, Part, StatusLine
+from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.i18n import Code, Plural, RelativeTime, ShortDateTime, Text
-from bot.models.interactions import Reply
 from bot.rendering.phrases import join_sentences
-from commands.polls.changes import (
+from commands.polls.commands import CancelPoll, ReopenPoll
+from commands.polls.domain.changes import (
     Cancellation,
     CountPending,
     DrawAnnounced,
@@ -20,7 +21,6 @@ from commands.polls.changes import (
     PostingUndone,
     TimeChosen,
 )
-from commands.polls.commands import CancelPoll, ReopenPoll
 from commands.polls.models import PollDetails, PollOutcome
 from commands.polls.views import draws, labels, lists
 from commands.polls.views.confirmations import render_saved_reason_notice

@@ -6,17 +6,18 @@ from collections.abc import Sequence
 from functools import partial
 
 from bot.blocks import Button, ButtonRow, ButtonStyle, Heading, Part, StatusLine
+from bot.contracts.arguments import join_list
+from bot.contracts.interactions import Reply
+from bot.domain.polls.methods import VotingMethod
+from bot.domain.polls.poll_rules import sum_roll_sizes
 from bot.errors import CommandError, ErrorCode, invalid_argument_error
 from bot.framework.buttons import make_continue_button, make_edit_draft_button
 from bot.framework.calls import button_for, unparsed
 from bot.framework.undo import render_undoable_change
 from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text, verbatim_text
-from bot.models.arguments import join_list
-from bot.models.interactions import Reply
-from bot.models.polls.methods import VotingMethod
-from bot.models.polls.poll_rules import sum_roll_sizes
 from bot.rendering.phrases import join_sentences, mark_essential
-from commands.polls.changes import (
+from commands.polls.commands import EditPoll, ExtendPoll
+from commands.polls.domain.changes import (
     AffectedVoters,
     EditConflict,
     EditPreview,
@@ -25,9 +26,8 @@ from commands.polls.changes import (
     OptionsRemoved,
     PollEdited,
 )
-from commands.polls.commands import EditPoll, ExtendPoll
-from commands.polls.rules.quorum import count_quorum
-from commands.polls.versions import Wording, supports_keeping_votes
+from commands.polls.domain.quorum import count_quorum
+from commands.polls.domain.versions import Wording, supports_keeping_votes
 from commands.polls.views import edits, labels
 from commands.polls.views.decision_rule import describe_quorum
 from commands.polls.views.versions import format_difference

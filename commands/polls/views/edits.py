@@ -6,10 +6,10 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Final
 
 from bot.blocks import Block, Paragraph, StatusLine
+from bot.domain.polls.edits import PollEdit
 from bot.i18n import LazyText, RelativeTime, ShortDateTime, ShortDay, Text, join_and, to_text
-from bot.models.polls.edits import PollEdit
 from bot.rendering.phrases import format_hiding_notice, format_name_or_placeholder, join_lines, join_sentences
-from commands.polls.versions import compare_since
+from commands.polls.domain.versions import compare_since
 from commands.polls.views.labels import format_option
 from commands.polls.views.versions import fits_in_notification, format_difference, format_note
 from storage.polls.poll_changes import PollChange

@@ -8,18 +8,18 @@ from datetime import datetime
 from functools import partial
 
 from bot.blocks import Button, ButtonRow, Part
+from bot.domain.delivery_log import DeliveryReason
+from bot.domain.polls.methods import VotingMethod
+from bot.domain.polls.results import PollResult, ResultRow
+from bot.domain.polls.verdict import ResultReason
 from bot.framework.calls import button_for, by_number
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, ShortDay, StakeholderName, Text, TextArg, join_and, to_text
-from bot.models.delivery_log import DeliveryReason
-from bot.models.polls.methods import VotingMethod
-from bot.models.polls.results import PollResult, ResultRow
-from bot.models.polls.verdict import ResultReason
 from bot.rendering.phrases import join_sentences, join_with_overflow_count
 from bot.rendering.role_labels import capitalize_first
-from commands.general.members.commands import ReinviteMember
+from commands.community.members.commands import ReinviteMember
+from commands.polls.domain.silence import list_silent_groups, list_silent_rows
 from commands.polls.models import PollOutcome, Silence
-from commands.polls.rules.silence import list_silent_groups, list_silent_rows
 from commands.polls.views import charts
 from storage.polls.participation import RollContact
 from storage.polls.polls import Poll

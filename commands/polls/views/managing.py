@@ -7,11 +7,12 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from bot.blocks import Button, ButtonRow, Footnote, StatusLine
+from bot.contracts.interactions import Reply
+from bot.domain.delivery_log import DeliveryReason, DeliveryState
 from bot.i18n import LazyText, Plural, RelativeTime, ShortDateTime, Text, join_and
-from bot.models.delivery_log import DeliveryReason, DeliveryState
-from bot.models.interactions import Reply
-from commands.delivery.forecast import Forecast
-from commands.polls.changes import (
+from commands.common.delivery.forecast import Forecast
+from commands.polls.commands import ExtendPoll
+from commands.polls.domain.changes import (
     PollExtended,
     PollReassigned,
     PollRescheduled,
@@ -19,7 +20,6 @@ from commands.polls.changes import (
     SeriesSchedule,
     VoterRecused,
 )
-from commands.polls.commands import ExtendPoll
 from commands.polls.views.card import format_slot_before_deadline_warning
 from commands.polls.views.confirmations import render_saved_reason_notice
 from storage.polls.polls import Poll

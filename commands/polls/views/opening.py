@@ -6,17 +6,17 @@ from datetime import datetime
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
+from bot.contracts.interactions import Reply
+from bot.domain.polls.methods import VotingMethod
+from bot.domain.polls.poll_rules import sum_roll_sizes
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.payloads import PayloadTooLongError, encode_payload
 from bot.i18n import LazyText, Plural, ShortDateTime, ShortDay, Text, join_and
 from bot.i18n.catalog import translate_text
-from bot.models.interactions import Reply
-from bot.models.polls.methods import VotingMethod
-from bot.models.polls.poll_rules import sum_roll_sizes
 from bot.rendering.phrases import join_lines, join_sentences
-from commands.delivery.forecast import Forecast
-from commands.polls.changes import CallPosted, NotEmailed, PollPosted
+from commands.common.delivery.forecast import Forecast
 from commands.polls.commands import CancelPoll, EditPoll, ExtendPoll
+from commands.polls.domain.changes import CallPosted, NotEmailed, PollPosted
 from commands.polls.models import QuorumReduction, is_quick_poll
 from commands.polls.views import card, labels, lists
 from commands.polls.views.card import CHECK_IN_DECIDES_NOTHING_NOTICE, format_slot_before_deadline_warning

@@ -15,8 +15,8 @@ from bot.rendering.phrases import (
     format_text_or_erased_placeholder,
     join_sentences,
 )
+from commands.polls.domain.consensus_levels import is_adopting_designation
 from commands.polls.models import PollOutcome
-from commands.polls.rules.consensus_levels import is_adopting_designation
 from commands.polls.views.consensus_levels import format_consensus_level
 from storage.decisions.appeals import AppealCase, AppealStatus
 from storage.decisions.decisions import Decision, DecisionStatus

@@ -10,14 +10,14 @@ from bot.blocks import (
     ButtonRow,
     Select,
 )
+from bot.domain.polls.choices import list_option_keys
+from bot.domain.polls.methods import OBJECT, VotingMethod
 from bot.framework.calls import SELECTED, button_for, select_for, unparsed
 from bot.i18n import LazyText, Text
 from bot.i18n.input_words import matches_any_translation
-from bot.models.polls.choices import list_option_keys
-from bot.models.polls.methods import OBJECT, VotingMethod
 from commands.governance.objections.commands import RaiseObjection
 from commands.polls.commands import AddPollOption, CastVote
-from commands.polls.rules.ballots import list_choices
+from commands.polls.domain.ballots import list_choices
 from commands.polls.views import items, labels
 from storage.polls.polls import Poll
 

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Reply, RequestSource
 from bot.framework import drafts
 from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
-from bot.models.interactions import Reply, RequestSource
-from commands.context import Context
+from commands.common.context import Context
 from commands.rotation import views
 from commands.rotation.commands import CreateRotation
 from commands.rotation.forms import customize_rotation_form

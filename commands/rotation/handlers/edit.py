@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from functools import partial
 
+from bot.contracts.interactions import Reply, RequestSource
 from bot.dates.timezones import to_local_date
 from bot.errors import CommandError, FormRequired, invalid_argument_error
 from bot.framework.feature import passes_guard
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
-from bot.models.interactions import Reply, RequestSource
-from commands.context import Context
+from commands.common.context import Context
 from commands.rotation.commands import EditRotation, PauseRotation, SkipTurn, SyncPlatformRole
 from commands.rotation.forms import customize_edit_form
 from commands.rotation.models import RotationEdit

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, render_undoable_change
 from bot.i18n import Text, verbatim_text
-from bot.models.interactions import Reply
-from commands.context import Context
-from commands.delivery import forecast
+from commands.common.context import Context
+from commands.common.delivery import forecast
 from commands.rotation import views
 from commands.rotation.commands import EndRotation
 from commands.rotation.permissions import require_active_rotation

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from bot.blocks import Part
+from bot.contracts.interactions import Reply
 from bot.errors import invalid_argument_error, permission_denied_error
 from bot.framework.params import PersonRef
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
-from bot.models.interactions import Reply
-from commands.context import Context
-from commands.delivery import forecast
+from commands.common.context import Context
+from commands.common.delivery import forecast
 from commands.rotation import views
 from commands.rotation.commands import OptOutOfRotation
 from commands.rotation.lookup import get_pool_member

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.blocks import Block, Button
+from bot.contracts.interactions import Reply
+from bot.domain.members import Role
 from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter
 from bot.i18n import ShortDay, Text
-from bot.models.interactions import Reply
-from bot.models.members import Role
-from commands.context import Context
+from commands.common.context import Context
 from commands.rotation import views
 from commands.rotation.commands import RotationSection, ShowRotation
+from commands.rotation.domain.confirmation import TurnOfferKind, find_turn_offer_kind
 from commands.rotation.permissions import require_can_swap
-from commands.rotation.rules.confirmation import TurnOfferKind, find_turn_offer_kind
 from commands.rotation.selectors import (
     count_served_turns,
     describe_schedule,

@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 from bot.blocks import ButtonRow
+from bot.contracts.interactions import Reply
+from bot.domain.invitations import InviteeTopic
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
-from bot.models.interactions import Reply
-from bot.models.invitations import InviteeTopic
-from commands.context import Context
-from commands.delivery import forecast
+from commands.common.context import Context
+from commands.common.delivery import forecast
 from commands.rotation import views
 from commands.rotation.commands import ConfirmTurn, DeclineTurn, OverrideTurn, SwapTurn
+from commands.rotation.domain.confirmation import (
+    TurnOfferKind,
+    find_turn_offer_kind,
+)
+from commands.rotation.domain.schedule import TurnPeriod
 from commands.rotation.forms import customize_override_form, customize_swap_form
 from commands.rotation.lookup import (
     is_callers_next_turn,
@@ -24,11 +29,6 @@ from commands.rotation.permissions import (
     require_unfinished_turn,
 )
 from commands.rotation.replies import confirm_skip
-from commands.rotation.rules.confirmation import (
-    TurnOfferKind,
-    find_turn_offer_kind,
-)
-from commands.rotation.rules.schedule import TurnPeriod
 from commands.rotation.services import answers, editing, participation, swaps
 from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
 

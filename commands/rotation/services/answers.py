@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Final
 
+from bot.domain.delivery_log import Speed
 from bot.errors import CommandError
 from bot.i18n import Code, Text
-from bot.models.delivery_log import Speed
-from commands.context import Context
+from commands.common.context import Context
+from commands.rotation.domain.confirmation import TurnOfferKind, has_vacancy, list_replaceable_holders, needs_cover
 from commands.rotation.lookup import get_pool_member
 from commands.rotation.permissions import require_can_serve, require_not_assigned
-from commands.rotation.rules.confirmation import TurnOfferKind, has_vacancy, list_replaceable_holders, needs_cover
 from commands.rotation.services.planning import mark_planned_turn_as_assigned, replan_on_exit
 from storage import audit
 from storage.account import change_notices, notifications

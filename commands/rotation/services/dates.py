@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from commands.context import Context
-from commands.rotation.rules.confirmation import get_notice_start
-from commands.rotation.rules.plan import RotationState, list_serving_assignees
-from commands.rotation.rules.schedule import MeetingSchedule, TurnPeriod, TurnSchedule, match_turns_to_periods
+from commands.common.context import Context
+from commands.rotation.domain.confirmation import get_notice_start
+from commands.rotation.domain.plan import RotationState, list_serving_assignees
+from commands.rotation.domain.schedule import MeetingSchedule, TurnPeriod, TurnSchedule, match_turns_to_periods
 from storage import audit
 from storage.audit_kinds import TurnAudit
 from storage.db import short_ids

@@ -12,21 +12,21 @@ from bot.dates.series import (
     format_day,
 )
 from bot.dates.timezones import local_to_utc, to_local_date
+from bot.domain.audit_chain import AuditValue
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
 from bot.framework.params import CLEARED
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import Text
-from bot.models.audit_chain import AuditValue
 from bot.parse.series import add_breaks, edit_series
-from commands.context import Context
+from commands.common.context import Context
 from commands.rotation import views
 from commands.rotation.commands import EditRotation
+from commands.rotation.domain.confirmation import DAY
+from commands.rotation.domain.role_input import MeetingPhrase
+from commands.rotation.domain.schedule import TurnPeriod
 from commands.rotation.lookup import resolve_pool
 from commands.rotation.models import RotationEdit, RotationSettings, SkippedPeriod, read_settings
 from commands.rotation.permissions import require_active_rotation
-from commands.rotation.rules.confirmation import DAY
-from commands.rotation.rules.role_input import MeetingPhrase
-from commands.rotation.rules.schedule import TurnPeriod
 from commands.rotation.selectors import (
     describe_schedule,
     list_remaining_turns,

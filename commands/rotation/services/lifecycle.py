@@ -8,20 +8,20 @@ from datetime import datetime
 from hashlib import sha256
 
 from bot.dates.timezones import to_local_date
+from bot.domain.audit_chain import AuditValue
 from bot.errors import CommandError, FieldError, invalid_argument_error
 from bot.framework.buttons import undo_expired_error
 from bot.framework.undo import UNDO_PERIOD, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Code, Text
-from bot.models.audit_chain import AuditValue
 from bot.parse.series import get_next_occurrence, make_series
 from bot.rendering.reply_json import serialize_text
-from commands.context import Context
+from commands.common.context import Context
 from commands.rotation import views
 from commands.rotation.commands import CreateRotation
+from commands.rotation.domain.role_input import MeetingPhrase, apply_start_hour
+from commands.rotation.domain.schedule import TurnPeriod
 from commands.rotation.lookup import resolve_pool
-from commands.rotation.rules.role_input import MeetingPhrase, apply_start_hour
-from commands.rotation.rules.schedule import TurnPeriod
 from commands.rotation.selectors import (
     describe_schedule,
     load_schedules,

@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
+from bot.domain.audit_chain import AuditValue
 from bot.errors import CommandError
 from bot.framework.params import PersonRef
 from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.audit_chain import AuditValue
-from commands.context import Context
+from commands.common.context import Context
 from commands.rotation import views
+from commands.rotation.domain.confirmation import list_replaceable_holders
 from commands.rotation.lookup import get_member_available_for_turn, get_pool_member
 from commands.rotation.models import OptOutChange
 from commands.rotation.permissions import require_can_serve, require_not_assigned, require_unfinished_turn
-from commands.rotation.rules.confirmation import list_replaceable_holders
 from commands.rotation.services.planning import mark_planned_turn_as_assigned, replan_on_exit
 from storage import audit
 from storage.account import change_notices, notifications

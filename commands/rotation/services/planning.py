@@ -12,13 +12,12 @@ from dataclasses import replace
 from datetime import datetime
 from itertools import chain
 
+from bot.domain.audit_chain import AuditValue, format_timestamp
+from bot.domain.members import GroupProfile, GroupStatus, Role
 from bot.framework.undo import UNDO_PERIOD
-from bot.models.audit_chain import AuditValue, format_timestamp
-from bot.models.members import GroupProfile, GroupStatus, Role
-from commands.context import Context
-from commands.offices import offices
-from commands.rotation.notifications import notify_of_changed_turns
-from commands.rotation.rules.confirmation import (
+from commands.common.context import Context
+from commands.common.offices import offices
+from commands.rotation.domain.confirmation import (
     CONFIRMATION_NOTICE_PERIOD,
     find_time_to_tell_coordinators,
     get_notice_start,
@@ -26,10 +25,11 @@ from commands.rotation.rules.confirmation import (
     has_vacancy,
     is_away_for_turn,
 )
-from commands.rotation.rules.order import PlannedAssignment
-from commands.rotation.rules.plan import RotationState, choose_backup_for_running_turn, plan_rotations
-from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME
-from commands.rotation.rules.roster import Roster, make_roster
+from commands.rotation.domain.order import PlannedAssignment
+from commands.rotation.domain.plan import RotationState, choose_backup_for_running_turn, plan_rotations
+from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
+from commands.rotation.domain.roster import Roster, make_roster
+from commands.rotation.notifications import notify_of_changed_turns
 from commands.rotation.selectors import (
     get_turns_by_rotation,
     load_states,

@@ -8,7 +8,7 @@ from typing import Final
 from bot.addresses import ROLE_CHANNEL_PREFIX, ChannelRef
 from bot.errors import invalid_argument_error, permission_denied_error
 from bot.i18n import Code, Text
-from commands.context import Context
+from commands.common.context import Context
 from commands.rotation.notifications import ASSIGN_PLATFORM_ROLE_MESSAGE
 from storage.engine import outbox
 from storage.engine.outbox import JobType

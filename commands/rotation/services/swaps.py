@@ -8,7 +8,7 @@ from bot.errors import CommandError, require_change
 from bot.framework.calls import button_for
 from bot.framework.params import PersonRef
 from bot.i18n import ShortDay, Text
-from commands.context import Context
+from commands.common.context import Context
 from commands.rotation import views
 from commands.rotation.commands import DeclineTurn
 from commands.rotation.lookup import get_member_available_for_turn, get_pool_member

@@ -18,7 +18,7 @@ import simcord
 from playwright.async_api import Page, async_playwright
 
 from adapters.discord.rendering import render_card
-from bot.models.interactions import MessageContent
+from bot.contracts.interactions import MessageContent
 from scripts.docs.pictures.terminal import PICTURES_DIR, START_TIME, create_sample_poll, open_simulation
 from tests.support.web.browser import Browser, run_chromium
 

@@ -17,7 +17,7 @@ from adapters.console.users import MAIN_CHANNEL, make_console_channel
 from adapters.slack.markup import WORD_JOINER
 from adapters.slack.modals import ModalOrigin, render_form_modal
 from adapters.slack.pagination import render_post_pages
-from bot.models.interactions import Form
+from bot.contracts.interactions import Form
 from scripts.docs.pictures.canvas import SLACK_THEME, ChatCanvas, TextSpan, TextStyle, write_pictures
 from scripts.docs.pictures.terminal import create_sample_poll, open_simulation
 

@@ -23,9 +23,10 @@ from adapters.console.script import CommandLine, parse_script
 from adapters.console.simulation import Simulation, StepResult
 from adapters.console.users import MAIN_CHANNEL
 from bot.app.bootstrap import App, build_app
+from bot.contracts.interactions import MessageContent
 from bot.frozen import frozen
-from bot.models.interactions import MessageContent
-from bot.ports import Clock, Gateway
+from bot.ports.clock import Clock
+from bot.ports.gateways import Gateway
 from bot.rendering.text_width import display_width
 from bot.system import VirtualClock
 from tests.support.docs.documents import ROOT

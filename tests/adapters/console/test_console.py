@@ -23,7 +23,7 @@ from adapters.console.gateway import CONSOLE_PLATFORM, RecordingGateway
 from adapters.console.session import ConsoleSession, QuitRequestedError
 from adapters.console.terminal import CompletionCandidate
 from bot.app.bootstrap import build_app
-from bot.models.interactions import UserLocale
+from bot.contracts.interactions import UserLocale
 from bot.system import VirtualClock
 from tests.support.processes.fake_terminal import CTRL_C, CTRL_D, FakeTerminal
 from tests.support.processes.fork_server import ForkedProcess

@@ -12,7 +12,7 @@ from typing import Any
 from adapters.discord.platform import DiscordPlatform
 from bot.app.bootstrap import App, build_app, get_command_signatures
 from bot.engine.platform import PlatformServices
-from bot.ports import Gateway
+from bot.ports.gateways import Gateway
 from bot.settings import Settings
 from bot.system import OffsetClock
 from tests.adapters.discord import payloads

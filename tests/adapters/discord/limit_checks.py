@@ -16,7 +16,7 @@ from adapters.discord.modals import render_modal
 from adapters.discord.rendering import render_card
 from adapters.discord.responses import render_reply_page, render_response
 from bot.blocks import Block
-from bot.models.interactions import Form, MessageContent, Reply, UserLocale
+from bot.contracts.interactions import Form, MessageContent, Reply, UserLocale
 from tests.adapters.discord import request_schemas
 from tests.adapters.slack.limit_checks import SCENARIO_LANGUAGES
 

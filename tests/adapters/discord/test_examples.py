@@ -11,14 +11,14 @@ from adapters.discord.interaction import InteractionInfo
 from adapters.discord.manifest import OptionKind, SlashCommandSpec
 from adapters.discord.markup import NotificationMarkup
 from bot.addresses import AccountRef, ChannelRef
+from bot.contracts.interactions import PlatformInfo, UserLocale
 from bot.i18n import Code, Text
 from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import use_input_languages
-from bot.models.interactions import PlatformInfo, UserLocale
 from bot.parse.binder import bind_tokens
 from bot.parse.values import convert_arguments
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.general.account.views.help_topics import HELP_TERMS
+from commands.community.account.views.help_topics import HELP_TERMS
 from tests.adapters.discord.native_commands import (
     TYPED_PATHS,
     get_command_mentions,

@@ -13,11 +13,11 @@ from adapters.discord.gateway import DiscordGateway
 from adapters.discord.listeners import DiscordClient
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
+from bot.contracts.interactions import MessageContent, UserLocale
 from bot.delivery_failures import DeliveryFailure
 from bot.errors import DeliveryOutcome, GatewayError
 from bot.i18n import RelativeTime, Text
-from bot.models.interactions import MessageContent, UserLocale
-from bot.ports import MessageSearchUnsupportedError, PartialDeliveryError
+from bot.ports.gateways import MessageSearchUnsupportedError, PartialDeliveryError
 from bot.system import VirtualClock
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_permissions import MANAGE_ROLES

@@ -9,11 +9,11 @@ import pytest
 from simcord.enums import OptionType
 
 from adapters.discord.manifest import CommandManifest, map_locales_to_languages
+from bot.contracts.interactions import UserLocale
 from bot.framework.params import CustomParam
 from bot.i18n import Text
 from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import load_vocabulary, use_input_languages
-from bot.models.interactions import UserLocale
 from bot.parse.values import is_clearing
 from bot.rendering.formatter import PlainMarkup, format_text
 from tests.adapters.discord import request_schemas

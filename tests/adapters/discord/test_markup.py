@@ -14,8 +14,8 @@ from adapters.discord.rendering import render_blocks
 from adapters.discord.terminology import PLAIN_MARKUP
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import ButtonRow, FieldList, Heading, Paragraph, Quote, Table, make_link_button
+from bot.contracts.interactions import UserLocale
 from bot.i18n import Code, Text, verbatim_text
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import format_text
 from tests.adapters.discord.limit_checks import assert_fits_discord, serialize_components
 from tests.support.samples.strategies import CHARACTERS

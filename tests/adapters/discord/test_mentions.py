@@ -12,8 +12,8 @@ from adapters.discord.directory import DiscordDirectory
 from adapters.discord.dispatch import _unquote_value
 from adapters.discord.markup import DiscordMarkup, NotificationMarkup
 from bot.addresses import AccountRef, ChannelRef
+from bot.contracts.interactions import Request, RequestSource, UserLocale
 from bot.i18n import Code, Text
-from bot.models.interactions import Request, RequestSource, UserLocale
 from bot.rendering.formatter import format_text
 from tests.adapters.discord.native_commands import get_command_mentions, get_command_payload
 

@@ -12,7 +12,7 @@ from adapters.discord.bot_permissions import OPTIONAL_PERMISSIONS, REQUIRED_PERM
 from bot.addresses import ChannelRef
 from bot.blocks import Paragraph, Tone
 from bot.i18n import verbatim_text
-from bot.ports import MessageSearchUnsupportedError
+from bot.ports.gateways import MessageSearchUnsupportedError
 from tests.adapters.discord import fake_permissions, payloads
 from tests.adapters.discord.fake_server import REQUIRE_TAG_FLAG
 from tests.adapters.discord.test_gateway import CHANNEL, NONCE, NOW, GatewayHarness, harness, make_content

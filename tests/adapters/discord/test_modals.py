@@ -7,9 +7,9 @@ from typing import Any
 
 from adapters.discord import limits
 from adapters.discord.modals import parse_modal_values, render_modal
+from bot.contracts.interactions import FieldType, Form, FormField, Suggestion, UserLocale
 from bot.errors import FieldError
 from bot.i18n import Text, verbatim_text
-from bot.models.interactions import FieldType, Form, FormField, Suggestion, UserLocale
 from tests.adapters import sample_forms
 from tests.adapters.discord import request_schemas
 from tests.adapters.discord.contract import list_contract_violations

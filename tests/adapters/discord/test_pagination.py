@@ -7,10 +7,10 @@ import pytest
 from adapters.discord.command_mentions import NO_COMMAND_MENTIONS
 from adapters.discord.responses import render_reply_page
 from bot.blocks import Paragraph
+from bot.contracts.interactions import Reply
 from bot.framework.pagination import SHOW_MORE_PATH
 from bot.framework.payloads import decode_payload, encode_payload
 from bot.i18n import verbatim_text
-from bot.models.interactions import Reply
 from tests.adapters.discord.harness import DiscordHarness
 from tests.adapters.discord.limit_checks import make_message_body
 from tests.adapters.discord.users import DiscordUser, get_buttons, get_text

@@ -6,7 +6,7 @@ import asyncio
 
 import pytest
 
-from commands.delivery import mentions
+from commands.common.delivery import mentions
 from tests.adapters.cross_platform import DISCORD_ROLE_ID, DiscordPlatformDriver
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import TIMEOUT_SECONDS

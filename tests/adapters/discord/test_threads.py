@@ -13,7 +13,7 @@ from bot.blocks import Block, Button, ButtonRow, Paragraph
 from bot.delivery_failures import DeliveryFailure
 from bot.errors import DeliveryOutcome, GatewayError
 from bot.i18n import Text, verbatim_text
-from bot.ports import MessageSearchUnsupportedError, PartialDeliveryError
+from bot.ports.gateways import MessageSearchUnsupportedError, PartialDeliveryError
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import InjectedFault
 from tests.adapters.discord.test_gateway import (

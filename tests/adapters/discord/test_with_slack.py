@@ -5,7 +5,7 @@ from __future__ import annotations
 from adapters.slack.gateway import SlackGateway
 from adapters.slack.rate_limit import RateLimiter
 from adapters.slack.workspaces import WorkspaceRegistry
-from bot.ports import Gateway
+from bot.ports.gateways import Gateway
 from tests.adapters.discord.fake_server import FakeDiscord
 from tests.adapters.discord.harness import DiscordHarness, FixedStartClock, InMemoryVault
 from tests.adapters.slack.fake_server import BOT_TOKEN, FakeSlack

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from bot.ports import EmailQuota
+from bot.ports.store import EmailQuota
 from storage.session import UnitOfWork
 from tests.support.chat.expected_views import assert_matches_view
 from tests.support.scenarios.invitations import (

@@ -8,8 +8,8 @@ from functools import partial
 
 import pytest
 
-from bot.models.invitations import MAX_EMAILS, MAX_EMAILS_WITHOUT_NEW_POLL
-from bot.ports import EmailQuota
+from bot.domain.invitations import MAX_EMAILS, MAX_EMAILS_WITHOUT_NEW_POLL
+from bot.ports.store import EmailQuota
 from storage.session import UnitOfWork
 from tests.support.harness import Actor
 from tests.support.scenarios.invitations import HLA, KAJA, send_invitations

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.models.interactions import Reply
+from bot.contracts.interactions import Reply
 from tests.adapters.email.fake_mailing_list import LIST_ADDRESS, FakeMailingList
 from tests.adapters.email.imap_server import open_reply_mailbox
 from tests.support.chat.expected_views import assert_matches_view, render_notation

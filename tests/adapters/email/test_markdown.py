@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from adapters.common.html.markdown import render_markdown
-from commands.polls.email_replies.views import disable_links, truncate_words
+from commands.integrations.email_replies.views import disable_links, truncate_words
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site
 

@@ -17,11 +17,11 @@ from adapters.common.command_paths import PROCESS_EMAIL_REPLY_COMMAND_PATH
 from adapters.email.inbound import parser
 from adapters.email.inbound.imap import MailboxAction, MailboxWatcher
 from bot.addresses import ChannelRef
-from bot.models.delivery_log import DeliveryReason, DeliveryState
-from bot.models.interactions import Request, RequestSource, SystemActor
+from bot.contracts.interactions import Request, RequestSource, SystemActor
+from bot.domain.delivery_log import DeliveryReason, DeliveryState
 from bot.rendering.reply_json import deserialize_reply
 from bot.system import VirtualClock
-from commands.polls.email_replies.handlers import MAX_DAILY_RESPONSES_PER_PERSON
+from commands.integrations.email_replies.handlers import MAX_DAILY_RESPONSES_PER_PERSON
 from storage.account import delivery_log
 from storage.db.base import EPOCH
 from storage.services.sent_emails import find_response as answer_of

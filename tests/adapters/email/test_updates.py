@@ -9,8 +9,8 @@ from email.message import EmailMessage
 from email.utils import parsedate_to_datetime
 
 from adapters.console.users import MAIN_CHANNEL
+from bot.domain.audit_export import parse_checkpoint
 from bot.framework.payloads import encode_payload
-from bot.models.audit_export import parse_checkpoint
 from tests.support.scenarios.email_updates import GROUP, OTHERS, EmailUpdatesGroup, in_december
 from tests.support.scenarios.web_members import (
     AMINA_EMAIL,

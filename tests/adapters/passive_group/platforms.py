@@ -13,7 +13,7 @@ import discord
 from adapters.common.links.claims import PageClaims
 from bot.addresses import AccountRef, ChannelRef
 from bot.app.bootstrap import App
-from bot.models.interactions import PlatformInfo, Request, RequestSource
+from bot.contracts.interactions import PlatformInfo, Request, RequestSource
 from bot.system import VirtualClock, generate_key
 from tests.adapters.discord.simulation import Simulation
 from tests.adapters.discord.users import get_buttons, get_text

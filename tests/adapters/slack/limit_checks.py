@@ -14,7 +14,7 @@ from adapters.slack.modals import ModalOrigin, render_form_modal
 from adapters.slack.pagination import render_post_pages
 from adapters.slack.rendering import RenderedMessage, get_block_text, render_message
 from bot.blocks import Block
-from bot.models.interactions import Form, MessageContent, UserLocale
+from bot.contracts.interactions import Form, MessageContent, UserLocale
 
 SCENARIO_LANGUAGES = ("en", "fr")
 """The languages in which every scenario's messages are checked.

@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 
 from bot.system import VirtualClock
-from commands.delivery import mentions
+from commands.common.delivery import mentions
 from tests.adapters.slack.fake_server import FakeSlack, InjectedFault
 from tests.adapters.slack.harness import SlackRig
 from tests.adapters.slack.users import SlackUser, add_slack_user, set_user_group

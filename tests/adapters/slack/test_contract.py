@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from adapters.slack.modals import ModalOrigin, render_form_modal
 from adapters.slack.rendering import render_message
-from bot.models.interactions import Form
+from bot.contracts.interactions import Form
 from tests.adapters.slack import contract
 from tests.support.harness import World
 

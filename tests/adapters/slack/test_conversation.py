@@ -10,8 +10,8 @@ from adapters.slack.gateway import SlackGateway
 from adapters.slack.rate_limit import RateLimiter
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Paragraph
+from bot.contracts.interactions import MessageContent, UserLocale
 from bot.i18n import Code, Text
-from bot.models.interactions import MessageContent, UserLocale
 from bot.system import VirtualClock
 from tests.adapters.slack.fake_server import BOT_USER, TEAM, FakeMessage, FakeSlack, Json
 from tests.adapters.slack.harness import SlackRig

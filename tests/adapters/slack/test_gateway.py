@@ -13,11 +13,11 @@ from adapters.slack.rate_limit import RateLimiter
 from adapters.slack.workspaces import Installation, WorkspaceRegistry
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button, ButtonRow, Heading, Paragraph
+from bot.contracts.interactions import MessageContent, UserLocale
 from bot.delivery_failures import DeliveryFailure
 from bot.errors import DeliveryOutcome, GatewayError
 from bot.i18n import RelativeTime, Text, verbatim_text
-from bot.models.interactions import MessageContent, UserLocale
-from bot.ports import MessageSearchUnsupportedError
+from bot.ports.gateways import MessageSearchUnsupportedError
 from tests.adapters.slack import contract
 from tests.adapters.slack.conftest import get_free_port
 from tests.adapters.slack.fake_server import BOT_TOKEN, TEAM, FakeSlack, InjectedFault

@@ -7,7 +7,7 @@ import pytest
 from adapters.slack.directory import UserDirectory
 from adapters.slack.member_sync import SlackMemberSource
 from bot.addresses import AccountRef, ChannelRef
-from bot.models.member_sync import MemberSyncRequest
+from bot.contracts.member_sync import MemberSyncRequest
 from tests.adapters.slack.fake_server import TEAM, FakeSlack, Json
 from tests.adapters.slack.harness import SlackRig, open_rig
 from tests.adapters.slack.test_shared_channels import PARTNER, ExternalUser, open_rig_for_teams

@@ -14,9 +14,9 @@ from adapters.slack.modals import (
     render_reply_modal,
 )
 from bot.blocks import Paragraph, Quote
+from bot.contracts.interactions import FieldType, Form, FormField, Suggestion, UserLocale
 from bot.errors import FieldError
 from bot.i18n import Text, verbatim_text
-from bot.models.interactions import FieldType, Form, FormField, Suggestion, UserLocale
 from tests.adapters import sample_forms
 from tests.adapters.slack import contract
 

@@ -16,9 +16,9 @@ from adapters.slack.rendering import get_block_text, render_message
 from adapters.slack.workspaces import WorkspaceRegistry
 from bot.addresses import ChannelRef
 from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph
+from bot.contracts.interactions import MessageContent, UserLocale
 from bot.errors import DeliveryOutcome, GatewayError
 from bot.i18n import Text, verbatim_text
-from bot.models.interactions import MessageContent, UserLocale
 from bot.system import VirtualClock
 from tests.adapters.slack import limit_checks
 from tests.adapters.slack.fake_server import BOT_TOKEN, FakeSlack, InjectedFault

@@ -22,9 +22,9 @@ from bot.blocks import (
     Table,
     make_link_button,
 )
+from bot.contracts.interactions import UserLocale
 from bot.framework.payloads import decode_payload
 from bot.i18n import Code, LazyText, Text, verbatim_text
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import format_text
 from tests.adapters.slack import contract, limit_checks
 

@@ -11,7 +11,7 @@ from adapters.slack.dispatch import InteractionDispatcher
 from adapters.slack.interaction import normalize_user_input
 from adapters.slack.markup import WORD_JOINER
 from adapters.slack.responses import NOT_INSTALLED_TEXT
-from bot.ports import UnavailableError
+from bot.ports.store import UnavailableError
 from tests.adapters.slack.fake_server import TIMEOUT_SECONDS, FakeSlack, InjectedFault, Json
 from tests.adapters.slack.harness import SlackRig
 from tests.adapters.slack.users import CHANNEL, SlackUser, add_slack_user, get_button, set_user_group

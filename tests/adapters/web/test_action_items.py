@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from bot.models.schemas import PAGE_SIZE
+from bot.domain.schemas import PAGE_SIZE
 from tests.support.scenarios.web_members import create_web_group, join_by_email
 from tests.support.web.site import Site, WebClient, WebPage
 

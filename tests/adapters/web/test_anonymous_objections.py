@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from bot.models.interactions import Form
+from bot.contracts.interactions import Form
 from storage.members import memberships
 from tests.support.chat.expected_views import assert_matches_view
 from tests.support.scenarios.invitations import KAJA, collect_emails, send_invitations

@@ -15,7 +15,7 @@ from playwright.async_api import expect
 from adapters.common.command_paths import CREATE_GROUP_PATH
 from adapters.common.links.group_creation import make_create_first_group_url
 from bot.addresses import AccountRef, ChannelRef
-from bot.models.interactions import Form, PlatformInfo, Request, RequestSource
+from bot.contracts.interactions import Form, PlatformInfo, Request, RequestSource
 from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import TIMEOUT_SECONDS
 from tests.support.processes.program import get_free_port, start_piped_program

@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from bot.models.audit_export import parse_checkpoint
+from bot.domain.audit_export import parse_checkpoint
 from tests.support.scenarios.web_members import create_web_group, join_by_email
 from tests.support.web.site import Site, WebClient, get_email_text
 

@@ -6,7 +6,7 @@ import json
 from dataclasses import replace
 
 from bot.addresses import ChannelRef
-from bot.models.interactions import Request, RequestSource
+from bot.contracts.interactions import Request, RequestSource
 from storage.polls import polls
 from tests.support.samples.sample_member_lists import OPENSLIDES
 from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, open_draft_poll

@@ -11,7 +11,7 @@ from html import unescape
 import pytest
 
 from adapters.web.services import pages as page_service
-from bot.models.schemas import PAGE_SIZE
+from bot.domain.schemas import PAGE_SIZE
 from tests.support.scenarios.web_members import create_web_group, join_by_email
 from tests.support.web.site import Site, WebClient
 

@@ -8,13 +8,13 @@ from datetime import UTC, datetime
 import pytest
 
 from adapters.web.views.form_controls import SubmittedInputs
+from bot.contracts.interactions import list_param_names_of_field
 from bot.dates.series import Series
 from bot.dates.series_phrase import parse_series_phrase
 from bot.framework.signature import SKIP_CONFIRMATION_PARAM
 from bot.i18n.catalog import list_languages, translate_text
 from bot.i18n.input_words import use_input_languages
-from bot.models.interactions import list_param_names_of_field
-from commands.rotation.rules.role_input import FACILITATOR_ROLE_NAME, parse_role_name
+from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME, parse_role_name
 from tests.support.harness import World
 from tests.support.scenarios.email_group import submit_web_form
 from tests.support.scenarios.poll_group import list_audit_facts

@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import Engine, event
 
 from adapters.common.links.group_creation import make_create_first_group_url
-from bot.models.schemas import PAGE_SIZE
+from bot.domain.schemas import PAGE_SIZE
 from tests.support.scenarios.email_group import GROUP_PATH, EmailGroup, submit_web_form
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site, WebClient, WebPage, get_email_link

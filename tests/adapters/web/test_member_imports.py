@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from adapters.common.links.group_creation import make_create_first_group_url
-from bot.models.interactions import Form
+from bot.contracts.interactions import Form
 from bot.parse.member_lists import PastedMemberList
-from commands.general.members.lookup import get_email_address
+from commands.community.members.selectors import get_email_address
 from storage.members import memberships
 from storage.session import UnitOfWork
 from tests.support.harness import Actor

@@ -263,7 +263,7 @@ async def test_new_poll_form_explains_the_rule_and_counts_the_voters(site: Site,
 async def test_disposition_is_paginated_but_its_csv_file_is_complete(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("commands.governance.objections.queries.DISPOSITION_PAGE_SIZE", 2)
+    monkeypatch.setattr("commands.governance.objections.resources.DISPOSITION_PAGE_SIZE", 2)
     await create_web_group(site)
     await site.world.get_actor("ana").send('/call "Our draft" asks:comments items:"Scope | Fees"')
     for name, item in (("ben", 2), ("cleo", 1), ("dan", 2)):

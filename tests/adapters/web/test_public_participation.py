@@ -6,8 +6,8 @@ import pytest
 import sqlalchemy as sa
 from sqlmodel import col
 
-from bot.models.interactions import Form
-from commands.optional.letters.rules import match_organization_domain
+from bot.contracts.interactions import Form
+from commands.optional.letters.domain import match_organization_domain
 from storage.engine.vault import VaultEntry
 from tests.support.scenarios.web_members import create_web_group, submit_as_guest
 from tests.support.web.site import Site, open_site

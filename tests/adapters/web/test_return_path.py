@@ -11,8 +11,8 @@ from adapters.common.links.buttons import make_button_url
 from adapters.common.links.claims import LinkClaims
 from adapters.web.services.pages import PublicPages
 from bot.blocks import Button
+from bot.contracts.interactions import UserLocale
 from bot.i18n import Text
-from bot.models.interactions import UserLocale
 from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.linked_accounts import request_link_code
 from tests.support.scenarios.web_members import AMINA_EMAIL, add_web_member, create_web_group, open_emailed_poll

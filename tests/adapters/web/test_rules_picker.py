@@ -7,10 +7,10 @@ from html import unescape
 
 import pytest
 
-from bot.models.interactions import UserLocale
+from bot.contracts.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import format_charter_title
-from commands.governance.charters.lookup import load_presets
+from commands.governance.charters.selectors import load_presets
 from storage.charters import charters
 from tests.support.scenarios.email_group import GROUP_PATH, EmailGroup, add_group_activity, submit_web_form
 from tests.support.web.browser import Browser

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 
 import pytest
 
+from bot.contracts.interactions import Form, Reply
 from bot.framework.payloads import decode_payload, encode_payload
-from bot.models.interactions import Form, Reply
-from bot.ports import MAX_INVITATIONS_PER_DAY
+from bot.ports.store import MAX_INVITATIONS_PER_DAY
 from bot.rendering.plain_text import render_plain_reply
 from storage import audit
 from tests.adapters.email.imap_server import open_reply_mailbox

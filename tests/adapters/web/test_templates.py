@@ -12,9 +12,9 @@ from adapters.common.templating import get_macro, use_locale
 from adapters.email.gateway import OutgoingEmail, render_email
 from adapters.web.views.layout import TEMPLATES
 from bot.blocks import Paragraph
+from bot.contracts.interactions import UserLocale
+from bot.domain.schemas import StakeholderGroupRef
 from bot.i18n import Badge, Quoted, Text
-from bot.models.interactions import UserLocale
-from bot.models.schemas import StakeholderGroupRef
 
 
 def test_templates_compile_and_use_plain_texts_in_attributes() -> None:

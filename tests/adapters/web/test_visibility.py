@@ -7,8 +7,8 @@ from collections.abc import AsyncIterator
 
 from adapters.web.services.pages import PublicPages
 from bot.addresses import AccountRef, ChannelRef
+from bot.contracts.interactions import Reply, Request, RequestSource
 from bot.framework.commands import Permission
-from bot.models.interactions import Reply, Request, RequestSource
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_reply
 from tests.support.harness import World
 from tests.support.web.site import fetch_public_page

@@ -13,9 +13,9 @@ from standardwebhooks import Webhook, WebhookVerificationError
 
 from adapters.webhooks.gateway import WebhookGateway, sign_webhook
 from bot.addresses import ChannelRef
+from bot.contracts.interactions import MessageContent, UserLocale
+from bot.contracts.webhooks import WebhookRequest, is_allowed_destination
 from bot.errors import GatewayError
-from bot.models.interactions import MessageContent, UserLocale
-from bot.models.webhooks import WebhookRequest, is_allowed_destination
 from bot.system import VirtualClock
 from scripts.docs.api import OPENAPI_FILE
 from tests.support.harness import START

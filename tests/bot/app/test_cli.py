@@ -21,7 +21,7 @@ import pytest
 
 from bot.app import check
 from bot.app.arguments import render_completion_script
-from bot.ports import CheckResult
+from bot.ports.gateways import CheckResult
 from storage.db.database import Database, get_latest_schema_version
 from storage.services.database_vault import DatabaseVault
 from storage.services.migrate import upgrade_schema

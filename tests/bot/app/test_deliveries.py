@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from bot.app import deliveries
-from bot.models.delivery_log import DeliveryReason, DeliveryState
+from bot.domain.delivery_log import DeliveryReason, DeliveryState
 from bot.rendering.delivery_log import REASON_LABELS
 from tests.support.processes.program import ROOT, run_convenor
 

@@ -9,6 +9,7 @@ import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
+from bot.contracts.interactions import UserLocale
 from bot.dates import local_to_utc
 from bot.dates.recurrence import (
     Recurrence,
@@ -23,7 +24,6 @@ from bot.errors import ParseError
 from bot.i18n import LazyText
 from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import use_input_languages
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 
 BERLIN, NEW_YORK = "Europe/Berlin", "America/New_York"

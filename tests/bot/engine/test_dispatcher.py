@@ -11,10 +11,10 @@ import pytest
 from sqlmodel import col
 
 from bot.addresses import AccountRef
+from bot.contracts.interactions import Reply, Request, RequestSource
+from bot.domain.members import Role
 from bot.errors import ErrorCode
 from bot.framework.payloads import ENTITY_KEY_PREFIX
-from bot.models.interactions import Reply, Request, RequestSource
-from bot.models.members import Role
 from storage.groups import groups
 from storage.groups.tables import Person
 from storage.session import UnitOfWork

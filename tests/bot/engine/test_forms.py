@@ -8,13 +8,13 @@ from datetime import UTC, datetime
 import pytest
 
 from bot.addresses import AccountRef
+from bot.contracts.interactions import FieldType, Form, Reply, Request, RequestSource
 from bot.engine.adapter_support import save_paged_request
 from bot.errors import ErrorCode
 from bot.framework.form_limits import MAX_FORM_FIELDS, MAX_MENU_OPTIONS
 from bot.framework.pagination import SHOW_MORE_PATH
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.i18n import Code, Text
-from bot.models.interactions import FieldType, Form, Reply, Request, RequestSource
 from storage import audit
 from storage.engine import idempotency
 from tests.support.harness import START, Actor, World, format_response

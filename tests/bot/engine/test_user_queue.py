@@ -6,8 +6,8 @@ import asyncio
 
 import pytest
 
+from bot.contracts.interactions import SystemActor
 from bot.engine.user_queue import PerUserQueue
-from bot.models.interactions import SystemActor
 
 
 async def test_each_user_runs_one_request_at_a_time() -> None:

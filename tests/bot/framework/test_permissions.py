@@ -6,12 +6,12 @@ from dataclasses import replace
 
 import pytest
 
+from bot.contracts.interactions import Request
 from bot.errors import CommandError, ErrorCode
 from bot.framework.commands import Command, GroupScope, Permission
 from bot.framework.context import CommandContext
 from bot.framework.permissions import require_permission
 from bot.framework.signature import get_signature
-from bot.models.interactions import Request
 from storage.session import UnitOfWork
 from tests.support.harness import World
 

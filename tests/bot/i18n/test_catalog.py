@@ -10,6 +10,7 @@ import pytest
 from babel.messages.catalog import Catalog
 
 from bot.addresses import AccountRef
+from bot.contracts.interactions import UserLocale
 from bot.i18n import (
     Code,
     LazyText,
@@ -21,7 +22,6 @@ from bot.i18n import (
     catalog,
     join_and,
 )
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from scripts.update_catalogs import update_catalog
 

@@ -8,7 +8,7 @@ import pytest
 
 from bot.errors import DeliveryOutcome
 from bot.jobs.outbox_dispatcher import MAX_SEND_ATTEMPTS
-from bot.ports import OutageStatus
+from bot.ports.queues import OutageStatus
 from storage.services import outages
 from tests.support.chat.flaky_gateway import ResponseLostError, make_outage_error
 from tests.support.chat.outbox_harness import OutboxHarness

@@ -12,7 +12,8 @@ from bot.addresses import ChannelRef
 from bot.i18n import Text
 from bot.jobs import outbox_dispatcher
 from bot.jobs.outbox_dispatcher import BATCH_SIZE, MAX_SEND_ATTEMPTS, OutboxDispatcher
-from bot.ports import QueuePriority, UnavailableError
+from bot.ports.queues import QueuePriority
+from bot.ports.store import UnavailableError
 from bot.rendering.plain_text import render_plain_text
 from storage.groups import dead_letters
 from storage.session import UnitOfWork

@@ -14,7 +14,7 @@ from apscheduler.events import EVENT_JOB_ERROR
 from bot.addresses import ChannelRef
 from bot.jobs import scheduler
 from bot.jobs.scheduler import MIN_RETRY_DELAY
-from bot.ports import QueuePriority
+from bot.ports.queues import QueuePriority
 from bot.system import SystemClock
 from storage import audit
 from storage.engine import outbox

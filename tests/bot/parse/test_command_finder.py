@@ -9,13 +9,13 @@ from contextlib import suppress
 import pytest
 
 from bot.addresses import AccountRef
+from bot.contracts.interactions import Request, RequestSource, Suggestion, UserLocale
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError, ErrorCode
 from bot.framework.feature import EntityLookup, Feature
 from bot.framework.params import EntityParam
 from bot.framework.registry import Registry
 from bot.i18n import Text
-from bot.models.interactions import Request, RequestSource, Suggestion, UserLocale
 from bot.parse.tokenizer import join_tokens_as_typed
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.system import SystemClock, generate_key

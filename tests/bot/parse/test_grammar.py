@@ -11,6 +11,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from adapters.common.html.markup import HtmlMarkup
+from bot.contracts.arguments import LIST_SEPARATORS, format_command_line
+from bot.contracts.interactions import UserLocale
 from bot.errors import CommandError
 from bot.framework.commands import SentenceSyntax
 from bot.framework.params import EntityParam, LongTextParam, TextParam, ValueSyntax
@@ -23,8 +25,6 @@ from bot.i18n.input_words import (
     load_vocabulary,
     use_input_languages,
 )
-from bot.models.arguments import LIST_SEPARATORS, format_command_line
-from bot.models.interactions import UserLocale
 from bot.parse.lists import parse_list
 from bot.parse.parser import PreparedCommand
 from bot.parse.tokenizer import tokenize_line

@@ -11,11 +11,11 @@ from hypothesis import strategies as st
 
 from bot.addresses import AccountRef
 from bot.blocks import Paragraph
+from bot.contracts.arguments import quote_argument
+from bot.contracts.interactions import Reply, Request, RequestSource, UserLocale
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError, ErrorCode
 from bot.framework.payloads import ENTITY_KEY_PREFIX
-from bot.models.arguments import quote_argument
-from bot.models.interactions import Reply, Request, RequestSource, UserLocale
 from bot.parse.parser import PreparedCommand
 from bot.parse.values import require_valid_input
 from bot.rendering.plain_text import render_plain_reply

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from bot.models.arguments import join_list, quote_argument, split_list
+from bot.contracts.arguments import join_list, quote_argument, split_list
 from bot.parse.lists import parse_list
 from bot.parse.tokenizer import (
     MAX_LINE_LENGTH,

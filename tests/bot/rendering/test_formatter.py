@@ -11,6 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.contracts.interactions import UserLocale
 from bot.frozen import frozen
 from bot.i18n import (
     Bold,
@@ -28,7 +29,6 @@ from bot.i18n import (
     join_and,
     verbatim_text,
 )
-from bot.models.interactions import UserLocale
 from bot.rendering import phrases
 from bot.rendering.formatter import PlainMarkup, format_relative_date, format_text
 from tests.support.samples.strategies import CHARACTERS

@@ -9,9 +9,9 @@ import pytest
 from icalendar import Calendar
 from icalendar.cal import Component
 
+from bot.contracts.calendar_event import CalendarEvent
+from bot.contracts.interactions import UserLocale
 from bot.i18n import Code, Text
-from bot.models.calendar_event import CalendarEvent
-from bot.models.interactions import UserLocale
 from bot.rendering.icalendar import render_calendar
 
 NOW = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)

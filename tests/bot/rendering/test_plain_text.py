@@ -10,9 +10,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, Table
+from bot.contracts.interactions import FieldType, Form, FormField, Reply, Suggestion, UserLocale
 from bot.errors import ErrorCode, FieldError
 from bot.i18n import Code, LazyText, Text, join_and, verbatim_text
-from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion, UserLocale
 from bot.parse.tokenizer import tokenize_line
 from bot.rendering.plain_text import (
     list_numbered_buttons,

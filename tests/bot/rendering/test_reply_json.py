@@ -31,6 +31,7 @@ from bot.blocks import (
     StatusLine,
     Table,
 )
+from bot.contracts.interactions import Reply
 from bot.errors import ErrorCode, FieldError
 from bot.i18n import (
     Badge,
@@ -55,7 +56,6 @@ from bot.i18n import (
     TimezoneCity,
     verbatim_text,
 )
-from bot.models.interactions import Reply
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 from tests.support.samples.strategies import CHARACTERS
 

@@ -6,8 +6,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from bot.contracts.interactions import UserLocale
 from bot.i18n import Code, LazyText, Plural, Text, join_or, verbatim_text
-from bot.models.interactions import UserLocale
 from bot.rendering.truncation import format_one_line
 from tests.support.samples.strategies import CHARACTERS
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from bot.models.audit_export import parse_checkpoint
+from bot.domain.audit_export import parse_checkpoint
 from tests.commands.digests.test_digests import list_digests, open_weekly_poll
 from tests.support.chat import expected_views
 from tests.support.chat.expected_views import assert_matches_view

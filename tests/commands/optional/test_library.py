@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from bot.models.interactions import Form
-from bot.models.schemas import PAGE_SIZE
+from bot.contracts.interactions import Form
+from bot.domain.schemas import PAGE_SIZE
 from tests.support.harness import World, format_response
 from tests.support.scenarios.adopted_report import run_query
 from tests.support.scenarios.liaisons import TEAM, approve_subgroup

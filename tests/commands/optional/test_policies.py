@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from bot.models.interactions import Form
+from bot.contracts.interactions import Form
 from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import World, format_response
 from tests.support.scenarios.groups import create_group

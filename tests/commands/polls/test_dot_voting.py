@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.models.interactions import Reply
+from bot.contracts.interactions import Reply
 from tests.support.harness import Actor, World, format_response
 
 

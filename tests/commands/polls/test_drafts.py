@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.models.interactions import Form
+from bot.contracts.interactions import Form
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 

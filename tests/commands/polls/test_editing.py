@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
-from bot.models.interactions import Form
 from tests.support.harness import Actor, InteractionResult, World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds

@@ -7,7 +7,7 @@ from random import Random  # noqa: TID251 - the same orders in each run
 
 import pytest
 
-from bot.models.interactions import Reply, RequestSource
+from bot.contracts.interactions import Reply, RequestSource
 from storage.polls import ballots, polls
 from storage.session import UnitOfWork
 from tests.support.database.verification import assert_verified

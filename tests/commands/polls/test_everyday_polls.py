@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.models.interactions import Form, Reply
+from bot.contracts.interactions import Form, Reply
 from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor, World, format_response
 

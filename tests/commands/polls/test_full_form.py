@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.models.interactions import Form, Reply, Request, RequestSource, fields_to_arguments
+from bot.contracts.interactions import Form, Reply, Request, RequestSource, fields_to_arguments
 from tests.support.harness import Actor, World, format_response
 from tests.support.scenarios.groups import create_group
 

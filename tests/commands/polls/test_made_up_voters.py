@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from bot.models.auth import AuthLevel
-from bot.models.interactions import Reply
+from bot.contracts.auth import AuthLevel
+from bot.contracts.interactions import Reply
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 

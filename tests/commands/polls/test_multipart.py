@@ -9,7 +9,7 @@ import pytest
 
 from adapters.console.simulation import MAIN_CHANNEL
 from adapters.web.services.pages import PublicPages
-from bot.models.interactions import FieldType, Form, UserLocale
+from bot.contracts.interactions import FieldType, Form, UserLocale
 from bot.rendering.plain_text import render_plain_text
 from storage.charters import charters
 from storage.polls import polls

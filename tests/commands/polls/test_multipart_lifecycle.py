@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import UserLocale
 from bot.errors import ErrorCode
-from bot.models.interactions import UserLocale
 from bot.rendering.plain_text import render_plain_text
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group

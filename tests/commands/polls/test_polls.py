@@ -7,8 +7,8 @@ from datetime import timedelta
 
 import pytest
 
+from bot.contracts.interactions import Reply
 from bot.errors import ErrorCode
-from bot.models.interactions import Reply
 from tests.support.harness import World, format_response
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.poll_group import (

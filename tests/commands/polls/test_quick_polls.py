@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.models.interactions import Form
+from bot.contracts.interactions import Form
 from tests.support.database.verification import assert_verified
 from tests.support.harness import World, make_app_with_quotas
 from tests.support.scenarios.groups import create_group

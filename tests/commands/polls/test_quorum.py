@@ -6,8 +6,8 @@ from datetime import UTC, datetime
 
 import pytest
 
+from bot.contracts.interactions import FieldType, Form, UserLocale
 from bot.errors import ErrorCode
-from bot.models.interactions import FieldType, Form, UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group

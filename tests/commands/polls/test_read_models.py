@@ -7,9 +7,9 @@ from fractions import Fraction
 
 import pytest
 
-from bot.models.polls.methods import VotingMethod
-from bot.models.polls.poll_rules import PollRules
-from bot.models.polls.thresholds import MAJORITY
+from bot.domain.polls.methods import VotingMethod
+from bot.domain.polls.poll_rules import PollRules
+from bot.domain.polls.thresholds import MAJORITY
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 from tests.support.harness import World

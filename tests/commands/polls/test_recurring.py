@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from adapters.console.simulation import MAIN_CHANNEL
-from bot.models.interactions import Form
+from bot.contracts.interactions import Form
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_kinds

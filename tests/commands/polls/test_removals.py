@@ -6,8 +6,8 @@ from datetime import timedelta
 
 import pytest
 
+from bot.domain import audit_chain
 from bot.errors import ErrorCode
-from bot.models import audit_chain
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.new_groups import activate_group

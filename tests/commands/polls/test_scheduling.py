@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from sqlmodel import select
 
-from bot.models.interactions import Form
+from bot.contracts.interactions import Form
 from storage import audit
 from storage.audit_kinds import PollAudit
 from storage.polls.polls import Poll

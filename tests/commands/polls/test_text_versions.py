@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
-from bot.models.interactions import Form
-from commands.polls.rules.spelling import find_option_corrections, find_spelling_corrections
+from commands.polls.domain.spelling import find_option_corrections, find_spelling_corrections
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group
 from tests.support.scenarios.poll_group import list_audit_kinds

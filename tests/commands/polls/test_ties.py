@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from bot.app import count
+from bot.domain.random_draw import make_draw_key
 from bot.errors import ErrorCode
-from bot.models.random_draw import make_draw_key
 from tests.support.database.database_dump import dump_database
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group

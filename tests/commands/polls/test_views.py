@@ -7,10 +7,10 @@ from typing import Any
 import pytest
 
 from bot.addresses import ChannelRef
+from bot.contracts.interactions import Reply
 from bot.delivery_failures import DeliveryFailure
 from bot.framework.delivery_status import add_undelivered_notes
-from bot.models.interactions import Reply
-from bot.ports import PendingDelivery
+from bot.ports.queues import PendingDelivery
 from tests.support.chat.expected_views import assert_matches_view, render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group

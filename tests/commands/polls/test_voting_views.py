@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
-from bot.models.interactions import Form
 from tests.support.chat.expected_views import assert_matches_view, render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.twelve_members import DRAFT, VENUES

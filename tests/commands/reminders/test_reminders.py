@@ -7,8 +7,8 @@ from datetime import timedelta
 import pytest
 from sqlmodel import select
 
+from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
-from bot.models.interactions import Form
 from storage.reminders import Reminder
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group

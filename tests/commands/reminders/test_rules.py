@@ -9,8 +9,8 @@ import pytest
 
 from bot.dates.recurrence import parse_recurrence
 from bot.dates.series import DayRange, Series
-from bot.models.members import GroupProfile, GroupStatus, JoinPolicy
-from commands.reminders import rules
+from bot.domain.members import GroupProfile, GroupStatus, JoinPolicy
+from commands.reminders import domain
 from storage.reminders import AudienceKind, Reminder
 
 DUE = datetime(2026, 12, 7, 9, tzinfo=UTC)
@@ -39,11 +39,11 @@ def test_snooze_ends_at_its_time_unless_a_holiday_applies() -> None:
     reminder = make_reminder()
     until = DUE + DAY + HOUR
     group = replace(GROUP, holidays=(DayRange(until.date(), until.date()),))
-    rules.mark_snoozed(reminder, until)
-    assert rules.find_next_due_time(reminder, group, DUE - HOUR) == until
-    assert rules.find_next_due_time(reminder, group, until) == DUE + 2 * DAY
+    domain.mark_snoozed(reminder, until)
+    assert domain.find_next_due_time(reminder, group, DUE - HOUR) == until
+    assert domain.find_next_due_time(reminder, group, until) == DUE + 2 * DAY
     reminder.audience = AudienceKind.GROUP
-    assert rules.find_next_due_time(reminder, group, DUE - HOUR) == DUE + 2 * DAY
+    assert domain.find_next_due_time(reminder, group, DUE - HOUR) == DUE + 2 * DAY
 
 
 @pytest.mark.parametrize(
@@ -59,10 +59,10 @@ def test_occurrence_is_recent_on_its_day_and_until_halfway_to_the_next(
     elapsed: timedelta, due_at: datetime | None, is_recent: bool
 ) -> None:
     reminder = make_reminder()
-    assert not rules.was_sent_recently(reminder, DUE)
+    assert not domain.was_sent_recently(reminder, DUE)
     reminder.fired_at = DUE
     reminder.due_at = due_at
-    assert rules.was_sent_recently(reminder, DUE + elapsed) is is_recent
+    assert domain.was_sent_recently(reminder, DUE + elapsed) is is_recent
 
 
 def test_only_the_next_occurrence_can_be_completed_in_advance() -> None:
@@ -73,7 +73,7 @@ def test_only_the_next_occurrence_can_be_completed_in_advance() -> None:
         (DUE - HOUR, False, 3),
         (DUE, False, 6),
     ):
-        rules.mark_completed(reminder, GROUP, now, was_sent=was_sent)
+        domain.mark_completed(reminder, GROUP, now, was_sent=was_sent)
         assert reminder.due_at == DUE + hours * HOUR
 
 
@@ -84,5 +84,5 @@ def test_only_the_next_occurrence_can_be_completed_in_advance() -> None:
 def test_only_a_local_time_follows_a_new_time_zone(rule: str, snoozed_until: datetime | None, hours: int) -> None:
     reminder = make_reminder(rule)
     reminder.snoozed_until = snoozed_until
-    rules.move_to_timezone(reminder, "Africa/Nairobi")
+    domain.move_to_timezone(reminder, "Africa/Nairobi")
     assert reminder.due_at == DUE + hours * HOUR

@@ -11,8 +11,8 @@ from random import Random  # noqa: TID251 - the history is seeded
 import pytest
 from sqlmodel import col, select
 
+from bot.contracts.calendar_event import CalendarEvent
 from bot.framework import hooks
-from bot.models.calendar_event import CalendarEvent
 from storage.engine import outbox
 from storage.groups.tables import Membership
 from storage.members.memberships import Absence

@@ -14,8 +14,8 @@ from hypothesis import strategies as st
 
 from bot.dates.recurrence import parse_recurrence
 from bot.dates.series import DayRange, Series
-from commands.rotation.rules.confirmation import get_time_to_ask_backup
-from commands.rotation.rules.order import (
+from commands.rotation.domain.confirmation import get_time_to_ask_backup
+from commands.rotation.domain.order import (
     FutureTurn,
     HolderChanges,
     OrderOptions,
@@ -24,7 +24,7 @@ from commands.rotation.rules.order import (
     estimate_turns_before,
     plan_turns,
 )
-from commands.rotation.rules.schedule import TurnPeriod, TurnSchedule
+from commands.rotation.domain.schedule import TurnPeriod, TurnSchedule
 from storage.rotation.pools import PoolMember, TurnHolder
 from storage.rotation.rotations import TurnSharingRule
 

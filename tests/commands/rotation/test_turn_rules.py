@@ -10,10 +10,10 @@ import pytest
 
 from bot.dates.recurrence import parse_recurrence
 from bot.dates.series import DayRange, Series
-from commands.rotation.rules import confirmation
-from commands.rotation.rules.confirmation import TurnOfferKind
-from commands.rotation.rules.next_turn import NextTurn, find_next_turns
-from commands.rotation.rules.order import (
+from commands.rotation.domain import confirmation
+from commands.rotation.domain.confirmation import TurnOfferKind
+from commands.rotation.domain.next_turn import NextTurn, find_next_turns
+from commands.rotation.domain.order import (
     FutureTurn,
     HolderChanges,
     OrderOptions,
@@ -22,9 +22,9 @@ from commands.rotation.rules.order import (
     estimate_turns_before,
     plan_turns,
 )
-from commands.rotation.rules.plan import RotationState, list_serving_assignees, plan_rotations
-from commands.rotation.rules.roster import make_roster
-from commands.rotation.rules.schedule import MeetingSchedule, TurnPeriod, TurnSchedule, match_turns_to_periods
+from commands.rotation.domain.plan import RotationState, list_serving_assignees, plan_rotations
+from commands.rotation.domain.roster import make_roster
+from commands.rotation.domain.schedule import MeetingSchedule, TurnPeriod, TurnSchedule, match_turns_to_periods
 from storage.groups.tables import Group
 from storage.rotation.pools import PoolMember, TurnHolder
 from storage.rotation.rotations import Rotation, RotationParticipant, TurnSharingRule

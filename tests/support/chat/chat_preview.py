@@ -16,7 +16,7 @@ from discord import ComponentType
 
 from adapters.discord import rendering as discord_rendering
 from adapters.slack import pagination as slack_pages
-from bot.models.interactions import MessageContent
+from bot.contracts.interactions import MessageContent
 from tests.adapters.discord.limit_checks import serialize_components
 
 Json = dict[str, Any]

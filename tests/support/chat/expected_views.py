@@ -38,10 +38,10 @@ from bot.blocks import (
     Table,
     to_chat_blocks,
 )
+from bot.contracts.interactions import FieldType, Form, FormField, MessageContent, Reply, UserLocale
 from bot.frozen import frozen
 from bot.i18n import LazyText, ShortDateArg, verbatim_text
 from bot.i18n.catalog import get_native_language_name, list_languages
-from bot.models.interactions import FieldType, Form, FormField, MessageContent, Reply, UserLocale
 from bot.rendering.formatter import PlainMarkup, format_full_datetime, format_short_date, format_text
 from bot.rendering.plain_text import format_quote, render_table_rows_as_lines
 from tests.adapters.discord.limit_checks import serialize_components

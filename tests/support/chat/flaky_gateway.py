@@ -10,9 +10,9 @@ from datetime import datetime
 
 from adapters.console.gateway import RecordingGateway
 from bot.addresses import ChannelRef, MessageRef
+from bot.contracts.interactions import MessageContent
 from bot.errors import DeliveryOutcome, GatewayError
-from bot.models.interactions import MessageContent
-from bot.ports import MessageSearchUnsupportedError, PartialDeliveryError
+from bot.ports.gateways import MessageSearchUnsupportedError, PartialDeliveryError
 from bot.rendering.plain_text import render_plain_text
 
 

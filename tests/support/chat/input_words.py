@@ -9,11 +9,11 @@ from pathlib import Path
 
 from babel import Locale
 
+from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES
 from bot.framework.params import ChoiceParam
 from bot.framework.signature import get_signature
 from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import ENGLISH_SYNONYMS
-from bot.models.members import SELECTABLE_STAKEHOLDER_NAMES
 from bot.parse.command_finder import map_names_to_implied_arguments
 from commands import FEATURES
 from commands.reminders.commands import AUDIENCE_KEYWORDS

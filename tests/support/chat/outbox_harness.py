@@ -11,7 +11,7 @@ import sqlalchemy as sa
 from sqlmodel import col
 
 from bot.addresses import ChannelRef
-from bot.ports import QueuePriority
+from bot.ports.queues import QueuePriority
 from bot.system import VirtualClock
 from storage.db.short_ids import allocate_number
 from storage.engine import outbox

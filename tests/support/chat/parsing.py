@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from bot.addresses import AccountRef, ChannelRef
+from bot.contracts.interactions import Request, RequestSource
 from bot.framework.registry import Registry
 from bot.framework.signature import get_signature
 from bot.i18n.input_words import use_input_languages
-from bot.models.interactions import Request, RequestSource
 from bot.parse.parser import CommandParser, PreparedCommand
 from commands import FEATURES
 from storage.session import UnitOfWork

@@ -9,13 +9,13 @@ from typing import Any
 
 from adapters.common.html.renderer import HtmlRenderer, render_hidden_inputs
 from bot.blocks import Block, Button, ButtonRow, Select, to_chat_blocks
+from bot.contracts.interactions import Form, UserLocale
 from bot.engine.dispatcher import DRAFT_BUTTON_PATHS
 from bot.framework.buttons import COMMAND_MENU_PATH
 from bot.framework.form_limits import MAX_FORM_FIELDS, MAX_MENU_OPTIONS
 from bot.framework.payloads import MAX_PAYLOAD_LENGTH, decode_payload, decode_selection, encode_payload
 from bot.framework.signature import CONTROL_ARGUMENT_NAMES, CommandSignature
 from bot.i18n import Plural, Text
-from bot.models.interactions import Form, UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import render_plain_text
 from bot.system import generate_key

@@ -18,8 +18,8 @@ from adapters.console.simulation import make_console_account
 from adapters.console.users import MAIN_CHANNEL, make_console_channel
 from adapters.web.pages import GROUP, list_pages
 from bot.addresses import ChannelRef
+from bot.contracts.interactions import Reply, Request, RequestSource, SystemActor
 from bot.engine.queries import run_queries
-from bot.models.interactions import Reply, Request, RequestSource, SystemActor
 from scripts.translation_coverage import fetch_public_page
 from storage.db.base import get_table
 from storage.digests.pinned_card import (

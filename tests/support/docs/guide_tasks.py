@@ -18,9 +18,9 @@ from pathlib import Path
 from playwright.async_api import Locator, Page, expect
 
 from adapters.web.demo.history import HISTORY_END
+from bot.contracts.interactions import UserLocale
 from bot.dates import DayBoundary
 from bot.frozen import frozen
-from bot.models.interactions import UserLocale
 from bot.parse.dates import parse_instant
 from tests.support.docs.documents import DOCUMENTS, TASK
 

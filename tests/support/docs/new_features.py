@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.blocks import Block, Select
+from bot.contracts.interactions import Reply
 from bot.framework.buttons import COMMAND_MENU_PATH
 from bot.framework.payloads import decode_payload
 from bot.i18n import get_source_text
-from bot.models.interactions import Reply
 from commands import FEATURES
 
 KNOWN_FEATURES = {

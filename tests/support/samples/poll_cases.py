@@ -14,11 +14,11 @@ from typing import Any
 from hypothesis import strategies as st
 from sqlalchemy.engine.default import DefaultDialect
 
-from bot.models.polls.methods import ABSTAIN, AGREE, NO, OBJECT, STAND_ASIDE, YES, VotingMethod
-from bot.models.polls.poll_rules import PollRules, RollSize
-from bot.models.polls.results import BallotCount, PollResult
-from bot.models.polls.thresholds import Threshold, ThresholdBase
-from commands.polls.rules.counting import count_poll
+from bot.domain.polls.methods import ABSTAIN, AGREE, NO, OBJECT, STAND_ASIDE, YES, VotingMethod
+from bot.domain.polls.poll_rules import PollRules, RollSize
+from bot.domain.polls.results import BallotCount, PollResult
+from bot.domain.polls.thresholds import Threshold, ThresholdBase
+from commands.polls.domain.counting import count_poll
 from storage.db.base import PydanticJson
 
 PUBLISHED_DATA_DIR = Path(__file__).parents[2] / "data" / "published"

@@ -19,6 +19,9 @@ from sqlmodel import col
 from bot.addresses import ChannelRef
 from bot.app.plugins import load_capabilities
 from bot.blocks import Block, Button, ButtonRow, Paragraph
+from bot.contracts.interactions import FieldType, Form, MessageContent, PlatformUserGroup, Reply, Suggestion, UserLocale
+from bot.domain.audit_chain import AuditKind
+from bot.domain.members import Role
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError, not_found_error
 from bot.framework.calls import undo_buttons_for
@@ -43,10 +46,8 @@ from bot.frozen import frozen
 from bot.i18n import Code, Text, verbatim_text
 from bot.jobs.outbox_dispatcher import OutboxDispatcher
 from bot.jobs.scheduler import Scheduler
-from bot.models.audit_chain import AuditKind
-from bot.models.interactions import FieldType, Form, MessageContent, PlatformUserGroup, Reply, Suggestion, UserLocale
-from bot.models.members import Role
-from bot.ports import Clock, Gateway
+from bot.ports.clock import Clock
+from bot.ports.gateways import Gateway
 from bot.system import generate_key
 from storage import audit
 from storage.db.database import Database

@@ -10,8 +10,8 @@ from typing import Any
 
 from hypothesis import strategies as st
 
+from bot.contracts.interactions import UserLocale
 from bot.errors import CommandError
-from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import render_plain_text
 from commands.polls.tally.elections import Ballot, BallotSet, RankedBallot, RankingTiers

@@ -13,8 +13,9 @@ from adapters.console.gateway import RecordedMessage
 from adapters.console.simulation import MAIN_CHANNEL
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef
 from bot.app.bootstrap import build_app
-from bot.models.interactions import PlatformInfo
-from bot.ports import Clock, Gateway
+from bot.contracts.interactions import PlatformInfo
+from bot.ports.clock import Clock
+from bot.ports.gateways import Gateway
 from bot.rendering.formatter import PlainMarkup
 from bot.rendering.plain_text import render_plain_text, render_push_notification_text
 from bot.system import VirtualClock

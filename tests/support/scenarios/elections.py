@@ -5,7 +5,7 @@ from __future__ import annotations
 import sqlalchemy as sa
 from sqlmodel import col
 
-from bot.models.members import Role
+from bot.domain.members import Role
 from storage.db.base import get_table
 from storage.engine.outbox import JobEntry
 from tests.support.harness import Actor, InteractionResult, World

@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 from email.message import EmailMessage
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
+from bot.contracts.interactions import PlatformInfo, Reply, Request, RequestSource
 from bot.system import generate_key
 from tests.support.harness import format_response
 from tests.support.web.site import Site, WebClient, get_email_link, get_email_text

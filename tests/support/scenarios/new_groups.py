@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from adapters.console.simulation import MAIN_CHANNEL, make_console_channel
-from bot.models.members import GroupStatus, JoinPolicy
+from bot.domain.members import GroupStatus, JoinPolicy
 from storage import audit
 from storage.groups import groups
 from storage.members import memberships

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from bot.models.members import Role
-from commands.offices import offices
+from bot.domain.members import Role
+from commands.common.offices import offices
 from storage import audit
 from storage.polls import polls, voter_rolls
 from storage.session import UnitOfWork

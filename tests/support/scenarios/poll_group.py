@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterable
 from datetime import datetime
 
-from bot.models.interactions import Reply, Response
+from bot.contracts.interactions import Reply, Response
 from storage import audit
 from storage.session import UnitOfWork
 from tests.support.chat.platform_limits import check_blocks

@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 from itertools import takewhile
 
 from bot.blocks import Divider
-from bot.models.interactions import Reply
+from bot.contracts.interactions import Reply
 from bot.rendering.plain_text import render_plain_text
 from storage.rotation import rotations, turns
 from storage.session import UnitOfWork

@@ -32,7 +32,8 @@ from adapters.webhooks.gateway import WebhookGateway
 from bot.app.bootstrap import build_app, make_web_and_email_platforms
 from bot.app.http import create_http_app
 from bot.engine.platform import PlatformServices
-from bot.ports import Clock, Gateway
+from bot.ports.clock import Clock
+from bot.ports.gateways import Gateway
 from bot.settings import Settings
 from storage.services.database_vault import DatabaseVault
 from storage.session import UnitOfWork

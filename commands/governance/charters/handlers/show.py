@@ -5,6 +5,9 @@ from __future__ import annotations
 from datetime import timedelta
 from functools import partial
 
+from bot.contracts.interactions import Reply
+from bot.domain.charters import Charter
+from bot.domain.members import GroupStatus
 from bot.errors import not_found_error
 from bot.framework.calls import button_for, unparsed
 from bot.framework.feature import RelatedDetails
@@ -12,14 +15,11 @@ from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
 from bot.i18n import LazyText, Text
-from bot.models.charters import Charter
-from bot.models.interactions import Reply
-from bot.models.members import GroupStatus
 from bot.rendering.phrases import format_charter_title
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.charters.commands import ProposeCharter, ShowCharter
-from commands.governance.charters.lookup import load_presets
-from commands.governance.charters.rules import format_overrides
+from commands.governance.charters.domain import format_overrides
+from commands.governance.charters.selectors import load_presets
 from commands.governance.charters.views import overview
 from commands.polls.api.opening import get_binding_poll_duration, group_rules
 from storage.charters import charters

@@ -16,16 +16,16 @@ from bot.blocks import (
     Paragraph,
     StatusLine,
 )
+from bot.contracts.interactions import Reply
+from bot.domain.charter_values import format_duration
+from bot.domain.charters import DEFAULT_CITATION_PREFIX, GROUP_OVERRIDE_CITATION, Charter, PollPolicy
+from bot.domain.members import GroupProfile
 from bot.framework.buttons import make_cancel_button
 from bot.framework.calls import SELECTED, button_for, select_for, unparsed
 from bot.i18n import Code, LazyText, ShortDay, Text, join_and, verbatim_text
-from bot.models.charter_values import format_duration
-from bot.models.charters import DEFAULT_CITATION_PREFIX, GROUP_OVERRIDE_CITATION, Charter, PollPolicy
-from bot.models.interactions import Reply
-from bot.models.members import GroupProfile
 from bot.rendering.phrases import format_charter_title, with_label
 from commands.governance.charters.commands import ProposeCharter, SetCharterQuorum, ShowCharter
-from commands.governance.charters.lookup import ORGANIZATION_NEUTRAL_PRESET_NAMES
+from commands.governance.charters.selectors import ORGANIZATION_NEUTRAL_PRESET_NAMES
 from commands.governance.charters.views import labels
 from commands.polls.api.opening import group_rules
 

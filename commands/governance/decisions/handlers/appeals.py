@@ -10,16 +10,16 @@ from datetime import datetime
 from itertools import groupby
 
 from bot.blocks import Block
+from bot.contracts.interactions import Reply
+from bot.domain import audit_chain
+from bot.domain.charter_values import DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT, AppealStage
+from bot.domain.delivery_log import Speed
 from bot.framework.events import DecisionSuspensionEnded
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
-from bot.models import audit_chain
-from bot.models.charter_values import DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT, AppealStage
-from bot.models.delivery_log import Speed
-from bot.models.interactions import Reply
 from bot.rendering import phrases
-from commands.context import Context
-from commands.delivery import forecast
+from commands.common.context import Context
+from commands.common.delivery import forecast
 from commands.governance.decisions.commands import (
     LAPSE_APPEALS_JOB,
     AcceptChallengeResponse,
@@ -29,6 +29,12 @@ from commands.governance.decisions.commands import (
     RespondToChallenge,
     SupportAppeal,
 )
+from commands.governance.decisions.domain import (
+    AppealRuling,
+    compute_deadline,
+    get_challenge_response_period,
+    list_appeal_stages,
+)
 from commands.governance.decisions.handlers.determination import (
     DeterminedOutcome,
     make_outcome_audit_facts,
@@ -36,14 +42,6 @@ from commands.governance.decisions.handlers.determination import (
 )
 from commands.governance.decisions.handlers.forms import customize_appeal_ruling_form, customize_challenge_response_form
 from commands.governance.decisions.handlers.suspension import suspend_action_items
-from commands.governance.decisions.lookup import (
-    can_appeal_further,
-    filter_open_challenges_and_appeals,
-    find_next_appeal_stage,
-    is_challenge_response_awaiting_acceptance,
-    list_current_challenges_and_appeals,
-    list_own_challenges_and_appeals,
-)
 from commands.governance.decisions.permissions import (
     DisputeFacilitators,
     list_challenge_responder_numbers,
@@ -55,11 +53,13 @@ from commands.governance.decisions.permissions import (
     require_can_respond_to_challenge,
     require_can_support_appeal,
 )
-from commands.governance.decisions.rules import (
-    AppealRuling,
-    compute_deadline,
-    get_challenge_response_period,
-    list_appeal_stages,
+from commands.governance.decisions.selectors import (
+    can_appeal_further,
+    filter_open_challenges_and_appeals,
+    find_next_appeal_stage,
+    is_challenge_response_awaiting_acceptance,
+    list_current_challenges_and_appeals,
+    list_own_challenges_and_appeals,
 )
 from commands.governance.decisions.views import cards
 from commands.polls.api import results

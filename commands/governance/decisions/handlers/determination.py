@@ -8,6 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
+from bot.contracts.interactions import Reply
+from bot.domain import audit_chain
+from bot.domain.audit_chain import AuditValue
+from bot.domain.charter_values import DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT
 from bot.errors import CommandError, invalid_argument_error
 from bot.framework.events import DecisionSuspensionEnded, PollEnded, PollEndReason
 from bot.framework.inbox import InboxItem
@@ -15,20 +19,16 @@ from bot.framework.permissions import can_use_command
 from bot.framework.signature import get_signature
 from bot.frozen import frozen
 from bot.i18n import Text, join_and
-from bot.models import audit_chain
-from bot.models.audit_chain import AuditValue
-from bot.models.charter_values import DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.decisions.commands import IMPLEMENTATION_UPDATE_REQUEST_JOB, DetermineOutcome
-from commands.governance.decisions.lookup import NOT_ADOPTED_MEANING, list_consensus_designations
-from commands.governance.decisions.rules import (
+from commands.governance.decisions.domain import (
     IMPLEMENTATION_UPDATE_INTERVAL,
     DesignationRuledOutMessages,
     compute_deadline,
     find_designation_by_name,
     find_designation_exclusion_reason,
 )
+from commands.governance.decisions.selectors import NOT_ADOPTED_MEANING, list_consensus_designations
 from commands.governance.decisions.views import cards
 from commands.polls.api import results
 from commands.polls.api.opening import group_rules

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.decisions import permissions
 from commands.governance.decisions.commands import DetermineOutcome
 from commands.governance.decisions.handlers import determination

@@ -6,14 +6,14 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
 from bot.errors import CommandError
 from bot.i18n import Text
-from bot.models.interactions import FieldType, Form, FormField, Suggestion
 from bot.parse.tokenizer import parse_short_id_with_item
-from commands.context import Context
+from commands.common.context import Context
+from commands.governance.decisions.domain import APPEAL_RULING_LABELS
 from commands.governance.decisions.handlers import item_determination
-from commands.governance.decisions.lookup import list_designations_consistent_with_votes
-from commands.governance.decisions.rules import APPEAL_RULING_LABELS
+from commands.governance.decisions.selectors import list_designations_consistent_with_votes
 from commands.polls.api.results import determination
 from storage.decisions.decisions import Decision
 from storage.polls.polls import Poll

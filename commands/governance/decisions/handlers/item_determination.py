@@ -9,25 +9,25 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
+from bot.contracts.interactions import FieldType, Form, FormField, Reply
+from bot.domain import audit_chain
+from bot.domain.audit_chain import AuditValue
 from bot.errors import invalid_argument_error
 from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.frozen import frozen
 from bot.i18n import Text, join_and
 from bot.i18n.catalog import translate_text
-from bot.models import audit_chain
-from bot.models.audit_chain import AuditValue
-from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.rendering.phrases import join_lines, join_with_overflow_count
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.decisions.commands import DetermineOutcome
+from commands.governance.decisions.domain import compute_deadline, find_designation_by_name
 from commands.governance.decisions.handlers import determination
 from commands.governance.decisions.handlers.determination import (
     DeterminedOutcome,
     make_outcome_audit_facts,
     parse_outcome,
 )
-from commands.governance.decisions.lookup import list_consensus_designations
-from commands.governance.decisions.rules import compute_deadline, find_designation_by_name
+from commands.governance.decisions.selectors import list_consensus_designations
 from commands.governance.decisions.views import cards
 from commands.polls.api import results
 from commands.polls.api.opening import group_rules

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
+from bot.contracts.interactions import Reply
+from bot.domain import audit_chain
 from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import ShortDay, Text
-from bot.models import audit_chain
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.decisions.commands import (
     AddMinorityView,
     DeleteMinorityView,
@@ -18,12 +18,12 @@ from commands.governance.decisions.commands import (
 )
 from commands.governance.decisions.handlers.forms import customize_supersede_form
 from commands.governance.decisions.handlers.suspension import suspend_action_items
-from commands.governance.decisions.lookup import get_decision
 from commands.governance.decisions.permissions import (
     require_can_supersede,
     require_in_force,
     require_undisputed,
 )
+from commands.governance.decisions.selectors import get_decision
 from commands.polls.api import results
 from storage import audit
 from storage.account import delivery_log

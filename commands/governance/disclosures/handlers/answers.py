@@ -6,21 +6,21 @@ from collections.abc import Iterator
 from typing import Final
 
 from bot.blocks import Block, ButtonRow, Paragraph
+from bot.contracts.interactions import Reply
+from bot.domain.disclosures import PROPOSER_QUESTIONS, DisclosureChoice, DisclosureQuestion
 from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.framework.router import CommandRouter
 from bot.i18n import Text, verbatim_text
-from bot.models.disclosures import PROPOSER_QUESTIONS, DisclosureChoice, DisclosureQuestion
-from bot.models.interactions import Reply
-from commands.context import Context
-from commands.governance.disclosures import rules, views
+from commands.common.context import Context
+from commands.governance.disclosures import domain, views
 from commands.governance.disclosures.buttons import make_disclose_button
 from commands.governance.disclosures.commands import Disclose
 from commands.governance.disclosures.handlers.forms import customize_disclosure_form
 from commands.governance.disclosures.handlers.interests import declare_interest
 from commands.governance.disclosures.handlers.saving import save_answer
 from commands.governance.disclosures.handlers.show import show_pending_questions
-from commands.governance.disclosures.lookup import find_previous_answer, list_own_proposals
 from commands.governance.disclosures.permissions import POLL_QUESTIONS, require_can_answer
+from commands.governance.disclosures.selectors import find_previous_answer, list_own_proposals
 from storage import disclosures
 from storage.charters import policies
 from storage.disclosures import Disclosure
@@ -47,7 +47,7 @@ def submit_disclosure(ctx: Context, command: Disclose) -> Reply:
     question = command.question
     poll = command.poll
     require_can_answer(ctx, policies.get_policy(ctx.tx, ctx.group.id), question, poll)
-    answer = rules.parse_answer(question, command.answer, command.jurisdiction, command.note)
+    answer = domain.parse_answer(question, command.answer, command.jurisdiction, command.note)
     if question is DisclosureQuestion.INTEREST:
         return declare_interest(ctx, command)
     if command.recuse:

@@ -7,16 +7,16 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
+from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
+from bot.domain.disclosures import CHOICES_BY_QUESTION, DisclosureChoice, DisclosureQuestion
 from bot.errors import CommandError
 from bot.i18n import Text, verbatim_text
-from bot.models.disclosures import CHOICES_BY_QUESTION, DisclosureChoice, DisclosureQuestion
-from bot.models.interactions import FieldType, Form, FormField, Suggestion
 from bot.rendering.disclosure_labels import CHOICE_LABELS, QUESTION_LABELS
-from commands.context import Context
-from commands.governance.disclosures import permissions, rules, views
+from commands.common.context import Context
+from commands.governance.disclosures import domain, permissions, views
+from commands.governance.disclosures.domain import Answer
 from commands.governance.disclosures.handlers.interests import MUST_RECUSE_TEXT, has_vote
-from commands.governance.disclosures.lookup import find_previous_answer
-from commands.governance.disclosures.rules import Answer
+from commands.governance.disclosures.selectors import find_previous_answer
 from storage.charters import policies
 from storage.polls.polls import Poll
 
@@ -63,9 +63,9 @@ def _parse_entered_answer(ctx: Context, question: DisclosureQuestion, raw: str, 
     if question not in CHOICES_BY_QUESTION:
         return Answer(text=raw)
     if ctx.is_typed_command:
-        return rules.parse_answer(question, raw, entered.jurisdiction, entered.text)
+        return domain.parse_answer(question, raw, entered.jurisdiction, entered.text)
     with suppress(CommandError):  # The form has been refused, and shows that error itself.
-        return rules.parse_answer(question, raw, entered.jurisdiction, entered.text)
+        return domain.parse_answer(question, raw, entered.jurisdiction, entered.text)
     return (
         entered._replace(choice=DisclosureChoice(raw))
         if raw in CHOICES_BY_QUESTION[question]
@@ -93,7 +93,7 @@ def _iter_fields(
             hint=Text("For example: Kenya"),
             value=answer.jurisdiction,
             error=errors.get("jurisdiction"),
-            max_length=rules.MAX_JURISDICTION_LENGTH,
+            max_length=domain.MAX_JURISDICTION_LENGTH,
         )
     choices = CHOICES_BY_QUESTION.get(question, ())
     if field := generated.get("answer"):
@@ -105,7 +105,7 @@ def _iter_fields(
             choices=tuple(Suggestion(choice.value, CHOICE_LABELS[choice]) for choice in choices),
             value=(answer.choice or "") if choices else answer.text or field.value,
         )
-    if (field := generated.get("note")) and (rules.takes_note(question) or field.value):
-        yield replace(field, value=answer.text) if rules.takes_note(question) else field
+    if (field := generated.get("note")) and (domain.takes_note(question) or field.value):
+        yield replace(field, value=answer.text) if domain.takes_note(question) else field
     if (field := generated.get("+recuse")) and question is DisclosureQuestion.INTEREST and poll and has_vote(ctx, poll):
         yield replace(field, value="recuse", hint=MUST_RECUSE_TEXT) if poll.is_scored else field

@@ -7,20 +7,20 @@ import textwrap
 from functools import partial
 
 from bot.blocks import Paragraph
+from bot.contracts.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
+from bot.contracts.interactions import Reply
+from bot.domain.disclosures import DisclosureChoice, DisclosureQuestion
 from bot.errors import CommandError, FormRequired, invalid_argument_error
 from bot.framework.events import MembersChanged
 from bot.i18n import Bold, Code, Text
-from bot.models.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
-from bot.models.disclosures import DisclosureChoice, DisclosureQuestion
-from bot.models.interactions import Reply
 from bot.parse.values import uses_entity_keys
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.disclosures.buttons import make_disclose_button
 from commands.governance.disclosures.commands import Disclose
+from commands.governance.disclosures.domain import ANSWER_CHOICES, Answer
 from commands.governance.disclosures.handlers.saving import save_answer
 from commands.governance.disclosures.jobs import schedule_yearly_request
-from commands.governance.disclosures.lookup import find_previous_answer
-from commands.governance.disclosures.rules import ANSWER_CHOICES, Answer
+from commands.governance.disclosures.selectors import find_previous_answer
 from commands.polls.api.voting import find_own_voter
 from commands.polls.commands import RecuseFromPoll
 from storage import audit, disclosures

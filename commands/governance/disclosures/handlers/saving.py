@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import Final
 
+from bot.domain.audit_chain import AuditValue
+from bot.domain.disclosures import DisclosureQuestion
 from bot.framework.quotas import DailyQuota, require_remaining_quota
 from bot.i18n import Text
-from bot.models.audit_chain import AuditValue
-from bot.models.disclosures import DisclosureQuestion
-from commands.context import Context
-from commands.governance.disclosures.rules import Answer
+from commands.common.context import Context
+from commands.governance.disclosures.domain import Answer
 from storage import audit
 from storage.audit_kinds import MemberAudit, PolicyAudit
 from storage.disclosures import Disclosure

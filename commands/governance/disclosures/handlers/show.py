@@ -5,18 +5,16 @@ from __future__ import annotations
 from typing import Final
 
 from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, to_blocks
+from bot.contracts.interactions import Reply
+from bot.domain.disclosures import DisclosureQuestion
 from bot.framework.feature import RelatedDetails
 from bot.i18n import LazyText, Text
-from bot.models.disclosures import DisclosureQuestion
-from bot.models.interactions import Reply
 from bot.rendering.phrases import with_label
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.disclosures import notifications, views
 from commands.governance.disclosures.buttons import make_disclose_button
-from commands.governance.disclosures.lookup import (
-    load_poll_disclosures,
-)
 from commands.governance.disclosures.permissions import can_answer
+from commands.governance.disclosures.selectors import load_poll_disclosures
 from storage import disclosures
 from storage.charters import policies
 from storage.polls.polls import Poll

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from functools import partial
 
+from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.calls import button_for
 from bot.framework.router import CommandRouter, guard_for
 from bot.i18n import Text
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.objections.commands import AcceptAmendment, ShowObjection, VoteOnAmendments
 from commands.governance.objections.permissions import (
     is_unresolved_amendment,

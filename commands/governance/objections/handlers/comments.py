@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from bot.blocks import StatusLine
+from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, render_undoable_change
 from bot.i18n import Text, verbatim_text
-from bot.models.interactions import Reply
 from bot.rendering.phrases import format_participant
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.objections import forms, lookup, permissions
 from commands.governance.objections.commands import (
     ConfirmEmailedComment,

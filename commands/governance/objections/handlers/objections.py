@@ -5,14 +5,14 @@ from __future__ import annotations
 from functools import partial
 
 from bot.blocks import Block, Button
+from bot.contracts.interactions import Reply
 from bot.errors import require_change
 from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter, guard_for
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
-from bot.models.interactions import Reply
-from commands.context import Context
-from commands.delivery import forecast
+from commands.common.context import Context
+from commands.common.delivery import forecast
 from commands.governance.objections import forms, permissions
 from commands.governance.objections.commands import (
     JOIN_GROUP_TO_OBJECT_PROMPT,

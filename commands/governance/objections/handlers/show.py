@@ -6,12 +6,12 @@ from collections.abc import Iterable, Sequence
 from functools import partial
 
 from bot.blocks import Block, Button, Footnote, Heading, Paragraph
+from bot.contracts.interactions import Reply
 from bot.errors import not_found_error
 from bot.framework.feature import RelatedDetails, passes_guard
 from bot.framework.router import CommandRouter
 from bot.i18n import Bold, Text, verbatim_text
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.objections import permissions
 from commands.governance.objections.commands import ListComments, ShowCommentDisposition, ShowObjection
 from commands.governance.objections.lookup import list_objections_and_comments, list_thread

@@ -6,12 +6,12 @@ from collections.abc import Callable, Iterable
 from functools import partial
 
 from bot.blocks import Button
+from bot.domain.members import Role
 from bot.framework.calls import button_for
 from bot.framework.commands import Command
 from bot.framework.feature import passes_guard
 from bot.i18n import Text
-from bot.models.members import Role
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.objections import permissions
 from commands.governance.objections.commands import (
     UNRESOLVED_STATUSES,

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from difflib import SequenceMatcher
 
 from bot.framework import visibility
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.objections.models import ChangesSinceComments, ItemChange
 from storage.objections import comments
 from storage.polls import polls

@@ -7,13 +7,13 @@ from collections.abc import Mapping
 from functools import partial
 from typing import Any
 
+from bot.contracts.interactions import RequestSource, Suggestion
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error
 from bot.framework.calls import button_for
 from bot.i18n import Text
 from bot.i18n.input_words import fold_and_expand_contractions
-from bot.models.interactions import RequestSource, Suggestion
 from bot.rendering.phrases import join_lines
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.objections.commands import ObjectionKindChoice, RaiseObjection
 from commands.polls.api.voting import format_item_label
 from storage.polls import polls

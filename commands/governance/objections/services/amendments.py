@@ -9,23 +9,23 @@ from datetime import datetime, timedelta
 from functools import partial
 from string import ascii_uppercase
 
+from bot.contracts.interactions import Reply
+from bot.domain.polls.motions import AmendmentBallot, AmendmentOption
 from bot.errors import CommandError, invalid_argument_error, past_date_error
 from bot.framework.calls import button_for
 from bot.framework.events import PollEndReason
 from bot.i18n import Code, LazyText, Text
-from bot.models.interactions import Reply
-from bot.models.polls.motions import AmendmentBallot, AmendmentOption
 from bot.rendering.formatter import format_plain_text
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.objections import lookup
 from commands.governance.objections.commands import (
     UNRESOLVED_STATUSES,
     SupportObjection,
     VoteOnAmendments,
 )
+from commands.governance.objections.domain import collapse_whitespace
 from commands.governance.objections.lookup import list_amendments
 from commands.governance.objections.models import AmendmentVote
-from commands.governance.objections.rules import collapse_whitespace
 from commands.governance.objections.services import responding
 from commands.polls.api import opening, results
 from commands.polls.commands import ShowPoll

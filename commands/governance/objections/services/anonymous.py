@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from bot.contracts.auth import AuthLevel
+from bot.contracts.interactions import Suggestion
 from bot.errors import CommandError
 from bot.i18n import LazyText, Text
-from bot.models.auth import AuthLevel
-from bot.models.interactions import Suggestion
 from bot.rendering.formatter import format_plain_text
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.objections.commands import (
     UNRESOLVED_STATUSES,
     AuthorAttributionChoice,

@@ -8,8 +8,8 @@ from bot.errors import CommandError, require_change
 from bot.framework.quotas import DailyQuota, require_remaining_quota
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import Plural, Text
-from commands.context import Context
-from commands.delivery import forecast
+from commands.common.context import Context
+from commands.common.delivery import forecast
 from commands.governance.objections import lookup
 from commands.governance.objections.models import DiscussionCommentPosted
 from storage import audit

@@ -9,8 +9,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Final
 
-from commands.context import Context
-from commands.governance.objections import permissions, rules
+from commands.common.context import Context
+from commands.governance.objections import domain, permissions
 from commands.governance.objections.commands import MAX_OBJECTION_LENGTH, ObjectionKindChoice
 from commands.governance.objections.services import quotas
 from commands.polls.api.voting import MailingListCommentReceived, guests
@@ -63,7 +63,7 @@ def add_emailed_comment(ctx: Context, event: MailingListCommentReceived) -> None
             group_id=poll.group_id,
             poll_id=poll.id,
             number=number,
-            kind=rules.get_comment_kind(poll),
+            kind=domain.get_comment_kind(poll),
             author_number=participant,
             raised_at=ctx.now,
             text_seq=seq,

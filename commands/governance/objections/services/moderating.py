@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from commands import moderation
-from commands.context import Context
+from commands.common import moderation
+from commands.common.context import Context
 from commands.governance.objections.models import Hiding
 from commands.governance.objections.services import responding
 from commands.polls.api import voting

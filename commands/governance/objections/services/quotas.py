@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework.quotas import DailyQuota, get_quota_day_start, require_remaining_quota
 from bot.i18n import Plural, Text
-from commands.context import Context
+from commands.common.context import Context
 from storage.audit_kinds import ObjectionAudit
 from storage.members import memberships
 from storage.objections import comments, objections

@@ -7,9 +7,9 @@ from functools import partial
 from bot.errors import CommandError, require_change
 from bot.i18n import Text
 from bot.rendering.phrases import format_participant
-from commands.context import Context
-from commands.delivery import forecast
-from commands.governance.objections import permissions, rules
+from commands.common.context import Context
+from commands.common.delivery import forecast
+from commands.governance.objections import domain, permissions
 from commands.governance.objections.commands import UNRESOLVED_STATUSES, AuthorAttributionChoice, RaiseObjection
 from commands.governance.objections.models import (
     AnonymousObjectionPosted,
@@ -42,7 +42,7 @@ from storage.polls.polls import Poll
 
 def submit_objection(ctx: Context, command: RaiseObjection) -> SubmissionReceipt:
     """Raise an objection or add a comment, or reword the caller's existing one. A discussion takes any number."""
-    if rules.is_comment_requested(command.poll, command.kind):
+    if domain.is_comment_requested(command.poll, command.kind):
         return _submit_comment(ctx, command)
 
     poll = command.poll
@@ -130,7 +130,7 @@ def _submit_comment(ctx: Context, command: RaiseObjection) -> CommentPosted | Di
     if earlier is not None and earlier.state in UNRESOLVED_STATUSES:
         require_change(Submission.from_objection(earlier), submission)
 
-    comment = earlier or make_objection(ctx, poll, author, rules.get_comment_kind(poll))
+    comment = earlier or make_objection(ctx, poll, author, domain.get_comment_kind(poll))
     publish_objection(ctx, poll, comment, submission)
     delays_outcome = not poll.is_open_call and determination.is_determined_by_person(poll)
     return CommentPosted(comment, describe_response_request(ctx, poll, author), delays_outcome=delays_outcome)
@@ -181,7 +181,7 @@ def find_comment_to_reword(ctx: Context, poll: Poll, author: int | None) -> Obje
     """
     earlier = None
     if author is not None:
-        earlier = objections.find_by_author(ctx.tx, poll.id, author, rules.get_comment_kind(poll))
+        earlier = objections.find_by_author(ctx.tx, poll.id, author, domain.get_comment_kind(poll))
     quotas.require_comment_quota(ctx, poll, author, earlier)
     return earlier
 

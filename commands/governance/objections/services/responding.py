@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from bot.domain.audit_chain import AuditValue
+from bot.domain.members import Role
 from bot.errors import invalid_argument_error
 from bot.i18n import LazyText, Text
-from bot.models.audit_chain import AuditValue
-from bot.models.members import Role
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.objections import lookup, permissions
 from commands.governance.objections.commands import RespondToObjection
 from commands.governance.objections.models import (

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.blocks import Button
 from bot.framework.undo import undo_conflict_error
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.objections import permissions
 from commands.governance.objections.models import Settlement
 from commands.governance.objections.services import anonymous, responding

@@ -7,12 +7,12 @@ from dataclasses import replace
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Select, to_blocks
+from bot.contracts.interactions import Reply
+from bot.domain.delivery_log import Speed
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import SELECTED, button_for, select_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
-from bot.models.delivery_log import Speed
-from bot.models.interactions import Reply
 from bot.rendering.phrases import (
     ensure_full_stop,
     format_participant,

@@ -6,13 +6,13 @@ from collections.abc import Sequence
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, ListItem, StatusLine
+from bot.contracts.interactions import Reply
 from bot.errors import CommandError, invalid_argument_error
 from bot.framework.calls import undo_buttons_for
 from bot.framework.undo import render_undoable_change
 from bot.i18n import LazyText, ShortDateTime, Text, verbatim_text
-from bot.models.interactions import Reply
 from bot.rendering.phrases import format_participant, format_text_or_erased_placeholder, join_lines
-from commands.delivery.mentions import OPT_IN_BUTTON
+from commands.common.delivery.mentions import OPT_IN_BUTTON
 from commands.governance.objections.commands import SupportObjection
 from commands.governance.objections.models import (
     AmendmentVote,

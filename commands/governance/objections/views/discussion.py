@@ -6,10 +6,10 @@ from collections.abc import Iterable, Sequence
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, ListItem, StatusLine, to_blocks
+from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for, undo_buttons_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, Text, verbatim_text
-from bot.models.interactions import Reply
 from bot.rendering.phrases import (
     format_participant,
     format_text_or_erased_placeholder,

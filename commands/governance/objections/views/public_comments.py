@@ -6,10 +6,10 @@ from collections.abc import Iterable, Sequence
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, Heading, ListItem, Paragraph, to_blocks
+from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, Text, verbatim_text
-from bot.models.interactions import Reply
 from bot.rendering.phrases import (
     ensure_full_stop,
     format_comment_count,

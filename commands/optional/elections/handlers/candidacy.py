@@ -7,25 +7,25 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
+from bot.contracts.interactions import Form, Reply
 from bot.dates.timezones import end_of_day
+from bot.domain.delivery_log import Speed
+from bot.domain.members import TERM_RENEWAL_PERIOD, GroupStatus, Role
 from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import ShortDateTime, Text
-from bot.models.delivery_log import Speed
-from bot.models.interactions import Form, Reply
-from bot.models.members import TERM_RENEWAL_PERIOD, GroupStatus, Role
-from commands.context import Context
-from commands.delivery import forecast
-from commands.offices import offices, terms_of_office
-from commands.offices.elections import (
+from commands.common.context import Context
+from commands.common.delivery import forecast
+from commands.common.offices import offices, terms_of_office
+from commands.common.offices.elections import (
     get_latest_election_poll,
 )
 from commands.optional.elections import views
 from commands.optional.elections.commands import ElectedRole, OpenElection, WithdrawCandidacy
-from commands.optional.elections.lookup import find_own_candidacy
+from commands.optional.elections.domain import compute_vote_deadline, is_short_nomination_period
 from commands.optional.elections.permissions import (
     get_election,
     require_eligible_candidate,
@@ -33,10 +33,7 @@ from commands.optional.elections.permissions import (
     require_nominations_open,
     require_room_for_candidate_on_ballot,
 )
-from commands.optional.elections.rules import (
-    compute_vote_deadline,
-    is_short_nomination_period,
-)
+from commands.optional.elections.selectors import find_own_candidacy
 from commands.polls.api import opening
 from storage import audit
 from storage.account import delivery_log

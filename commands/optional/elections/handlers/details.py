@@ -8,11 +8,11 @@ from bot.blocks import Button
 from bot.framework.feature import RelatedDetails, passes_guard
 from bot.framework.permissions import can_use_command
 from bot.framework.signature import get_signature
-from commands.context import Context
-from commands.offices.elections import (
+from commands.common.context import Context
+from commands.common.offices.elections import (
     get_latest_election_poll,
 )
-from commands.optional.elections import lookup, permissions, views
+from commands.optional.elections import permissions, selectors, views
 from commands.optional.elections.commands import OpenElection
 from storage.offices import elections
 from storage.polls import binding_polls
@@ -33,7 +33,7 @@ def render_election_details(ctx: Context, poll: Poll) -> RelatedDetails:
     candidates = elections.list_candidates(tx, election.id)
     latest = get_latest_election_poll(tx, election.id)
     is_member = ctx.membership_or_none is not None
-    outgoing = lookup.list_outgoing_office_holders(tx, election) if poll.ended_at is None else []
+    outgoing = selectors.list_outgoing_office_holders(tx, election) if poll.ended_at is None else []
     buttons = list_election_buttons(ctx, poll, candidates, latest)
     candidate_blocks = views.render_candidates(
         candidates, with_statements=is_member, is_over=latest.ended_at is not None
@@ -48,14 +48,14 @@ def list_election_buttons(
     is_member = ctx.membership_or_none is not None
     buttons = list[Button]()
     if is_member and passes_guard(permissions.require_nominations_open, ctx, poll):
-        own_candidate = lookup.find_own_candidacy(ctx, candidates)
+        own_candidate = selectors.find_own_candidacy(ctx, candidates)
         buttons.append(
             views.make_stand_for_election_button(
                 poll, has_stood=own_candidate is not None and own_candidate.is_standing
             )
         )
         buttons.append(views.make_nominate_button(poll))
-    if is_member and lookup.find_own_seat_offer(ctx, poll):
+    if is_member and selectors.find_own_seat_offer(ctx, poll):
         buttons += views.make_accept_and_decline_buttons(poll)
     elif is_member and passes_guard(permissions.get_withdrawable_candidate, ctx, poll):
         is_nominated = permissions.get_withdrawable_candidate(ctx, poll).has_unanswered_nomination

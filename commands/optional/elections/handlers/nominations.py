@@ -8,16 +8,16 @@ from functools import partial
 from typing import Any
 
 from bot.blocks import Paragraph
+from bot.contracts.interactions import Form, Reply
+from bot.domain.delivery_log import Speed
 from bot.errors import CommandError, FormRequired, invalid_argument_error
 from bot.framework.feature import passes_guard
 from bot.framework.params import PersonRef
 from bot.framework.router import CommandRouter
 from bot.i18n import Text, verbatim_text
-from bot.models.delivery_log import Speed
-from bot.models.interactions import Form, Reply
-from commands.context import Context
-from commands.delivery import forecast
-from commands.optional.elections import lookup, permissions, views
+from commands.common.context import Context
+from commands.common.delivery import forecast
+from commands.optional.elections import permissions, selectors, views
 from commands.optional.elections.commands import WithdrawCandidacy
 from commands.optional.elections.handlers import candidacy, vacancies
 from commands.polls.commands import NominateCandidate
@@ -47,7 +47,7 @@ def customize_candidacy_form(ctx: Context, arguments: Mapping[str, Any], form: F
             )
         )
     form = replace(form, fields=tuple(field for field in form.fields if field.name != "who"))
-    candidate = lookup.find_own_candidacy(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
+    candidate = selectors.find_own_candidacy(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
     return form.with_initial_values({"statement": candidate.statement if candidate else ""})
 
 
@@ -63,7 +63,7 @@ def stand_nominate_or_accept_seat(ctx: Context, command: NominateCandidate) -> R
         raise FormRequired(NominateCandidate.path)
     if command.who is not None and command.who.membership_id != ctx.membership.id:
         return _nominate_other(ctx, poll, command.who, command.statement)
-    if offer := lookup.find_own_seat_offer(ctx, poll):
+    if offer := selectors.find_own_seat_offer(ctx, poll):
         return vacancies.accept_vacancy(ctx, poll, offer)
     return candidacy.add_candidacy(ctx, poll, command.statement)
 
@@ -112,13 +112,13 @@ def _nominate_other(ctx: Context, poll: Poll, person: PersonRef, reason: str) ->
 
 @router.command(
     guards={"poll": permissions.require_can_withdraw},
-    suggestion_filters={"poll": lookup.is_poll_open_or_offering_caller_a_seat},
+    suggestion_filters={"poll": selectors.is_poll_open_or_offering_caller_a_seat},
     undo=candidacy.undo_withdrawal,
 )
 def withdraw_candidacy(ctx: Context, command: WithdrawCandidacy) -> Reply:
     """Withdraw from an election, or decline a nomination or a vacant seat."""
     poll = command.poll
-    if offer := lookup.find_own_seat_offer(ctx, poll):
+    if offer := selectors.find_own_seat_offer(ctx, poll):
         return vacancies.decline_vacancy(ctx, poll, offer)
     candidate = permissions.get_withdrawable_candidate(ctx, poll)
     if not candidate.has_unanswered_nomination:

@@ -7,20 +7,20 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime
 
+from bot.domain.audit_chain import AuditKind
+from bot.domain.members import Role
 from bot.errors import CommandError
 from bot.framework.events import MembersChanged, PollEndReason
 from bot.i18n import Text
-from bot.models.audit_chain import AuditKind
-from bot.models.members import Role
 from bot.rendering.formatter import format_plain_text
-from commands.context import Context
-from commands.offices import offices, seat_limits
-from commands.offices.elections import list_affiliation_shortages, list_holders_counted_for_affiliation_limit
-from commands.offices.seat_limits import SeatShortage
-from commands.offices.terms_of_office import Office
-from commands.optional.elections import lookup, rules, views
+from commands.common.context import Context
+from commands.common.offices import offices, seat_limits
+from commands.common.offices.elections import list_affiliation_shortages, list_holders_counted_for_affiliation_limit
+from commands.common.offices.seat_limits import SeatShortage
+from commands.common.offices.terms_of_office import Office
+from commands.optional.elections import domain, selectors, views
+from commands.optional.elections.domain import get_time_for_counting_free_seats
 from commands.optional.elections.handlers import candidacy
-from commands.optional.elections.rules import get_time_for_counting_free_seats
 from commands.polls.api import opening
 from storage import audit
 from storage.audit_kinds import ElectionAudit
@@ -98,9 +98,9 @@ def _open_vote(ctx: Context, call: Poll, election: Election) -> None:
         if (member := memberships.find_by_number(tx, election.group_id, candidate.participant_number))
     ]
     shortest = opening.get_min_poll_duration(tx, election.group_id, call)
-    closes_at = rules.compute_vote_deadline(ctx.group, call.opens_at, call.closes_at, shortest, ctx.now)
+    closes_at = domain.compute_vote_deadline(ctx.group, call.opens_at, call.closes_at, shortest, ctx.now)
     continuing = list_holders_counted_for_affiliation_limit(
-        tx, election, excluding=lookup.list_outgoing_office_holders(tx, election)
+        tx, election, excluding=selectors.list_outgoing_office_holders(tx, election)
     )
     by_affiliation = list_affiliation_shortages(election, continuing, members)
     to_fill = _count_fillable(election.seat_count, members, by_affiliation)

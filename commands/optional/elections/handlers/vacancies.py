@@ -7,22 +7,22 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
+from bot.contracts.interactions import Reply
+from bot.domain.members import SEAT_OFFER_ACCEPTANCE_PERIOD
 from bot.errors import CommandError
 from bot.framework.events import MemberLeft, MembersChanged, MembersRemoved
 from bot.i18n import Text
-from bot.models.interactions import Reply
-from bot.models.members import SEAT_OFFER_ACCEPTANCE_PERIOD
-from commands.context import Context
-from commands.offices import offices, seat_limits
-from commands.offices.elections import (
+from commands.common.context import Context
+from commands.common.offices import offices, seat_limits
+from commands.common.offices.elections import (
     get_latest_election_poll,
     list_affiliation_shortages,
     list_holders_counted_for_affiliation_limit,
 )
-from commands.optional.elections import rules, views
+from commands.optional.elections import domain, views
 from commands.optional.elections.commands import EXPIRE_SEAT_OFFERS_JOB
 from commands.optional.elections.handlers import results
-from commands.optional.elections.lookup import list_winners_who_vacated_seat
+from commands.optional.elections.selectors import list_winners_who_vacated_seat
 from commands.polls.api import opening
 from storage import audit
 from storage.account import delivery_log
@@ -71,7 +71,7 @@ def _is_eligible(ctx: Context, election: Election, member: Member, others: Seque
     voting = [(voter, SeatHolder.from_member(voter)) for voter in (*others, member) if voter.can_vote]
     try:
         seat_limits.require_free_seats(
-            ctx.tx, election.group_id, rules.get_time_for_counting_free_seats(election, ctx.now), voting
+            ctx.tx, election.group_id, domain.get_time_for_counting_free_seats(election, ctx.now), voting
         )
     except CommandError:
         return False

@@ -7,12 +7,12 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import Any, Final
 
+from bot.contracts.interactions import FieldType, Form, FormField, Reply
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
-from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.rendering.formatter import format_plain_text
 from commands.action_items.api import add_mediation
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.liaisons.commands import RequestLiaisonMediation
 from storage.optional.liaisons import LiaisonSide
 

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from functools import partial
 
+from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for, page_button_for
 from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
 from bot.i18n import Text
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.liaisons import views
 from commands.optional.liaisons.commands import (
     ListLiaisonRequests,
@@ -18,12 +18,12 @@ from commands.optional.liaisons.commands import (
     SendLiaisonRequest,
     ShowLiaisonRequest,
 )
-from commands.optional.liaisons.lookup import (
+from commands.optional.liaisons.permissions import list_allowed_buttons
+from commands.optional.liaisons.selectors import (
     MAX_REQUESTS_COUNTED_IN_TOTALS,
     list_visible_requests,
     make_liaison_view_for_caller,
 )
-from commands.optional.liaisons.permissions import list_allowed_buttons
 
 router = CommandRouter()
 

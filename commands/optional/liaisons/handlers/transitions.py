@@ -12,17 +12,17 @@ from typing import Final, TypedDict, Unpack
 from pydantic import BaseModel
 
 from bot.blocks import Button
+from bot.domain import audit_chain
+from bot.domain.audit_chain import AuditValue
+from bot.domain.notifications import MemberState
 from bot.framework.commands import Command
 from bot.framework.events import ParticipantErasing
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.models import audit_chain
-from bot.models.audit_chain import AuditValue
-from bot.models.notifications import MemberState
 from bot.rendering.phrases import mark_essential
-from commands.context import Context
-from commands.optional.liaisons.rules import get_next_reminder_time
+from commands.common.context import Context
+from commands.optional.liaisons.domain import get_next_reminder_time
 from storage import audit
 from storage.account import delivery_log, notifications, reach
 from storage.db.short_ids import allocate_number

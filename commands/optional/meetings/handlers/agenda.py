@@ -10,6 +10,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Final
 
+from bot.contracts.interactions import Reply
+from bot.domain.members import GroupProfile
 from bot.errors import CommandError, invalid_argument_error
 from bot.framework import visibility
 from bot.framework.registry import Registry
@@ -17,14 +19,12 @@ from bot.framework.router import CommandRouter
 from bot.framework.summaries import SummaryContext, SummarySection
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.models.interactions import Reply
-from bot.models.members import GroupProfile
 from bot.rendering.phrases import format_text_or_erased_placeholder
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.meetings.commands import AddAgendaItem
-from commands.optional.meetings.lookup import list_facilitator_names
+from commands.optional.meetings.domain.timing import ANNOUNCEMENT_LEAD_TIME, find_next_series_start
 from commands.optional.meetings.permissions import is_in_session, require_can_add_item
-from commands.optional.meetings.rules.timing import ANNOUNCEMENT_LEAD_TIME, find_next_series_start
+from commands.optional.meetings.selectors import list_facilitator_names
 from commands.optional.meetings.views import cards
 from storage import audit
 from storage.engine import outbox

@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from bot.blocks import Paragraph
+from bot.contracts.interactions import Reply
 from bot.i18n import (
     DueDate,
     LazyText,
@@ -21,7 +22,6 @@ from bot.i18n import (
     TextArg,
     map_text_args,
 )
-from bot.models.interactions import Reply
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 from storage import audit
 from storage.optional.meetings import agenda_items

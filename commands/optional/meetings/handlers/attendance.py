@@ -8,15 +8,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
+from bot.contracts.interactions import Reply
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error
 from bot.framework.params import PersonRef
 from bot.framework.permissions import membership_required_error
 from bot.framework.quotas import DailyQuota, require_remaining_quota
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
-from bot.models.interactions import Reply
 from bot.parse.matchers import SELF_KEYWORDS
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.meetings.commands import MAX_GUEST_NAME_LENGTH, RequestToSpeak, SendApologies, SendRsvp
 from commands.optional.meetings.permissions import can_chair_meeting, is_in_session, require_can_rsvp
 from commands.optional.meetings.views import cards

@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.blocks import StatusLine
+from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.router import CommandRouter
 from bot.i18n import Code, Text
-from bot.models.interactions import Reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.meetings.commands import ConfirmMeetingWithEmptyAgenda, OpenConsensusCallFromMeeting
 from commands.optional.meetings.handlers.attendance import mark_present
 from commands.optional.meetings.handlers.in_session import (

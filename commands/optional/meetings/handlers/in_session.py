@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from bot.blocks import Block
+from bot.domain.members import GroupProfile
 from bot.errors import CommandError
 from bot.framework.calls import button_for
 from bot.i18n import Text, join_and
-from bot.models.members import GroupProfile
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.meetings.commands import ListMeetings
+from commands.optional.meetings.domain.speaking_order import make_speaker_queue
+from commands.optional.meetings.domain.timing import AUTO_ADJOURNMENT_DELAY
 from commands.optional.meetings.handlers import agenda
 from commands.optional.meetings.permissions import make_meeting_over_error
-from commands.optional.meetings.rules.speaking_order import make_speaker_queue
-from commands.optional.meetings.rules.timing import AUTO_ADJOURNMENT_DELAY
 from commands.optional.meetings.views.in_session import RunningMeetingView
 from storage.groups import groups
 from storage.optional.meetings import agenda_items, meetings, speakers

@@ -13,10 +13,10 @@ from typing import Any, Final
 from bot.framework import hooks, visibility
 from bot.framework.registry import Registry
 from bot.i18n import LazyText
-from commands.context import Context
+from commands.common.context import Context
+from commands.optional.meetings.domain.speaking_order import list_delivered_speeches
 from commands.optional.meetings.handlers import agenda, approval
-from commands.optional.meetings.lookup import find_facilitator_rotation_turn
-from commands.optional.meetings.rules.speaking_order import list_delivered_speeches
+from commands.optional.meetings.selectors import find_facilitator_rotation_turn
 from commands.optional.meetings.views import minutes_text
 from commands.optional.meetings.views.minutes_text import MinuteEntry, MinutesView
 from storage import audit

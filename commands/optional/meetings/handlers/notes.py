@@ -6,11 +6,11 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Final
 
+from bot.contracts.interactions import FieldType, Form, Reply, Suggestion
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
-from bot.models.interactions import FieldType, Form, Reply, Suggestion
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.meetings.commands import AddMinuteNote, StrikeMinuteNote
 from commands.optional.meetings.handlers.in_session import render_chair_controls
 from commands.optional.meetings.handlers.minutes import get_strike_entries_by_note_seq, list_meeting_notes

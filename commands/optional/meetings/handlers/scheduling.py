@@ -9,11 +9,16 @@ from typing import Any, Final
 
 from bot.addresses import ChannelRef
 from bot.blocks import Block, Button, Paragraph
+from bot.contracts.interactions import Form, Reply
 from bot.dates.series import (
     DayRange,
     Series,
 )
 from bot.dates.timezones import get_timezone
+from bot.domain import audit_chain
+from bot.domain.audit_chain import AuditValue
+from bot.domain.delivery_log import MAX_REMINDER_LEAD_TIME, Speed
+from bot.domain.members import GroupProfile
 from bot.errors import CommandError, FormRequired, invalid_argument_error, require_change
 from bot.framework.buttons import undo_expired_error
 from bot.framework.commands import Command
@@ -26,22 +31,22 @@ from bot.framework.summaries import GroupSeries
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Code, ShortDateTime, Text
-from bot.models import audit_chain
-from bot.models.audit_chain import AuditValue
-from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME, Speed
-from bot.models.interactions import Form, Reply
-from bot.models.members import GroupProfile
 from bot.parse.schedule import ParsedSchedule
 from bot.parse.series import NO_DATE_LEFT_TEXT, edit_series, get_next_occurrence
 from bot.rendering.reply_json import serialize_text
-from commands.context import Context
-from commands.delivery import forecast
+from commands.common.context import Context
+from commands.common.delivery import forecast
 from commands.optional.meetings.commands import (
     MEETING_STATUS_TRANSITION_JOB,
     CancelMeeting,
     EditMeeting,
     EditMeetingSeries,
     ScheduleMeeting,
+)
+from commands.optional.meetings.domain.timing import (
+    ANNOUNCEMENT_LEAD_TIME,
+    find_next_status_transition_time,
+    find_occurrence,
 )
 from commands.optional.meetings.handlers.minutes import compile_minutes, has_proceedings
 from commands.optional.meetings.handlers.show import show_next_meeting
@@ -52,7 +57,6 @@ from commands.optional.meetings.handlers.time_poll import (
     validate_meeting_link,
     validate_start_time,
 )
-from commands.optional.meetings.lookup import find_time_to_schedule
 from commands.optional.meetings.notifications import (
     ASK_START_TIME_MESSAGE_KIND,
     enqueue_platform_scheduled_event,
@@ -68,14 +72,10 @@ from commands.optional.meetings.permissions import (
     require_can_edit,
     require_can_edit_series,
 )
-from commands.optional.meetings.rules.timing import (
-    ANNOUNCEMENT_LEAD_TIME,
-    find_next_status_transition_time,
-    find_occurrence,
-)
+from commands.optional.meetings.selectors import find_time_to_schedule
 from commands.optional.meetings.views import cards
 from commands.optional.meetings.views.minutes_text import make_read_minutes_button
-from commands.polls.events import TimeChoiceUndone
+from commands.polls.domain.events import TimeChoiceUndone
 from storage import audit
 from storage.account import change_notices, notifications
 from storage.db.short_ids import allocate_number

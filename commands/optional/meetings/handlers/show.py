@@ -7,13 +7,13 @@ from dataclasses import replace
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph, Quote
+from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.calls import button_for
 from bot.framework.router import CommandRouter
 from bot.i18n import Bold, Text
-from bot.models.interactions import Reply
 from bot.rendering.phrases import join_lines
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.meetings.commands import (
     MAX_AGENDA_ITEM_LENGTH,
     ListMeetings,

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from bot.blocks import Paragraph
+from bot.contracts.interactions import Reply, RequestSource
 from bot.framework.params import PersonRef
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
-from bot.models.interactions import Reply, RequestSource
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.meetings.commands import (
     MAX_AGENDA_ITEM_LENGTH,
     GiveFloor,

@@ -9,6 +9,7 @@ from typing import Final
 
 from bot.addresses import ChannelRef
 from bot.blocks import Button
+from bot.contracts.interactions import Reply
 from bot.dates.parser import EARLY_MORNING_TIME_PATTERN
 from bot.dates.predicates import is_date
 from bot.dates.time_ranges import TimeRange
@@ -17,10 +18,9 @@ from bot.errors import invalid_argument_error
 from bot.frozen import frozen
 from bot.i18n import Code, ShortDateTime, Text
 from bot.i18n.catalog import translate_text
-from bot.models.interactions import Reply
 from bot.parse.schedule import ParsedSchedule
 from bot.parse.urls import format_invalid_url, is_http_url
-from commands.context import Context
+from commands.common.context import Context
 from commands.optional.meetings.commands import DEFAULT_DURATION_MINUTES, ScheduleMeeting
 from commands.optional.meetings.views import cards
 from commands.polls.api import opening

@@ -8,12 +8,12 @@ from typing import Final
 
 from bot import blocks
 from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, Select, StatusLine, Tone
+from bot.domain.delivery_log import Speed
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import Call, button_for, by_number, undo_buttons_for
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
-from bot.models.delivery_log import Speed
 from bot.rendering.phrases import format_name_or_placeholder, join_lines, with_badge, with_label
 from bot.rendering.role_labels import capitalize_first
 from commands.action_items.commands import AddActionItem, ListActionItems
@@ -27,7 +27,7 @@ from commands.optional.meetings.commands import (
     ShowMeeting,
     TakeUpAgendaItem,
 )
-from commands.optional.meetings.rules.speaking_order import SpeakerPriorityReason, SpeakerQueue
+from commands.optional.meetings.domain.speaking_order import SpeakerPriorityReason, SpeakerQueue
 from commands.optional.meetings.views import cards
 from commands.optional.meetings.views.cards import format_item_title
 from storage.optional.meetings.agenda_items import AgendaItem

@@ -17,20 +17,20 @@ from bot.blocks import (
     Quote,
     Table,
 )
+from bot.contracts.interactions import Reply
 from bot.dates.timezones import to_local_date
 from bot.framework.calls import button_for
 from bot.framework.router import CommandRouter
 from bot.framework.summaries import SummaryContext, SummarySection
 from bot.i18n import Code, LazyText, Plural, ShortDay, Text
-from bot.models.interactions import Reply
 from bot.rendering.phrases import ensure_full_stop, join_lines
-from commands.context import Context
+from commands.common.context import Context
 from commands.governance.decisions.commands import ListDecisions
 from commands.optional.reports import views
 from commands.optional.reports.commands import ShowReport
+from commands.optional.reports.domain import ReportingPeriod
 from commands.optional.reports.handlers import statistics
-from commands.optional.reports.lookup import get_reporting_period
-from commands.optional.reports.rules import ReportingPeriod
+from commands.optional.reports.selectors import get_reporting_period
 from storage import audit
 from storage.groups import groups
 from storage.session import UnitOfWork

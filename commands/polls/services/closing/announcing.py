@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 
 from bot.addresses import ChannelRef
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.models import POLL_CARD_KIND, RESULT_MESSAGE_KIND
 from storage.account import delivery_log
 from storage.engine import outbox

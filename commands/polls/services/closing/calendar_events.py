@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from bot.models.delivery_log import MAX_REMINDER_LEAD_TIME
-from commands.context import Context
-from commands.polls.events import scheduled_meeting_hook
-from commands.polls.rules.time_slots import parse_time_slot_option
+from bot.domain.delivery_log import MAX_REMINDER_LEAD_TIME
+from commands.common.context import Context
+from commands.polls.domain.events import scheduled_meeting_hook
+from commands.polls.domain.time_slots import parse_time_slot_option
 from storage.account import delivery_log
 from storage.polls.polls import Poll
 

@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from functools import partial
 
+from bot.domain.audit_chain import AuditValue
+from bot.domain.delivery_log import Speed
 from bot.errors import CommandError
 from bot.framework.buttons import undo_expired_error
 from bot.framework.calls import button_for
 from bot.framework.events import PollEndReason
 from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Text
-from bot.models.audit_chain import AuditValue
-from bot.models.delivery_log import Speed
-from commands.context import Context
-from commands.delivery.forecast import make_forecast
-from commands.polls.changes import Cancellation, ItemCanceled, PollCanceled, PostingUndone
+from commands.common.context import Context
+from commands.common.delivery.forecast import make_forecast
 from commands.polls.commands import CancelPoll
+from commands.polls.domain.changes import Cancellation, ItemCanceled, PollCanceled, PostingUndone
 from commands.polls.models import FINALIZE_CANCELLATION_JOB, OPEN_POLL_JOB
 from commands.polls.selectors import result_facts
 from commands.polls.selectors.batches import needs_batched_count

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot.domain.audit_chain import AuditValue
+from bot.domain.members import GroupStatus
+from bot.domain.polls.methods import VotingMethod
+from bot.domain.polls.results import PollResult
 from bot.framework.events import PollEnded, PollEndReason
 from bot.frozen import frozen
-from bot.models.audit_chain import AuditValue
-from bot.models.members import GroupStatus
-from bot.models.polls.methods import VotingMethod
-from bot.models.polls.results import PollResult
-from commands.context import Context
-from commands.polls.changes import CountPending
+from commands.common.context import Context
+from commands.polls.domain.changes import CountPending
+from commands.polls.domain.time_slots import select_time_slot
 from commands.polls.models import PollDetails
-from commands.polls.rules.time_slots import select_time_slot
 from commands.polls.selectors import result_facts
 from commands.polls.selectors.added_options import has_changed_options
 from commands.polls.selectors.batches import needs_batched_count

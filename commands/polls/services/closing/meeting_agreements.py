@@ -9,12 +9,12 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.models.members import NEW_MEMBER_PERIOD
+from bot.domain.members import NEW_MEMBER_PERIOD
 from bot.parse.quorum import DEFAULT_QUORUM
-from commands.context import Context
-from commands.polls.events import meeting_attendance_hook
+from commands.common.context import Context
+from commands.polls.domain.events import meeting_attendance_hook
+from commands.polls.domain.quorum import with_decision_quorum
 from commands.polls.models import POLL_CARD_KIND
-from commands.polls.rules.quorum import with_decision_quorum
 from commands.polls.selectors.charter_limits import get_poll_policy
 from commands.polls.selectors.determination import (
     ConsensusEvidence,

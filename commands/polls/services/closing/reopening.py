@@ -5,10 +5,10 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import Final
 
+from bot.domain.audit_chain import format_timestamp
+from bot.domain.delivery_log import Speed
 from bot.framework.quotas import require_remaining_quota
-from bot.models.audit_chain import format_timestamp
-from bot.models.delivery_log import Speed
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.models import POLL_CARD_KIND, RESULT_EMAIL_KEY_PREFIX
 from commands.polls.selectors.working_days import make_group_calendar
 from commands.polls.services.audit_log import log_poll_event

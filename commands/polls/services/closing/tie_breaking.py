@@ -5,23 +5,23 @@ from __future__ import annotations
 from datetime import timedelta
 from hashlib import sha256
 
+from bot.domain.audit_chain import AuditValue
+from bot.domain.polls.choices import parse_option_key
+from bot.domain.polls.methods import VotingMethod
+from bot.domain.polls.results import PollResult
+from bot.domain.random_draw import draw_random_order, make_draw_key
 from bot.errors import invalid_argument_error
 from bot.framework.events import PollEnded, PollEndReason
 from bot.i18n import Text
 from bot.i18n.catalog import translate_text
-from bot.models.audit_chain import AuditValue
-from bot.models.polls.choices import parse_option_key
-from bot.models.polls.methods import VotingMethod
-from bot.models.polls.results import PollResult
-from bot.models.random_draw import draw_random_order, make_draw_key
 from bot.parse.draw_sources import are_numbers_of_announced_sources, parse_sources
-from commands.context import Context
-from commands.polls.changes import DrawAnnounced
+from commands.common.context import Context
 from commands.polls.commands import BreakTie
+from commands.polls.domain.changes import DrawAnnounced
+from commands.polls.domain.draws import apply_draw, list_draw_option_keys
+from commands.polls.domain.totals import count_rankings
 from commands.polls.models import BREAK_TIE_JOB, DRAW_MESSAGE_KIND, PollDetails, is_quick_poll
 from commands.polls.permissions import get_unbroken_tie
-from commands.polls.rules.draws import apply_draw, list_draw_option_keys
-from commands.polls.rules.totals import count_rankings
 from commands.polls.selectors import result_facts
 from commands.polls.selectors.details import build_poll_details, iter_ballot_counts
 from commands.polls.services.audit_log import log_poll_event

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
+from bot.domain.polls.choices import format_option_key
 from bot.errors import invalid_argument_error
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import Text
-from bot.models.polls.choices import format_option_key
-from commands.context import Context
-from commands.polls.changes import ChosenTime, TimeChosen
+from commands.common.context import Context
 from commands.polls.commands import ChoosePollTime
-from commands.polls.events import TimeChoiceUndone, scheduled_meeting_hook
+from commands.polls.domain.changes import ChosenTime, TimeChosen
+from commands.polls.domain.events import TimeChoiceUndone, scheduled_meeting_hook
+from commands.polls.domain.time_slots import parse_time_slot_option, select_time_slot
 from commands.polls.permissions import require_can_manage
-from commands.polls.rules.time_slots import parse_time_slot_option, select_time_slot
 from commands.polls.selectors.chosen_times import forecast_chosen_time
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing.announcing import announce_changed_outcome

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
+from bot.domain.polls.poll_rules import PollRules
 from bot.errors import invalid_argument_error
 from bot.framework.buttons import undo_expired_error
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import RelativeTime, Text
-from bot.models.polls.poll_rules import PollRules
-from commands.context import Context
-from commands.polls.changes import Extension, PollExtended
+from commands.common.context import Context
 from commands.polls.commands import ExtendPoll
+from commands.polls.domain.changes import Extension, PollExtended
 from commands.polls.models import BindingPollExtending
 from commands.polls.selectors.quorum import apply_decision_quorum, get_question_opened_or_edited_at
 from commands.polls.services.audit_log import log_poll_event

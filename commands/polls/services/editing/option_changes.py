@@ -5,19 +5,19 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
+from bot.domain.audit_chain import AuditValue
+from bot.domain.polls.choices import parse_option_key, renumber_choice
+from bot.domain.polls.edits import PollEdit
+from bot.domain.polls.methods import ABSTAIN, VotingMethod
+from bot.domain.polls.poll_rules import PollRules
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error, require_valid_fields
 from bot.framework.feature import passes_guard
 from bot.i18n import Text
-from bot.models.audit_chain import AuditValue
-from bot.models.polls.choices import parse_option_key, renumber_choice
-from bot.models.polls.edits import PollEdit
-from bot.models.polls.methods import ABSTAIN, VotingMethod
-from bot.models.polls.poll_rules import PollRules
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls import permissions
-from commands.polls.changes import OptionsAdded, OptionsRemoved
 from commands.polls.commands import AddPollOption, RemovePollOption
-from commands.polls.rules.options import InvalidChoiceError, is_reserved_label, list_matching_option_keys, parse_option
+from commands.polls.domain.changes import OptionsAdded, OptionsRemoved
+from commands.polls.domain.options import InvalidChoiceError, is_reserved_label, list_matching_option_keys, parse_option
 from commands.polls.selectors.forecasts import forecast_edit
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.opening.method_options import check_choice_limit

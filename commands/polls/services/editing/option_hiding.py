@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+from bot.domain.polls.edits import PollEdit
 from bot.errors import invalid_argument_error, permission_denied_error
-from bot.models.polls.edits import PollEdit
-from commands import moderation
-from commands.context import Context
-from commands.polls.changes import HiddenOption, OptionHidden
+from commands.common import moderation
+from commands.common.context import Context
 from commands.polls.commands import HidePollOption
-from commands.polls.rules.options import list_matching_option_keys
+from commands.polls.domain.changes import HiddenOption, OptionHidden
+from commands.polls.domain.options import list_matching_option_keys
 from commands.polls.selectors.added_options import AddedOption, list_hideable_options
 from commands.polls.views import edits
 from storage import audit

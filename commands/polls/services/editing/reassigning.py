@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
+from bot.domain.delivery_log import Speed
+from bot.domain.members import Role
 from bot.errors import CommandError, invalid_argument_error, not_found_error
 from bot.i18n import Text
-from bot.models.delivery_log import Speed
-from bot.models.members import Role
-from commands.context import Context
-from commands.delivery.forecast import make_forecast
-from commands.polls.changes import PollReassigned
+from commands.common.context import Context
+from commands.common.delivery.forecast import make_forecast
 from commands.polls.commands import ReassignPoll
+from commands.polls.domain.changes import PollReassigned
 from commands.polls.selectors.determination import find_neutrality_conflict
 from commands.polls.services.audit_log import log_poll_event
 from storage.account import change_notices, delivery_log, notifications

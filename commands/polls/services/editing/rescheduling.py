@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Mapping
 from datetime import datetime
 
+from bot.domain.audit_chain import AuditValue, format_timestamp
+from bot.domain.polls.methods import VotingMethod
 from bot.errors import FieldError, past_date_error, require_change, require_valid_fields
 from bot.framework.buttons import undo_expired_error
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import Text
-from bot.models.audit_chain import AuditValue, format_timestamp
-from bot.models.polls.methods import VotingMethod
-from commands.context import Context
-from commands.polls.changes import PollRescheduled, ScheduleChange
+from commands.common.context import Context
 from commands.polls.commands import ReschedulePoll
+from commands.polls.domain.changes import PollRescheduled, ScheduleChange
+from commands.polls.domain.time_slots import parse_time_slot_option
 from commands.polls.models import OPEN_POLL_JOB
 from commands.polls.permissions import require_can_reschedule
-from commands.polls.rules.time_slots import parse_time_slot_option
 from commands.polls.selectors import charter_limits
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.notices import notify_proposer

@@ -2,22 +2,22 @@
 
 from __future__ import annotations
 
+from bot.contracts.arguments import join_list
+from bot.contracts.auth import AuthLevel
+from bot.domain.delivery_log import Speed
 from bot.errors import CommandError
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import GROUP_PARAM
-from bot.models.arguments import join_list
-from bot.models.auth import AuthLevel
-from bot.models.delivery_log import Speed
-from bot.ports import Draft
-from commands.context import Context
-from commands.polls.changes import EditConflict, EditPreview
+from bot.ports.store import Draft
+from commands.common.context import Context
 from commands.polls.commands import EditPoll
+from commands.polls.domain.changes import EditConflict, EditPreview
+from commands.polls.domain.versions import Wording, compare_since, list_rewordings
 from commands.polls.selectors.forecasts import forecast_for_roll
 from commands.polls.services.editing.deadlines import get_deadline_for_new_votes, require_time_to_read_edit
 from commands.polls.services.editing.option_changes import can_keep_votes
 from commands.polls.services.editing.revisions import Revision, list_corrected_words, parse_revision
 from commands.polls.services.vote_invalidation import compute_edit_effect, has_votes_or_signatures
-from commands.polls.versions import Wording, compare_since, list_rewordings
 from commands.polls.views.editing import format_edit_conflict
 from storage.objections import objections
 from storage.polls import poll_changes

@@ -7,18 +7,18 @@ from dataclasses import replace
 from fractions import Fraction
 from typing import Any
 
+from bot.domain.audit_chain import AuditValue
+from bot.domain.polls.extra_texts import get_extra_texts
+from bot.domain.polls.poll_rules import PollRules, sum_roll_sizes
+from bot.domain.polls.thresholds import Threshold
 from bot.errors import CommandError, FieldError, invalid_argument_error, require_change, require_valid_fields
 from bot.frozen import frozen
 from bot.i18n import Code, Text
-from bot.models.audit_chain import AuditValue
-from bot.models.polls.extra_texts import get_extra_texts
-from bot.models.polls.poll_rules import PollRules, sum_roll_sizes
-from bot.models.polls.thresholds import Threshold
 from bot.parse.urls import format_invalid_url, is_http_url
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.commands import EditPoll
+from commands.polls.domain.spelling import find_option_corrections, find_spelling_corrections
 from commands.polls.models import is_quick_poll
-from commands.polls.rules.spelling import find_option_corrections, find_spelling_corrections
 from commands.polls.services import vote_invalidation
 from commands.polls.services.editing.option_changes import check_options
 from commands.polls.services.opening.method_options import check_choice_limit

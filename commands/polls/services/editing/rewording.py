@@ -6,12 +6,12 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from bot.blocks import Block
+from bot.domain.audit_chain import AuditValue
+from bot.domain.polls.edits import PollEdit
 from bot.framework import hooks
-from bot.models.audit_chain import AuditValue
-from bot.models.polls.edits import PollEdit
-from commands.context import Context
-from commands.polls.changes import OptionsAdded, OptionsRemoved, PollEdited
+from commands.common.context import Context
 from commands.polls.commands import EditPoll
+from commands.polls.domain.changes import OptionsAdded, OptionsRemoved, PollEdited
 from commands.polls.selectors.forecasts import forecast_edit
 from commands.polls.selectors.quorum import apply_decision_quorum
 from commands.polls.services import vote_invalidation

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from bot.models.audit_chain import AuditValue
-from bot.models.polls.poll_rules import remove_voter_from_sizes
-from commands.context import Context
+from bot.domain.audit_chain import AuditValue
+from bot.domain.polls.poll_rules import remove_voter_from_sizes
+from commands.common.context import Context
 from commands.polls.models import MIN_TIME_OPEN_AFTER_VOTER_REMOVAL
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import keep_open_for

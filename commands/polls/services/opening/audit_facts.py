@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.models import audit_chain
-from bot.models.audit_chain import AuditValue
-from bot.models.polls.extra_texts import get_extra_texts
+from bot.domain import audit_chain
+from bot.domain.audit_chain import AuditValue
+from bot.domain.polls.extra_texts import get_extra_texts
 from storage.charters.charters import PollCharter
 from storage.polls import personnel, polls, voter_rolls
 from storage.polls.alternates import AvailableAlternate

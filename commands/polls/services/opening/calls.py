@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import fields
 
-from bot.models.polls.methods import VotingMethod
-from bot.models.polls.poll_rules import PollRules
-from commands.context import Context
-from commands.polls.changes import CallPosted
+from bot.domain.polls.methods import VotingMethod
+from bot.domain.polls.poll_rules import PollRules
+from commands.common.context import Context
 from commands.polls.commands import CallTypeChoice, CommentResponsePublication, OpenConsensusOrPublicCall, OpenPoll
+from commands.polls.domain.changes import CallPosted
 from commands.polls.selectors import charter_limits
 from commands.polls.services.opening.comment_periods import find_unanswered_comments
 from commands.polls.services.opening.create import post_poll

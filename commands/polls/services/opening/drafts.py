@@ -6,9 +6,9 @@ from datetime import datetime
 
 from bot.errors import CommandError, require_valid_fields
 from bot.i18n import Text
-from commands.context import Context
-from commands.polls.changes import PollPosted
+from commands.common.context import Context
 from commands.polls.commands import StartPoll
+from commands.polls.domain.changes import PollPosted
 from commands.polls.models import POLL_CARD_KIND, VOTING_STARTED_MESSAGE_KIND
 from commands.polls.selectors import charter_limits
 from commands.polls.selectors.forecasts import forecast_opening

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime
 
-from bot.models.polls.poll_rules import MIN_VOTES_FOR_SECRET_RESULT, RollSize, sum_roll_sizes
-from bot.models.polls.results import PollResult
+from bot.domain.polls.poll_rules import MIN_VOTES_FOR_SECRET_RESULT, RollSize, sum_roll_sizes
+from bot.domain.polls.results import PollResult
 from bot.rendering.reply_json import serialize_reply
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.models import OPEN_POLL_JOB, POLL_CARD_KIND
 from commands.polls.selectors import charter_limits
 from commands.polls.selectors.charter_limits import CharterLimits

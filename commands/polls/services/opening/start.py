@@ -6,10 +6,10 @@ from dataclasses import replace
 from datetime import date
 
 from bot.addresses import ChannelRef
+from bot.domain.members import GroupProfile
+from bot.domain.polls.poll_rules import PollRules, RollSize, sum_roll_sizes
 from bot.frozen import frozen
-from bot.models.members import GroupProfile
-from bot.models.polls.poll_rules import PollRules, RollSize, sum_roll_sizes
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.models import POLL_CARD_KIND
 from commands.polls.selectors import charter_limits
 from commands.polls.selectors.quorum import compute_rules_with_quorum

@@ -6,19 +6,19 @@ from collections.abc import Sequence
 from contextlib import suppress
 from datetime import datetime, timedelta
 
+from bot.contracts.arguments import join_list
 from bot.dates import AmbiguousDateError, DateParseError, DayBoundary, parse_datetime
 from bot.dates.time_ranges import TimeRange, parse_time_range
 from bot.dates.timezones import get_timezone, local_to_utc, to_local_date
+from bot.domain.polls.choices import format_rated_option
+from bot.domain.polls.methods import YES, VotingMethod
 from bot.errors import FieldError
 from bot.i18n import Code, Text
-from bot.models.arguments import join_list
-from bot.models.polls.choices import format_rated_option
-from bot.models.polls.methods import YES, VotingMethod
 from bot.parse.date_ranges import parse_date_range
 from bot.parse.lists import parse_list
-from commands.context import Context
-from commands.polls.rules.scores import is_rating
-from commands.polls.rules.time_slots import (
+from commands.common.context import Context
+from commands.polls.domain.scores import is_rating
+from commands.polls.domain.time_slots import (
     find_time_slot_end,
     format_time_slot_option,
     is_all_day_slot,

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+from bot.domain.audit_chain import AuditValue
+from bot.domain.members import GroupStatus
+from bot.domain.polls.poll_rules import add_voter_to_sizes, remove_voter_from_sizes
 from bot.framework.member_events import StakeholderChosen
 from bot.i18n import LazyText, StakeholderName, Text
-from bot.models.audit_chain import AuditValue
-from bot.models.members import GroupStatus
-from bot.models.polls.poll_rules import add_voter_to_sizes, remove_voter_from_sizes
 from bot.rendering.phrases import join_lines
-from commands.context import Context
+from commands.common.context import Context
 from commands.polls.selectors.details import list_open_votable_polls
 from commands.polls.services.audit_log import log_poll_event
 from storage.audit_kinds import PollAudit

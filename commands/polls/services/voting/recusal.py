@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+from bot.domain.audit_chain import AuditValue
+from bot.domain.polls.methods import OBJECT
+from bot.domain.polls.poll_rules import remove_voter_from_sizes, substitute_alternate_in_sizes
 from bot.errors import CommandError
-from bot.models.audit_chain import AuditValue
-from bot.models.polls.methods import OBJECT
-from bot.models.polls.poll_rules import remove_voter_from_sizes, substitute_alternate_in_sizes
-from commands.context import Context
-from commands.polls.changes import VoterRecused
+from commands.common.context import Context
+from commands.polls.domain.changes import VoterRecused
 from commands.polls.selectors.own_voter import find_own_voter, get_own_voters
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.roll.eligibility import reclaim_vote_from_alternate

@@ -12,10 +12,10 @@ import pytest
 from simcord.components import walk_components
 
 from adapters.discord.manifest import OptionKind
+from bot.contracts.arguments import format_command_line
 from bot.engine.dispatcher import DRAFT_BUTTON_PATHS
 from bot.framework.buttons import COMMAND_MENU_PATH
 from bot.framework.payloads import decode_payload
-from bot.models.arguments import format_command_line
 from bot.parse.binder import bind_tokens
 from tests.adapters.discord.native_commands import TYPED_PATHS, get_manifest
 from tests.adapters.discord.simulation import Json, Member, SimulatedResponse, Simulation

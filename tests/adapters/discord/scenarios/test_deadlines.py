@@ -14,7 +14,7 @@ import pytest
 import simcord
 
 from adapters.discord.dispatch import DEFER_RESPONSE_AFTER_SECONDS, InteractionDispatcher, RequestHandler
-from bot.models.interactions import Request, Response
+from bot.contracts.interactions import Request, Response
 from tests.adapters.discord.fake_server import TIMEOUT_SECONDS
 from tests.adapters.discord.simulation import open_simulation
 from tests.adapters.discord.users import get_text

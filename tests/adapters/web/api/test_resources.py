@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 
 from adapters.web.http.middleware import MAX_BODY_BYTES
+from bot.contracts.auth import AuthLevel
+from bot.domain.schemas import PAGE_SIZE
 from bot.framework.permissions import get_min_auth
-from bot.models.auth import AuthLevel
-from bot.models.schemas import PAGE_SIZE
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_kinds, send_batch
 from tests.support.web.api_client import ApiClient, create_api_client
@@ -286,7 +286,7 @@ async def test_new_item_shifts_no_page(site: Site, client: ApiClient) -> None:
 
 
 async def test_new_reminder_shifts_no_page(site: Site, client: ApiClient, monkeypatch: pytest.MonkeyPatch) -> None:
-    for module in ("bot.models.schemas", "commands.reminders.queries"):  # The quota is lower than a page.
+    for module in ("bot.domain.schemas", "commands.reminders.resources"):  # The quota is lower than a page.
         monkeypatch.setattr(f"{module}.PAGE_SIZE", 2)
     for text in TEAS:
         await client.post("reminders", {"text": text, "when": TIMES[1]})

@@ -7,11 +7,11 @@ from dataclasses import replace
 import pytest
 
 from adapters.web.api.service import MAX_REQUESTS_PER_MINUTE
+from bot.contracts.auth import AuthLevel
 from bot.framework.commands import Command
 from bot.framework.permissions import get_min_auth
 from bot.framework.resources import Mutation
-from bot.models.auth import AuthLevel
-from commands.general.members.commands import JoinGroup, LeaveGroup
+from commands.community.members.commands import JoinGroup, LeaveGroup
 from storage.account import linking
 from storage.members import memberships
 from storage.services import personal_data

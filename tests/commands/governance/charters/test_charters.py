@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from bot.contracts.interactions import Reply
 from bot.errors import ErrorCode
-from bot.models.interactions import Reply
 from tests.support.harness import Actor, InteractionResult, World, format_response
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.new_groups import activate_group

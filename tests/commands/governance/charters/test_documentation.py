@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from commands.governance.charters.lookup import load_presets
+from commands.governance.charters.selectors import load_presets
 from scripts.docs import charters
 
 GUIDE = charters.CHARTERS_DIR.parent / "reference" / "decision-rules.md"

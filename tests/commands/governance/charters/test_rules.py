@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 
-from bot.errors import CommandError
-from bot.models.charter_values import AbstentionPolicy, AppealStage, NonResponsePolicy
-from bot.models.charters import (
+from bot.contracts.interactions import UserLocale
+from bot.domain.charter_values import AbstentionPolicy, AppealStage, NonResponsePolicy
+from bot.domain.charters import (
     GROUP_OVERRIDE_CITATION,
     Charter,
     CharterOverride,
@@ -20,10 +20,10 @@ from bot.models.charters import (
     PollPolicy,
     parse_charter,
 )
-from bot.models.interactions import UserLocale
+from bot.errors import CommandError
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.governance.charters.lookup import PRESETS_DIR, load_preset, load_presets
-from commands.governance.charters.rules import apply_overrides, parse_overrides
+from commands.governance.charters.domain import apply_overrides, parse_overrides
+from commands.governance.charters.selectors import PRESETS_DIR, load_preset, load_presets
 from commands.polls.api.opening import group_rules
 
 PRESET_NAMES = (

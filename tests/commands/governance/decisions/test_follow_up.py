@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from bot.models.interactions import Form
+from bot.contracts.interactions import Form
 from storage import audit
 from storage.audit_kinds import DecisionAudit
 from tests.support.harness import World

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from bot.models.interactions import Form
+from bot.contracts.interactions import Form
 from storage.decisions import decisions
 from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import GNSO, create_determined_decision

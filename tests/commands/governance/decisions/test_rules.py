@@ -6,8 +6,8 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from bot.models.charter_values import DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT, AppealStage
-from commands.governance.decisions.rules import (
+from bot.domain.charter_values import DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT, AppealStage
+from commands.governance.decisions.domain import (
     DEFAULT_DESIGNATIONS,
     DesignationRuledOutMessages,
     compute_deadline,

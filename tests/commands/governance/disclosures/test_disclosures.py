@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
-from bot.models.interactions import Form
 from storage.audit import AuditEntry, PersonalValue
 from storage.db.base import get_table
 from storage.disclosures import Disclosure

@@ -6,8 +6,8 @@ import asyncio
 
 import pytest
 
+from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
-from bot.models.interactions import Form
 from commands.polls.tally.ballot_files import parse_ballot_file
 from commands.polls.tally.elections import RankedBallot
 from storage.polls import polls

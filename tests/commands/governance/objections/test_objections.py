@@ -7,8 +7,8 @@ from datetime import timedelta
 
 import pytest
 
+from bot.contracts.interactions import Reply
 from bot.errors import ErrorCode
-from bot.models.interactions import Reply
 from storage.objections import objections
 from tests.support.harness import Actor, World, format_response
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from bot.blocks import Tone
+from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
-from bot.models.interactions import Form
 from tests.support.chat.expected_views import render_notation
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.models.interactions import Form
+from bot.contracts.interactions import Form
 from tests.support.chat.expected_views import assert_matches_view
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group

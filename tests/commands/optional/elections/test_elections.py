@@ -6,9 +6,9 @@ import asyncio
 
 import pytest
 
-from bot.models.interactions import Form, Reply
-from bot.models.members import Role
-from bot.models.random_draw import draw_random_order
+from bot.contracts.interactions import Form, Reply
+from bot.domain.members import Role
+from bot.domain.random_draw import draw_random_order
 from tests.support.chat.expected_views import assert_matches_view
 from tests.support.database.database_dump import dump_cells, list_columns_containing
 from tests.support.harness import Actor, World

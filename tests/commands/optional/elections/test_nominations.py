@@ -6,9 +6,9 @@ from dataclasses import replace
 
 import pytest
 
-from bot.models.auth import AuthLevel
-from bot.models.interactions import Form
-from bot.models.members import Role
+from bot.contracts.auth import AuthLevel
+from bot.contracts.interactions import Form
+from bot.domain.members import Role
 from tests.support.harness import Actor, World
 from tests.support.scenarios.offices import (
     advance_past_poll,

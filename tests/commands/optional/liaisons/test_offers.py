@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from bot.contracts.interactions import Reply
 from bot.errors import ErrorCode
-from bot.models.interactions import Reply
 from tests.support.harness import World, format_response
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 from tests.support.scenarios.liaisons import TEAM, approve_subgroup

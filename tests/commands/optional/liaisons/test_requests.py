@@ -8,8 +8,8 @@ import pytest
 
 from adapters.web.services.pages import PublicPages
 from bot.addresses import WEB_PLATFORM, ChannelRef
+from bot.contracts.interactions import Form, Reply, Request, RequestSource, SystemActor
 from bot.errors import ErrorCode
-from bot.models.interactions import Form, Reply, Request, RequestSource, SystemActor
 from storage import audit
 from tests.support.harness import Actor, World, format_response
 from tests.support.scenarios.liaisons import BOARD, LIAISON_REQUEST_LINE, SPAM, TEAM, approve_subgroup

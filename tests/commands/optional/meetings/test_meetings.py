@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
 
+from bot.contracts.interactions import UserLocale
 from bot.errors import ErrorCode
-from bot.models.interactions import UserLocale
 from bot.rendering.icalendar import render_calendar
 from commands.optional.meetings import summaries
 from tests.support.harness import START, World

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
 
+from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
-from bot.models.interactions import Form
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 

@@ -7,10 +7,10 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from bot.contracts.interactions import Form
+from bot.domain.members import SpeakerOrder
 from bot.errors import ErrorCode
-from bot.models.interactions import Form
-from bot.models.members import SpeakerOrder
-from commands.optional.meetings.rules.speaking_order import make_speaker_queue
+from commands.optional.meetings.domain.speaking_order import make_speaker_queue
 from storage.groups.tables import Membership, Participant, StakeholderGroup
 from storage.optional.meetings.speakers import Speech
 from tests.support.harness import Expectation, InteractionResult, World

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 
-from bot.models import audit_chain
+from bot.domain import audit_chain
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, create_group
 from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds

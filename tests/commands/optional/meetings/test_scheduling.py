@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 
-from bot.models.interactions import Form
+from bot.contracts.interactions import Form
 from storage.optional.meetings import meetings
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group

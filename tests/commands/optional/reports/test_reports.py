@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from commands.optional.reports.rules import parse_reporting_period
+from commands.optional.reports.domain import parse_reporting_period
 from tests.support.harness import Actor, World
 from tests.support.scenarios.adopted_report import run_query
 from tests.support.scenarios.consensus_group import GNSO, create_determined_decision

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
+from bot.domain.random_draw import draw_random_order
 from bot.errors import CommandError
-from bot.models.random_draw import draw_random_order
 from commands.polls.tally.ballot_files import decode_ballot_file, parse_ballot_file
 from commands.polls.tally.elections import (
     Ballot,

@@ -1,0 +1,1 @@
+"""What the engine and the adapters exchange: requests, replies and forms."""

@@ -1,0 +1,128 @@
+"""Voting by houses, as in the bicameral GNSO Council. Each stakeholder group is a house.
+
+A motion is carried if it meets any of several alternative thresholds, such as "two thirds of each house, or
+three quarters of one and a majority of the other" (ICANN Bylaws, section 11.3(i)). By default a threshold
+is a share of all the seats in a house, so abstentions and absences count as not in favour (GNSO Operating
+Procedures, section 4.5).
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from fractions import Fraction
+from typing import Final, Protocol, TypeVar
+
+from bot.domain.polls.methods import ABSTAIN, NO, YES
+from bot.domain.polls.thresholds import FractionErrorCode, InvalidFractionError, Threshold, ThresholdBase
+from bot.frozen import frozen
+
+_MAX_ALTERNATIVES: Final = 8
+
+
+class HouseVotes(Protocol):
+    """The size of one house and the votes cast in it."""
+
+    @property
+    def eligible_count(self) -> int:
+        """The number of voting seats."""
+
+    def count(self, choice: str) -> int:
+        """Return the number of votes for `yes`, `no` or `abstain`."""
+
+
+HouseVotesT = TypeVar("HouseVotesT", bound=HouseVotes)
+
+
+@frozen
+class HouseThreshold:
+    """One way to carry a motion: a threshold for any one house, and optionally another for all the others."""
+
+    threshold_for_one_house: Threshold
+    threshold_for_other_houses: Threshold | None
+
+    @property
+    def is_same_for_all_houses(self) -> bool:
+        """Whether every house must meet the same threshold."""
+        return self.threshold_for_one_house == self.threshold_for_other_houses
+
+    def iter_thresholds_by_house(self, house_count: int) -> Iterator[tuple[Threshold | None, ...]]:
+        """Yield the threshold of each house, once for each house that could meet `threshold_for_one_house`."""
+        for leading in range(1 if self.is_same_for_all_houses else house_count):
+            yield tuple(
+                self.threshold_for_one_house if house == leading else self.threshold_for_other_houses
+                for house in range(house_count)
+            )
+
+    def __str__(self) -> str:
+        """Return the canonical form, which `parse_house_thresholds` accepts."""
+        if self.is_same_for_all_houses:
+            return f"{self.threshold_for_one_house} each"
+        return (
+            f"{self.threshold_for_one_house} and {self.threshold_for_other_houses}"
+            if self.threshold_for_other_houses
+            else f"{self.threshold_for_one_house} one"
+        )
+
+
+HouseThresholds = tuple[HouseThreshold, ...]
+"""Alternative thresholds, any of which carries a motion."""
+_MAJORITY_OF_SEATS: Final = Threshold(Fraction(1, 2), must_exceed=True, base=ThresholdBase.ELIGIBLE_VOTERS)
+MAJORITY_OF_EACH_HOUSE: Final[HouseThresholds] = (HouseThreshold(_MAJORITY_OF_SEATS, _MAJORITY_OF_SEATS),)
+"""More than half of the seats of each house, the GNSO Council's default (ICANN Bylaws, section 11.3(i))."""
+
+
+def list_failing_houses(alternatives: HouseThresholds, houses: Sequence[HouseVotesT]) -> tuple[HouseVotesT, ...]:
+    """List the houses with too few votes in favour, under the alternative that the fewest houses fail.
+
+    The list is empty if the motion is carried.
+    """
+    failures = (
+        _list_below_threshold(thresholds, houses)
+        for alternative in alternatives
+        for thresholds in alternative.iter_thresholds_by_house(len(houses))
+    )
+    return min(failures, key=len)
+
+
+def _list_below_threshold(
+    thresholds: Sequence[Threshold | None], houses: Sequence[HouseVotesT]
+) -> tuple[HouseVotesT, ...]:
+    return tuple(
+        house
+        for threshold, house in zip(thresholds, houses, strict=True)
+        if threshold is not None and not threshold.is_met(house.count(YES), _count_base(house, threshold.base))
+    )
+
+
+def _count_base(house: HouseVotes, base: ThresholdBase) -> int:
+    if base is ThresholdBase.ELIGIBLE_VOTERS:
+        return house.eligible_count
+    return house.count(YES) + house.count(NO) + (house.count(ABSTAIN) if base is ThresholdBase.ALL_BALLOTS else 0)
+
+
+def parse_house_thresholds(text: str) -> HouseThresholds:
+    """Parse alternatives such as `2/3 each | 3/4 and 1/2` or `>1/3 each or >2/3 one`.
+
+    A bare threshold applies to each house.
+
+    Raises:
+        InvalidFractionError: A threshold is invalid, or there are no alternatives or too many.
+    """
+    parts = [part.strip() for part in re.split(r"\||\bor\b", text.casefold()) if part.strip()]
+    if not 0 < len(parts) <= _MAX_ALTERNATIVES:
+        raise InvalidFractionError(text, FractionErrorCode.SYNTAX)
+    return tuple(map(_parse_alternative, parts))
+
+
+def _parse_alternative(text: str) -> HouseThreshold:
+    if text.endswith(" one"):
+        return HouseThreshold(Threshold.parse(text.removesuffix(" one"), ThresholdBase.ELIGIBLE_VOTERS), None)
+    first, separator, second = text.removesuffix(" each").partition(" and ")
+    threshold = Threshold.parse(first, ThresholdBase.ELIGIBLE_VOTERS)
+    return HouseThreshold(threshold, Threshold.parse(second, ThresholdBase.ELIGIBLE_VOTERS) if separator else threshold)
+
+
+def format_house_thresholds(alternatives: HouseThresholds) -> str:
+    """Format alternative thresholds in the form that `parse_house_thresholds` accepts."""
+    return " | ".join(map(str, alternatives))

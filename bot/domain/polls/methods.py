@@ -1,0 +1,198 @@
+"""Voting methods and their fixed properties. `docs/reference/voting-methods.md` describes them for users."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from enum import StrEnum
+from functools import cached_property
+from typing import Final
+
+from bot.domain.polls.thresholds import ThresholdBase
+from bot.frozen import frozen
+
+YES: Final = "yes"
+NO: Final = "no"
+ABSTAIN: Final = "abstain"
+AGREE: Final = "agree"
+STAND_ASIDE: Final = "stand-aside"
+OBJECT: Final = "object"
+CAN_LIVE_WITH: Final = "live"
+"""The rough consensus response "I can live with it" (RFC 7282, section 2)."""
+
+AGREEMENT_GRADIENT_STEPS: Final = tuple(f"step-{step}" for step in range(1, 9))
+"""Sam Kaner's gradients of agreement, from whole-hearted endorsement to veto."""
+GRADIENT_VETO: Final = AGREEMENT_GRADIENT_STEPS[-1]
+FIST_TO_FIVE_STEPS: Final = tuple(f"fist-{fingers}" for fingers in range(6))
+"""The fist-to-five scale, from no fingers to five."""
+BLOCKING_FIST_TO_FIVE_STEPS: Final = FIST_TO_FIVE_STEPS[:3]
+"""Fewer than three fingers."""
+
+NEUTRAL_CHOICES: Final = frozenset({ABSTAIN, STAND_ASIDE, AGREEMENT_GRADIENT_STEPS[3]})
+"""The choices that count as participation but take no side."""
+
+
+class VotingMethod(StrEnum):
+    """The kind of ballot that a poll uses and the way it reaches a result."""
+
+    VOTE = "vote"
+    """Yes, no or abstain, with a threshold."""
+    CHOICE = "choice"
+    """Plurality: each voter selects one option. A tie has no winner."""
+    APPROVAL = "approval"
+    """Each voter approves any number of options, and the most approved wins. A tie has no winner."""
+    CONSENT = "consent"
+    """Agree, stand aside or object. One open objection blocks the proposal (Sociocracy 3.0)."""
+    GRADIENTS = "gradients"
+    """Kaner's eight gradients of agreement. A veto blocks the proposal."""
+    FIST_TO_FIVE = "fist"
+    """Each voter shows up to five fingers. The proposal passes if everyone shows at least three."""
+    LAZY_CONSENSUS = "lazy-consensus"
+    """Silence gives assent, so the proposal passes unless someone objects (Apache voting process)."""
+    CONSENSUS_CALL = "call-for-consensus"
+    """Lazy consensus in a call issued by a facilitator, as in W3C working group charters."""
+    ROUGH_CONSENSUS = "rough-consensus"
+    """Anyone who cannot live with the proposal says why, and a facilitator determines consensus (RFC 7282)."""
+    HUM = "hum"
+    """An anonymous hum for each option, which informs the facilitator's determination (RFC 7282, section 4)."""
+    RANKED = "ranked"
+    """Preferential ballots, counted by a `TallyMethod`."""
+    SCORE = "score"
+    """Each voter gives each option 0 to 5 points, and the highest total wins. A tie has no winner."""
+    DOTS = "dots"
+    """Dot voting, which is only an input. It opens a score poll in which each voter has a budget of points."""
+    HOUSES = "houses"
+    """Yes, no or abstain, with a threshold in each house, as in the GNSO Council."""
+    AVAILABILITY = "availability"
+    """A scheduling poll that shows who can attend at each time, and for how many it falls at night."""
+    COMMENTS = "comments"
+    """A public comment period, open to non-members. There is no vote."""
+    SIGNATURES = "signatures"
+    """A sign-on letter that anyone can sign, personally or for an organisation."""
+    NOMINATIONS = "nominations"
+    """A call for nominations, which only an election can open."""
+
+    @cached_property
+    def traits(self) -> MethodTraits:
+        """The method's fixed properties."""
+        return _TRAITS[self]
+
+    @cached_property
+    def has_custom_options(self) -> bool:
+        """Whether the proposer supplies the options, as opposed to the method having fixed choices."""
+        return self.traits.ballot_type is not BallotType.FIXED_CHOICE
+
+    @property
+    def supports_threshold(self) -> bool:
+        """Whether an overall or per-group threshold can be set."""
+        return self in _METHODS_WITH_THRESHOLD
+
+    @property
+    def default_threshold_base(self) -> ThresholdBase:
+        """The base of a threshold that was entered without one."""
+        if self is VotingMethod.HOUSES:
+            return ThresholdBase.ELIGIBLE_VOTERS
+        return ThresholdBase.ALL_BALLOTS if self.has_custom_options else ThresholdBase.FOR_AND_AGAINST
+
+
+OPEN_CALL_METHODS: Final = frozenset({VotingMethod.COMMENTS, VotingMethod.SIGNATURES, VotingMethod.NOMINATIONS})
+"""The methods of polls that are addressed to everyone, and so have no voter roll and no ballots."""
+
+
+class BallotType(StrEnum):
+    """The form of a ballot."""
+
+    FIXED_CHOICE = "fixed_choice"
+    """One of the method's fixed choices, such as yes or no."""
+    SINGLE_OPTION = "single_option"
+    MULTIPLE_OPTIONS = "multiple_options"
+    RANKING = "ranking"
+    RATINGS = "ratings"
+    """A rating for each option."""
+
+
+class SecrecyPolicy(StrEnum):
+    """Whether a voting method allows, forbids or requires a secret ballot."""
+
+    OPTIONAL = "optional"
+    NEVER = "never"
+    ALWAYS = "always"
+
+
+@frozen
+class MethodTraits:
+    """The fixed properties of a voting method."""
+
+    ballot_type: BallotType = BallotType.FIXED_CHOICE
+    fixed_choices: tuple[str, ...] = ()
+    """The method's fixed choices, in display order."""
+    choices_in_favor: tuple[str, ...] = ()
+    """The choices that count towards a threshold."""
+    choices_against: tuple[str, ...] = ()
+    blocking_choices: tuple[str, ...] = ()
+    """The choices of which a single vote blocks the proposal."""
+    secrecy: SecrecyPolicy = SecrecyPolicy.OPTIONAL
+    silence_is_assent: bool = False
+    """Whether not voting counts as agreement."""
+    is_decided_by_count: bool = True
+    """Whether the count settles the outcome. Otherwise it only informs a decision that people make."""
+
+
+_METHODS_WITH_THRESHOLD: Final = frozenset(
+    {
+        VotingMethod.VOTE,
+        VotingMethod.CHOICE,
+        VotingMethod.APPROVAL,
+        VotingMethod.CONSENT,
+        VotingMethod.GRADIENTS,
+        VotingMethod.FIST_TO_FIVE,
+        VotingMethod.LAZY_CONSENSUS,
+        VotingMethod.CONSENSUS_CALL,
+    }
+)
+
+_CONSENT_TRAITS: Final = MethodTraits(
+    fixed_choices=(AGREE, STAND_ASIDE, OBJECT),
+    choices_in_favor=(AGREE,),
+    choices_against=(OBJECT,),
+    blocking_choices=(OBJECT,),
+    secrecy=SecrecyPolicy.NEVER,
+)
+_CALL_TRAITS: Final = replace(_CONSENT_TRAITS, fixed_choices=(AGREE, ABSTAIN, OBJECT), silence_is_assent=True)
+
+_TRAITS: Final[dict[VotingMethod, MethodTraits]] = {
+    VotingMethod.VOTE: MethodTraits(fixed_choices=(YES, NO, ABSTAIN), choices_in_favor=(YES,), choices_against=(NO,)),
+    VotingMethod.CHOICE: MethodTraits(BallotType.SINGLE_OPTION),
+    VotingMethod.APPROVAL: MethodTraits(BallotType.MULTIPLE_OPTIONS),
+    VotingMethod.CONSENT: _CONSENT_TRAITS,
+    VotingMethod.GRADIENTS: MethodTraits(
+        fixed_choices=AGREEMENT_GRADIENT_STEPS,
+        choices_in_favor=(*AGREEMENT_GRADIENT_STEPS[:3], AGREEMENT_GRADIENT_STEPS[5]),
+        blocking_choices=(GRADIENT_VETO,),
+        secrecy=SecrecyPolicy.NEVER,
+    ),
+    VotingMethod.FIST_TO_FIVE: MethodTraits(
+        fixed_choices=(*FIST_TO_FIVE_STEPS, ABSTAIN),
+        choices_in_favor=FIST_TO_FIVE_STEPS[3:],
+        blocking_choices=BLOCKING_FIST_TO_FIVE_STEPS,
+        secrecy=SecrecyPolicy.NEVER,
+    ),
+    VotingMethod.LAZY_CONSENSUS: _CALL_TRAITS,
+    VotingMethod.CONSENSUS_CALL: _CALL_TRAITS,
+    VotingMethod.ROUGH_CONSENSUS: MethodTraits(
+        fixed_choices=(CAN_LIVE_WITH, ABSTAIN, OBJECT),
+        choices_in_favor=(CAN_LIVE_WITH,),
+        secrecy=SecrecyPolicy.NEVER,
+        is_decided_by_count=False,
+    ),
+    VotingMethod.HUM: MethodTraits(BallotType.RATINGS, secrecy=SecrecyPolicy.ALWAYS, is_decided_by_count=False),
+    VotingMethod.RANKED: MethodTraits(BallotType.RANKING),
+    VotingMethod.SCORE: MethodTraits(BallotType.RATINGS),
+    VotingMethod.DOTS: MethodTraits(BallotType.RATINGS),
+    VotingMethod.HOUSES: MethodTraits(
+        fixed_choices=(YES, NO, ABSTAIN), choices_in_favor=(YES,), secrecy=SecrecyPolicy.NEVER
+    ),
+    VotingMethod.AVAILABILITY: MethodTraits(BallotType.RATINGS, secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
+    VotingMethod.COMMENTS: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
+    VotingMethod.NOMINATIONS: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
+    VotingMethod.SIGNATURES: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
+}

@@ -1,0 +1,412 @@
+"""A poll's decision rules and the size of its voter roll.
+
+Both are stored when the poll opens, so a later change to the charter never affects an open poll.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import fields, replace
+from datetime import datetime
+from enum import StrEnum
+from fractions import Fraction
+from typing import Annotated, Any, Final
+
+from pydantic import PlainSerializer, PlainValidator
+
+from bot.domain.charter_values import format_ratio, parse_ratio
+from bot.domain.polls.houses import (
+    MAJORITY_OF_EACH_HOUSE,
+    HouseThresholds,
+    format_house_thresholds,
+    parse_house_thresholds,
+)
+from bot.domain.polls.methods import VotingMethod
+from bot.domain.polls.thresholds import MAJORITY, Threshold, ThresholdBase, is_valid_share, parse_share
+from bot.frozen import frozen
+
+
+class TallyMethod(StrEnum):
+    """The method by which ranked ballots are counted. The values are rule names of `convenor count`."""
+
+    IRV = "irv"
+    SCHULZE = "schulze"
+    DEBIAN = "debian"
+    """Each option must defeat the last one, which is the default option (Debian Constitution, section A.5)."""
+    SCOTTISH_STV = "scottish-stv"
+
+
+MIN_VOTES_FOR_SECRET_RESULT: Final = 2
+"""The fewest votes for a result in a secret poll. A result would reveal a lone vote."""
+
+
+@frozen
+class RollSize:
+    """The number of voters that one stakeholder group has on a voter roll.
+
+    Attributes:
+        stakeholder_name: The stakeholder group, or "" for voters without one.
+        eligible_count: The number of eligible voters.
+        available_count: Those who count towards the size of the quorum. This excludes members who declared an
+            absence for the whole voting period, and email invitees who have not yet joined. Both may still
+            vote.
+    """
+
+    stakeholder_name: str
+    eligible_count: int
+    available_count: int
+    """The number of eligible voters who are not absent."""
+
+
+def sum_roll_sizes(roll: Iterable[RollSize]) -> RollSize:
+    """Add up all stakeholder groups of a voter roll into one unnamed entry."""
+    sizes = tuple(roll)
+    return RollSize("", sum(size.eligible_count for size in sizes), sum(size.available_count for size in sizes))
+
+
+def remove_voter_from_sizes(roll: Iterable[RollSize], stakeholder: str, *, available: bool) -> tuple[RollSize, ...]:
+    """Return the roll sizes with one voter fewer in a stakeholder group, as after a recusal or a departure.
+
+    `available` says whether that voter counted as available.
+    """
+    return tuple(
+        replace(size, eligible_count=size.eligible_count - 1, available_count=size.available_count - available)
+        if size.stakeholder_name == stakeholder
+        else size
+        for size in roll
+    )
+
+
+def add_voter_to_sizes(roll: tuple[RollSize, ...], stakeholder: str, *, available: bool) -> tuple[RollSize, ...]:
+    """Return the roll sizes with one more voter in a stakeholder group, who is also available if `available`."""
+    if all(size.stakeholder_name != stakeholder for size in roll):
+        roll = (*roll, RollSize(stakeholder, 0, 0))
+    return tuple(
+        replace(size, eligible_count=size.eligible_count + 1, available_count=size.available_count + available)
+        if size.stakeholder_name == stakeholder
+        else size
+        for size in roll
+    )
+
+
+def substitute_alternate_in_sizes(
+    roll: Iterable[RollSize], stakeholder: str, *, available: bool
+) -> tuple[RollSize, ...]:
+    """Return the roll sizes after an available alternate replaces a voter.
+
+    `available` says whether the replaced voter counted as available.
+    """
+    return tuple(
+        replace(size, available_count=size.available_count + (not available))
+        if size.stakeholder_name == stakeholder
+        else size
+        for size in roll
+    )
+
+
+MULTI_SEAT_METHODS: Final = (TallyMethod.SCOTTISH_STV, TallyMethod.SCHULZE)
+"""The tally methods that can fill several seats. The Schulze method elects the top of its ranking."""
+
+
+def count_votes_needed_for_quorum(quorum: Fraction, available_voters: int) -> int:
+    """Return the number of votes that meets a fractional quorum, rounded up."""
+    return -(-quorum.numerator * available_voters // quorum.denominator)
+
+
+@frozen
+class PollRestore:
+    """A restore from a backup in which a poll was open. The votes between the two times are lost."""
+
+    backup_made_at: datetime
+    restored_at: datetime
+
+
+@frozen
+class LastCall:
+    """The one extension of a poll for the stakeholder groups that were silent at its deadline."""
+
+    stakeholder_names: tuple[str, ...]
+    closes_at: datetime
+
+
+@frozen
+class OptionSeatLimit:
+    """The most seats that some options of an election can win together. Options are numbered from 1."""
+
+    option_numbers: tuple[int, ...]
+    max_seats: int
+
+
+@frozen
+class PollRules:
+    """The voting method, quorums and thresholds of one poll.
+
+    `get_charter_key_for_rule` gives each field's key in charters, the audit log and the stored JSON.
+
+    Raises:
+        ValueError: The rules are out of range or contradict each other.
+    """
+
+    method: VotingMethod
+    threshold: Threshold | None = None
+    """The share of votes in favour that is required. If None, a plurality or the absence of objections suffices."""
+    quorum_share: Fraction = Fraction(0)
+    """The share of available voters who must take part, abstentions included. Below it there is no result."""
+    decision_quorum: int = 0
+    """The decision quorum, in votes. Below it there is a result, but it is non-binding."""
+    reduced_decision_quorum: int = 0
+    """The reduced decision quorum that applies once the poll has been open long enough, or 0 for no reduction."""
+    stakeholder_threshold: Threshold | None = None
+    """The threshold within each stakeholder group in which someone took a side."""
+    stakeholder_quorum_share: Fraction = Fraction(0)
+    """The share of each stakeholder group's available voters who must take part."""
+    min_stakeholder_groups: int = 0
+    """The minimum number of stakeholder groups that must vote. If there are fewer groups, all must vote."""
+    forbids_abstention: bool = False
+    """Whether the ballot omits the abstention."""
+    is_determined_by_facilitator: bool = False
+    """Whether a facilitator weighs the votes and objections and determines the outcome."""
+    tally_method: TallyMethod | None = None
+    """The tally method of a ranked poll."""
+    seat_count: int = 1
+    """The number of seats that a ranked poll fills."""
+    budget: int = 0
+    """The number of dots that each voter may distribute in a score poll, or 0 for scores from 0 to 5."""
+    max_choices: int = 0
+    """The most options that a voter may select in an approval poll, or 0 for no limit."""
+    voters_add_options: bool = False
+    """Whether voters may add options while the poll is open."""
+    house_thresholds: HouseThresholds = ()
+    """The alternative thresholds that carry a motion in a vote by houses."""
+    min_votes_in_favor: int = 0
+    """The minimum number of votes in favour, such as three +1 votes in the Apache voting process."""
+    max_share_against: Fraction = Fraction(1)
+    """The maximum share of votes against, excluding abstentions, such as a quarter (ISO/IEC Directives, Part 1)."""
+    max_votes_against: int = 0
+    """The maximum number of votes against, or 0 for no limit (Recommendation ITU-T A.8, clause 5.4)."""
+    max_share_abstaining: Fraction = Fraction(1)
+    """The maximum share of abstentions. Above it the question is postponed (ITU Convention, 1992, No. 416)."""
+    whole_roll_quorum: Threshold | None = None
+    """A quorum of the whole voter roll, absent members included (for example, ITU Convention, 1992, No. 385)."""
+    passes_if_nobody_votes: bool = False
+    """Whether the poll passes if nobody votes (WTSA Resolution 1, 2016, clause 9.4.5)."""
+    max_votes_per_affiliation: int = 0
+    """The maximum number of votes counted per affiliation, or 0 for no limit (see `affiliation_caps`)."""
+    max_proxies: int = 0
+    """For how many others a voter may vote by proxy. Such votes count towards no quorum."""
+    supermajority_ratio: Fraction = Fraction(1)
+    """The supermajority ratio by which an option must defeat the default option (Debian Constitution, A.5.3)."""
+    has_runoff: bool = False
+    """Whether the two leading options go to a second ballot if none meets the threshold (see `runoffs`)."""
+    ballot_number: int = 1
+    """Which ballot of an election this is, counting from 1."""
+    is_uncontested_election: bool = False
+    """Whether this is an uncontested election, in which each candidate faces a yes/no vote under these rules."""
+    withdrawn_option_numbers: tuple[int, ...] = ()
+    """The option numbers of withdrawn candidates."""
+    seat_limits: tuple[OptionSeatLimit, ...] = ()
+    is_secret: bool = False
+    """Whether the ballot is secret, which limits what is published (see `disclosure`)."""
+    publishes_anonymous_ballots: bool = False
+    """Whether the ballots of a secret ranked poll are published anonymously."""
+    has_last_call: bool = False
+    """Whether a silent stakeholder group extends the poll once, and one that was not reached prevents a decision."""
+
+    def __post_init__(self) -> None:
+        method = self.method
+        if method in (VotingMethod.VOTE, VotingMethod.GRADIENTS) and self.threshold is None:
+            object.__setattr__(self, "threshold", MAJORITY)
+        if method is VotingMethod.CONSENT and not (self.threshold or self.min_votes_in_favor):
+            object.__setattr__(self, "min_votes_in_favor", 1)  # Consent needs at least one vote in favour.
+        if method is VotingMethod.RANKED and self.tally_method is None:
+            object.__setattr__(self, "tally_method", TallyMethod.IRV)
+        if method is VotingMethod.HOUSES and not self.house_thresholds:
+            object.__setattr__(self, "house_thresholds", MAJORITY_OF_EACH_HOUSE)
+        if self.seat_count < 1 or (self.seat_count > 1 and self.tally_method not in MULTI_SEAT_METHODS):
+            raise ValueError("the seat count must be 1, or more with a multi-seat tally method")
+        if not all(map(is_valid_share, (self.quorum_share, self.stakeholder_quorum_share, self.max_share_against))):
+            raise ValueError("quorum shares and the maximum share against must be from 0 to 1")
+        if self.supermajority_ratio < 1 or (
+            self.supermajority_ratio > 1 and self.tally_method is not TallyMethod.DEBIAN
+        ):
+            raise ValueError("the ratio must be at least 1:1, and a higher one needs a default option")
+        if not self.max_share_against:
+            raise ValueError("the maximum share against cannot be 0; use a unanimous threshold")
+        if (
+            min(
+                self.min_stakeholder_groups,
+                self.min_votes_in_favor,
+                self.max_votes_per_affiliation,
+                self.decision_quorum,
+                self.reduced_decision_quorum,
+            )
+            < 0
+        ):
+            raise ValueError("vote and group limits cannot be negative")
+
+    @property
+    def silence_is_assent(self) -> bool:
+        """Whether not voting means having no objection. It does not if the threshold is a share of the whole roll.
+
+        Silence never counts towards a quorum: see `can_pass_in_silence`.
+        """
+        is_of_roll = self.threshold is not None and self.threshold.base is ThresholdBase.ELIGIBLE_VOTERS
+        return self.method.traits.silence_is_assent and not is_of_roll
+
+    @property
+    def can_pass_in_silence(self) -> bool:
+        """Whether silence is as good as agreement, because no quorum or threshold needs a response."""
+        has_quorum = self.decision_quorum or self.quorum_share or self.whole_roll_quorum
+        has_group_quorum = self.stakeholder_quorum_share or self.min_stakeholder_groups
+        has_threshold = self.threshold or self.stakeholder_threshold
+        return self.silence_is_assent and not (has_quorum or has_group_quorum or has_threshold)
+
+    @property
+    def needs_every_stakeholder_group(self) -> bool:
+        """Whether a stakeholder group in which nobody votes misses its threshold, instead of being left out."""
+        threshold = self.stakeholder_threshold
+        return threshold is not None and threshold.base is ThresholdBase.ELIGIBLE_VOTERS
+
+    @property
+    def can_be_informal(self) -> bool:
+        """Whether a non-binding poll under these rules is a vote from which nobody can determine a decision."""
+        if self.method is VotingMethod.AVAILABILITY:
+            return True
+        has_casting_vote = self.tally_method is TallyMethod.DEBIAN
+        return self.method.traits.is_decided_by_count and not (self.is_determined_by_facilitator or has_casting_vote)
+
+    @property
+    def has_any_quorum(self) -> bool:
+        """Whether the result depends on how many members or stakeholder groups vote."""
+        shares = self.quorum_share, self.stakeholder_quorum_share, self.whole_roll_quorum
+        return any(shares) or bool(self.decision_quorum or self.min_stakeholder_groups)
+
+    @property
+    def lowest_decision_quorum(self) -> int:
+        """The decision quorum that applies if the poll is open long enough for any reduction."""
+        return self.reduced_decision_quorum or self.decision_quorum
+
+    def count_allowed_votes_against(self, for_and_against: int) -> int:
+        """Return the most votes against with which a poll can pass, out of the votes that take a side."""
+        allowed = int(self.max_share_against * for_and_against)
+        return min(allowed, self.max_votes_against or allowed)
+
+    def count_result_quorum(self, roll: RollSize) -> int:
+        """Return the number of votes without which a poll with this roll has no result."""
+        of_roll = self.whole_roll_quorum.count_required_votes(roll.eligible_count) if self.whole_roll_quorum else 0
+        for_secrecy = MIN_VOTES_FOR_SECRET_RESULT if self.is_secret else 0
+        return max(of_roll, for_secrecy, count_votes_needed_for_quorum(self.quorum_share, roll.available_count))
+
+    def to_json(self) -> dict[str, str | int]:
+        """Serialise the rules as strings and integers, omitting default values."""
+        values = {get_charter_key_for_rule(rule.name): getattr(self, rule.name) for rule in fields(self)}
+        defaults = {get_charter_key_for_rule(rule.name): rule.default for rule in fields(self)}
+        return {
+            name: int(value) if isinstance(value, int) else _FORMATTERS.get(name, str)(value)
+            for name, value in values.items()
+            if value != defaults[name]
+        }
+
+    @classmethod
+    def from_json(cls, data: Mapping[str, object]) -> PollRules:
+        """Deserialise rules that `to_json` wrote.
+
+        Raises:
+            ValueError: The method is missing, or a key or value is not recognised. Unknown rules are never ignored.
+        """
+        if "method" not in data:
+            raise ValueError("the rules have no voting method")
+        for name, value in data.items():
+            expected_type = int if _PARSERS.get(name) in (int, bool) else str
+            if name not in _PARSERS or not isinstance(value, expected_type) or isinstance(value, bool):
+                raise ValueError(f"unknown rule or invalid value: {name}: {value!r}")
+        return cls(**{_FIELD_BY_KEY.get(key, key): _PARSERS[key](value) for key, value in data.items()})
+
+
+StoredPollRules = Annotated[PollRules, PlainValidator(PollRules.from_json), PlainSerializer(PollRules.to_json)]
+"""Rules that are serialised as in charters and the audit log."""
+
+
+def _format_option_numbers(numbers: Iterable[int]) -> str:
+    return " ".join(map(str, numbers))
+
+
+def _parse_option_numbers(text: str) -> tuple[int, ...]:
+    return tuple(map(int, text.split()))
+
+
+def _format_seat_limits(limits: Iterable[OptionSeatLimit]) -> str:
+    """Format limits as the audit log publishes them: "1+3+4:2" elects at most two of the options 1, 3 and 4."""
+    return " ".join(f"{'+'.join(map(str, limit.option_numbers))}:{limit.max_seats}" for limit in limits)
+
+
+def _parse_seat_limits(text: str) -> tuple[OptionSeatLimit, ...]:
+    pairs = (limit.split(":") for limit in text.split())
+    return tuple(OptionSeatLimit(tuple(map(int, numbers.split("+"))), int(seats)) for numbers, seats in pairs)
+
+
+def get_charter_key_for_rule(field_name: str) -> str:
+    """Return the key that a `PollRules` field has in charters, the audit log and the stored JSON."""
+    return _KEY_BY_FIELD.get(field_name, field_name)
+
+
+_KEY_BY_FIELD: Final = {
+    "quorum_share": "quorum",
+    "stakeholder_quorum_share": "group_quorum",
+    "stakeholder_threshold": "group_threshold",
+    "min_stakeholder_groups": "groups",
+    "seat_count": "seats",
+    "house_thresholds": "houses",
+    "min_votes_in_favor": "min_votes_for",
+    "whole_roll_quorum": "roll_quorum",
+    "max_votes_per_affiliation": "affiliation_cap",
+    "max_proxies": "proxies",
+    "supermajority_ratio": "ratio",
+    "has_runoff": "runoff",
+    "has_last_call": "last_call",
+    "withdrawn_option_numbers": "withdrawn",
+    "is_secret": "secret",
+    "publishes_anonymous_ballots": "publish",
+}
+_FIELD_BY_KEY: Final = {key: field_name for field_name, key in _KEY_BY_FIELD.items()}
+_PARSERS: Final[Mapping[str, Callable[[Any], Any]]] = {
+    "method": VotingMethod,
+    "threshold": Threshold.parse,
+    "quorum": parse_share,
+    "decision_quorum": int,
+    "reduced_decision_quorum": int,
+    "group_threshold": Threshold.parse,
+    "group_quorum": parse_share,
+    "groups": int,
+    "forbids_abstention": bool,
+    "is_determined_by_facilitator": bool,
+    "tally_method": TallyMethod,
+    "seats": int,
+    "budget": int,
+    "max_choices": int,
+    "voters_add_options": bool,
+    "houses": parse_house_thresholds,
+    "min_votes_for": int,
+    "max_share_against": parse_share,
+    "max_votes_against": int,
+    "max_share_abstaining": parse_share,
+    "roll_quorum": Threshold.parse,
+    "passes_if_nobody_votes": bool,
+    "affiliation_cap": int,
+    "proxies": int,
+    "ratio": parse_ratio,
+    "runoff": bool,
+    "last_call": bool,
+    "ballot_number": int,
+    "is_uncontested_election": bool,
+    "withdrawn": _parse_option_numbers,
+    "seat_limits": _parse_seat_limits,
+    "secret": bool,
+    "publish": bool,
+}
+_FORMATTERS: Final[Mapping[str, Callable[[Any], str]]] = {
+    "houses": format_house_thresholds,
+    "ratio": format_ratio,
+    "withdrawn": _format_option_numbers,
+    "seat_limits": _format_seat_limits,
+}

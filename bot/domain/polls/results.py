@@ -1,0 +1,167 @@
+"""Ballot counts and poll results.
+
+The field names of `PollResult` and the classes that it contains are the keys of the stored JSON.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.domain.polls.methods import NEUTRAL_CHOICES, VotingMethod
+from bot.domain.polls.thresholds import ThresholdBase
+from bot.domain.polls.verdict import Verdict
+from bot.frozen import frozen
+
+
+@frozen
+class BallotCount:
+    """The number of ballots from one stakeholder group that have the same stored choice.
+
+    The affiliation is set only if the poll has an affiliation cap.
+    """
+
+    stakeholder_name: str
+    choice: str
+    ballot_count: int
+    affiliation: str = ""
+
+
+@frozen
+class ObjectionCounts:
+    """The numbers of open, resolved and overruled objections to a poll."""
+
+    open: int = 0
+    resolved: int = 0
+    overruled: int = 0
+
+
+@frozen
+class Reach:
+    """How many of those who have not voted were told of a poll. In a secret ballot, it covers the whole roll."""
+
+    notified_count: int
+    pending_count: int
+    """Those who are still to be notified."""
+    unreached_count: int
+    outdated_count: int = 0
+    """How many of all these voted on an earlier version, and have not confirmed. Zero in a secret ballot."""
+
+
+@frozen
+class ResultRow:
+    """The vote totals of one stakeholder group, or of all voters if `stakeholder_name` is None."""
+
+    stakeholder_name: str | None
+    eligible_count: int
+    """The number of eligible voters."""
+    available_count: int
+    """The number of eligible voters who are not absent."""
+    voted_count: int
+    result_quorum: int = 0
+    """The number of votes needed for any result."""
+    decision_quorum: int = 0
+    """The decision quorum: the number of votes needed for a binding result."""
+    totals_by_choice: tuple[tuple[str, int], ...] = ()
+    """Every choice with its total, in ballot order and including zeros.
+
+    The total is the number of votes, approvals or first preferences, the sum of the points, or a hum's
+    volume from 1 to 3.
+    """
+    meets_threshold: bool | None = None
+    """Whether the threshold was met, or None if there is no threshold or nobody took a side."""
+    votes_over_affiliation_cap: int = 0
+    """The number of votes above the affiliation cap. They still count towards the quorum."""
+    is_withheld: bool = False
+    """Whether the rule of disclosure has removed the counts. The turnout remains."""
+    proxy_count: int = 0
+    """How many of the votes were cast by proxy."""
+    delegated_count: int = 0
+    """In a secret ballot, how many of the votes a coordinator could have cast, through a link for another member."""
+    combined_names: tuple[str, ...] = ()
+    """The stakeholder groups that share this row, if several do. `stakeholder_name` is then empty."""
+    reach: Reach | None = None
+    """None for the public, and in an informal poll, which is not sent to its voters."""
+
+    @property
+    def stakeholder_names(self) -> tuple[str, ...]:
+        """The stakeholder groups in the row. An empty name stands for the voters who have none."""
+        return self.combined_names or (self.stakeholder_name or "",)
+
+    @property
+    def quorum_vote_count(self) -> int:
+        """The number of votes that count towards a quorum."""
+        return self.voted_count - self.proxy_count
+
+    @property
+    def independent_vote_count(self) -> int:
+        """The number of votes that count towards a threshold of anonymity."""
+        return self.voted_count - self.delegated_count
+
+    def count(self, choice: str) -> int:
+        """Return the total for one choice, or 0 if the choice is unknown."""
+        return dict(self.totals_by_choice).get(choice, 0)
+
+    def sum_votes(self, choices: Sequence[str]) -> int:
+        """Return the combined total of several choices."""
+        counts = dict(self.totals_by_choice)
+        return sum(counts.get(choice, 0) for choice in choices)
+
+    def count_threshold_base(self, base: ThresholdBase) -> int:
+        """Return the denominator against which a threshold with this base is measured.
+
+        If a whole stakeholder group is absent, only its ballots count, not its roll. Otherwise a member who
+        returned to vote yes could defeat a proposal that would have passed without them.
+        """
+        counted = self.voted_count - self.votes_over_affiliation_cap
+        if base is ThresholdBase.FOR_AND_AGAINST:
+            return counted - self.sum_votes(tuple(NEUTRAL_CHOICES))
+        all_absent = self.stakeholder_name is not None and not self.available_count
+        return self.eligible_count if base is ThresholdBase.ELIGIBLE_VOTERS and not all_absent else counted
+
+
+@frozen
+class SlotAvailability:
+    """The numbers of voters who can attend a time slot, who may attend, and for whom it falls at night."""
+
+    option_key: str
+    yes_count: int
+    maybe_count: int
+    night_time_count: int
+
+
+@frozen
+class PollResult:
+    """The result of a poll: whether it passed, the winning option keys, the reason and the vote totals."""
+
+    method: VotingMethod
+    has_passed: bool
+    winner_keys: tuple[str, ...]
+    verdict: Verdict
+    overall_row: ResultRow
+    stakeholder_rows: tuple[ResultRow, ...]
+    """The turnout of each stakeholder group, with its totals unless they are withheld."""
+    merged_small_groups_row: ResultRow | None = None
+    """The combined totals of the stakeholder groups whose own counts are withheld."""
+    slot_availabilities: tuple[SlotAvailability, ...] = ()
+    """The availability for each time slot, in a scheduling poll."""
+    published_ballots: tuple[tuple[str, int], ...] = ()
+    """Each ranking with its number of ballots, if the secret poll announced that it would publish them."""
+    pairwise_results: tuple[tuple[int, int, int, int], ...] = ()
+    """Schulze method: the winner and loser of each pair, by index, and the ballots for each."""
+    was_vote_restarted: bool = False
+    """Whether the vote was repeated because ballots were lost while the poll was open."""
+    ballot_digest: str = ""
+    """A hash of the named votes that were counted, which the verifier checks. It is never published."""
+
+    @property
+    def breakdown(self) -> tuple[ResultRow, ...]:
+        """The rows that show how stakeholder groups voted. It is empty if it could only repeat the total."""
+        rows = filter(None, (*self.stakeholder_rows, self.merged_small_groups_row))
+        shown = tuple(row for row in rows if row.eligible_count and not row.is_withheld)
+        with_votes = [row for row in shown if row.voted_count]
+        return shown if len(with_votes) > 1 or any(row.stakeholder_name for row in with_votes) else ()
+
+    @property
+    def is_below_decision_quorum(self) -> bool:
+        """Whether too few voted for the result to be binding."""
+        return self.overall_row.quorum_vote_count < self.overall_row.decision_quorum

@@ -1,1 +1,0 @@
-"""Immutable values: requests and replies, members, charters and the audit chain."""

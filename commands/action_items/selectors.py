@@ -1,0 +1,181 @@
+"""Finding and suggesting action items and their assignees."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import chain
+
+from bot.contracts.arguments import split_list
+from bot.contracts.interactions import Suggestion
+from bot.errors import CommandError, invalid_argument_error, not_found_error
+from bot.framework.feature import SuggestionFilter, accept_all_entities
+from bot.framework.form_limits import MAX_MENU_OPTIONS
+from bot.i18n import Code, Text, verbatim_text
+from bot.i18n.input_words import compile_localized_pattern, make_keyword_set
+from bot.parse.member_names import format_ambiguous_name, format_unknown_name
+from bot.parse.resolver import NOBODY_KEYWORDS
+from bot.parse.tokenizer import parse_short_id_number
+from commands.action_items import views
+from commands.action_items.commands import NOBODY, AssignedMembers
+from commands.common.context import Context
+from storage import action_items
+from storage.action_items import ActionItem, ActionItemStatus
+from storage.db.normalize import filter_matches, normalize_name
+from storage.decisions import decisions
+from storage.members import memberships, people
+
+_SELF_WORDS = make_keyword_set("me myself mine")
+_EVERYONE_WORDS = make_keyword_set("everybody everyone all us @everyone @here @channel")
+_MAX_ASSIGNEES = 200
+"""The limit on assignees of one item. Each lengthens a write transaction that votes have to wait for."""
+_MAX_SIZE_FOR_EVERYONE = 20
+"""The size of the largest group in which an item can be assigned to "everyone"."""
+_AND_PATTERN = r"\s+(?:{and}|&)\s+"
+
+
+def get_action_item(ctx: Context, text: str, *, is_key: bool) -> ActionItem:
+    """Return the action item that a short id such as "A-1", or the key of a button or job, refers to.
+
+    Raises:
+        CommandError: It does not exist in the caller's group. Jobs find the items of all groups.
+    """
+    if is_key:
+        item = action_items.find_by_key(ctx.tx, text)
+    else:
+        item = action_items.find_by_number(ctx.tx, ctx.group.id, parse_short_id_number(text, "a"))
+    if item is not None and (ctx.group_or_none is None or item.group_id == ctx.group.id):
+        return item
+    reference = Text("this action item") if is_key else Text("“{input}”", input=text)
+    raise not_found_error(
+        Text(
+            "Convenor could not find {action} in this group. To view all action items, use {list}",
+            action=reference,
+            list=Code("/action list"),
+        )
+    )
+
+
+def suggest_action_items(ctx: Context, text: str, is_suitable: SuggestionFilter) -> Sequence[Suggestion]:
+    """Suggest the action items whose id or text matches the input: open ones first, by due date."""
+    if ctx.group_or_none is None:
+        return ()
+    by_status = (
+        action_items.list_action_items(ctx.tx, ctx.group.id, state, 4 * MAX_MENU_OPTIONS) for state in ActionItemStatus
+    )
+    matches = filter_matches(
+        chain.from_iterable(by_status), text, is_suitable, lambda item: f"{item.short_id} {item.text}"
+    )
+    return [Suggestion(item.short_id, views.format_menu_label(item)) for item in matches[:MAX_MENU_OPTIONS]]
+
+
+def find_decision(ctx: Context, item: ActionItem) -> decisions.Decision | None:
+    """Return the decision that an action item implements."""
+    return decisions.find_for_poll(ctx.tx, item.poll_id) if item.poll_id else None
+
+
+# Assignees
+
+
+def resolve_assignees(ctx: Context, text: str, *, is_key: bool) -> AssignedMembers:
+    """Resolve a comma-separated list of names to members.
+
+    A stakeholder group stands for all its members. Former members are found only by a mention.
+
+    "me" means the caller, and "nobody" gives no members.
+    "Everyone" is refused, with an offer to name all members if the group is small.
+
+    Raises:
+        CommandError: A name is unknown or ambiguous, or the list has no members or too many.
+    """
+    if normalize_name(text) in NOBODY_KEYWORDS:
+        return ()
+    assignees = {member.participant_number: member for name in split_list(text) for member in _resolve_name(ctx, name)}
+    if not assignees:
+        raise invalid_argument_error("who", Text("This stakeholder group has no members. Choose another assignee."))
+    if len(assignees) > _MAX_ASSIGNEES:
+        raise invalid_argument_error(
+            "who",
+            Text("An action item can have at most {maximum} assignees. Choose fewer people.", maximum=_MAX_ASSIGNEES),
+        )
+    return tuple(assignees.values())
+
+
+def format_assignees_as_argument(assignees: AssignedMembers) -> str:
+    """Format assignees as they would be typed in a command, such as "#3,#7"."""
+    return format_assignee_numbers([member.participant_number for member in assignees])
+
+
+def format_assignee_numbers(participants: Sequence[int]) -> str:
+    """Format participant numbers as the argument that `resolve_assignees` reads."""
+    return ",".join(f"#{number}" for number in participants) or NOBODY
+
+
+def _resolve_name(ctx: Context, name: str) -> AssignedMembers:
+    tx = ctx.tx
+    group = ctx.group
+    if normalize_name(name) in _SELF_WORDS and ctx.membership_or_none is not None:
+        rows = tx.list_matching_people(group.id, f"#{ctx.membership.participant_number}", None)
+    else:
+        mention = ctx.request.platform_info.mentions.get(name)
+        rows = tx.list_matching_people(group.id, name, mention, members_only=True)
+    if len(rows) > 1:
+        raise invalid_argument_error("who", format_ambiguous_name(ctx, name, rows))
+    if not rows:
+        return _resolve_collective_name(ctx, name)
+    (row,) = rows
+    if row.membership_id is not None:
+        member = memberships.find_member(tx, row.membership_id)
+    else:
+        member = memberships.find_latest_for_person(tx, group.id, row.person_id) if row.person_id else None
+    if member is None:
+        display_name = (
+            ctx.request.platform_info.get_display_name(row.account) if row.account and not row.person_id else row.name
+        )
+        raise not_found_error(Text("{name} is not a member of {group}.", name=display_name, group=group.name))
+    return (member,)
+
+
+def _resolve_collective_name(ctx: Context, name: str) -> AssignedMembers:
+    """Resolve a name that is not one member's: a stakeholder group, "everyone", or "Ana and Ben"."""
+    if normalize_name(name) in _EVERYONE_WORDS:
+        raise _make_everyone_error(ctx)
+    try:
+        stakeholder = ctx.registry.entities["stakeholder"].get(ctx, name, is_key=False)
+    except CommandError as unknown:
+        if len(names := compile_localized_pattern(_AND_PATTERN).split(name)) > 1:
+            return tuple(member for part in names for member in _resolve_name(ctx, part))
+        raise not_found_error(format_unknown_name(ctx, name)) from unknown
+    return tuple(memberships.list_in_stakeholder_group(ctx.tx, ctx.group.id, stakeholder.id))
+
+
+def _make_everyone_error(ctx: Context) -> CommandError:
+    """Build the error that asks whether all members are really meant, since such items tend to be neglected."""
+    if memberships.count_active_members(ctx.tx, ctx.group.id) > _MAX_SIZE_FOR_EVERYONE:
+        return invalid_argument_error(
+            "who",
+            Text("This group is too large to assign an action item to everyone. Choose specific assignees."),
+        )
+    members = [
+        member.participant_number for member in memberships.list_current(ctx.tx, ctx.group.id) if member.is_active
+    ]
+    everyone_choice = Text("All {n} members", n=len(members)), format_assignee_numbers(members)
+    return invalid_argument_error(
+        "who",
+        Text("Assign this action item to all {n} members?", n=len(members)),
+        everyone_choice,
+        (Text("Only me"), "me"),
+    )
+
+
+def suggest_assignees(ctx: Context, text: str, is_suitable: SuggestionFilter) -> Sequence[Suggestion]:
+    """Suggest completions for the last name in a comma-separated list, keeping the earlier names."""
+    if ctx.group_or_none is None:
+        return ()
+    before, comma, last = text.rpartition(",")
+    prefix = f"{before}, " if comma else ""
+    names = ["me"] if normalize_name(last) in "me" else []
+    names += people.suggest_member_names(ctx.tx, ctx.group.id, last.strip(), MAX_MENU_OPTIONS)
+    suggestions = [Suggestion(prefix + name, verbatim_text(prefix + name)) for name in names]
+    if not comma:
+        suggestions += ctx.registry.entities["stakeholder"].suggest(ctx, text, accept_all_entities)
+    return [suggestion for suggestion in suggestions if len(suggestion.value) <= 100][:MAX_MENU_OPTIONS]

@@ -1,0 +1,1 @@
+"""Code that any feature may import. It registers nothing."""

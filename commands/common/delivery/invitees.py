@@ -1,0 +1,212 @@
+"""What the planner emails to people who have not accepted their invitation.
+
+The items of such a group never take the ordinary routes, even if the person is a member of another group. They go
+into an email of their own, within the limits of `bot.domain.invitations`. A mailbox gets at most one a day, which
+carries everything from all groups, so that no group can crowd out another.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from typing import Final
+
+from bot.addresses import ChannelRef, to_canonical_mailbox
+from bot.domain.delivery_log import DeliveryReason, NotificationKind, Speed
+from bot.domain.invitations import MIN_ACCEPTANCES_FOR_TRUST
+from bot.domain.members import InvitationStatus
+from bot.domain.notifications import NotificationSchedule
+from bot.framework.inbox import InboxItem
+from bot.frozen import frozen
+from bot.ports.store import EmailQuota
+from bot.ports.web import WebServices
+from commands.common.context import Context
+from storage.account import delivery_log, linking, reach
+from storage.account.delivery_log import Notification
+from storage.account.notifications import NotificationSettings
+from storage.engine import outbox
+from storage.members import invitations, memberships
+from storage.members.invitations import InviteeEmail
+from storage.members.memberships import Member
+from storage.rotation import rotations
+
+MESSAGE_KIND: Final = "invitation"
+"""The message kind of every email to an invitee. Its subject is that of its `InviteeEmail` rows."""
+
+
+class QuotaSpentError(Exception):
+    """The error for an email that today's quota for invitations does not allow."""
+
+
+def hash_mailbox(web: WebServices, address: str) -> str:
+    """Return the digest under which emails to an address, and to its variants, are counted."""
+    return web.make_keyed_digest(f"invitee {to_canonical_mailbox(address)}")
+
+
+def is_limited_to_invitations(ctx: Context, group_id: int) -> bool:
+    """Return whether anyone could have created the group, and too few people have accepted to trust it."""
+    if ctx.web_links is None or not ctx.web_links.has_open_signup:
+        return False
+    return invitations.count_invitations(ctx.tx, group_id, ctx.now).accepted_count < MIN_ACCEPTANCES_FOR_TRUST
+
+
+def spend_quota(ctx: Context, inviter_id: int | None) -> bool:
+    """Take one email from the quotas of a server with open sign-up, and return whether it may be sent."""
+    if ctx.web_links is None or not ctx.web_links.has_open_signup:
+        return True
+    return bool(ctx.tx.spend_email_quota(EmailQuota.ESTABLISHED_GROUP_INVITATIONS, ctx.now, 1, inviter_id))
+
+
+def limit_speed(speed: Speed) -> Speed:
+    """Return an item's speed for an invitee, who gets nothing at once."""
+    return Speed.DAILY if speed is Speed.AT_ONCE else speed
+
+
+def apply_daily_limit(schedule: NotificationSchedule, send_at: datetime, last_email_at: datetime | None) -> datetime:
+    """Return `send_at`, or the first daily message after the day of the last email if that is later."""
+    while last_email_at is not None and schedule.get_local_date(send_at) <= schedule.get_local_date(last_email_at):
+        send_at = schedule.get_next_send_time(send_at)
+    return send_at
+
+
+@frozen(kw_only=True)
+class Invitee:
+    """A person's open invitations, and what their mailbox has been sent."""
+
+    settings: NotificationSettings
+    members: Mapping[int, Member]
+    """The invited memberships, by group id."""
+    obstacles: Mapping[int, DeliveryReason]
+    """Why a group cannot email them, by the ids of the groups that cannot."""
+    outbox_address: ChannelRef | None = None
+    mailbox_digest: str | None = None
+    """None, like the address, if they have no email account or the server has no web interface."""
+    emails: Sequence[InviteeEmail] = ()
+    last_email_at: datetime | None = None
+
+    @property
+    def queued_group_ids(self) -> list[int]:
+        """The groups whose invitation goes out with the next email."""
+        return [key for key, member in self.members.items() if member.invitation_status is InvitationStatus.QUEUED]
+
+    def select_items(self, pending: Mapping[str, InboxItem]) -> dict[str, InboxItem]:
+        """Return the pending items that invitees receive."""
+        return {
+            key: replace(item, speed=limit_speed(item.speed))
+            for key, item in pending.items()
+            if item.group_id in self.members and item.invitee_topic is not None
+        }
+
+    def get_send_time(self, earliest: datetime) -> datetime:
+        """Return when the mailbox can get an email, from a given time on."""
+        return apply_daily_limit(self.settings.schedule, earliest, self.last_email_at)
+
+    def postpone(self, notification: Notification) -> Notification:
+        """Return a notification with a time at which the mailbox can get another email."""
+        send_at = self.get_send_time(notification.send_at)
+        if send_at == notification.send_at:
+            return notification
+        return replace(notification, send_at=send_at, reason=DeliveryReason.INVITATION_LIMIT)
+
+    def can_join_email(self, notification: Notification, now: datetime) -> bool:
+        """Return whether a notification belongs in an email that is sent now, which will be today's only one."""
+        if notification.reason is DeliveryReason.AWAY:
+            return False
+        schedule = self.settings.schedule
+        is_due_today = schedule.get_local_date(notification.send_at) <= schedule.get_local_date(now)
+        return is_due_today or notification.kind is NotificationKind.NEW
+
+
+def load_invitee(ctx: Context, settings: NotificationSettings) -> Invitee:
+    """Load a person's open invitations and the emails to their mailbox."""
+    tx = ctx.tx
+    web = ctx.web_links
+    person_id = settings.person_id
+    members = {member.group_id: member for member in memberships.list_open_invitations(tx, person_id)}
+    account = next((account for account in linking.list_accounts(tx, person_id) if account.is_email_account), None)
+    if web is None or account is None:
+        return Invitee(settings=settings, members=members, obstacles=dict.fromkeys(members, DeliveryReason.NO_ADDRESS))
+    reasons = {key: reach.get_member_reach(tx, key, ctx.now, [person_id])[person_id].reason for key in members}
+    address = ChannelRef.for_private_conversation(account)
+    digest = hash_mailbox(web, web.read_email_address(tx, account))
+    emails = invitations.list_emails(tx, digest)
+    last_email_at = emails[-1].queued_at if emails else None
+    if emails and outbox.is_message_pending(tx, MESSAGE_KIND, emails[-1].message_subject, address):
+        last_email_at = ctx.now  # Otherwise the emails of several days would arrive together after an outage.
+    return Invitee(
+        settings=settings,
+        members=members,
+        obstacles={key: reason for key, reason in reasons.items() if reason is not None},
+        outbox_address=address,
+        mailbox_digest=digest,
+        emails=emails,
+        last_email_at=last_email_at,
+    )
+
+
+def add_email_part(
+    ctx: Context, invitee: Invitee, group_id: int, message_subject: str, *, has_new_poll: bool
+) -> DeliveryReason | None:
+    """Count an email against a group's limits, or return why the group can have no part in it.
+
+    Raises:
+        QuotaSpentError: The email must wait for another day.
+    """
+    tx = ctx.tx
+    row = memberships.get_membership_row(tx, invitee.members[group_id].id)
+    row.invited_mailbox_digest = invitee.mailbox_digest
+    is_invitation = row.invitation_status is InvitationStatus.QUEUED
+    if is_invitation:
+        is_limited = is_limited_to_invitations(ctx, group_id)
+        row.invitation_status = InvitationStatus.PAUSED if is_limited else InvitationStatus.SENT
+    if group_id in invitee.obstacles:
+        return invitee.obstacles[group_id]
+    if not invitations.get_allowance(invitee.emails, group_id).can_send(has_new_poll=has_new_poll):
+        return DeliveryReason.INVITATION_LIMIT
+    if not is_invitation:  # An invitation spends the quota when it is queued.
+        inviter = memberships.find_latest_by_number(tx, group_id, row.added_by_number) if row.added_by_number else None
+        if not spend_quota(ctx, inviter.person_id if inviter else None):
+            raise QuotaSpentError
+    assert invitee.mailbox_digest is not None, "a missing address is an obstacle"
+    email = InviteeEmail(
+        group_id=group_id,
+        mailbox_digest=invitee.mailbox_digest,
+        message_subject=message_subject,
+        is_invitation=is_invitation,
+        has_new_poll=has_new_poll,
+        queued_at=ctx.now,
+    )
+    tx.save(email)
+    if not invitations.get_allowance([*invitee.emails, email], group_id).total:
+        row.invitation_status = InvitationStatus.EXHAUSTED
+        rotations.schedule_replanning_for_person(tx, row.person_id, ctx.now)
+        delivery_log.schedule_coordinator_notification_planning(tx, group_id, ctx.now)
+    return None
+
+
+@frozen
+class EmailProspect:
+    """What a forecast needs to know about an invitee."""
+
+    name: str
+    """The name under which they were invited. Their own would tell the group whose address it is."""
+    can_be_emailed: bool
+    last_email_at: datetime | None
+
+
+def get_prospects(
+    ctx: Context, recipients: Sequence[NotificationSettings], *, has_new_poll: bool
+) -> dict[int, EmailProspect]:
+    """Return whether the current group can send another email to the invitees among some people, by person id."""
+    group_id = ctx.group.id
+    candidates = [settings.person_id for settings in recipients if settings.has_open_invitation]
+    if not candidates:
+        return {}
+    states = reach.get_member_states(ctx.tx, group_id, ctx.now, candidates)
+    prospects = {}
+    for person_id, (name, emails) in invitations.get_names_and_emails(ctx.tx, group_id, candidates).items():
+        has_room = invitations.get_allowance(emails, group_id).can_send(has_new_poll=has_new_poll)
+        last_email_at = emails[-1].queued_at if emails else None
+        prospects[person_id] = EmailProspect(name, has_room and states[person_id].is_notified, last_email_at)
+    return prospects

@@ -1,0 +1,59 @@
+"""Collecting what is pending for a person, for the planner and for the messages that it queues."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from datetime import datetime
+from types import MappingProxyType
+
+from bot.addresses import AccountRef
+from bot.domain.members import GroupProfile, PersonProfile
+from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem
+from bot.framework.registry import Registry
+from commands.common.delivery import planner
+from storage.account.notifications import NotificationSettings
+from storage.account.reach import MentionRoute
+from storage.groups import groups
+from storage.members import people
+from storage.session import UnitOfWork
+
+_NO_ACCOUNT = AccountRef.from_email_account_key("")
+"""A placeholder for a person who has no account yet, so that the delivery log can say what they missed."""
+
+
+def collect_pending_inbox_items(
+    registry: Registry[UnitOfWork],
+    tx: UnitOfWork,
+    now: datetime,
+    settings: NotificationSettings,
+    mention_routes: Mapping[int, MentionRoute] = MappingProxyType({}),
+) -> dict[str, InboxItem]:
+    """Return a person's pending items from all features, by planning key and most urgent first.
+
+    `mention_routes` has the groups in which they are notified by a mention, by id.
+    """
+    account = next((route.account for route in mention_routes.values()), settings.account or _NO_ACCOUNT)
+    person = PersonProfile(settings.person_id, settings.name, settings.locale.language, settings.locale.timezone)
+    locale = replace(settings.locale, now=now)
+    with tx.cache_reads():
+        items = registry.list_inbox_items_for_notification(
+            tx,
+            now,
+            person,
+            account,
+            locale,
+            find_only_group(tx, settings),
+            mention_group_ids=frozenset(mention_routes),
+        )
+    pending = planner.index_pending_items_by_key(items)
+    for key, item in pending.items():
+        if mention_routes and item.group_id is None:  # Any channel will do, but must not learn what it is.
+            pending[key] = replace(item, group_id_override=min(mention_routes), public_line=UNNAMED_ITEM_LINE)
+    return pending
+
+
+def find_only_group(tx: UnitOfWork, settings: NotificationSettings) -> GroupProfile | None:
+    """Return the person's group if they have only one. Items then need not name it."""
+    own_groups = groups.list_joined_groups(tx, settings.person_id)
+    return people.get_group(tx, own_groups[0].group_id) if len(own_groups) == 1 else None

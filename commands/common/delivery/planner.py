@@ -1,0 +1,611 @@
+"""The notification planner, which decides whether each notification is sent now, held or dropped.
+
+Features only list what is pending for a person (`InboxItem`) and its `Speed`, so nothing has to be cancelled
+when a vote is cast. Each run of `plan_notifications` is idempotent, and:
+
+1. finds the announcement, reminder or overdue notice that each item needs next;
+2. computes its time with the rules in `bot.domain.delivery_log`;
+3. holds it during an absence, or if its sender has reached their limit;
+4. sends what is due, stores the rest as held, and schedules a job for the earliest.
+
+Every entry in the delivery log has a `DeliveryReason`, which people see in `/settings`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from functools import cache, cached_property, partial
+from hashlib import sha256
+from typing import Final
+
+from bot.dates.series import Breaks
+from bot.domain import delivery_log as rules
+from bot.domain.delivery_log import (
+    IMMEDIATE_REASONS,
+    DeliveryReason,
+    DeliveryState,
+    NotificationKind,
+    SendTimeWithReason,
+    Speed,
+)
+from bot.domain.invitations import InviteeTopic
+from bot.domain.notifications import DAY, NotificationSchedule, make_default_schedule
+from bot.framework.email_updates import EmailUpdate
+from bot.framework.inbox import DueDigest, InboxItem
+from bot.frozen import frozen
+from bot.i18n import LazyText
+from bot.ports.queues import QueuePriority
+from bot.rendering.phrases import remove_group_name
+from bot.rendering.reply_json import serialize_text
+from commands.common.context import Context
+from commands.common.delivery import invitees, mentions
+from commands.common.delivery.invitees import Invitee
+from storage.account import delivery_log, notifications
+from storage.account.delivery_log import Notification
+from storage.account.notifications import NotificationSettings, NotifiedItem
+from storage.account.reach import MentionRoute
+from storage.db.base import copy_row
+from storage.engine import outbox
+from storage.members import memberships
+
+MAX_ITEMS_PER_MESSAGE: Final = 20
+"""Items in one message. Any others get a further message, because "and 3 more" tells the reader nothing."""
+_DELAY_REASONS: Final[tuple[DeliveryReason, ...]] = (DeliveryReason.AWAY, DeliveryReason.DOWNTIME)
+"""Reasons that explain why a notification was not sent when first due. Their entries always stay in the log."""
+
+
+@frozen
+class _Plan:
+    """A planned notification, with the fingerprint of what it says."""
+
+    notification: Notification
+    fingerprint: str
+
+    @property
+    def is_digest(self) -> bool:
+        return self.notification.kind is NotificationKind.DIGEST
+
+
+def index_pending_items_by_key(items: Iterable[InboxItem]) -> dict[str, InboxItem]:
+    """Return pending items by their planning key. Further items about the same entity get a suffix."""
+    by_key: dict[str, InboxItem] = {}
+    for item in items:
+        key = item.entity_key
+        by_key[f"{key} {hash_text(item.text)}" if key in by_key else key] = item
+    return by_key
+
+
+def hash_text(text: LazyText) -> str:
+    """Return a short hash of a text, which is used to detect that an item's wording has changed."""
+    # Items gain their group's name when the person is added to a second group, which is no news about them.
+    return sha256(serialize_text(remove_group_name(text)).encode()).hexdigest()[:16]
+
+
+def plan_notifications(
+    ctx: Context,
+    settings: NotificationSettings,
+    pending: Mapping[str, InboxItem],
+    updates: Sequence[EmailUpdate],
+    mention_routes: Mapping[int, MentionRoute],
+    *,
+    after_refusal: bool,
+) -> None:
+    """Plan a person's notifications, queue those that are due, and store the others as held.
+
+    Args:
+        ctx: The job's context.
+        settings: The person's notification settings.
+        pending: Their pending items, from `index_pending_items_by_key`.
+        updates: Recent results and minutes, if they are a member by email.
+        mention_routes: Where they are mentioned if no private message reaches them, by group id.
+        after_refusal: Whether a message has just been refused, so that its notifications are due again.
+    """
+    planner = _Planner(ctx, settings, mention_routes)
+    if settings.has_open_invitation:
+        invitee = invitees.load_invitee(ctx, settings)
+        items = invitee.select_items(pending)
+        _plan_invitee_email(ctx, invitee, items, {key: planner.held.pop(key) for key in items if key in planner.held})
+        # The response to an anonymous objection was asked for, and must not count towards a limit that others see.
+        pending = {
+            key: item
+            for key, item in pending.items()
+            if item.group_id not in invitee.members or (item.is_confidential and key not in items)
+        }
+        updates = [update for update in updates if update.group_id not in invitee.members]
+    unreachable_reason = settings.find_unreachable_reason(ctx.now)
+    plans = planner.plan(pending, updates)
+    due = [plan for plan in plans if plan.notification.send_at <= ctx.now]
+    if after_refusal and (mention_routes or not unreachable_reason):
+        due = [*{plan.notification.entity_key: plan for plan in due + planner.plan_failed(pending, updates)}.values()]
+    if due:
+        if unreachable_reason:
+            planner.notified |= _mention_or_drop(ctx, due, planner.held, mention_routes, unreachable_reason)
+        else:
+            planner.notified |= _queue_messages(ctx, settings, due, planner.held)
+        # An item that was just announced may need a reminder, and an overdue one its next notice.
+        plans = planner.plan(pending, updates)
+    _hold_until_due(ctx, settings, [plan.notification for plan in plans], planner.held)
+
+
+def get_schedule(settings: NotificationSettings, route: MentionRoute | None, holidays: Breaks) -> NotificationSchedule:
+    """Return when a person hears from a group. Mentions follow the group's hour, so that they share a post."""
+    schedule = settings.schedule
+    if route is not None:
+        shared = make_default_schedule(route.timezone)
+        schedule = (
+            replace(schedule, timezone=shared.timezone, hour=shared.hour) if settings.has_chosen_frequency else shared
+        )
+    return replace(schedule, holidays=holidays)
+
+
+def apply_delays(
+    schedule: NotificationSchedule,
+    time: SendTimeWithReason,
+    absences: Iterable[tuple[datetime, datetime]],
+    others: Iterable[Notification],
+    sender_id: int | None,
+    *,
+    is_confidential: bool,
+) -> SendTimeWithReason:
+    """Postpone a time for an absence, or for the sender's limit. The planner and the forecast both decide by this.
+
+    Args:
+        schedule: The recipient's schedule.
+        time: When the item would be sent.
+        absences: The start and end of each of the recipient's absences, earliest first.
+        others: The recipient's other immediate notifications, planned or sent.
+        sender_id: As for a `Notification`.
+        is_confidential: Such items have a limit of their own, because their sender could notice whose was used up.
+    """
+    send_at, reason = time
+    # Held notifications with the same time will share a message.
+    messages = {
+        entry.send_at if entry.state is DeliveryState.HELD else entry.message_subject
+        for entry in others
+        if (entry.sender_id, entry.is_confidential) == (sender_id, is_confidential)
+        and schedule.get_local_date(entry.send_at) == schedule.get_local_date(send_at)
+    }
+    limited_at = send_at
+    if reason in IMMEDIATE_REASONS and len(messages - {send_at}) >= rules.MAX_IMMEDIATE_MESSAGES:
+        limited_at = schedule.get_next_send_time(send_at)
+        reason = DeliveryReason.SENDER_LIMIT
+    for starts_at, ends_at in absences:
+        if starts_at <= send_at < ends_at or starts_at <= limited_at < ends_at:
+            return ends_at, DeliveryReason.AWAY
+    return limited_at, reason
+
+
+class _Planner:
+    """Computes one person's notifications and their times. It writes nothing."""
+
+    def __init__(
+        self, ctx: Context, settings: NotificationSettings, mention_routes: Mapping[int, MentionRoute]
+    ) -> None:
+        self.mention_routes = mention_routes
+        self.tx = ctx.tx
+        self.now = ctx.now
+        self.settings = settings
+        self.find_person_id = cache(partial(notifications.find_participant_person_id, ctx.tx))
+        person_id = settings.person_id
+        self.groups = memberships.get_availability_by_group(ctx.tx, person_id, ctx.now)
+        self.held = {entry.entity_key: entry for entry in delivery_log.list_planned_notifications(ctx.tx, person_id)}
+        items = notifications.list_notified_items(ctx.tx, person_id)
+        self.failed = [item for item in items if item.message_subject and not item.is_delivered]
+        # Undelivered items are planned again as soon as the person can be reached.
+        is_reachable = settings.is_reachable(ctx.now)
+        self.notified = {item.entity_key: item for item in items if item.is_delivered or not is_reachable}
+        # An announcement that was planned and has not arrived is sent even if its item is no longer new.
+        self.owed = {key for key, entry in self.held.items() if entry.kind is NotificationKind.NEW}
+        self.owed |= {item.entity_key for item in items if item.kind == NotificationKind.NEW and not item.is_delivered}
+
+    def plan(self, pending: Mapping[str, InboxItem], updates: Sequence[EmailUpdate]) -> list[_Plan]:
+        """Return a plan for each item and update that the person still has to be told or reminded of."""
+        # A job always fires slightly late. Planning from just before its time keeps that daily message available.
+        starts = [
+            entry.send_at - datetime.resolution
+            for entry in self.held.values()
+            if entry.reason not in (*IMMEDIATE_REASONS, DeliveryReason.AWAY) and not self._was_missed(entry)
+        ]
+        after = min([self.now, *starts])
+        plans = [self._plan_item(key, item, after) for key, item in pending.items()]
+        plans += [self._plan_update(update, after) for update in updates]
+        return self._advance_to_digest([plan for plan in plans if plan is not None])
+
+    def plan_failed(self, pending: Mapping[str, InboxItem], updates: Sequence[EmailUpdate]) -> list[_Plan]:
+        """Return a plan that is due now for each notification whose message has failed."""
+        subjects = {update.deduplication_key: update for update in updates} | dict(pending)
+        plans = []
+        for failed in self.failed:
+            subject = subjects.get(failed.entity_key)
+            if subject is None or failed.kind is None:
+                continue
+            notification = Notification(
+                person_id=self.settings.person_id,
+                group_id=subject.group_id,
+                kind=failed.kind,
+                entity_key=failed.entity_key,
+                short_id=subject.short_id,
+                send_at=self.now,
+                deadline=failed.deadline,
+                reason=DeliveryReason.FALLBACK,
+            )
+            if isinstance(subject, EmailUpdate):
+                plans.append(_Plan(notification, failed.text_hash))
+            elif subject.needs_deadline_reminder or notification.kind is not NotificationKind.REMINDER:
+                notification = replace(notification, is_confidential=subject.is_confidential)
+                plans.append(_Plan(notification, subject.change_fingerprint or hash_text(subject.text)))
+        return plans
+
+    def _plan_item(self, key: str, item: InboxItem, after: datetime) -> _Plan | None:
+        """Plan the announcement, reminder or overdue notice that a pending item needs next."""
+        if item.digest is not None:
+            return self._plan_digest(key, item, item.digest, after)
+        schedule = self._get_schedule(item.group_id, ignores_holiday=item.ignores_holiday)
+        previous = self.notified.get(key)
+        notified_at = previous.notified_at if previous else None
+        fingerprint = item.change_fingerprint or hash_text(item.text)
+        deadline = self._find_earliest(item.due_at, item.expires_at)
+        speed = self._get_speed(key, item, fingerprint)
+        time: SendTimeWithReason | None
+        if speed is not Speed.DIGEST:
+            kind = NotificationKind.NEW
+            # Nobody should turn up at a meeting's former time.
+            former = previous.deadline if previous and item.calendar_event else None
+            time = self._get_announcement_time(item, schedule, speed, after, self._find_earliest(deadline, former))
+        elif deadline is not None and item.needs_deadline_reminder:
+            kind = NotificationKind.REMINDER
+            time = rules.find_reminder_time(schedule, after, deadline, notified_at)
+        elif deadline is None and item.due_at is not None and item.expires_at is None:
+            kind = NotificationKind.OVERDUE
+            time = rules.find_overdue_notice_time(schedule, after, item.due_at, notified_at)
+        else:
+            return None
+        if time is None:
+            return None
+        send_at, reason = time
+        if kind is NotificationKind.REMINDER and reason in IMMEDIATE_REASONS and self._is_own(item):
+            return None  # They have only just set the deadline.
+        notification = Notification(
+            person_id=self.settings.person_id,
+            sender_id=previous.requester_id if previous else None,
+            group_id=item.group_id,
+            kind=kind,
+            entity_key=key,
+            short_id=item.short_id,
+            send_at=send_at,
+            deadline=deadline,
+            reason=reason,
+            is_confidential=item.is_confidential,
+        )
+        return _Plan(self._apply_delays(notification, item, schedule), fingerprint)
+
+    def _plan_digest(self, key: str, item: InboxItem, digest: DueDigest, after: datetime) -> _Plan | None:
+        """Plan a digest for its own time. A member's weekly one waits for their daily message if it is late."""
+        fingerprint = hash_text(item.text)
+        if not digest.follows_personal_schedule:  # The job that made the issue has logged it for each recipient.
+            return _Plan(self.held[key], fingerprint) if key in self.held else None
+        if key in self.notified:
+            return None
+        schedule = self._get_schedule(item.group_id, ignores_holiday=True)
+        time: SendTimeWithReason = digest.issued_at, DeliveryReason.SCHEDULED
+        if self.now - digest.issued_at > rules.MIN_DELAY_LOGGED_AS_LATE:
+            time = rules.get_send_time(schedule, Speed.DAILY, after)
+        notification = Notification(
+            person_id=self.settings.person_id,
+            group_id=item.group_id,
+            kind=NotificationKind.DIGEST,
+            entity_key=key,
+            send_at=time[0],
+            reason=time[1],
+        )
+        return _Plan(self._apply_delays(notification, item, schedule), fingerprint)
+
+    def _advance_to_digest(self, plans: list[_Plan]) -> list[_Plan]:
+        """Make today's daily message due if a digest is, so that it does not repeat the digest a little later."""
+        if not any(plan.is_digest and plan.notification.send_at <= self.now for plan in plans):
+            return plans
+        get_date = self.settings.schedule.get_local_date
+
+        def advance(plan: _Plan) -> _Plan:
+            entry = plan.notification
+            if entry.reason is DeliveryReason.AWAY or get_date(entry.send_at) > get_date(self.now):
+                return plan
+            return replace(plan, notification=replace(entry, send_at=min(entry.send_at, self.now)))
+
+        return [advance(plan) for plan in plans]
+
+    def _plan_update(self, update: EmailUpdate, after: datetime) -> _Plan | None:
+        """Plan a result or minutes. They are news for too short a time to wait for a holiday."""
+        schedule = self._get_schedule(update.group_id, ignores_holiday=True)
+        fingerprint = hash_text(update.essential_content)
+        speed = self._get_speed(update.deduplication_key, update, fingerprint)
+        if speed is Speed.DIGEST:
+            return None
+        send_at, reason = self._get_announcement_time(update, schedule, speed, after, deadline=None)
+        notification = Notification(
+            person_id=self.settings.person_id,
+            group_id=update.group_id,
+            kind=NotificationKind.RESULT,
+            entity_key=update.deduplication_key,
+            short_id=update.poll_short_id or update.short_id,
+            send_at=send_at,
+            reason=reason,
+        )
+        return _Plan(self._apply_delays(notification, update, schedule), fingerprint)
+
+    def _get_announcement_time(
+        self,
+        item: InboxItem | EmailUpdate,
+        schedule: NotificationSchedule,
+        speed: Speed,
+        after: datetime,
+        deadline: datetime | None,
+    ) -> SendTimeWithReason:
+        """Return when news is sent. That of a short poll does not wait for the daily message."""
+        if item.voting_period and rules.is_too_short_to_wait(schedule, *item.voting_period):
+            return self.now, DeliveryReason.DEADLINE_NEAR
+        return rules.get_send_time(schedule, speed, after, deadline)
+
+    def _get_speed(self, key: str, item: InboxItem | EmailUpdate, fingerprint: str) -> Speed:
+        """Return how soon an item must be announced. `DIGEST` means that it need not be."""
+        previous = self.notified.get(key)
+        if previous is not None and previous.is_repeat_requested:
+            return Speed.AT_ONCE if previous.requester_id or item.speed is Speed.AT_ONCE else Speed.DAILY
+        if self._is_own(item) or (previous is not None and previous.text_hash == fingerprint):
+            return Speed.DIGEST
+        return Speed.DAILY if item.speed is Speed.DIGEST and key in self.owed else item.speed
+
+    def _get_schedule(self, group_id: int | None, *, ignores_holiday: bool) -> NotificationSchedule:
+        if group_id not in self.groups:
+            return self.settings.schedule
+        holidays = () if ignores_holiday else self.groups[group_id].holidays
+        return get_schedule(self.settings, self.mention_routes.get(group_id), holidays)
+
+    def _apply_delays(
+        self, notification: Notification, item: InboxItem | EmailUpdate, schedule: NotificationSchedule
+    ) -> Notification:
+        """Adjust a notification for an absence, for what an earlier run planned, and for its sender's limit."""
+        held = self.held.get(notification.entity_key)
+        sender_id = notification.sender_id
+        others = []
+        if notification.reason in IMMEDIATE_REASONS:
+            if sender_id is None and item.group_id is not None and item.sender_number is not None:
+                sender_id = self.find_person_id(item.group_id, item.sender_number)
+            if sender_id is not None or item.speed is Speed.AT_ONCE:  # Otherwise nobody has caused it.
+                others = [entry for entry in self._immediate if entry != held]
+        back_at = self._find_absence_end(item.group_id)
+        absences = [(notification.send_at, back_at)] if back_at else []
+        time = notification.send_at, notification.reason
+        send_at, reason = apply_delays(
+            schedule, time, absences, others, sender_id, is_confidential=notification.is_confidential
+        )
+        if reason is DeliveryReason.AWAY:
+            return replace(notification, send_at=send_at, reason=reason)
+        if held is not None and held.kind is notification.kind:
+            is_late = held.reason is DeliveryReason.DOWNTIME or self._was_missed(held)
+            if is_late and notification.reason not in IMMEDIATE_REASONS:
+                morning = schedule.as_daily().get_next_send_time(self.now) if self._was_missed(held) else held.send_at
+                return replace(notification, send_at=morning, reason=DeliveryReason.DOWNTIME)
+            if not is_late and held.reason in IMMEDIATE_REASONS and held.send_at <= notification.send_at:
+                # Otherwise every run would begin the time for Undo again.
+                return replace(notification, send_at=held.send_at, reason=held.reason, sender_id=held.sender_id)
+        return replace(notification, send_at=send_at, reason=reason, sender_id=sender_id)
+
+    @cached_property
+    def _immediate(self) -> list[Notification]:
+        return delivery_log.list_immediate_notifications(self.tx, [self.settings.person_id], self.now - DAY)
+
+    def _is_own(self, item: InboxItem | EmailUpdate) -> bool:
+        return item.group_id in self.groups and self.groups[item.group_id].participant_number == item.sender_number
+
+    def _was_missed(self, entry: Notification) -> bool:
+        """Return whether an entry fell due during downtime that ended at night, so that it needs a new time."""
+        is_late = self.now - entry.send_at > rules.MIN_DELAY_LOGGED_AS_LATE
+        return is_late and not rules.is_daytime(self.settings.schedule, self.now)
+
+    def _find_earliest(self, *times: datetime | None) -> datetime | None:
+        """Return the earliest of the times that are still ahead."""
+        return min((time for time in times if time is not None and time > self.now), default=None)
+
+    def _find_absence_end(self, group_id: int | None) -> datetime | None:
+        """Return when the person's absence from a group ends. Without a group, they must be away from all."""
+        ends = [group.away_until for key, group in self.groups.items() if group_id in (None, key)]
+        return None if None in ends else self._find_earliest(*ends)
+
+
+def _split_into_messages(plans: Sequence[_Plan]) -> Iterator[Sequence[_Plan]]:
+    """Begin a message with each digest. An item joins the digest of its group, or else the first message."""
+    messages = [[plan] for plan in plans if plan.is_digest]
+    by_group = {message[0].notification.group_id: message for message in messages}
+    messages = messages or [[]]
+    for plan in plans:
+        if not plan.is_digest:
+            by_group.get(plan.notification.group_id, messages[0]).append(plan)
+    for message in messages:
+        for start in range(0, len(message), MAX_ITEMS_PER_MESSAGE):
+            yield message[start : start + MAX_ITEMS_PER_MESSAGE]
+
+
+def _queue_messages(
+    ctx: Context,
+    settings: NotificationSettings,
+    plans: Sequence[_Plan],
+    held: dict[str, Notification],
+) -> dict[str, NotifiedItem]:
+    """Queue the daily message, and return the items that it tells the person of, by key."""
+    tx = ctx.tx
+    now = ctx.now
+    notifications.record_daily_message_queued(tx, settings, now)
+    items = {}
+    for batch in _split_into_messages(plans):
+        message = f"{settings.person_id}/{ctx.generate_key()}"
+        # A digest is never edited, because members keep it for the audit log's hash.
+        enqueue = outbox.enqueue_message if batch[0].is_digest else outbox.enqueue_card
+        enqueue(tx, notifications.DAILY_MESSAGE_KIND, message, settings.outbox_address, now, QueuePriority.LOW)
+        for position, plan in enumerate(batch):
+            _save_log_entry(ctx, plan.notification.as_queued(message, settings.outbox_address, now), held)
+            items[plan.notification.entity_key] = _record_notified(ctx, plan, message, position)
+    return items
+
+
+def _plan_invitee_email(
+    ctx: Context, invitee: Invitee, items: Mapping[str, InboxItem], held: dict[str, Notification]
+) -> None:
+    """Plan the items of the groups whose invitation a person has not accepted, and queue their email if it is due."""
+    settings = invitee.settings
+    planner = _Planner(ctx, settings, {})
+    planner.held = held
+    blocked = {key for key, item in items.items() if item.group_id in invitee.obstacles}
+    planner.notified = {
+        item.entity_key: copy_row(item, requester_id=None)  # Nobody's request makes it immediate.
+        for item in notifications.list_notified_items(ctx.tx, settings.person_id)
+        if item.is_delivered or item.entity_key in blocked
+    }
+    plans = planner.plan(items, ())
+    send_at = invitee.get_send_time(ctx.now)
+    if send_at <= ctx.now and (invitee.queued_group_ids or any(plan.notification.send_at <= ctx.now for plan in plans)):
+        carried = [plan for plan in plans if invitee.can_join_email(plan.notification, ctx.now)]
+        _queue_invitee_email(ctx, invitee, planner, carried, items)
+        invitee = replace(invitee, last_email_at=ctx.now)
+        plans = planner.plan(items, ())
+    elif invitee.queued_group_ids:
+        delivery_log.schedule_notification_planning(ctx.tx, settings.person_id, send_at)
+    _hold_until_due(ctx, settings, [invitee.postpone(plan.notification) for plan in plans], held)
+
+
+def _queue_invitee_email(
+    ctx: Context, invitee: Invitee, planner: _Planner, plans: Sequence[_Plan], items: Mapping[str, InboxItem]
+) -> None:
+    """Queue one email with a part for each group whose limits allow it, and log why the others are left out."""
+    message = f"{invitee.settings.person_id}/{ctx.generate_key()}"
+    address = invitee.outbox_address
+    announced = {key for key, item in planner.notified.items() if item.message_subject}
+    has_parts = False
+    for group_id in invitee.members:
+        of_group = [plan for plan in plans if plan.notification.group_id == group_id]
+        own = {plan.notification.entity_key: plan for plan in of_group[:MAX_ITEMS_PER_MESSAGE]}
+        if not own and group_id not in invitee.queued_group_ids:
+            continue
+        has_new_poll = any(items[key].invitee_topic is InviteeTopic.BINDING_POLL for key in own.keys() - announced)
+        has_new_poll |= any(
+            items[key].is_last_call and planner.notified[key].deadline != items[key].due_at
+            for key in own.keys() & announced
+        )
+        try:
+            obstacle = invitees.add_email_part(ctx, invitee, group_id, message, has_new_poll=has_new_poll)
+        except invitees.QuotaSpentError:
+            continue  # They stay held, for the next day.
+        has_parts |= obstacle is None
+        for position, (key, plan) in enumerate(own.items()):
+            if obstacle is None:
+                assert address is not None, "a missing address is an obstacle"
+                entry = replace(plan.notification, send_at=min(plan.notification.send_at, ctx.now))
+                _save_log_entry(ctx, entry.as_queued(message, address, ctx.now), planner.held)
+                planner.notified[key] = _record_notified(ctx, plan, message, position)
+            else:
+                _save_log_entry(ctx, plan.notification.as_dropped(obstacle), planner.held)
+                previous = planner.notified.get(key)
+                # A dropped reminder must not turn a poll that they have heard of into a new one.
+                subject = previous.message_subject if previous else None
+                planner.notified[key] = _record_notified(ctx, plan, subject, None, is_delivered=key in announced)
+    if has_parts and address is not None:
+        outbox.enqueue_message(ctx.tx, invitees.MESSAGE_KIND, message, address, ctx.now, QueuePriority.LOW)
+
+
+def _mention_or_drop(
+    ctx: Context,
+    plans: Sequence[_Plan],
+    held: dict[str, Notification],
+    mention_routes: Mapping[int, MentionRoute],
+    unreachable_reason: DeliveryReason,
+) -> dict[str, NotifiedItem]:
+    """Mention a person whom no private message reaches, or else log why their notification was dropped."""
+    items = {}
+    for plan in plans:
+        entry = plan.notification
+        if entry.group_id is not None and entry.group_id in mention_routes and not entry.is_confidential:
+            entry = mentions.queue_mention(ctx, entry, mention_routes[entry.group_id])
+        else:
+            entry = entry.as_dropped(unreachable_reason)
+        _save_log_entry(ctx, entry, held)
+        items[entry.entity_key] = _record_notified(
+            ctx, plan, None, None, is_delivered=entry.state is DeliveryState.QUEUED
+        )
+    return items
+
+
+def _record_notified(
+    ctx: Context, plan: _Plan, message: str | None, position: int | None, *, is_delivered: bool = True
+) -> NotifiedItem:
+    notification = plan.notification
+    assert notification.person_id is not None
+    item = NotifiedItem(
+        person_id=notification.person_id,
+        entity_key=notification.entity_key,
+        kind=notification.kind,
+        message_subject=message,
+        position=position,
+        text_hash=plan.fingerprint,
+        deadline=notification.deadline,
+        notified_at=ctx.now,
+        is_delivered=is_delivered,
+    )
+    notifications.save_notified_item(ctx.tx, item)
+    return item
+
+
+def _hold_until_due(
+    ctx: Context,
+    settings: NotificationSettings,
+    later: Sequence[Notification],
+    held: dict[str, Notification],
+) -> None:
+    """Store later notifications as held, drop those no longer pending, and schedule the planner's next run."""
+    for notification in later:
+        _save_log_entry(ctx, notification, held)
+    for obsolete in held.values():
+        _drop_obsolete(ctx, obsolete)
+    if later:
+        delivery_log.schedule_notification_planning(
+            ctx.tx, settings.person_id, min(notification.send_at for notification in later)
+        )
+
+
+def _save_log_entry(ctx: Context, notification: Notification, held: dict[str, Notification]) -> None:
+    """Write a log entry in place of the held one for the same item, which is removed from `held`."""
+    previous = held.pop(notification.entity_key, None)
+    if previous is not None and _must_keep_log_entry(previous, notification, ctx.now):
+        _drop_obsolete(ctx, previous)
+    elif previous is not None:
+        notification = replace(notification, id=previous.id, updated_at=previous.updated_at)
+    if notification != previous:
+        delivery_log.save_notification(ctx.tx, notification, ctx.now)
+
+
+def _must_keep_log_entry(previous: Notification, successor: Notification, now: datetime) -> bool:
+    """Return whether a held entry stays in the log, to explain why it was not sent when first due."""
+    if previous.reason in _DELAY_REASONS:
+        return successor.reason is not previous.reason
+    if _is_late_reminder(previous, now) and successor.reason is not DeliveryReason.DOWNTIME:
+        return True
+    return _has_expired(previous, now)
+
+
+def _is_late_reminder(entry: Notification, now: datetime) -> bool:
+    return entry.kind is NotificationKind.REMINDER and now - entry.send_at > rules.MIN_DELAY_LOGGED_AS_LATE
+
+
+def _has_expired(entry: Notification, now: datetime) -> bool:
+    return entry.deadline is not None and entry.deadline <= now
+
+
+def _drop_obsolete(ctx: Context, entry: Notification) -> None:
+    if entry.reason in (*_DELAY_REASONS, DeliveryReason.SENDER_LIMIT, DeliveryReason.INVITATION_LIMIT):
+        reason = entry.reason
+    elif _has_expired(entry, ctx.now) or _is_late_reminder(entry, ctx.now):
+        reason = DeliveryReason.DOWNTIME  # A running instance would have sent it.
+    else:
+        reason = DeliveryReason.NOT_NEEDED
+    delivery_log.save_notification(ctx.tx, entry.as_dropped(reason), ctx.now)

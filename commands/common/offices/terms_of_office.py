@@ -1,0 +1,95 @@
+"""Terms of office. `commands.common.offices.offices` has the rules for changing them.
+
+A term is one date on a membership. The date alone ends nothing: a successor is elected, or a coordinator
+releases the member.
+"""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, time, timedelta
+from typing import Final
+
+from bot.domain.audit_chain import AuditValue
+from bot.domain.members import Role
+from bot.domain.notifications import NotificationSchedule
+from bot.errors import invalid_argument_error
+from bot.frozen import frozen
+from bot.i18n import Text
+from storage.digests import pinned_card
+from storage.engine.outbox import JobType
+from storage.members import memberships
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
+
+TERM_END_JOB: Final = JobType[str]("election expired_terms", None, format_subject=str, subject_table="group")
+"""The job that reports a group's expired terms."""
+
+
+@frozen
+class Office:
+    """A member's role, the last day of their term, and whether they vote."""
+
+    role: Role
+    ends_at: datetime | None = None
+    can_vote: bool = True
+
+    @staticmethod
+    def from_member(member: Member) -> Office:
+        """Return what a member is now."""
+        return Office(member.role, member.term_ends_at, member.can_vote)
+
+    @staticmethod
+    def after_term(member: Member) -> Office:
+        """Return what a member becomes when their term ends. Staff had no vote, and get none."""
+        return Office(Role.MEMBER if member.role.rank > Role.MEMBER.rank and member.can_vote else Role.OBSERVER)
+
+    @property
+    def audit_facts(self) -> dict[str, AuditValue]:
+        """The position as facts for an audit entry."""
+        return {"role": self.role.value, **({"until": f"{self.ends_at:%Y-%m-%d}"} if self.ends_at else {})}
+
+
+def normalize_term_end(when: datetime, timezone: str) -> datetime:
+    """Return the day of a time in a zone, in the form that terms use: 23:59 UTC, the same for all readers."""
+    return datetime.combine(NotificationSchedule(timezone).get_local_date(when), time(23, 59), UTC)
+
+
+def validate_term_end(until: datetime | None, role: Role, timezone: str, now: datetime) -> datetime | None:
+    """Return the end of a term from a command's parameter `until`, or None if it was not given.
+
+    Raises:
+        CommandError: The day has passed, or the role is observer.
+    """
+    if until is None:
+        return None
+    if role is Role.OBSERVER:
+        raise invalid_argument_error("until", Text("Observers do not have a term of office. Leave the date blank."))
+    if until <= now:
+        raise invalid_argument_error("until", Text("That date is in the past. Choose a future date."))
+    return normalize_term_end(until, timezone)
+
+
+def get_next_term_number(member: Member, role: Role) -> int:
+    """Return the number of the consecutive term that a member would begin in a role."""
+    return 1 + (member.term_count if member.role is role else 0)
+
+
+def schedule_term_end_notice(tx: UnitOfWork, group_id: int, ends_at: datetime | None, now: datetime) -> None:
+    """Refresh the pinned card after a term has changed, and schedule the notice of its end."""
+    pinned_card.refresh_pinned_card(tx, group_id)
+    if ends_at is not None and ends_at > now:
+        TERM_END_JOB.schedule(tx, str(group_id), ends_at + timedelta(minutes=1))
+
+
+def list_expired(tx: UnitOfWork, group_id: int, now: datetime) -> list[Member]:
+    """List the members whose term has ended and who have no successor yet."""
+    return [
+        member
+        for member in memberships.list_with_term_end(tx, group_id)
+        if member.term_ends_at and member.term_ends_at < now
+    ]
+
+
+def list_expired_except_coordinators(tx: UnitOfWork, group_id: int, now: datetime) -> list[Member]:
+    """List the members whose term has ended, except coordinators, who stay until the members have voted."""
+    return [member for member in list_expired(tx, group_id, now) if member.role is not Role.COORDINATOR]

@@ -1,0 +1,1 @@
+"""Features for groups, their members and personal accounts."""

@@ -1,0 +1,245 @@
+"""The help command: the overview, commands, built-in terms and groups' glossaries."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from difflib import get_close_matches
+from typing import Any
+
+from bot.blocks import ButtonRow, Footnote, Heading
+from bot.contracts.interactions import Reply, Suggestion
+from bot.errors import CommandError, not_found_error
+from bot.framework import hooks
+from bot.framework.commands import Command, Menu, Permission
+from bot.framework.modules import get_listed_modules, get_unlisted_paths, module_off_error
+from bot.framework.permissions import can_use_command, list_menu_buttons, make_button_filter
+from bot.framework.router import CommandRouter
+from bot.framework.signature import get_signature
+from bot.i18n import Code, Text, join_and, verbatim_text
+from bot.i18n.input_words import to_english_keywords
+from bot.parse.command_finder import map_names_to_implied_arguments
+from commands.common.context import Context
+from commands.community.account.commands import ShowHelp
+from commands.community.account.views import help_text, inbox
+from commands.community.account.views.help_topics import HELP_TERMS, find_help_term
+from storage.db.normalize import normalize_term
+
+router = CommandRouter()
+
+
+_TOPIC_ALIASES = {
+    "action item": "action",
+    "audit log": "audit",
+    "consensus call": "call",
+    "module": "group modules",
+    "recall": "member recall",
+    "recusal": "poll recuse",
+    "recuse": "poll recuse",
+    "statement of interest": "disclose",
+    "turn": "rotation",
+}
+"""Terms of the field, each with the topic or command that it stands for."""
+_CORE_FEATURES = ("poll", "rotation", "action", "reminder", "digest")
+_OVERVIEW_PATHS = (
+    "poll open",
+    "poll vote",
+    "rotation show",
+    "action add",
+    "reminder add",
+    "digest show",
+    "inbox",
+    "objection raise",
+    "member join",
+    "call",
+)
+"""The commands on the first screen, beginning with those of the core features."""
+_MORE_MENU_ORDER = ("member show", "reminder list", "privacy", "audit show", "digest show", "settings")
+"""The order of the "More commands" menu, most used first."""
+
+
+def suggest_topics(ctx: Context, arguments: Mapping[str, Any], prefix: str) -> list[Suggestion]:
+    """Suggest the built-in topics that contain what has been typed, beginning with those that start with it."""
+    query = prefix.casefold()
+    topics = sorted(("all", *_list_topics(ctx)), key=lambda topic: (topic != query, not topic.startswith(query)))
+    return [Suggestion(topic, verbatim_text(topic)) for topic in topics if query in topic]
+
+
+def _list_topics(ctx: Context) -> list[str]:
+    """List the nouns, commands and terms that the help explains in the context's group."""
+    unlisted_paths = get_unlisted_paths(ctx)
+    handlers = ctx.registry.commands
+    paths = [path for path, handler in handlers.items() if _has_help(handler.command) and path not in unlisted_paths]
+    nouns = sorted((path.partition(" ")[0] for path in paths), key=lambda noun: _get_position(_CORE_FEATURES, noun))
+    terms = (term.translate_word(ctx.locale.language) for term in HELP_TERMS)
+    return [*dict.fromkeys((*nouns, *paths, *terms))]
+
+
+@router.command(suggest_text=suggest_topics)
+def show_help(ctx: Context, command: ShowHelp) -> Reply:
+    """Show the help on a topic. A group's own definition appears below the built-in help and never replaces it.
+
+    Raises:
+        CommandError: Neither the help nor a glossary has the topic.
+    """
+    sources = ctx.registry.get_hooks(hooks.definitions_hook) if command.topic else ()
+    definitions = [definition for source in sources for definition in source(ctx)]
+    topic = normalize_term(command.topic)
+    matches = [definition for definition in definitions if normalize_term(definition.term) == topic]
+    blocks = [block for definition in matches[: help_text.MAX_ROWS_SHOWN_IN_FULL] for block in definition.blocks]
+    try:
+        reply = _render_builtin_help(ctx, command, [definition.term for definition in definitions])
+    except CommandError:
+        if not matches:
+            raise
+        return Reply((Heading(verbatim_text(matches[0].term)), *blocks))
+    hint = ctx.tx.capabilities.get(ctx.request.channel).unlisted_command_help
+    if hint and Footnote(hint) not in reply.blocks:  # A translated topic has passed through here already.
+        blocks.append(Footnote(hint))
+    return replace(reply, blocks=(*reply.blocks, *blocks))
+
+
+def _render_builtin_help(ctx: Context, command: ShowHelp, glossary_terms: list[str]) -> Reply:
+    """Render the built-in help on a topic, or raise a `CommandError` that suggests similar topics."""
+    query = " ".join(command.topic.casefold().lstrip("/").removeprefix("wg ").split())
+    if not query:
+        more = sorted(
+            filter(make_button_filter(ctx), list_menu_buttons(ctx, Menu.MORE)),
+            key=lambda button: _get_position(_MORE_MENU_ORDER, button.path),
+        )
+        return help_text.render_help_overview(_list_overview_commands(ctx), more, _list_switched_off_titles(ctx))
+    if query == "all":
+        return help_text.render_all_commands(_list_usable_commands_by_feature(ctx), _list_switched_off_titles(ctx))
+    if query == "messages":
+        return inbox.render_how_to_allow_direct_messages(ctx.tx.capabilities.get(ctx.account).private_message_help)
+    user_commands = [handler.command for handler in ctx.registry.commands.values() if _has_help(handler.command)]
+    if reply := _render_topic(ctx, query, user_commands):
+        return reply
+    for keyword in (candidate for candidate in to_english_keywords(query) if candidate != query):
+        with suppress(CommandError):
+            return show_help(ctx, replace(command, topic=keyword))
+    words = query.strip("?!. ").split(" ")
+    is_question = len(words) > 2 and normalize_term(query) not in map(normalize_term, glossary_terms)
+    # For a question such as "how do I vote?", try each word.
+    for word in reversed(words if is_question else []):
+        with suppress(CommandError):
+            return show_help(ctx, replace(command, topic=word))
+    names = [*_list_topics(ctx), *(word.casefold() for word in glossary_terms)]
+    if similar := get_close_matches(query, dict.fromkeys(names), 3):
+        suggestions = join_and(*(Code(f"/help {candidate}") for candidate in similar))
+        raise not_found_error(
+            Text(
+                "No help was found for “{topic}”. Similar topics: {suggestions}.",
+                topic=command.topic,
+                suggestions=suggestions,
+            )
+        )
+    raise not_found_error(
+        Text(
+            "No help was found for “{topic}”. To view all topics, use {help}",
+            topic=command.topic,
+            help=Code("/help"),
+        )
+    )
+
+
+def _render_topic(ctx: Context, query: str, commands: Sequence[type[Command]]) -> Reply | None:
+    """Render the help on a term, a noun or a command, or return None if the query is none of these."""
+    singular = query.removesuffix("s")
+    aliases = dict(_TOPIC_ALIASES)
+    for topics in ctx.registry.get_hooks(hooks.help_topics_hook):
+        aliases.update(topics)
+    topic = aliases.get(query) or aliases.get(singular, query)
+    topic_commands = [command for command in commands if _get_noun(command) in (topic, singular)]
+    unlisted_paths = get_unlisted_paths(ctx)
+    # A topic that was asked for by name is explained even if none of its commands is listed.
+    topic_commands = [command for command in topic_commands if command.path not in unlisted_paths] or topic_commands
+    if (term := find_help_term(query)) is not None:
+        return _add_module_notice(ctx, help_text.render_term_help(term, topic_commands), topic_commands)
+    if topic_commands:
+        noun = _get_noun(topic_commands[0])
+        related = {
+            _get_noun(handler.command): None
+            for feature in ctx.registry.features
+            if feature.name == noun
+            for handler in feature.commands
+            if handler.command in commands
+            and handler.command.path not in unlisted_paths
+            and _get_noun(handler.command) != noun
+        }
+        return _add_module_notice(
+            ctx, help_text.render_topic_help(noun, topic_commands, [*related], get_listed_modules(ctx)), topic_commands
+        )
+    for command in commands:
+        if topic in map_names_to_implied_arguments(get_signature(command)):
+            return _add_module_notice(ctx, help_text.render_command_help(command, get_listed_modules(ctx)), [command])
+    return None
+
+
+def _add_module_notice(ctx: Context, reply: Reply, commands: Sequence[type[Command]]) -> Reply:
+    """Say how to switch on the module of the first of the explained commands, if it is off."""
+    module = ctx.registry.modules_by_path.get(commands[0].path) if commands else None
+    if module is None or ctx.group_or_none is None or module.name in ctx.group.modules:
+        return reply
+    # The notice would deter from remedies, such as appeals, which work while their module is off.
+    if not module.starts and commands[0].path not in get_unlisted_paths(ctx):
+        return reply
+    error = module_off_error(ctx, module)
+    return reply.followed_by(error.text, ButtonRow(error.buttons))
+
+
+def _list_switched_off_titles(ctx: Context) -> list[Text]:
+    if ctx.group_or_none is None:
+        return []
+    titles = [module.title for name, module in ctx.registry.modules.items() if name not in ctx.group.modules]
+    return sorted(titles, key=ctx.localize)
+
+
+def _get_noun(command: type[Command]) -> str:
+    return command.path.partition(" ")[0]
+
+
+def _has_help(command: type[Command]) -> bool:
+    return command.permission.is_requestable_by_users and not command.hidden
+
+
+def _get_position(order: tuple[str, ...], name: str) -> int:
+    return order.index(name) if name in order else len(order)
+
+
+def _list_overview_commands(ctx: Context) -> list[type[Command]]:
+    """List the commands that the caller may use or, outside their groups, those that every member may."""
+
+    def is_shown(command: type[Command]) -> bool:
+        if command.path == "manage":  # Other members can use it only to create a group.
+            return ctx.membership_or_none is not None and ctx.is_coordinator
+        if ctx.membership_or_none is None:
+            return command.permission is not Permission.FACILITATOR
+        return can_use_command(ctx, get_signature(command))
+
+    paths = (*_OVERVIEW_PATHS, *ctx.registry.list_menu_paths(Menu.HELP), "manage")
+    unlisted_paths = get_unlisted_paths(ctx)
+    return [*filter(is_shown, (ctx.registry.commands[path].command for path in paths if path not in unlisted_paths))]
+
+
+def _list_usable_commands_by_feature(
+    ctx: Context,
+) -> list[tuple[Text, list[type[Command]]]]:
+    """List each feature's description with the commands that the caller may use, core features first."""
+    features = sorted(ctx.registry.features, key=lambda feature: _get_position(_CORE_FEATURES, feature.name))
+    unlisted_paths = get_unlisted_paths(ctx)
+    sections = (
+        (
+            feature.description,
+            [
+                handler.command
+                for handler in feature.commands
+                if _has_help(handler.command)
+                and handler.command.path not in unlisted_paths
+                and can_use_command(ctx, get_signature(handler.command))
+            ],
+        )
+        for feature in features
+    )
+    return [(description, commands) for description, commands in sections if commands]

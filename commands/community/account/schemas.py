@@ -1,0 +1,83 @@
+"""The read models of a person's inbox and account."""
+
+from __future__ import annotations
+
+from pydantic import AwareDatetime
+
+from bot.domain.notifications import NotificationFrequency
+from bot.domain.schemas import Action, Schema, SinglePage
+from commands.community.account.commands import Weekday
+
+
+class InboxItem(Schema):
+    """Something that needs the caller's attention."""
+
+    title: str
+    details: list[str]
+    subject_id: str | None
+    """The short id of what it concerns, such as "P-1"."""
+    group_address: str | None
+    due_at: AwareDatetime | None
+    is_overdue: bool
+    is_problem: bool
+    view: Action | None
+    """The command that shows its subject, if that has no id."""
+    actions: list[Action]
+
+
+class Inbox(SinglePage[InboxItem]):
+    """The items that need the caller's attention, most urgent first."""
+
+
+class JoinedGroup(Schema):
+    """An open group that the caller belongs to, or has asked to join."""
+
+    address: str
+    name: str
+    is_active: bool
+    notice: str | None
+    """Why the membership is not active."""
+    open_poll_count: int | None
+    """Null, like the other counts, unless the membership is active."""
+    open_action_item_count: int | None
+    missed_poll_count: int | None
+    """The open polls that began before the caller joined."""
+
+
+class PersonalInbox(Inbox):
+    """The caller's inbox across all their groups."""
+
+    groups: list[JoinedGroup]
+    actions: list[Action]
+    """What the caller may create in at least one of them."""
+
+
+class NotificationSettings(Schema):
+    """When the caller is notified."""
+
+    frequency: NotificationFrequency
+    hour: int
+    """In their time zone."""
+    schedule_label: str
+    quiet_days: list[Weekday]
+    quiet_days_label: str | None
+    state_labels: list[str]
+    """Whether and how they are notified. There is one for each group if that differs between them."""
+    recent_deliveries: list[str]
+    """What became of their latest notifications."""
+
+
+class Account(Schema):
+    """The caller's profile and settings."""
+
+    name: str
+    language: str
+    timezone: str
+    timezone_label: str
+    email_address: str | None
+    can_change_email_address: bool
+    platforms: list[str]
+    """The platforms of their linked accounts."""
+    notifications: NotificationSettings
+    actions: dict[str, list[Action]]
+    """What they may do, by the section of the account page."""

@@ -1,0 +1,256 @@
+"""Rendering of the inbox."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from functools import partial
+
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Heading, Paragraph, to_blocks
+from bot.contracts.interactions import Reply
+from bot.domain.delivery_log import Speed
+from bot.domain.notifications import NotificationFrequency
+from bot.framework.buttons import make_command_menu
+from bot.framework.calls import button_for
+from bot.framework.inbox import InboxItem
+from bot.i18n import Bold, Code, LazyText, Plural, Text, verbatim_text
+from bot.rendering.phrases import (
+    append_facilitators,
+    format_inbox_title,
+    format_name_or_placeholder,
+    format_open_item_counts,
+    format_overflow_count,
+    format_text_or_erased_placeholder,
+    join_lines,
+    with_group_name,
+    with_label,
+)
+from bot.rendering.plain_text import list_numbered_buttons
+from bot.rendering.reply_json import deserialize_reply
+from bot.rendering.role_labels import format_deactivation_notice
+from commands.action_items.commands import ListActionItems
+from commands.community.account.commands import ShowHelp, ShowInbox, UpdatePersonalSettings
+from commands.community.groups.commands import ShowGroup
+from commands.polls.commands import ListPolls
+from storage.account.change_notices import ChangeNotice
+from storage.audit_kinds import ActionItemAudit, PollAudit
+from storage.services.activity import GroupActivity
+
+_INTRODUCTION = Text("Convenor helps working groups run polls, reach consensus and keep a record of their decisions.")
+PAGE_SIZE = 5
+"""The number of pending items, and of groups, that are shown in full."""
+
+
+def render_inbox(
+    items: Sequence[InboxItem],
+    page: int,
+    groups: Sequence[GroupActivity],
+    join_button: Button | None,
+    footer_buttons: Sequence[Button],
+    page_time: datetime | None = None,
+) -> Reply:
+    """Render one page of a person's pending items, followed by their groups.
+
+    Args:
+        items: All pending items, most urgent first.
+        page: The page number, from 1.
+        groups: The person's groups.
+        join_button: A button to join or create a group here, if that is possible.
+        footer_buttons: The buttons at the bottom.
+        page_time: The current time for a web page, or None for a chat.
+    """
+    offset = (page - 1) * PAGE_SIZE
+    blocks: list[Block] = [Heading(format_inbox_title(len(items)))]
+    if not items and not groups:  # Introduce the bot to a newcomer.
+        blocks = [Heading(Text("Convenor")), Paragraph(_INTRODUCTION)]
+    addresses: dict[int | None, str] = {group.group_id: group.address for group in groups}
+    for item in items[offset : offset + PAGE_SIZE]:
+        blocks += (
+            (item.to_list_item(page_time, addresses.get(item.group_id, "")),) if page_time else render_chat_item(item)
+        )
+    blocks += _render_next_page(len(items), page)
+    blocks.append(Divider())
+    if not groups:
+        text = Text("You are not a member of any group yet.")
+        if join_button is None and page_time is None:
+            text = Text(
+                "You are not a member of any group yet. To create one, enter {line} in the channel you want to use.",
+                line=Code("/manage"),
+            )
+        blocks.append(Paragraph(text))
+    for group in groups[:PAGE_SIZE]:
+        blocks += _render_group(group)
+    if len(groups) > PAGE_SIZE:
+        blocks.append(_make_group_menu(groups[PAGE_SIZE:]))
+    if join_button is not None:
+        blocks.append(ButtonRow((join_button,)))
+    return Reply((*blocks, Divider(), ButtonRow(tuple(footer_buttons))))
+
+
+def render_home(
+    items: Sequence[InboxItem],
+    groups: Sequence[GroupActivity],
+    overviews: Mapping[int, Sequence[Block]],
+    join_button: Button | None,
+    buttons: Sequence[Button],
+) -> Reply:
+    """Render a Home tab: buttons, the first page of the inbox, and the person's groups.
+
+    `overviews` has the blocks of the groups that are expanded, by id. Every other group gets one line.
+    """
+    if not items and not groups:
+        return Reply.from_text(_INTRODUCTION, *filter(None, (join_button,)))
+    first, *rest = buttons
+    blocks: list[Block] = [
+        ButtonRow((replace(first, style=ButtonStyle.PRIMARY), *rest)),
+        Heading(format_inbox_title(len(items))),
+        *(block for item in items[:PAGE_SIZE] for block in render_chat_item(item)),
+        *_render_next_page(len(items), 1),
+    ]
+    for group in groups:
+        if group.group_id in overviews:
+            blocks += Divider(), Heading(verbatim_text(group.group_name)), *overviews[group.group_id]
+    if others := [group for group in groups if group.group_id not in overviews]:
+        blocks += Divider(), Paragraph(join_lines(*map(_format_group_line, others))), _make_group_menu(others)
+    return Reply(tuple(blocks))
+
+
+def _render_next_page(item_count: int, page: int) -> Iterator[Block]:
+    if (remaining := item_count - page * PAGE_SIZE) > 0:
+        yield Paragraph(format_overflow_count(remaining))
+        yield ButtonRow((button_for(Text("Next", context="page"), partial(ShowInbox, page=page + 1)),))
+
+
+def _make_group_menu(groups: Sequence[GroupActivity]) -> Block:
+    buttons = [button_for(verbatim_text(group.group_name), ShowGroup, group.group_id) for group in groups]
+    return make_command_menu(Text("Other groups"), buttons)
+
+
+def _format_group_line(group: GroupActivity) -> LazyText:
+    name = Bold(group.group_name)
+    if group.is_deactivated:
+        return format_deactivation_notice(name, lost_role=group.has_lost_platform_role)
+    if not group.is_active:
+        return Text("Your request to join {group} is awaiting approval.", group=name)
+    counts = format_open_item_counts(group.open_poll_count, group.open_action_item_count)
+    return Text("{name} – {text}", name=name, text=counts)
+
+
+def render_chat_item(item: InboxItem) -> tuple[Block, ...]:
+    """Render a pending item. Each button carries the item's text as context for screen readers."""
+    buttons = tuple(
+        replace(button, screen_reader_context=button.screen_reader_context or item.text) for button in item.buttons
+    )
+    return to_blocks([Paragraph(item.text), ButtonRow(buttons)])
+
+
+def _render_group(group: GroupActivity) -> Iterator[Block]:
+    facilitators = [group.facilitator_name] if group.facilitator_name else []
+    name = Bold(group.group_name)
+    if not group.is_active:
+        yield Paragraph(_format_group_line(group))
+        return
+    yield Paragraph(
+        join_lines(
+            Text("{name}", name=name),
+            append_facilitators(
+                format_open_item_counts(group.open_poll_count, group.open_action_item_count),
+                facilitators,
+            ),
+        )
+    )
+    yield ButtonRow(
+        (
+            button_for(Text("Polls"), ListPolls, group.group_id),
+            button_for(Text("Action items"), ListActionItems, group.group_id),
+            button_for(Text("View group"), ShowGroup, group.group_id),
+        )
+    )
+    if group.missed_poll_count:
+        missed = Plural(
+            "{n} poll was opened before you joined.",
+            "{n} polls were opened before you joined.",
+            n=group.missed_poll_count,
+        )
+        yield Paragraph(missed)
+        yield ButtonRow((button_for(Text("View list"), ListPolls, group.group_id),))
+
+
+def make_unreachable_warning_item() -> InboxItem:
+    """Return the inbox item for a person who wants direct messages but whose platform rejects them."""
+    help_button = button_for(Text("How to fix this"), partial(ShowHelp, topic="messages"))
+    return InboxItem(
+        Text("Convenor cannot send you direct messages."),
+        (help_button,),
+        is_problem=True,
+        speed=Speed.DIGEST,
+        web_link_target=help_button,
+    )
+
+
+def render_how_to_allow_direct_messages(advice: LazyText | None) -> Reply:
+    """Explain how to allow direct messages, with the platform's own `advice` if it has any."""
+    instructions = advice or Text(
+        "Direct messages from Convenor may be turned off in your workspace. Ask an administrator to allow them."
+    )
+    retry_button = button_for(
+        Text("Notify me privately"), partial(UpdatePersonalSettings, messages=NotificationFrequency.DAILY)
+    )
+    return Reply(
+        (
+            Paragraph(instructions),
+            Paragraph(Text("Then select the button below.")),
+            ButtonRow((retry_button,)),
+        )
+    )
+
+
+def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name: str, page: str | Button) -> InboxItem:
+    """Return the inbox item for a change notice.
+
+    `event_label` is the audit log's wording of the change. `group_name` is empty for the current group.
+    """
+    text: LazyText = with_label(Text("{event}:", event=event_label), format_text_or_erased_placeholder(notice.title))
+    # The channel already sees action items. Other notices can be about something private.
+    public_line = text if notice.entry.kind.startswith("action.") and not notice.is_undone else None
+    if notice.headline:
+        (paragraph,) = deserialize_reply(notice.headline).blocks
+        assert isinstance(paragraph, Paragraph)
+        text = paragraph.text
+    is_completion = notice.entry.kind == ActionItemAudit.COMPLETED and bool(notice.actor_name)
+    if is_completion:
+        done = Text("{name} marked this as done.", name=format_name_or_placeholder(notice.actor_name))
+        text = join_lines(verbatim_text(notice.title), done)
+    if notice.is_undone:
+        text = Text(
+            "{name} has undone this change. {change}",
+            name=format_name_or_placeholder(notice.actor_name),
+            change=text,
+        )
+    elif notice.reason:
+        text = join_lines(
+            text,
+            Text(
+                "{name}: {text}",
+                name=format_name_or_placeholder(notice.actor_name),
+                text=format_text_or_erased_placeholder(notice.reason),
+            ),
+        )
+    elif notice.actor_name and not is_completion:
+        text = join_lines(text, Text("Changed by {name}.", name=format_name_or_placeholder(notice.actor_name)))
+    buttons = tuple(list_numbered_buttons(deserialize_reply(notice.buttons).blocks)) if notice.buttons else ()
+    return InboxItem(
+        with_group_name(group_name, text),
+        buttons,
+        is_informational=True,
+        public_line=public_line,
+        depends_on_vote=notice.entry.kind == PollAudit.CANCELLED,
+        speed=notice.speed,
+        expires_at=notice.deadline,
+        ignores_holiday=notice.speed is Speed.AT_ONCE,  # These include recalls and rulings on appeals.
+        sender_number=notice.entry.actor_number,
+        entity_key_override=notice.entity_key,
+        group_id_override=notice.group_id,
+        web_link_target=page,
+    )

@@ -1,0 +1,188 @@
+"""Announcements in a group's channels, and inbox items about failed deliveries."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import timedelta
+from functools import partial
+from typing import Final
+
+from bot.addresses import ChannelRef
+from bot.blocks import Button, Paragraph
+from bot.contracts.interactions import MessageContent, OptionalPermission
+from bot.domain.delivery_log import Speed
+from bot.framework.calls import button_for, unparsed
+from bot.framework.context import MessageContext
+from bot.framework.delivery_status import can_be_posted_again, explain_delivery_failure
+from bot.framework.inbox import InboxItem
+from bot.i18n import Bold, Code, Text, verbatim_text
+from bot.rendering.phrases import join_lines
+from commands.common.context import Context
+from commands.community.groups import views
+from commands.community.groups.commands import ChannelChangeChoice, ManageChannels, ResendFailedMessages, ShowManageMenu
+from commands.community.groups.selectors import make_channel_button_key
+from storage import audit
+from storage.audit import find_personal_value
+from storage.groups import dead_letters, groups, mailing_lists
+from storage.members import memberships, people
+from storage.services import outages
+from storage.session import UnitOfWork
+
+CHANNEL_REMOVED_BY_ADMIN_MESSAGE_KIND = "channel released"
+"""The notice that an administrator freed a channel. Its subject is "group id/audit entry number"."""
+
+CONSENT_CODE_LIFETIME: Final = timedelta(days=7)
+"""How long a mailing list has to confirm that it wants a group's emails."""
+MAILING_LIST_CONSENT_MESSAGE: Final = "mailing list requested"
+"""The email that asks a mailing list for consent. Its subject is the list's address."""
+
+VISIBILITY_CHANGED_MESSAGE = "group public"
+"""The notice that a group becomes public or private. Its subject is the group's key."""
+
+GROUP_CLOSED_MESSAGE = "group closed"
+"""The notice that a group was closed. Its subject is "group id/audit entry number"."""
+
+
+def render_channel_removed_by_admin(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the notice that an administrator removed this channel from its group."""
+    group_id, _, entry_number = context.subject.partition("/")
+    group = people.get_group(context.tx, int(group_id))
+    name = audit.find_personal_value(context.tx, group.id, int(entry_number), "name") or ""
+    text = Text(
+        "{group} no longer uses this channel. It was removed from the group by {name}, an administrator.",
+        group=group.name,
+        name=Bold(name),
+    )
+    return MessageContent((Paragraph(text),), group.locale)
+
+
+def render_mailing_list_consent_request(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the email that asks a mailing list whether a group may post there.
+
+    Returns:
+        None if the request no longer exists or the web adapter is not running.
+    """
+    request = mailing_lists.find_by_address(context.tx, context.subject)
+    web = context.registry.web
+    if request is None or web is None:
+        return None
+    group = people.get_group(context.tx, request.group_id)
+    requester = memberships.find_by_number(context.tx, request.group_id, request.requester_number)
+    # The subject is fixed. Untrusted text appears only in the body, in quotes.
+    subject = Text("Request to post to this mailing list")
+    purpose = Text(
+        "The group “{group}” would like to send its polls, their results and a weekly digest to this address.",
+        group=group.name,
+    )
+    requested_by = Text("This request was made by {name}.", name=requester.name if requester else "")
+    web_instruction = Text(
+        "A coordinator of the group can confirm the request here: {link}",
+        link=f"{web.url}/ask/group.allow?code={request.confirmation_code}",
+    )
+    chat_instruction = Text(
+        "Alternatively, a coordinator can enter this command in the group channel: {line}",
+        line=Code(f"/group allow {request.confirmation_code}"),
+    )
+    expiry = Text(
+        "If the request is not confirmed within {days} days, no further emails will be sent.",
+        days=CONSENT_CODE_LIFETIME.days,
+    )
+    return MessageContent(
+        (
+            Paragraph(join_lines(purpose, requested_by)),
+            Paragraph(web_instruction),
+            Paragraph(chat_instruction),
+            Paragraph(expiry),
+        ),
+        group.locale,
+        notification_text=subject,
+    )
+
+
+def render_public_page_change_notice(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the notice that the group will have a public page, or no longer has one."""
+    group = groups.find_by_key(context.tx, context.subject)
+    if group is None:
+        return None
+    since = group.public_from
+    text = Text("This group no longer has a public page.") if since is None else views.format_public_page_notice(since)
+    return MessageContent((Paragraph(text),), group.locale)
+
+
+def render_modules_changed(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the notice that modules were switched, unless none of them is installed."""
+    group_id, entry_number = map(int, context.subject.split("/"))
+    facts = audit.get_facts(context.tx, group_id, entry_number)
+    if context.registry.modules.keys().isdisjoint([*facts["on"], *facts["off"]]):
+        return None
+    text = views.format_module_changes(context.registry.modules, facts["on"], facts["off"])
+    return MessageContent((Paragraph(text),), people.get_group(context.tx, group_id).locale)
+
+
+def render_group_closed(context: MessageContext[UnitOfWork]) -> MessageContent:
+    """Render the last message in the channels of a closed group, with the reason if one was given."""
+    group_id, entry_number = map(int, context.subject.split("/"))
+    group = people.get_group(context.tx, group_id)
+    reason = find_personal_value(context.tx, group_id, entry_number, "reason")
+    reason_blocks = (Paragraph(verbatim_text(reason)),) if reason else ()
+    return MessageContent((Paragraph(views.format_closed_notice(group)), *reason_blocks), group.locale)
+
+
+def list_delivery_failure_inbox_items(ctx: Context) -> Iterable[InboxItem]:
+    """Yield an inbox item for each channel with undelivered messages, in the groups that the caller coordinates."""
+    for group in groups.list_joined_groups(ctx.tx, ctx.person_id):
+        if not group.is_coordinator:
+            continue
+        resend_button = button_for(Text("Resend messages"), ResendFailedMessages, group.group_id)
+        for address, is_dead_letter, failure in dead_letters.list_channel_failures(ctx.tx, group.group_id):
+            channel = address
+            is_removable = (
+                failure in dead_letters.CHANNEL_LOST_FAILURES
+                and len(groups.list_channel_addresses(ctx.tx, group.group_id)) > 1
+            )
+            buttons = (
+                *((_make_remove_button(group.group_id, channel),) if is_removable else ()),
+                *((resend_button,) if can_be_posted_again(failure, is_dead_letter=is_dead_letter) else ()),
+            )
+            text = explain_delivery_failure(failure, channel, ctx.tx.capabilities, is_dead_letter=is_dead_letter)
+            yield InboxItem(
+                text,
+                buttons,
+                is_problem=True,
+                web_link_target=button_for(Text("Manage group"), ShowManageMenu, group.group_id),
+            )
+
+
+def list_missing_permission_inbox_items(ctx: Context) -> Iterable[InboxItem]:
+    """Yield an inbox item for the permissions that the bot lacks in the coordinator's current group channel.
+
+    The platform reports them with each request, so the item disappears as soon as they are granted.
+    """
+    info = ctx.request.platform_info
+    group = ctx.group_or_none
+    missing = [permission for permission in info.missing_optional_permissions if not permission.is_used_on_request]
+    if info.missing_post_permission:
+        missing = [OptionalPermission(info.missing_post_permission, Text("Convenor cannot post messages."))]
+    if (
+        missing
+        and group is not None
+        and ctx.is_coordinator
+        and ctx.tx.is_group_channel(group.id, ctx.request.channel.without_thread)
+    ):
+        yield InboxItem(views.format_missing_permissions(missing), speed=Speed.DIGEST, web_link_target=None)
+
+
+def list_platform_outage_inbox_items(ctx: Context) -> Iterable[InboxItem]:
+    """Yield an inbox item for each platform that is down and is used by a group that the caller coordinates."""
+    for outage in outages.list_for_coordinator(ctx.tx, ctx.person_id):
+        problem = Bold(Text("{platform} is not responding.", platform=outage.platform_display_name))
+        text = Text("{problem} Messages to that platform will be delayed.", problem=problem)
+        yield InboxItem(text, is_problem=True, speed=Speed.DIGEST, web_link_target=None)
+
+
+def _make_remove_button(group_id: int, channel: ChannelRef) -> Button:
+    return button_for(
+        Text("Remove this channel"),
+        partial(ManageChannels, change=ChannelChangeChoice.REMOVE, channel=unparsed(make_channel_button_key(channel))),
+        group_id,
+    )

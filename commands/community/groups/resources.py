@@ -1,0 +1,228 @@
+"""The queries that serve groups and their settings to pages and to the API."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from bot.domain.members import GroupStatus
+from bot.domain.schemas import Filters, SinglePage, make_breaks
+from bot.framework import hooks
+from bot.framework.calls import button_for, unparsed
+from bot.framework.commands import Menu
+from bot.framework.modules import Module
+from bot.framework.permissions import list_allowed_actions, list_allowed_create_menu_items, list_menu_buttons
+from bot.framework.resources import Mutation, Query, make_action
+from bot.i18n import Text, verbatim_text
+from commands.common.context import Context
+from commands.community.groups import commands, schemas, views
+from commands.community.groups.checklist import find_checklist
+from commands.community.groups.domain import can_remove_channel
+from commands.community.groups.handlers import modules
+from commands.community.groups.handlers.seat_limits import format_seat_limits
+from commands.community.groups.holidays import (
+    list_holidays,
+)
+from commands.community.groups.selectors import list_group_channels
+from storage.groups import groups
+from storage.members.references import get_stakeholder_group_refs
+from storage.polls import voter_rolls
+from storage.services import activity
+
+PUBLIC_GROUPS_PER_PAGE = 10
+"""Anyone can request this list, so its pages are short."""
+_COMMANDS_WITH_OWN_PAGE = frozenset(
+    (
+        "group settings",
+        "group channel",
+        "group modules",
+        "charter show",
+        "member list",
+        "rotation show",
+        "token list",
+        "webhook list",
+    )
+)
+"""The entries of the Manage menu that the settings page does not repeat."""
+
+
+def get_group(ctx: Context, command: commands.ShowGroup) -> schemas.Group:
+    """Get a group."""
+    group = ctx.group
+    voters = voter_rolls.count_eligible_voters(ctx.tx, group.id)
+    return schemas.Group(
+        id=group.id,
+        address=group.address,
+        name=ctx.localize(verbatim_text(group.name)),
+        status=group.status,
+        is_public=group.was_public_at(ctx.now),
+        timezone=group.timezone,
+        participation_policy=group.participation_policy,
+        description=groups.get_group_row(ctx.tx, group.id).description or None,
+        language=group.language,
+        modules=sorted(group.modules.intersection(ctx.registry.modules)),
+        voter_count=voters.total(),
+        represented_stakeholder_group_count=sum(1 for name in voters if name),
+        facilitator_names=activity.list_facilitator_names(ctx.tx, group.id),
+        holidays=make_breaks(list_holidays(ctx)),
+        closed_at=group.last_audit_entry_at if group.status is GroupStatus.CLOSED else None,
+    )
+
+
+def get_overview(ctx: Context, command: commands.ShowGroup) -> schemas.GroupOverview:
+    """Get what the viewer may create in a group, and what features add to its overview."""
+    sources = ctx.registry.get_hooks(hooks.group_page_section_hook)
+    return schemas.GroupOverview(
+        actions=[
+            schemas.NewMenuEntry(
+                command=path,
+                label=ctx.localize(item.title),
+                description=ctx.localize(item.description),
+                arguments=dict(item.values),
+            )
+            for path, item in list_allowed_create_menu_items(ctx)
+        ],
+        sections=[section for list_sections in sources for section in list_sections(ctx)],
+        checklist=_describe_checklist(ctx),
+    )
+
+
+def _describe_checklist(ctx: Context) -> schemas.SetupChecklist | None:
+    checklist = find_checklist(ctx)
+    if checklist is None:
+        return None
+    hide = button_for(Text("Hide checklist"), partial(commands.UpdateGroupSettings, checklist=False), ctx.group.id)
+    return schemas.SetupChecklist(
+        introduction=ctx.localize(checklist.introduction),
+        progress_label=ctx.localize(checklist.progress_label),
+        tasks=[
+            schemas.SetupTask(
+                title=ctx.localize(item.title),
+                description=ctx.localize(item.description),
+                is_done=item.is_done,
+                action=make_action(item.button, ctx.localize),
+            )
+            for item in checklist.items
+        ],
+        hide=make_action(hide, ctx.localize),
+    )
+
+
+def list_groups(ctx: Context, command: commands.ListGroups, filters: Filters) -> schemas.GroupList:
+    """List the public groups by name, and the caller's own groups."""
+    public = groups.list_public_groups(ctx.tx, ctx.now, PUBLIC_GROUPS_PER_PAGE + 1, filters.cursor)
+    joined = [] if ctx.person.id is None else activity.list_group_activity(ctx.tx, ctx.person.id, ctx.now)
+    return schemas.GroupList(
+        items=[
+            schemas.GroupSummary(address=group.slug, name=group.name, description=group.description or None)
+            for group in public[:PUBLIC_GROUPS_PER_PAGE]
+        ],
+        next_cursor=str(public[PUBLIC_GROUPS_PER_PAGE - 1].id) if len(public) > PUBLIC_GROUPS_PER_PAGE else None,
+        joined=[
+            schemas.GroupSummary(address=group.address, name=group.group_name, description=None)
+            for group in joined
+            if group.is_active
+        ],
+    )
+
+
+def get_settings(ctx: Context, command: commands.ShowManageMenu) -> schemas.GroupSettings:
+    """Get a group's settings. Only members can read them."""
+    group = ctx.group
+    voters = voter_rolls.count_eligible_voters(ctx.tx, group.id)
+    refs = get_stakeholder_group_refs(ctx)
+    add_list = button_for(
+        Text("Add a mailing list"),
+        partial(commands.ManageChannels, change=commands.ChannelChangeChoice.ADD),
+        group.id,
+        open_form=True,
+    )
+    buttons = {
+        "general": [button_for(Text("Change settings"), commands.UpdateGroupSettings, group.id, open_form=True)],
+        "joining": [
+            button_for(label, partial(commands.UpdateGroupSettings, joining=policy), group.id)
+            for policy, label in views.JOIN_POLICY_LABELS.items()
+        ],
+        "channels": [add_list] if ctx.web_links and ctx.web_links.can_send_email else [],
+        "public": [
+            button_for(
+                Text("Remove public page"),
+                partial(commands.UpdateGroupSettings, public=False),
+                group.id,
+                open_form=True,
+            )
+            if group.public_from
+            else button_for(
+                Text("Make group public"), partial(commands.UpdateGroupSettings, public=True), group.id, open_form=True
+            )
+        ],
+        "more": [
+            button for button in list_menu_buttons(ctx, Menu.MANAGE) if button.path not in _COMMANDS_WITH_OWN_PAGE
+        ],
+    }
+    return schemas.GroupSettings(
+        public_from=group.public_from,
+        stakeholder_groups=[
+            schemas.StakeholderGroupSize(**dict(refs[stakeholder_id]), voter_count=voters[name])
+            for stakeholder_id, name in groups.list_open_stakeholder_ids_and_names(ctx.tx, group.id)
+        ],
+        coordinator_settings=_get_coordinator_settings(ctx) if ctx.is_coordinator else None,
+        actions={section: list_allowed_actions(ctx, offered) for section, offered in buttons.items()},
+    )
+
+
+def _get_coordinator_settings(ctx: Context) -> schemas.CoordinatorSettings:
+    seat_limits = format_seat_limits(ctx)
+    channels = []
+    group_channels = list_group_channels(ctx)
+    for channel in group_channels:
+        remove = button_for(
+            Text("Remove"),
+            partial(
+                commands.ManageChannels,
+                change=commands.ChannelChangeChoice.REMOVE,
+                channel=unparsed(channel.button_key),
+            ),
+            ctx.group.id,
+        )
+        buttons = [remove] if can_remove_channel(ctx.group, channel.channel_ref, len(group_channels)) else []
+        channels.append(schemas.Channel(label=ctx.localize(channel.label), actions=list_allowed_actions(ctx, buttons)))
+    return schemas.CoordinatorSettings(
+        join_policy=ctx.group.join_policy,
+        seat_limits=ctx.localize(seat_limits) if seat_limits else None,
+        channels=channels,
+    )
+
+
+def list_modules(ctx: Context, command: commands.ShowManageMenu) -> SinglePage[schemas.GroupModule]:
+    """List the optional modules, and whether each is switched on. Only members can read them."""
+    return SinglePage[schemas.GroupModule](
+        items=[_describe_module(ctx, module) for module in modules.list_modules(ctx)]
+    )
+
+
+def _describe_module(ctx: Context, module: Module) -> schemas.GroupModule:
+    is_on = module.name in ctx.group.modules
+    if is_on:
+        obligation = module.find_obligation(ctx)
+        button = button_for(Text("Switch off"), partial(commands.SwitchModules, off=(module.name,)), ctx.group.id)
+    else:
+        obligation = None
+        button = button_for(Text("Switch on"), partial(commands.SwitchModules, on=(module.name,)), ctx.group.id)
+    return schemas.GroupModule(
+        name=module.name,
+        title=ctx.localize(module.title),
+        description=ctx.localize(module.description),
+        is_on=is_on,
+        obligation=ctx.localize(obligation) if obligation else None,
+        actions=[] if obligation else list_allowed_actions(ctx, [button]),
+    )
+
+
+RESOURCES = (
+    Query("", commands.ShowGroup, get_group),
+    Query("overview", commands.ShowGroup, get_overview),
+    Query("settings", commands.ShowManageMenu, get_settings),
+    Query("modules", commands.ShowManageMenu, list_modules),
+    Query("/groups", commands.ListGroups, list_groups, Filters),
+    Mutation("/groups", commands.CreateGroup, returns="", summary="Create a group"),
+)

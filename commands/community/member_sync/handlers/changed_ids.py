@@ -1,0 +1,49 @@
+"""Changes of account ids on a platform. Each person keeps their identity and has one vote."""
+
+from __future__ import annotations
+
+from bot.addresses import AccountRef
+from bot.contracts.interactions import Reply
+from bot.framework.events import MemberLeft, PlaceholderMembershipClaimed
+from bot.framework.router import CommandRouter
+from commands.common.context import Context
+from commands.common.offices import offices
+from commands.community.member_sync.commands import UpdateAccountIds
+from commands.community.member_sync.handlers.presence import make_context_for_group
+from storage.members import memberships, people
+from storage.services import address_changes, merging
+
+router = CommandRouter()
+
+
+@router.command()
+def update_account_ids(ctx: Context, command: UpdateAccountIds) -> Reply:
+    """Move accounts to their new ids. The command lists old and new addresses alternately."""
+    refs = [AccountRef.parse(address) for address in command.people]
+    for old, new in zip(refs[::2], refs[1::2], strict=True):
+        old_person_id = people.find_person_id(ctx.tx, old)
+        new_person_id = people.find_person_id(ctx.tx, new)
+        if old_person_id is None:
+            continue
+        # They used the new id before the platform reported the change.
+        if new_person_id is not None:
+            _merge_people(ctx, old_person_id, new_person_id)
+        address_changes.change_account_id(ctx.tx, old, new)
+    return Reply(())
+
+
+def _merge_people(ctx: Context, old_person_id: int, new_person_id: int) -> None:
+    """Merge the person with the new id into the original one. Of two memberships in a group, the original stays."""
+    tx = ctx.tx
+    merging.lock_people(tx, old_person_id, new_person_id)
+    for duplicate in merging.list_duplicate_memberships(tx, old_person_id, new_person_id):
+        new_member = memberships.find_member(tx, duplicate.membership_id)
+        assert new_member is not None, "the duplicate membership was just listed"
+        old_member = memberships.find_latest_for_person(tx, new_member.group_id, old_person_id)
+        assert old_member is not None, "both people have a membership in this group"
+        group_ctx = make_context_for_group(ctx, new_member.group_id)
+        memberships.end_membership(tx, new_member.id, group_ctx.now)
+        offices.merge_offices(group_ctx, new_member, old_member)
+        group_ctx.emit_event(PlaceholderMembershipClaimed(new_member.participant_number, old_member.participant_number))
+        group_ctx.emit_event(MemberLeft(new_member.participant_number))
+    merging.merge_and_delete_person(tx, old_person_id, new_person_id)

@@ -1,0 +1,219 @@
+"""Everything that this feature registers with the engine."""
+
+from __future__ import annotations
+
+from bot.framework import hooks
+from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAct
+from bot.framework.events import FirstCommandUsed, MemberLeft
+from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
+from bot.framework.router import collect_handlers
+from bot.framework.summaries import SummarySection
+from bot.i18n import Plural, Text
+from commands.common.delivery import invitees
+from commands.common.offices import offices
+from commands.community.members import commands, jobs, notifications, permissions, resources, selectors, summaries
+from commands.community.members.handlers import (
+    absence,
+    add,
+    admission,
+    alternates,
+    identity_match,
+    import_list,
+    invitations,
+    join,
+    linked_accounts,
+    recall,
+    reinvite,
+    removal,
+    roles,
+)
+from commands.community.members.views.accounts import format_account
+from commands.polls.api.opening import BindingPollEnded
+from storage.account import notifications as notification_storage
+from storage.audit_kinds import MemberAudit, OfficeAudit
+from storage.members import alternates as alternate_storage
+from storage.members import memberships
+from storage.polls import interests as interest_storage
+from storage.session import UnitOfWork
+
+feature = Feature[UnitOfWork](
+    name="member",
+    description=Text("Members: joining, invitations, roles and absences"),
+    resources=resources.RESOURCES,
+    commands=collect_handlers(
+        join.router,
+        add.router,
+        import_list.router,
+        invitations.router,
+        identity_match.router,
+        reinvite.router,
+        admission.router,
+        roles.router,
+        recall.router,
+        removal.router,
+        absence.router,
+        linked_accounts.router,
+        alternates.router,
+    ),
+    jobs=(
+        handle_job(commands.SEND_INVITATIONS_JOB, jobs.send_invitations),
+        handle_job(commands.FINALIZE_REMOVAL_JOB, jobs.hand_over_removed_members_work),
+    ),
+    entity_lookups=(
+        EntityLookup(
+            commands.REMOVED_MEMBER_ENTITY,
+            selectors.get_removed_member,
+            selectors.suggest_removed_members,
+            lambda member: f"#{member.participant_number}",
+        ),
+        EntityLookup(
+            commands.STAKEHOLDER_ENTITY,
+            selectors.get_stakeholder,
+            selectors.suggest_stakeholders,
+            lambda stakeholder: str(stakeholder.name),
+        ),
+        EntityLookup(
+            commands.INVITATION_JOB_GROUP_ENTITY,
+            selectors.get_group_for_invitation_job,
+            format_id=lambda group: str(group.id),
+        ),
+        EntityLookup(
+            commands.LINKED_ACCOUNT_ENTITY,
+            selectors.get_linked_account,
+            selectors.suggest_linked_accounts,
+            lambda linked: format_account(linked.account),
+        ),
+    ),
+    message_types=(
+        OutboxMessageType(invitees.MESSAGE_KIND, notifications.render_invitee_email),
+        OutboxMessageType(notifications.INVITATION_CLAIM_MESSAGE, notifications.render_invitation_claim_email),
+        OutboxMessageType(notifications.COORDINATOR_APPOINTED_MESSAGE, notifications.render_coordinator_appointment),
+        OutboxMessageType(offices.OFFICE_CHANGE_MESSAGE_KIND, notifications.render_office_changes),
+        OutboxMessageType(offices.PARTY_EXCLUDED_MESSAGE_KIND, notifications.render_party_excluded),
+        OutboxMessageType(notifications.VOTES_VOIDED_MESSAGE, notifications.render_votes_voided),
+        OutboxMessageType(notifications.ACCOUNT_LINKED_MESSAGE, notifications.render_account_linked),
+    ),
+    hooks=(
+        hooks.summary_items_hook({SummarySection.MEMBER_STATES: summaries.list_member_states}),
+        hooks.make_inbox_hook(
+            notifications.list_lapsed_arrangement_items, precheck=alternate_storage.LAPSED_INBOX_QUERIES
+        ),
+        hooks.make_inbox_hook(notifications.list_expired_proxy_items, precheck=alternate_storage.PROXY_INBOX_QUERIES),
+        hooks.make_inbox_hook(
+            notifications.list_inbox_items,
+            precheck=(
+                notification_storage.UNREACHABLE_MEMBERS_INBOX_QUERY,
+                memberships.MEMBERSHIP_REVIEW_INBOX_QUERY,
+                memberships.CHANGED_MEMBERSHIP_INBOX_QUERY,
+            ),
+        ),
+        hooks.make_inbox_hook(
+            notifications.list_alternate_request_inbox_items,
+            precheck=(alternate_storage.ALTERNATE_REQUEST_INBOX_QUERY,),
+        ),
+        hooks.make_inbox_hook(
+            notifications.list_conflict_of_interest_items,
+            precheck=(interest_storage.CONFLICTED_POLL_INBOX_QUERY,),
+        ),
+        hooks.permission_grant_hook(permissions.is_command_granted_to_admin),
+        hooks.permission_grant_hook(permissions.is_command_granted_to_officer),
+        hooks.permission_grant_hook(permissions.is_recall_command_granted_to_voter),
+    ),
+    listeners=(
+        listen_for(FirstCommandUsed, join.greet_added_member),
+        listen_for(BindingPollEnded, recall.apply_passed_recall),
+        listen_for(MemberLeft, notifications.notify_of_lapsed_arrangements),
+    ),
+    audit_kinds={
+        OfficeAudit.APPOINTED: PrivilegedAct(
+            Text("Office holder appointed"), lambda n: Plural("{n} appointment", "{n} appointments", n=n)
+        ),
+        OfficeAudit.EXTENDED: PrivilegedAct(
+            Text("Term of office extended"), lambda n: Plural("{n} term extended", "{n} terms extended", n=n)
+        ),
+        OfficeAudit.CHANGED: PrivilegedAct(
+            Text("Office holder’s term or voting rights changed"),
+            lambda n: Plural("{n} change to a term or vote", "{n} changes to terms or votes", n=n),
+        ),
+        OfficeAudit.REMOVED: PrivilegedAct(
+            Text("Removal from office"),
+            lambda n: Plural("{n} removal from office", "{n} removals from office", n=n),
+        ),
+        OfficeAudit.RESIGNED: OrdinaryAct(Text("Resignation")),
+        MemberAudit.JOINED: OrdinaryAct(Text("Member joined")),
+        MemberAudit.ADDED: PrivilegedAct(
+            Text("Member added"),
+            lambda n: Plural("{n} person added", "{n} people added", n=n),
+            only_on_others=True,
+        ),
+        MemberAudit.INVITATION_ACCEPTED: OrdinaryAct(Text("Invitation accepted")),
+        MemberAudit.ACCOUNT_ASSIGNED: PrivilegedAct(
+            Text("Membership given to an account"),
+            lambda n: Plural(
+                "{n} listed membership given to an account", "{n} listed memberships given to accounts", n=n
+            ),
+            only_on_others=True,
+        ),
+        MemberAudit.INVITED: PrivilegedAct(
+            Text("Invitation sent to a new address"),
+            lambda n: Plural("{n} invitation sent to a new address", "{n} invitations sent to a new address", n=n),
+        ),
+        MemberAudit.INVITATION_DECLINED: OrdinaryAct(Text("Invitation declined")),
+        MemberAudit.APPROVED: PrivilegedAct(
+            Text("Request to join approved"),
+            lambda n: Plural("{n} request to join approved", "{n} requests to join approved", n=n),
+        ),
+        MemberAudit.CHANGE_REQUESTED: OrdinaryAct(Text("Change of stakeholder group or role requested")),
+        MemberAudit.CHANGE_DECIDED: PrivilegedAct(
+            Text("Decision made on a request to change role or stakeholder group"),
+            lambda n: Plural("{n} request for a change decided", "{n} requests for a change decided", n=n),
+        ),
+        MemberAudit.STAKEHOLDER_CHANGED: PrivilegedAct(
+            Text("Stakeholder group changed"),
+            lambda n: Plural(
+                "{n} member moved to another stakeholder group",
+                "{n} members moved to another stakeholder group",
+                n=n,
+            ),
+            only_on_others=True,
+        ),
+        MemberAudit.DETAILS_CHANGED: PrivilegedAct(
+            Text("Membership details updated"),
+            lambda n: Plural("{n} membership edited", "{n} memberships edited", n=n),
+            only_on_others=True,
+        ),
+        MemberAudit.ROLE_CHANGED: PrivilegedAct(
+            Text("Role changed"),
+            lambda n: Plural("{n} role changed", "{n} roles changed", n=n),
+            only_on_others=True,
+        ),
+        MemberAudit.APPOINTED: PrivilegedAct(
+            Text("Coordinator appointed by an administrator"),
+            lambda n: Plural("{n} appointment by an administrator", "{n} appointments by an administrator", n=n),
+            visibility=AuditVisibility.ANONYMOUS,
+        ),
+        OfficeAudit.CHANGED_BY_VOTE: OrdinaryAct(Text("Office holder changed by vote")),
+        MemberAudit.ABSENCE_CHANGED: PrivilegedAct(
+            Text("Absence updated"),
+            lambda n: Plural("{n} absence changed", "{n} absences changed", n=n),
+            only_on_others=True,
+        ),
+        MemberAudit.REMOVED: PrivilegedAct(
+            Text("Member removed"), lambda n: Plural("{n} person removed", "{n} people removed", n=n)
+        ),
+        MemberAudit.REINSTATED: PrivilegedAct(
+            Text("Member reinstated"),
+            lambda n: Plural("{n} person reinstated", "{n} people reinstated", n=n),
+            only_on_others=True,
+        ),
+        MemberAudit.LEFT: OrdinaryAct(Text("Member left")),
+        MemberAudit.LINK_ISSUED: PrivilegedAct(
+            Text("Sign-in link issued for a member"),
+            lambda n: Plural("{n} sign-in link issued", "{n} sign-in links issued", n=n),
+        ),
+        MemberAudit.ALTERNATE_REQUESTED: OrdinaryAct(Text("Alternate requested")),
+        MemberAudit.ALTERNATE_ACCEPTED: OrdinaryAct(Text("Request to act as alternate accepted")),
+        MemberAudit.ALTERNATE_DECLINED: OrdinaryAct(Text("Request to act as alternate declined")),
+        MemberAudit.ALTERNATE_ENDED: OrdinaryAct(Text("Appointment of a member’s alternate ended")),
+    },
+)

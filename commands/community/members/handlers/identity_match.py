@@ -1,0 +1,130 @@
+"""Matching a person who joined in a chat with an email invitation in the same name.
+
+A name proves nothing, so the match is confirmed through a link sent to the invited address.
+"""
+
+from __future__ import annotations
+
+from bot.addresses import ChannelRef
+from bot.blocks import Block
+from bot.contracts.interactions import Reply
+from bot.errors import CommandError, invalid_argument_error
+from bot.framework.events import MemberLeft, MembersChanged, PlaceholderMembershipClaimed
+from bot.framework.router import CommandRouter
+from bot.i18n import Text
+from bot.ports.store import Draft
+from commands.common.context import Context
+from commands.common.offices import offices
+from commands.community.members.commands import ClaimInvitation
+from commands.community.members.notifications import INVITATION_CLAIM_MESSAGE
+from commands.community.members.selectors import find_unclaimed_membership_with_same_name, get_member
+from commands.community.members.views import invitations as views
+from storage.account import linking
+from storage.engine import outbox
+from storage.members import memberships
+from storage.members.memberships import Member
+from storage.services import merging
+
+router = CommandRouter()
+
+
+def render_invitation_claim_question(ctx: Context, participant: int) -> tuple[Block, ...]:
+    """Render the question whether a new member is the person who was invited by email under their name, if any."""
+    listed = _find_invited_namesake(ctx, memberships.find_by_number(ctx.tx, ctx.group.id, participant))
+    return () if listed is None else views.render_same_person_prompt(ctx.group, listed.name)
+
+
+def _find_invited_namesake(ctx: Context, member: Member | None) -> Member | None:
+    listed = (
+        find_unclaimed_membership_with_same_name(ctx, member)
+        if member is not None and not ctx.account.is_email_account
+        else None
+    )
+    return listed if listed is not None and listed.invitation_status else None
+
+
+@router.command()
+def claim_invitation(ctx: Context, command: ClaimInvitation) -> Reply:
+    """Email a confirmation link to the invited address or, when that link is used, merge the two memberships."""
+    return (
+        _merge_memberships(ctx, command.participant)
+        if command.participant
+        else _send_confirmation(ctx, command.address)
+    )
+
+
+def _send_confirmation(ctx: Context, address: str) -> Reply:
+    """Email a confirmation link to the invited address, at most once a day.
+
+    The caller has to name that address. Otherwise a coordinator could invite their own mailbox under a newcomer's
+    name, and become one person with them. The reply does not tell whether the address was right.
+    """
+    tx = ctx.tx
+    group = ctx.group
+    member = get_member(ctx, None)
+    listed = _find_invited_namesake(ctx, member)
+    if listed is None:
+        raise CommandError(Text("No email invitation was found under your name."))
+    if not address:
+        raise invalid_argument_error("address", Text("Enter the email address to which your invitation was sent."))
+    key = _make_draft_key(group.id, member.participant_number)
+    accounts = ctx.web_links.list_accounts_by_email(tx, address) if ctx.web_links else ()
+    account = next((own for own in linking.list_accounts(tx, listed.person_id) if own in accounts), None)
+    if account is not None and tx.find_draft(key, ctx.account, ctx.now) is None:
+        tx.save_draft(key, Draft(ctx.account, ClaimInvitation.path, {"invited": str(account)}), ctx.now)
+        outbox.enqueue_message(
+            tx,
+            INVITATION_CLAIM_MESSAGE,
+            f"{group.id}/{member.participant_number}",
+            ChannelRef.for_private_conversation(account),
+            ctx.now,
+        )
+        tx.queued_messages.pop()  # A note about the delivery would confirm the address.
+    return Reply.from_text(
+        Text("If you were invited at that address, a confirmation link has been sent there. Open it to continue.")
+    )
+
+
+def _make_draft_key(group_id: int, participant: int) -> str:
+    """Return the key of the draft that records that a confirmation link was requested."""
+    return f"same person {group_id}/{participant}"
+
+
+def _merge_memberships(ctx: Context, participant: int) -> Reply:
+    """Merge the chat member into the invited caller, who has opened the link in the email.
+
+    They keep the invited membership, and everything that they have done since joining.
+    """
+    tx = ctx.tx
+    invited = get_member(ctx, None)
+    joined = memberships.find_by_number(tx, ctx.group.id, participant)
+    accounts = linking.list_accounts(tx, joined.person_id) if joined is not None else ()
+    drafts = (
+        (account, tx.find_draft(_make_draft_key(ctx.group.id, participant), account, ctx.now)) for account in accounts
+    )
+    chat_account = next(
+        (account for account, draft in drafts if draft and draft.arguments["invited"] == str(ctx.account)),
+        None,
+    )
+    if joined is None or chat_account is None or joined.ended_at is not None or joined.person_id == invited.person_id:
+        raise CommandError(Text("This link has expired. Request a new one from your chat account."))
+    offices.require_not_subject_of_vote(ctx, joined)  # A vote identifies them by this membership.
+    memberships.end_membership(tx, joined.id, ctx.now)
+    offices.merge_offices(ctx, joined, invited)
+    ctx.emit_event(PlaceholderMembershipClaimed(joined.participant_number, invited.participant_number))
+    if merging.list_duplicate_memberships(tx, joined.person_id, invited.person_id):
+        raise CommandError(
+            Text(
+                "These accounts cannot be linked, because they are two separate members of another group."
+                " One of the accounts must leave that group first."
+            )
+        )
+    merging.link_account(tx, joined.person_id, chat_account, invited.person_id, ctx.account, invited.name, ctx.now)
+    ctx.emit_event(MemberLeft(joined.participant_number))
+    ctx.emit_event(MembersChanged((invited.participant_number,)))
+    return Reply.from_text(
+        Text(
+            "Your email address and chat account now share a single membership of {group}.",
+            group=ctx.group.name,
+        )
+    )

@@ -1,0 +1,25 @@
+"""Scheduled work for invitations and removals."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.domain.members import GroupProfile
+from bot.framework.events import MemberLeft
+from commands.common.context import Context
+from commands.community.members.handlers.invitations import send_invitation_batch
+from storage.members import people
+from storage.members.memberships import Member
+
+
+def send_invitations(ctx: Context, group: GroupProfile) -> None:
+    """Send a group's next batch of invitations."""
+    send_invitation_batch(ctx, group)
+
+
+def hand_over_removed_members_work(ctx: Context, member: Member) -> None:
+    """Pass a removed member's action items and turns to others, unless the removal was undone."""
+    if member.ended_at is not None:
+        replace(ctx, group_or_none=people.get_group(ctx.tx, member.group_id)).emit_event(
+            MemberLeft(member.participant_number)
+        )

@@ -1,0 +1,220 @@
+"""Guards and permission grants for members, and the rules for who needs approval to join.
+
+Every way into a group is checked by a workspace or by a coordinator. A workspace controls access to its
+channels, but nothing controls access to the web, so people who come from there need approval.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from bot.domain.members import GroupStatus, JoinMethod, JoinPolicy
+from bot.errors import CommandError, not_found_error, permission_denied_error
+from bot.framework.calls import button_for
+from bot.i18n import Text, join_and
+from bot.ports.web import WebServices
+from commands.common.context import Context
+from commands.common.offices import offices
+from commands.community.members.commands import (
+    ApproveMember,
+    LeaveGroup,
+    ListMembers,
+    ProposeRecall,
+    SetMemberRole,
+    ShowMember,
+)
+from commands.community.members.selectors import find_own_membership, get_member
+from storage.account import erased_accounts, linking
+from storage.groups import groups
+from storage.members import memberships, people
+from storage.members.memberships import Member
+from storage.polls import office_votes
+from storage.session import UnitOfWork
+
+DAY = timedelta(days=1)
+MIN_UNAPPROVED_JOINS_ALLOWED_PER_DAY = 5
+"""People who can join without approval within a day, however small the group is."""
+EXISTING_MEMBERS_PER_ALLOWED_DAILY_JOIN = 4
+"""A larger group can grow by one in this many members a day without approval."""
+REAPPLY_DELAY = timedelta(days=7)
+"""How long somebody whose request to join was declined must wait before asking again."""
+
+
+def is_command_granted_to_admin(ctx: Context, path: str) -> bool:
+    """Return whether a command is open to the caller as a workspace administrator.
+
+    An administrator can appoint a coordinator, and can see the members in order to choose one.
+    """
+    return path in (ListMembers.path, ShowMember.path, SetMemberRole.path) and offices.is_workspace_administrator(ctx)
+
+
+def is_command_granted_to_officer(ctx: Context, path: str) -> bool:
+    """Return whether a command is open to the caller as an office holder.
+
+    They can use `/member role`, which then accepts only a lower role for themselves.
+    """
+    if path != SetMemberRole.path or ctx.membership_or_none is None:
+        return False
+    return offices.holds_office(get_member(ctx, None))
+
+
+def is_recall_command_granted_to_voter(ctx: Context, path: str) -> bool:
+    """Return whether the command proposes a recall and the caller is entitled to do that."""
+    return path == ProposeRecall.path and can_propose_recall(ctx)
+
+
+def can_propose_recall(ctx: Context) -> bool:
+    """Return whether the caller is on the voter roll for a recall.
+
+    The roll decides, not the current role, so that removing or demoting critics does not prevent a recall.
+    """
+    member = find_own_membership(ctx)
+    return member is not None and office_votes.make_office_vote_roll(
+        ctx.tx, ctx.group.id, ctx.now, ctx.now
+    ).has_participant(member.participant_number)
+
+
+def require_can_resign(ctx: Context) -> Member:
+    """Return the caller's membership if they hold an office that they can give up.
+
+    Raises:
+        CommandError: They hold none, hold it by a platform role, or are the only coordinator.
+    """
+    member = get_member(ctx, None)
+    if member.mapped_role and not offices.holds_office(member):
+        raise CommandError(
+            Text("You hold this office through a Slack or Discord role. To resign, give up that role there.")
+        )
+    if not offices.holds_office(member):
+        leave = button_for(Text("Leave group"), LeaveGroup, ctx.group.id)
+        raise CommandError(Text("You do not hold an office to resign from."), buttons=(leave,))
+    require_other_coordinator(ctx, member)
+    return member
+
+
+def require_can_leave(ctx: Context) -> Member:
+    """Return the caller's membership if they can leave the group.
+
+    Raises:
+        CommandError: They are not a member, or are the only coordinator.
+    """
+    member = find_own_membership(ctx)
+    if member is None or member.ended_at is not None:
+        raise not_found_error(Text("You are not a member of {group}.", group=ctx.group.name))
+    require_other_coordinator(ctx, member)
+    return member
+
+
+def require_other_coordinator(ctx: Context, member: Member) -> None:
+    """Check that the group still has a coordinator without this member.
+
+    Raises:
+        CommandError: The member is the only coordinator.
+    """
+    if not memberships.is_last_coordinator(ctx.tx, member):
+        return
+    if member.person_id == ctx.person.id:
+        text = Text("You are the only coordinator. Appoint another coordinator first.")
+        if member.mandate_poll_id or office_votes.list_pending(ctx.tx, member.group_id):
+            text = Text("You are the only coordinator. First propose a successor for the members to vote on.")
+        raise CommandError(text, buttons=(offices.make_recall_button(member),))
+    raise CommandError(Text("{name} is the only coordinator. Appoint another coordinator first.", name=member.name))
+
+
+def needs_approval_to_join(ctx: Context, previous: Member | None) -> bool:
+    """Return whether a coordinator must approve the caller's joining. `previous` is their earlier membership."""
+    if ctx.group.join_policy is JoinPolicy.APPROVED or _was_removed(ctx, previous):
+        return True
+    if ctx.group.join_policy is JoinPolicy.EVERYBODY or (
+        previous is not None and not previous.is_pending_approval and previous.join_method != JoinMethod.GUEST
+    ):
+        return False
+    return (
+        not _is_in_channel(ctx)
+        or count_daily_joins_if_limit_reached(ctx.tx, ctx.group.id, ctx.group.status, ctx.now) > 0
+    )
+
+
+def require_not_recently_declined(ctx: Context, previous: Member | None) -> None:
+    """Check that the caller's last request to join was not declined within `REAPPLY_DELAY`.
+
+    Raises:
+        CommandError: It was. The message names the coordinators.
+    """
+    if previous is None or not (previous.is_pending_approval and previous.is_removed) or previous.ended_at is None:
+        return
+    if ctx.now - previous.ended_at < REAPPLY_DELAY:
+        names = [coordinator.name for coordinator in memberships.list_coordinators(ctx.tx, ctx.group.id)]
+        raise permission_denied_error(
+            Text(
+                "Your request to join {group} was declined. Please contact {names}.",
+                group=ctx.group.name,
+                names=join_and(*names),
+            )
+        )
+
+
+def _was_removed(ctx: Context, previous: Member | None) -> bool:
+    """Return whether a coordinator removed one of the caller's accounts. Such people always need approval.
+
+    Removal markers outlive an erasure and have no date, so with several accounts one marker is enough.
+    """
+    accounts = [] if ctx.person.id is None else linking.list_accounts(ctx.tx, ctx.person.id)
+    if previous is not None and (previous.is_removed or len(accounts) == 1):
+        return previous.is_removed
+    return erased_accounts.was_erased_after_removal(ctx.tx, accounts or [ctx.account], ctx.group.id)
+
+
+def _is_in_channel(ctx: Context) -> bool:
+    """Return whether the request comes from one of the group's channels, to which a workspace controls access."""
+    tx = ctx.tx
+    channel = ctx.request.channel
+    channel_group = groups.find_by_channel(tx, channel.without_thread)
+    group_id = channel_group.id if channel_group is not None else people.find_shared_channel_group_id(tx, channel)
+    return tx.capabilities.get(ctx.account).has_channels and group_id == ctx.group.id
+
+
+def count_daily_joins_if_limit_reached(tx: UnitOfWork, group_id: int, status: GroupStatus, now: datetime) -> int:
+    """Return how many people joined without approval in the last day, if that has reached the limit.
+
+    Returns:
+        The count, which means that newcomers now need approval. It is 0 below the limit, while the group is
+            forming, and while a coordinator has lifted the limit.
+    """
+    if status is GroupStatus.FORMING:
+        return 0
+    joined = memberships.count_joined_since(tx, group_id, now - DAY)
+    if joined < max(
+        MIN_UNAPPROVED_JOINS_ALLOWED_PER_DAY,
+        (memberships.count_active_members(tx, group_id) - joined) // EXISTING_MEMBERS_PER_ALLOWED_DAILY_JOIN,
+    ):
+        return 0
+    open_until = groups.get_group_row(tx, group_id).join_limit_lifted_until
+    return 0 if open_until is not None and now < open_until else joined
+
+
+def require_chat_channel(ctx: Context) -> None:
+    """Check that the group has a chat channel. People who come from the web are approved one by one.
+
+    Raises:
+        CommandError: It has none.
+    """
+    if not groups.has_chat_channel(ctx.tx, ctx.group.id):
+        review_button = button_for(Text("Review requests"), ApproveMember, ctx.group.id)
+        raise CommandError(
+            Text("Requests to join that are made on the web must be approved individually."),
+            buttons=(review_button,),
+        )
+
+
+def require_email_delivery(ctx: Context) -> WebServices:
+    """Return the web interface if the server can send invitations with working links.
+
+    Raises:
+        CommandError: The server cannot send email, or its public URL is unreachable.
+    """
+    if ctx.web_links is None or not ctx.web_links.can_send_email:
+        raise CommandError(Text("Email has not been set up on this Convenor server. Contact its administrator."))
+    if ctx.web_links.unreachable_reason is not None:
+        raise CommandError(Text("{reason} Contact the server administrator.", reason=ctx.web_links.unreachable_reason))
+    return ctx.web_links

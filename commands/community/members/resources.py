@@ -1,0 +1,255 @@
+"""The queries that serve members to pages and to the API. Only a group's members can read them."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from functools import partial
+
+from bot.blocks import Button, ButtonStyle
+from bot.domain.disclosures import DisclosureQuestion
+from bot.domain.members import Role
+from bot.domain.notifications import MemberState
+from bot.domain.schemas import PAGE_SIZE, CursorPage
+from bot.errors import not_found_error, permission_denied_error
+from bot.framework.calls import button_for, by_number
+from bot.framework.permissions import list_allowed_actions
+from bot.framework.resources import Mutation, Query, list_after_cursor
+from bot.i18n import Text, verbatim_text
+from bot.rendering.role_labels import format_role, format_stakeholder
+from commands.common.context import Context
+from commands.common.offices import offices, seat_limits
+from commands.community.members import commands, schemas
+from commands.community.members.handlers.profile import load_profile_disclosures
+from commands.community.members.reach import list_reach_rows
+from commands.community.members.schemas import MembershipStatus
+from commands.community.members.selectors import get_email_address
+from commands.community.members.views.members import make_change_and_leave_buttons
+from commands.community.members.views.reach import make_correct_address_button
+from commands.governance.disclosures.buttons import make_disclose_button
+from storage.account import reach
+from storage.db.normalize import normalize_name
+from storage.groups import groups
+from storage.members import alternates, memberships
+from storage.members.memberships import Member
+from storage.members.references import get_stakeholder_group_refs
+from storage.polls import voter_rolls
+
+
+def list_members(
+    ctx: Context, command: commands.ListMembers, filters: schemas.MemberFilters
+) -> CursorPage[schemas.Member]:
+    """List the current members, by stakeholder group and name."""
+    current = memberships.list_current(ctx.tx, ctx.group.id)
+    search = normalize_name(filters.search)
+    matches = [
+        member
+        for member in list_after_cursor(current, filters.cursor, lambda member: member.participant_number)
+        if filters.stakeholder_group in (None, member.stakeholder_id)
+        and filters.role in (None, member.role)
+        and (not search or search in _make_search_text(ctx, member))
+    ]
+    if filters.notifications is not None:
+        if not ctx.is_coordinator:
+            raise permission_denied_error(Text("Only coordinators can see how members are notified."))
+        states = reach.get_member_states(ctx.tx, ctx.group.id, ctx.now)
+        matches = [member for member in matches if filters.notifications.matches(states[member.person_id])]
+    items = _to_schemas(ctx, matches[: PAGE_SIZE + 1])
+    return CursorPage[schemas.Member].from_items(items, lambda member: member.id)
+
+
+def summarize_members(ctx: Context, command: commands.ListMembers) -> schemas.MemberSummary:
+    """Count the members by status and by stakeholder group."""
+    group_id = ctx.group.id
+    current = memberships.list_current(ctx.tx, ctx.group.id)
+    states = Counter(map(_get_state, current))
+    voters = voter_rolls.count_eligible_voters(ctx.tx, group_id)
+    refs = get_stakeholder_group_refs(ctx)
+    buttons = []
+    if states[MembershipStatus.PENDING]:
+        buttons.append(button_for(Text("Review requests"), commands.ApproveMember, group_id))
+    buttons.append(button_for(Text("Invite people"), commands.ImportMembers, ctx.group.id, style=ButtonStyle.PRIMARY))
+    return schemas.MemberSummary(
+        active=sum(member.is_active for member in current),
+        voting=voters.total(),
+        invited=states[MembershipStatus.INVITED],
+        pending=states[MembershipStatus.PENDING],
+        notifications=_count_states(ctx) if ctx.is_coordinator else None,
+        stakeholder_groups=[
+            schemas.StakeholderGroupShare(**dict(refs[stakeholder_id]), voter_count=voters[name])
+            for stakeholder_id, name in groups.list_open_stakeholder_ids_and_names(ctx.tx, group_id)
+        ],
+        vacancies=[
+            schemas.Vacancy(
+                kind=limit.kind,
+                name=ctx.localize(Text("{name}", name=seat_limits.format_name(limit))),
+                seats=seats,
+            )
+            for limit, seats in seat_limits.list_vacancies(ctx.tx, group_id, ctx.now)
+        ],
+        actions=list_allowed_actions(ctx, buttons) if ctx.is_coordinator else [],
+    )
+
+
+def get_own_member(ctx: Context, command: commands.ShowMember) -> schemas.MemberProfile:
+    """Get the caller's profile in the group."""
+    return get_member(ctx, command, schemas.MemberKey(member=ctx.membership.participant_number))
+
+
+def get_member(ctx: Context, command: commands.ShowMember, key: schemas.MemberKey) -> schemas.MemberProfile:
+    """Get a member's profile.
+
+    Raises:
+        CommandError: The group has no current member with this id.
+    """
+    member = memberships.find_by_number(ctx.tx, ctx.group.id, key.member)
+    if member is None:
+        raise not_found_error(Text("Page not found."))
+    (summary,) = _to_schemas(ctx, [member])
+    is_own = member.id == ctx.membership.id
+    disclosed = load_profile_disclosures(ctx, member)
+    alternate = alternates.find_accepted_for_member(ctx.tx, member.id, ctx.now) if is_own else None
+    state = summary.notifications.state if summary.notifications else None
+    shows_address = ctx.is_coordinator and bool(member.invitation_status or state is MemberState.UNREACHABLE)
+    buttons = _list_own_buttons(ctx, member, disclosed.buttons) if is_own else _list_buttons(ctx, member, state)
+    return schemas.MemberProfile(
+        **dict(summary),
+        term_number=member.term_count if member.term_ends_at else None,
+        statement_of_interest=disclosed.statement or None,
+        is_statement_missing=disclosed.asks_statement and not disclosed.statement,
+        capacity_label=ctx.localize(disclosed.capacity) if disclosed.capacity else None,
+        contacts=[
+            schemas.MemberContact(
+                poll_id=row.poll_short_id or None,
+                text=ctx.localize(verbatim_text(row.text)),
+                recorded_at=row.answered_at,
+            )
+            for row in disclosed.contacts
+        ],
+        alternate_name=alternate.stand_in.participant.name if alternate else None,
+        proxy_until=alternate.proxy_until if alternate else None,
+        email_address=get_email_address(ctx.tx, ctx.web_links, member) or None if shows_address else None,
+        actions=list_allowed_actions(ctx, buttons),
+    )
+
+
+def _list_own_buttons(ctx: Context, member: Member, disclose_buttons: Sequence[Button]) -> Iterator[Button]:
+    group = ctx.group
+    yield button_for(Text("Set absence"), commands.SetAbsence, group.id, open_form=True)
+    yield make_disclose_button(DisclosureQuestion.INTEREST, group.id)
+    yield from disclose_buttons
+    yield button_for(Text("Alternate"), commands.ManageAlternate, group.id)
+    if offices.holds_office(member):
+        yield button_for(Text("Resign"), commands.ResignOffice, group.id)
+    has_choice = member.can_vote and bool(groups.list_open_stakeholder_groups(ctx.tx, group.id))
+    yield from make_change_and_leave_buttons(group, can_change_stakeholder=has_choice)
+
+
+def _list_buttons(ctx: Context, member: Member, state: MemberState | None) -> Iterator[Button]:
+    if member.is_pending_approval:
+        yield button_for(
+            Text("Approve"),
+            partial(commands.ApproveMember, who=by_number(member.participant_number)),
+            member.group_id,
+            style=ButtonStyle.PRIMARY,
+        )
+    if member.invitation_status and state is not MemberState.UNREACHABLE:  # Otherwise it is beside the state.
+        yield make_correct_address_button(member)
+    yield button_for(
+        Text("Change role"), partial(commands.SetMemberRole, who=by_number(member.participant_number)), member.group_id
+    )
+    if offices.is_removable_only_by_vote(ctx, member):
+        yield button_for(
+            Text("Propose replacement"),
+            partial(commands.ProposeRecall, who=by_number(member.participant_number)),
+            member.group_id,
+            open_form=True,
+        )
+    else:
+        yield button_for(
+            Text("Remove"), partial(commands.RemoveMembers, who=by_number(member.participant_number)), member.group_id
+        )
+
+
+def _make_search_text(ctx: Context, member: Member) -> str:
+    stakeholder = ctx.localize(format_stakeholder(member.stakeholder)) if member.stakeholder else ""
+    role = ctx.localize(format_role(member.role))
+    return normalize_name(f"{member.name} {member.affiliation} {stakeholder} {role} {member.region}")
+
+
+def _count_states(ctx: Context) -> schemas.ReachCounts:
+    states = reach.get_member_states(ctx.tx, ctx.group.id, ctx.now).values()
+    return schemas.ReachCounts(
+        total=len(states),
+        invited=sum(map(schemas.ReachFilter.INVITED.matches, states)),
+        not_reached=sum(map(schemas.ReachFilter.NOT_REACHED.matches, states)),
+    )
+
+
+def _describe_notifications(ctx: Context, members: Sequence[Member]) -> dict[int, schemas.MemberNotifications]:
+    """Return each member's state by membership id."""
+    return {
+        row.member.id: schemas.MemberNotifications(
+            state=row.state,
+            is_notified=row.state.is_notified,
+            label=ctx.localize(row.label),
+            detail=ctx.localize(row.detail) if row.detail else None,
+            actions=list_allowed_actions(ctx, row.buttons),
+        )
+        for row in list_reach_rows(ctx.tx, ctx.web_links, ctx.group.id, ctx.now, members)
+    }
+
+
+def _get_state(member: Member) -> MembershipStatus:
+    if member.invitation_status or member.is_yet_to_join:
+        return MembershipStatus.INVITED
+    if member.deactivated_at is not None:
+        return MembershipStatus.DEACTIVATED
+    return MembershipStatus.PENDING if member.is_pending_approval else MembershipStatus.ACTIVE
+
+
+def _format_state(member: Member) -> Text:
+    match _get_state(member):
+        case MembershipStatus.INVITED:
+            return Text("invited", context="member") if member.invitation_status else Text("not yet joined")
+        case MembershipStatus.DEACTIVATED:
+            return Text("platform role removed") if member.has_lost_platform_role else Text("left the channel")
+        case MembershipStatus.PENDING:
+            return Text("awaiting approval")
+        case MembershipStatus.ACTIVE:
+            return Text("active", context="member")
+
+
+def _to_schemas(ctx: Context, members: Sequence[Member]) -> list[schemas.Member]:
+    refs = get_stakeholder_group_refs(ctx)
+    states = _describe_notifications(ctx, members) if ctx.is_coordinator else {}
+    absences = memberships.get_current_absence_ends(ctx.tx, ctx.group.id, ctx.now)
+    return [
+        schemas.Member(
+            id=member.participant_number,
+            name=ctx.localize_optional(member.name),
+            stakeholder_group=refs.get(member.stakeholder_id) if member.stakeholder_id else None,
+            state=_get_state(member),
+            state_label=ctx.localize(_format_state(member)),
+            role=member.role,
+            role_label=ctx.localize(format_role(member.role)),
+            can_vote=member.can_vote and member.role is not Role.OBSERVER,
+            affiliation=ctx.localize_optional(member.affiliation),
+            region=ctx.localize_optional(member.region),
+            joined_at=member.joined_at,
+            term_ends_at=member.term_ends_at,
+            away_until=absences.get(member.id),
+            notifications=states.get(member.id),
+        )
+        for member in members
+    ]
+
+
+RESOURCES = (
+    Query("members", commands.ListMembers, list_members, schemas.MemberFilters),
+    Query("members/summary", commands.ListMembers, summarize_members),
+    Query("members/{member}", commands.ShowMember, get_member, schemas.MemberKey),
+    Query("members/me", commands.ShowMember, get_own_member),
+    Mutation("members/me/away", commands.SetAbsence, returns="members/me"),
+    Mutation("members/me/back", commands.EndAbsence, returns="members/me"),
+)

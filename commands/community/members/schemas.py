@@ -1,0 +1,190 @@
+"""The read models of members."""
+
+from __future__ import annotations
+
+from datetime import UTC
+from enum import StrEnum
+
+from pydantic import AwareDatetime
+
+from bot.domain.members import Role
+from bot.domain.notifications import MemberState
+from bot.domain.schemas import (
+    Action,
+    CsvCell,
+    Exportable,
+    FilterNumber,
+    Filters,
+    FilterText,
+    PersonRef,
+    Schema,
+    StakeholderGroupRef,
+)
+from storage.offices.seat_limits import SeatLimitKind
+
+
+class MembershipStatus(StrEnum):
+    """The status of a membership."""
+
+    ACTIVE = "active"
+    INVITED = "invited"
+    """Invited or listed, and not joined yet."""
+    PENDING = "pending"
+    """Awaiting a coordinator's approval."""
+    DEACTIVATED = "deactivated"
+    """They have left the group's channels, or lost the platform role on which the membership depends."""
+
+
+class MemberNotifications(Schema):
+    """Whether and how a member is notified."""
+
+    state: MemberState
+    is_notified: bool
+    label: str
+    detail: str | None
+    """What they receive, or why they receive nothing."""
+    actions: list[Action]
+
+
+class Member(PersonRef, Exportable):
+    """A current member."""
+
+    state: MembershipStatus
+    state_label: str
+    role: Role
+    role_label: str
+    can_vote: bool
+    affiliation: str | None
+    region: str | None
+    joined_at: AwareDatetime
+    term_ends_at: AwareDatetime | None
+    """The last day of their term of office, to be read as a date in UTC."""
+    away_until: AwareDatetime | None
+    notifications: MemberNotifications | None
+    """Null unless the viewer is a coordinator."""
+
+    csv_columns = (
+        "id",
+        "name",
+        "state",
+        "role",
+        "can_vote",
+        "stakeholder_group",
+        "organisation",
+        "region",
+        "joined_at",
+        "term_ends_on",
+        "away_until",
+    )
+
+    def to_csv_row(self) -> tuple[CsvCell, ...]:
+        """Return a value for each of `csv_columns`."""
+        return (
+            self.id,
+            self.name,
+            self.state_label,
+            self.role_label,
+            self.can_vote,
+            self.stakeholder_group.name if self.stakeholder_group else None,
+            self.affiliation,
+            self.region,
+            self.joined_at if self.state is MembershipStatus.ACTIVE else None,
+            self.term_ends_at.astimezone(UTC).date() if self.term_ends_at else None,
+            self.away_until,
+        )
+
+
+class MemberContact(Schema):
+    """A member's record of who approached them, when, and about what."""
+
+    poll_id: str | None
+    text: str
+    recorded_at: AwareDatetime | None
+
+
+class MemberProfile(Member):
+    """A member, with details."""
+
+    term_number: int | None
+    """Which consecutive term of office this is."""
+    statement_of_interest: str | None
+    """Null for observers, except on their own profile. The other disclosures are hidden likewise."""
+    is_statement_missing: bool
+    """Whether the group asks for a statement of interest, and they have made none."""
+    capacity_label: str | None
+    """The capacity in which they usually vote. Null if the group does not ask."""
+    contacts: list[MemberContact]
+    """Their lobbying contacts, newest first."""
+    alternate_name: str | None
+    """Their alternate or proxy. Only on the viewer's own profile."""
+    proxy_until: AwareDatetime | None
+    """When the proxy expires. Null for an alternate."""
+    email_address: str | None
+    """Only for coordinators, and only while an invitation is pending or the member is unreachable."""
+    actions: list[Action]
+
+
+class ReachFilter(StrEnum):
+    """A selection of members by their notifications."""
+
+    INVITED = "invited"
+    NOT_REACHED = "not_reached"
+    """Those who are unreachable, or have stopped all messages."""
+
+    def matches(self, state: MemberState) -> bool:
+        """Return whether members in a state are selected."""
+        return state is MemberState.INVITED if self is ReachFilter.INVITED else not state.is_notified
+
+
+class MemberFilters(Filters):
+    """The filters of a list of members."""
+
+    search: FilterText = ""
+    """Part of the name, organisation, stakeholder group, role or region."""
+    stakeholder_group: FilterNumber | None = None
+    role: Role | None = None
+    notifications: ReachFilter | None = None
+    """Only for coordinators."""
+
+
+class MemberKey(Schema):
+    """The path parameter of a member."""
+
+    member: FilterNumber
+    """The id of a person."""
+
+
+class StakeholderGroupShare(StakeholderGroupRef):
+    """A stakeholder group with the number of its voters."""
+
+    voter_count: int
+
+
+class Vacancy(Schema):
+    """The vacant seats of a stakeholder group or region."""
+
+    kind: SeatLimitKind
+    name: str
+    seats: int
+
+
+class ReachCounts(Schema):
+    """The numbers of current members, in all and for each value of the filter `notifications`."""
+
+    total: int
+    invited: int
+    not_reached: int
+
+
+class MemberSummary(Schema):
+    """The numbers of a group's members."""
+
+    active: int
+    voting: int
+    invited: int
+    pending: int
+    notifications: ReachCounts | None
+    """Null unless the viewer is a coordinator."""
+    stakeholder_groups: list[StakeholderGroupShare]
+    vacancies: list[Vacancy]
+    actions: list[Action]

@@ -1,0 +1,271 @@
+"""Finding and suggesting members, stakeholder groups and linked accounts."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.contracts.interactions import Suggestion, SystemActor
+from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES, GroupProfile, MembershipId
+from bot.errors import CommandError, ErrorCode, FieldError, not_found_error
+from bot.framework.buttons import undo_expired_error
+from bot.framework.feature import SuggestionFilter
+from bot.framework.params import PersonRef
+from bot.framework.undo import UNDO_PERIOD, UNDO_PERIOD_PASSED
+from bot.i18n import Code, StakeholderName, Text, join_and, verbatim_text
+from bot.i18n.input_words import extend_input_languages, get_folded_translations, to_english_keywords
+from bot.ports.web import WebServices
+from bot.rendering.role_labels import capitalize_first, format_stakeholder
+from commands.common.context import Context
+from commands.community.members.commands import STAKEHOLDER_ENTITY, LinkAccount
+from commands.community.members.domain import list_matching_name_indexes
+from commands.community.members.views import accounts as account_views
+from storage.account import linking
+from storage.account.linking import LinkedAccount
+from storage.db.normalize import normalize_name
+from storage.groups import groups
+from storage.groups.tables import StakeholderGroup
+from storage.members import memberships, people
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
+
+
+def get_stakeholder(ctx: Context, text: str, *, is_key: bool) -> StakeholderGroup:
+    """Return the open stakeholder group that a button's id or a typed name refers to.
+
+    Raises:
+        CommandError: No stakeholder group matches, or several do.
+    """
+    stakeholders = groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)
+    by_id = (stakeholder for stakeholder in stakeholders if is_key and text == str(stakeholder.id))
+    return next(by_id, None) or match_stakeholder(stakeholders, text)
+
+
+def match_stakeholder(stakeholders: Sequence[StakeholderGroup], raw: str) -> StakeholderGroup:
+    """Return the stakeholder group that a name refers to, ignoring case and accents.
+
+    A unique prefix, a translation, an everyday synonym or a phrase that contains the name is enough.
+
+    Raises:
+        CommandError: No stakeholder group matches, or several do.
+    """
+    names = [stakeholder.normalized_name for stakeholder in stakeholders]
+    # Accept the spelling of channel names too, such as `civil-society`.
+    spaced = normalize_name(raw.replace("-", " ").replace("_", " "))
+    indexes = (
+        list_matching_name_indexes(normalize_name(raw), names)
+        or list_matching_name_indexes(spaced, names)
+        or _match_synonyms(spaced, names)
+    )
+    # Accept a phrase that contains the name, such as `as government` or `the government group`.
+    indexes = indexes or [index for index, name in enumerate(names) if f" {name} " in f" {spaced} "]
+    if len(indexes) == 1:
+        return stakeholders[indexes[0]]
+    if not stakeholders:
+        add_command = Code("/group settings stakeholders:")
+        raise not_found_error(
+            Text(
+                "This group has no stakeholder groups yet. A coordinator can add them with {set}.",
+                set=add_command,
+            )
+        )
+    candidates = join_and(*(StakeholderName(stakeholders[index].name) for index in indexes or range(len(stakeholders))))
+    if indexes:
+        raise CommandError(Text("“{input}” matches {names}. Enter the full name.", input=raw, names=candidates))
+    text = Text(
+        "No stakeholder group called “{input}” was found. The options are {names}.",
+        input=raw,
+        names=candidates,
+    )
+    choices = tuple(
+        (format_stakeholder(capitalize_first(stakeholder.name)), stakeholder.name)
+        for stakeholder in stakeholders[:_MAX_CHOICES]
+    )
+    raise CommandError(
+        text, ErrorCode.NOT_FOUND, (FieldError(STAKEHOLDER_ENTITY, text, choices, has_edit_button=True),)
+    )
+
+
+def _match_synonyms(text: str, names: Sequence[str]) -> list[int]:
+    """Return the indexes of the names that the text is a translation or an everyday synonym of.
+
+    For example, `government` is understood in a group that calls it *pouvoirs publics*.
+    """
+    extend_input_languages(text)
+    for standard_name in SELECTABLE_STAKEHOLDER_NAMES:
+        translations = get_folded_translations(standard_name.source)
+        synonyms = {normalize_name(standard_name.source), *_SYNONYMS.get(standard_name.source, "").split()}
+        if list_matching_name_indexes(text, [*translations]) or not synonyms.isdisjoint(
+            (text, *to_english_keywords(text))
+        ):
+            indexes = [index for index, name in enumerate(names) if name in translations]
+            if indexes:
+                return indexes
+    return []
+
+
+_SYNONYMS = {
+    "Government": "governments state ministry",
+    "Private sector": "business businesses company companies industry",
+    "Civil society": "ngo ngos nonprofit",
+    # Where there is no group for academia, it belongs to the technical community.
+    "Technical community": "engineer engineers technologists academia",
+    "Academia": "academic academics university universities researchers",
+}
+"""Normalised everyday words for each standard stakeholder group."""
+_MAX_CHOICES = 10
+"""The number of stakeholder groups that are offered as buttons after an unknown name."""
+
+
+def suggest_stakeholders(ctx: Context, text: str, is_eligible: SuggestionFilter) -> list[Suggestion]:
+    """Suggest the open stakeholder groups whose names contain the text."""
+    stakeholders = groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id) if ctx.group_or_none else ()
+    matches = (
+        stakeholder
+        for stakeholder in stakeholders
+        if normalize_name(text) in stakeholder.normalized_name and is_eligible(stakeholder)
+    )
+    return [Suggestion(stakeholder.name, format_stakeholder(stakeholder.name)) for stakeholder in matches]
+
+
+def get_email_address(tx: UnitOfWork, web: WebServices | None, member: Member) -> str:
+    """Return a member's email address, or "" if none is known."""
+    email_accounts = (account for account in linking.list_accounts(tx, member.person_id) if account.is_email_account)
+    return next((web.read_email_address(tx, account) for account in email_accounts), "") if web else ""
+
+
+def get_member(ctx: Context, person: PersonRef | None) -> Member:
+    """Return the membership of the named person, or the caller's own if `person` is None.
+
+    Raises:
+        CommandError: The person is not a member of the group.
+    """
+    membership_id = ctx.membership.id if person is None else person.membership_id
+    member = None if membership_id is None else memberships.find_member(ctx.tx, membership_id)
+    if member is None:
+        assert person is not None
+        raise not_found_error(
+            Text(
+                "{name} is not a member of {group}. To view the members, use {list}",
+                name=person.name,
+                group=ctx.group.name,
+                list=Code("/member list"),
+            )
+        )
+    return member
+
+
+def find_latest_membership(ctx: Context, person: PersonRef) -> Member | None:
+    """Return a person's current or most recent membership in the group, or None if they never had one."""
+    return (
+        None if person.person_id is None else memberships.find_latest_for_person(ctx.tx, ctx.group.id, person.person_id)
+    )
+
+
+def find_own_membership(ctx: Context) -> Member | None:
+    """Return the caller's current or most recent membership in the group, or None if they never had one."""
+    return None if ctx.person.id is None else memberships.find_latest_for_person(ctx.tx, ctx.group.id, ctx.person.id)
+
+
+def find_unclaimed_membership_with_same_name(ctx: Context, member: Member) -> Member | None:
+    """Return the unclaimed membership that was listed or invited under this member's name, if any."""
+    listed = (
+        memberships.find_by_number(ctx.tx, member.group_id, member.namesake_number) if member.namesake_number else None
+    )
+    return listed if listed is not None and listed.is_yet_to_join else None
+
+
+def get_group_for_invitation_job(ctx: Context, text: str, *, is_key: bool) -> GroupProfile:
+    """Return the group whose id is the subject of an invitation job."""
+    return people.get_group(ctx.tx, int(text))
+
+
+def get_removed_member(ctx: Context, text: str, *, is_key: bool) -> Member:
+    """Return a member who was removed in the last hour, by name, mention or a button's participant number.
+
+    A job gives the membership's id instead, and is not bound by the hour.
+
+    Raises:
+        CommandError: There is no such member, or the time to undo the removal has passed.
+    """
+    if ctx.request.actor is SystemActor.SCHEDULER and (
+        member := memberships.find_member(ctx.tx, MembershipId(int(text)))
+    ):
+        return member
+    recently_removed = memberships.list_removed_since(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD)
+    account = ctx.request.platform_info.mentions.get(text)
+    person_id = ctx.tx.list_matching_people(None, text, account)[0].person_id if account else None
+    name = normalize_name(text.removeprefix("@"))
+    for member in reversed(recently_removed):
+        is_named = normalize_name(member.name) == name if person_id is None else member.person_id == person_id
+        if (text == f"#{member.participant_number}" and is_key) or is_named:
+            return member
+    if is_key:
+        raise undo_expired_error(UNDO_PERIOD_PASSED)
+    raise not_found_error(
+        Text(
+            "No one called {name} has been removed in the last hour, so there is no removal to undo.",
+            name=text,
+        )
+    )
+
+
+def suggest_removed_members(ctx: Context, text: str, is_eligible: SuggestionFilter) -> list[Suggestion]:
+    """Suggest the members who were removed in the last hour and whose names contain the text."""
+    recently_removed = (
+        memberships.list_removed_since(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD) if ctx.group_or_none else ()
+    )
+    matches = (
+        member
+        for member in recently_removed
+        if normalize_name(text) in normalize_name(member.name) and is_eligible(member)
+    )
+    return [Suggestion(member.name, verbatim_text(member.name)) for member in matches]
+
+
+def get_linked_account(ctx: Context, text: str, *, is_key: bool) -> LinkedAccount:
+    """Return one of the caller's linked accounts by its address, or by a platform or user id that is unique.
+
+    Raises:
+        CommandError: No linked account matches, or several do.
+    """
+    own_accounts = _list_linked_accounts(ctx)
+    wanted = text.strip().casefold()
+    exact_matches = [
+        linked
+        for linked in own_accounts
+        if wanted in (account_views.format_account(linked.account).casefold(), str(linked.account).casefold())
+    ]
+    partial_matches = [
+        linked
+        for linked in own_accounts
+        if wanted in (linked.account.platform.casefold(), linked.account.user.casefold())
+    ]
+    if len(matches := exact_matches or partial_matches) == 1:
+        return matches[0]
+    raise make_unknown_account_error(ctx, text)
+
+
+def _list_linked_accounts(ctx: Context) -> list[LinkedAccount]:
+    return [] if ctx.person.id is None else linking.list_linked_accounts(ctx.tx, ctx.person.id)
+
+
+def make_unknown_account_error(ctx: Context, text: str) -> CommandError:
+    """Make the error for text that does not identify a linked account. It lists those that can be unlinked."""
+    own_accounts = [linked.account for linked in _list_linked_accounts(ctx)]
+    if not own_accounts:
+        link = Code(f"/{LinkAccount.path}")
+        return not_found_error(Text("You have no linked accounts. To link one, use {link}", link=link))
+    return not_found_error(
+        Text(
+            "“{input}” does not match exactly one of your linked accounts. You can unlink {accounts}."
+            " Your original account cannot be unlinked.",
+            input=text,
+            accounts=account_views.format_account_list(own_accounts),
+        )
+    )
+
+
+def suggest_linked_accounts(ctx: Context, text: str, is_eligible: SuggestionFilter) -> Sequence[Suggestion]:
+    """Suggest the caller's linked accounts whose addresses contain the text."""
+    labels = (account_views.format_account(linked.account) for linked in _list_linked_accounts(ctx))
+    return [Suggestion(label, verbatim_text(label)) for label in labels if text.casefold() in label.casefold()]

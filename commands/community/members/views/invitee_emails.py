@@ -1,0 +1,207 @@
+"""Rendering of the invitation email, and of the emails that follow until it is answered.
+
+The reader may not know the sender, so these show only titles, and none of the authors' links.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import datetime
+from functools import partial
+from typing import Final
+
+from bot.blocks import Block, Button, ButtonRow, FieldList, Footnote, Heading, ListItem, Paragraph, Quote
+from bot.contracts.interactions import MessageContent, UserLocale
+from bot.domain.invitations import EmailAllowance, InviteeTopic
+from bot.domain.members import GroupProfile, Role
+from bot.framework.calls import button_for
+from bot.framework.inbox import InboxItem
+from bot.frozen import frozen
+from bot.i18n import DueDate, LazyText, Plural, ShortDateTime, ShortDay, Text, verbatim_text
+from bot.rendering.formatter import format_plain_text
+from bot.rendering.phrases import (
+    format_participation_policy,
+    join_commas,
+    join_lines,
+    prevent_url_autolinking,
+    remove_group_name,
+)
+from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder
+from bot.rendering.truncation import truncate_text
+from commands.community.account.commands import ShowInbox
+from commands.community.groups.commands import ShowGroup
+from commands.community.members.commands import DeclineInvitation
+from commands.polls.commands import CastVote, ShowPoll
+from storage.members.memberships import Member
+from storage.polls.polls import Poll
+
+MAX_TITLE_LENGTH: Final = 300
+_URL: Final = re.compile(r"(?i)(?:[a-z]{0,16}://|www\.)[^\s”]*")
+_DOT_IN_DOMAIN: Final = re.compile(r"(?<=\w)\.(?=[^\W\d_]{2})")
+_TOPIC_LABELS: Final = {
+    InviteeTopic.BINDING_POLL: Text("Open now"),
+    InviteeTopic.ACTION_ITEM: Text("Assigned to you"),
+    InviteeTopic.TURN: Text("Your turn"),
+    InviteeTopic.REMINDER: Text("Reminder"),
+}
+
+
+@frozen(kw_only=True)
+class EmailPart:
+    """What one group tells an invitee in an email."""
+
+    group: GroupProfile
+    member: Member
+    inviter_name: str
+    """The group's name if the inviter has left."""
+    inviter_address: str | None
+    note: str | None
+    is_invitation: bool
+    is_trusted: bool
+    """Whether anybody has accepted. Until then the group may be spam, so a subject has only its name."""
+    allowance: EmailAllowance
+    """The emails that may follow this one."""
+    items: Sequence[InboxItem]
+    first_poll: Poll | None
+
+
+def remove_links(text: str) -> str:
+    """Replace each URL with an ellipsis, and keep email clients from linking a bare domain."""
+    return _DOT_IN_DOMAIN.sub("\u2060.", _URL.sub("[…]", text))
+
+
+def render_email(parts: Sequence[EmailPart], locale: UserLocale, now: datetime) -> MessageContent:
+    """Render an email. The first part supplies the subject and the main link, and each can be declined by itself."""
+    first, *others = parts
+    buttons = [*_make_buttons(first)]
+    poll = first.first_poll
+    if poll is not None:  # Replying to the email invokes this button.
+        vote = partial(CastVote, poll=poll, hash=poll.current_text_digest)
+        buttons.append(button_for(Text("Vote"), vote, poll.group_id))
+    action = ButtonRow(tuple(buttons)), Footnote(Text("You need no account or password."))
+
+    blocks: list[Block] = [Heading(_format_heading(first)), *_render_introduction(first)]
+    if first.is_invitation:
+        blocks += (*action, _render_facts(first, locale, now))
+    else:
+        blocks += (_render_facts(first, locale, now), *action)
+    blocks += _render_terms(first)
+    for part in others:
+        blocks += (Heading(_format_heading(part)), *_render_introduction(part), _render_facts(part, locale, now))
+        name = verbatim_text(remove_links(part.group.name))
+        blocks.append(ListItem("", name, Text("This is a separate invitation."), now, _make_buttons(part)))
+        blocks += _render_terms(part)
+
+    is_only_question = len(first.items) == 1 and not others and poll is not None and _is_shown_in_full(poll)
+    return MessageContent(
+        tuple(blocks),
+        locale,
+        notification_text=_format_subject(first),
+        inviter_name=remove_links(first.inviter_name),
+        group_ids=(first.group.id,) if first.is_trusted and not others else (),
+        has_multiple_questions=not is_only_question,
+    )
+
+
+def _is_shown_in_full(poll: Poll) -> bool:
+    """Return whether the title is the whole poll, so that a reply can count as a vote."""
+    return not (poll.text or poll.link or poll.item_count or poll.options or _URL.search(poll.question))
+
+
+def _make_buttons(part: EmailPart) -> tuple[Button, Button]:
+    """Build the buttons to open and to decline. The page that opens begins with the invitation."""
+    group_id = part.group.id
+    if part.first_poll is not None:
+        show = button_for(Text("Read and vote"), partial(ShowPoll, poll=part.first_poll), group_id)
+    else:
+        show = button_for(Text("Read and respond"), ShowInbox if part.items else ShowGroup, group_id)
+    if part.is_invitation:
+        show = replace(show, label=Text("Accept invitation"))
+    return show, button_for(Text("Decline invitation"), DeclineInvitation, group_id)
+
+
+def _format_subject(part: EmailPart) -> LazyText:
+    group = remove_links(part.group.name)
+    poll = part.first_poll
+    if part.is_invitation:
+        subject = Text("You have been invited to join “{group}”", group=group)
+        if part.is_trusted:
+            subject = Text("{name} invites you to join {group}", name=remove_links(part.inviter_name), group=group)
+        if poll is None:
+            return subject
+        return Text("{invitation}: please vote by {day}", invitation=subject, day=ShortDay(poll.closes_at))
+    if poll is None:
+        return _format_heading(part)
+    closes = ShortDateTime(poll.closes_at)
+    if part.is_trusted:
+        return Text("Vote by {closes}: {question}", closes=closes, question=remove_links(poll.question))
+    return Text("Vote by {closes} in “{group}”", closes=closes, group=group)
+
+
+def _format_heading(part: EmailPart) -> LazyText:
+    group = remove_links(part.group.name)
+    if part.is_invitation:
+        return Text("Join {group}", group=group)
+    if part.first_poll is not None:
+        return Text("{group} asks for your vote", group=group)
+    return Text("Your tasks in “{group}”", group=group)
+
+
+def _render_introduction(part: EmailPart) -> Iterator[Block]:
+    inviter = verbatim_text(remove_links(part.inviter_name))
+    if part.inviter_address:
+        inviter = Text("{name} ({address})", name=inviter, address=part.inviter_address)
+    if part.is_invitation and part.note:
+        yield Paragraph(Text("{name} has invited you:", name=inviter))
+        yield Quote(verbatim_text(remove_links(part.note)))
+    else:
+        yield Paragraph(Text("{name} has invited you to this group.", name=inviter))
+
+
+def _render_facts(part: EmailPart, locale: UserLocale, now: datetime) -> FieldList:
+    rows: list[tuple[LazyText, LazyText]] = []
+    if part.is_invitation:
+        rows.append((Text("Your role"), _format_role(part.member)))
+    for item in part.items:
+        assert item.invitee_topic is not None, "the planner sends invitees nothing else"
+        title = format_plain_text(remove_group_name(item.to_list_item(now).title), locale)
+        lines: list[LazyText] = [verbatim_text(truncate_text(remove_links(title), MAX_TITLE_LENGTH))]
+        if item.due_at and item.invitee_topic is InviteeTopic.BINDING_POLL:
+            deadline = Text("Vote by {closes}", closes=item.due_at)
+            lines.append(Text("Last call: {text}", text=deadline) if item.is_last_call else deadline)
+        elif item.due_at and item.invitee_topic is InviteeTopic.ACTION_ITEM:
+            due = DueDate(item.due_at)
+            lines.append(Text("Due {due}.", due=due) if now < item.due_at else Text("It was due {due}.", due=due))
+        rows.append((_TOPIC_LABELS[item.invitee_topic], join_lines(*lines)))
+    return FieldList(tuple(rows))
+
+
+def _format_role(member: Member) -> LazyText:
+    role = Text("Voting member") if member.role is Role.MEMBER and member.can_vote else format_role(member.role)
+    if not member.stakeholder:
+        return role
+    return join_commas([role, format_stakeholder(capitalize_first(remove_links(member.stakeholder)))])
+
+
+def _render_terms(part: EmailPart) -> Iterator[Block]:
+    """Say what will follow and, in an invitation, which terms apply to members."""
+    if part.allowance.can_send(has_new_poll=False):
+        outlook = Plural(
+            "If you do nothing, you will still receive up to {n} email about binding polls and your own tasks.",
+            "If you do nothing, you will still receive up to {n} emails about binding polls and your own tasks,"
+            " at most one a day.",
+            n=part.allowance.total,
+        )
+        yield Footnote(outlook)
+    elif part.allowance.can_send(has_new_poll=True):
+        yield Footnote(
+            Text("Unless you accept the invitation, this group will now email you only when a binding poll opens.")
+        )
+    else:
+        yield Paragraph(Text("This is the last email from this group, unless you accept the invitation."))
+    if part.is_invitation and (policy := part.group.participation_policy):
+        yield Footnote(
+            format_participation_policy(policy if part.is_trusted else f"“{prevent_url_autolinking(policy)}”")
+        )

@@ -1,0 +1,143 @@
+"""Rendering of how members are notified, and of what a coordinator can do about those who are not."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+from functools import partial
+from typing import Final
+
+from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, ListItem, Paragraph
+from bot.domain.delivery_log import DeliveryReason
+from bot.domain.invitations import MAX_EMAILS, MIN_ACCEPTANCES_FOR_TRUST
+from bot.domain.members import InvitationStatus
+from bot.domain.notifications import MemberState
+from bot.framework.calls import SELECTED, button_for, by_number, select_for
+from bot.framework.inbox import InboxItem
+from bot.frozen import frozen
+from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, verbatim_text
+from bot.rendering.phrases import join_commas, join_lines, with_group_name
+from commands.common.delivery.labels import format_state
+from commands.community.members.commands import ListMembers, ReinviteMember, ShowMember
+from storage.account.reach import MemberReach
+from storage.members.memberships import Member
+
+MAX_UNREACHABLE_LISTED: Final = 5
+"""The number of unreachable members who are described one by one in a message."""
+
+
+@frozen
+class ReachRow:
+    """A member's state in words, with the buttons that can improve it."""
+
+    member: Member
+    state: MemberState
+    label: LazyText
+    detail: LazyText | None
+    buttons: tuple[Button, ...]
+
+
+def make_row(member: Member, reach: MemberReach, bounced_address: str | None) -> ReachRow:
+    """Describe a member's state for a coordinator."""
+    label = format_state(reach)
+    detail = None
+    buttons = []
+    reinvite = partial(ReinviteMember, who=by_number(member.participant_number))
+    if reach.state is MemberState.INVITED:
+        label = Text("Invited {day}", day=ShortDay(member.joined_at))
+        detail = Text("Receives binding polls by email")
+        buttons.append(button_for(Text("Resend invitation"), reinvite, member.group_id))
+    elif reach.state is MemberState.OFF:
+        detail = Text("Stopped all messages")
+    elif reach.state is MemberState.UNREACHABLE:
+        detail = _explain_unreachable(member, reach.reason, bounced_address)
+        if member.invitation_status:
+            buttons.append(make_correct_address_button(member))
+        elif member.is_yet_to_join:
+            buttons.append(button_for(Text("Add address"), reinvite, member.group_id, open_form=True))
+    return ReachRow(member, reach.state, label, detail, tuple(buttons))
+
+
+def make_correct_address_button(member: Member) -> Button:
+    """Build the button that moves an invitation to another address."""
+    reinvite = partial(ReinviteMember, who=by_number(member.participant_number))
+    return button_for(Text("Correct address"), reinvite, member.group_id, open_form=True)
+
+
+def _explain_unreachable(member: Member, reason: DeliveryReason | None, bounced_address: str | None) -> Text:
+    if bounced_address and member.invitation_status:
+        return Text("Invitation to {address} bounced", address=bounced_address)
+    if bounced_address:
+        return Text("Email to {address} bounced", address=bounced_address)
+    match member.invitation_status:
+        case InvitationStatus.PENDING:
+            return Text("Invitation not sent yet")
+        case InvitationStatus.PAUSED:
+            return Text("Receives only the invitation until {minimum} people accept", minimum=MIN_ACCEPTANCES_FOR_TRUST)
+        case InvitationStatus.EXHAUSTED:
+            return Text("Has not accepted after {maximum} emails", maximum=MAX_EMAILS)
+        case _ if reason is DeliveryReason.NO_ADDRESS:
+            return Text("No email address or chat account")
+        case _:
+            return Text("Receives neither direct messages nor mentions")
+
+
+def render_states(group_id: int, rows: Sequence[ReachRow]) -> Iterator[Block]:
+    """Render the part of the member list in a chat that only coordinators see."""
+    names_by_label: dict[LazyText, list[str]] = {}
+    for row in rows:
+        label = Text("Invited") if row.state is MemberState.INVITED else row.label
+        names_by_label.setdefault(label, []).append(row.member.name)
+    yield Heading(Text("Notifications"))
+    yield FieldList(tuple((label, join_commas(names)) for label, names in names_by_label.items()))
+    problems = [
+        Text("{title}: {state}", title=Bold(row.member.name), state=row.detail)
+        for row in rows
+        if row.detail and not row.state.is_notified
+    ]
+    if problems:
+        yield Paragraph(join_lines(*problems[:MAX_UNREACHABLE_LISTED]))
+    if invited := [row.member for row in rows if row.state is MemberState.INVITED]:
+        options = ((verbatim_text(member.name), f"#{member.participant_number}") for member in invited)
+        yield select_for(Text("Resend invitation"), partial(ReinviteMember, who=SELECTED), group_id, options)
+    if any(row.member.invitation_status for row in rows):
+        yield ButtonRow((button_for(Text("Correct address"), ReinviteMember, group_id, open_form=True),))
+
+
+def make_unreachable_member_item(row: ReachRow, other_group: str, now: datetime) -> InboxItem:
+    """Build a coordinator's inbox item for a member who has become unreachable."""
+    member = row.member
+    title = Text("{name} cannot be reached.", name=member.name)
+    advice = Text("Ask them for a different address.")
+    if not member.invitation_status:
+        advice = Text(
+            "Only they can change their address. If they cannot sign in, remove them and invite them at their new"
+            " address."
+        )
+    text = with_group_name(other_group, join_lines(row.detail or row.label, advice))
+    details = button_for(
+        Text("Details"), partial(ShowMember, who=by_number(member.participant_number)), member.group_id
+    )
+    members = button_for(Text("Members"), ListMembers, member.group_id)
+    return InboxItem(
+        join_lines(Text("{text}", text=Bold(title)), text),
+        row.buttons or (details,),
+        is_problem=True,
+        entity_key_override=f"unreachable {member.id}",
+        web_link_target=ListItem("", title, text, now, title_link_button=members),
+    )
+
+
+def make_unreachable_count_item(group_id: int, count: int, other_group: str, *, is_sending_stopped: bool) -> InboxItem:
+    """Build the inbox item that counts the members who have become unreachable.
+
+    `is_sending_stopped` means that no more invitations are sent until the list is corrected.
+    """
+    problem = Bold(Plural("{n} person cannot be reached.", "{n} people cannot be reached.", n=count))
+    text = Text("{name}", name=problem)
+    if is_sending_stopped:
+        text = Text(
+            "{name} Many emails have bounced. Please check the email addresses of the people invited.", name=problem
+        )
+    members = button_for(Text("View list"), ListMembers, group_id)
+    return InboxItem(with_group_name(other_group, text), (members,), is_problem=True, web_link_target=members)

@@ -1,0 +1,96 @@
+"""Messages about the security of an account."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Final
+
+from bot.addresses import AccountRef
+from bot.blocks import ButtonRow, ButtonStyle, Paragraph
+from bot.contracts.auth import SIGN_IN_LINK_LIFETIME
+from bot.contracts.interactions import EmailWithoutAccount, MessageContent, UserLocale
+from bot.domain.members import resolve_locale
+from bot.framework.calls import button_for, unparsed
+from bot.framework.context import MessageContext
+from bot.i18n import RelativeTime, Text
+from commands.community.account.commands import ShowInbox
+from commands.community.members.commands import UnlinkAccount
+from storage.account import email_changes
+from storage.members import people
+from storage.session import UnitOfWork
+
+EMAIL_ADDED_MESSAGE: Final = "email added"
+"""The notice to a person's other accounts. Its subject is the browser account that got its first address."""
+
+
+def _get_locale(tx: UnitOfWork, person_id: int | None) -> UserLocale:
+    person = people.find_person(tx, person_id) if person_id else None
+    return resolve_locale(person) if person else UserLocale()
+
+
+def render_email_changed(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the notice to a previous address, with the link that reverses the change.
+
+    The result is None if the change or the previous address is no longer stored, or there is no web interface.
+    """
+    tx = context.tx
+    web = context.registry.web
+    change = email_changes.find_by_key(tx, context.subject)
+    if web is None or change is None:
+        return None
+    account = change.account
+    previous = web.find_previous_email_address(tx, account, change.key, change.expires_at)
+    if previous is None:
+        return None
+    changed = Text(
+        "The email address for your Convenor account has been changed to {address}. If you made this"
+        " change, you can ignore this email.",
+        address=web.read_email_address(tx, account),
+    )
+    advice = Text(
+        "If you did not make this change, please reverse it. This will also sign everyone out of your"
+        " account. The link expires {when}.",
+        when=RelativeTime(change.expires_at),
+    )
+    return MessageContent(
+        (Paragraph(changed), Paragraph(advice)),
+        _get_locale(tx, people.find_person_id(tx, account)),
+        notification_text=Text("Your email address has been changed"),
+        direct_email=EmailWithoutAccount(
+            previous, Text("Reverse the change"), web.make_revert_email_change_url(change.key)
+        ),
+    )
+
+
+def render_email_added(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the notice that a linked browser account can now be opened from a mailbox.
+
+    The result is None if the accounts are no longer linked, or there is no web interface.
+    """
+    tx = context.tx
+    web = context.registry.web
+    account = AccountRef.parse(context.subject)
+    person_id = people.find_person_id(tx, account)
+    if web is None or person_id is None or person_id != people.find_person_id_by_address(tx, context.address):
+        return None
+    text = Text(
+        "The email address {address} can now be used to sign in as you. If you did not add it, select"
+        " “Unlink account”.",
+        address=web.read_email_address(tx, account),
+    )
+    remove = button_for(Text("Unlink account"), partial(UnlinkAccount, account=unparsed(str(account))))
+    return MessageContent((Paragraph(text), ButtonRow((remove,))), _get_locale(tx, person_id))
+
+
+def render_sign_in_link(context: MessageContext[UnitOfWork]) -> MessageContent:
+    """Render an email whose only purpose is to sign its recipient in."""
+    text = Text(
+        "Use this link to sign in. It can be used once and is valid for {days} days.",
+        days=SIGN_IN_LINK_LIFETIME.days,
+    )
+    return MessageContent(
+        (Paragraph(text), ButtonRow((button_for(Text("Open my inbox"), ShowInbox, style=ButtonStyle.PRIMARY),))),
+        _get_locale(context.tx, people.find_person_id_by_address(context.tx, context.address)),
+        notification_text=Text("Your Convenor sign-in link"),
+        has_sign_in_link=True,
+    )

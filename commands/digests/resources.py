@@ -1,0 +1,156 @@
+"""The queries that serve digests, their schedules and their archive to pages and to the API."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+
+from bot.blocks import Breakdown
+from bot.domain.schemas import PAGE_SIZE, make_breaks
+from bot.errors import not_found_error
+from bot.framework.calls import button_for, unparsed
+from bot.framework.permissions import list_allowed_actions
+from bot.framework.resources import Query
+from bot.framework.summaries import SummaryItem
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.digests import schemas, views
+from commands.digests.commands import DigestAudience, ScheduleDigest, ShowDigest
+from commands.digests.models import DigestItem
+from commands.digests.selectors import find_schedule, get_personal_schedule, list_chat_channels
+from commands.digests.summaries import collect_archived_issue, collect_digest, make_caller_context
+from storage.digests import schedules, subscriptions
+from storage.digests.schedules import ScheduleAudience
+
+_AUDIENCE_LABELS: dict[DigestAudience, Text] = {
+    DigestAudience.COORDINATORS: Text("Coordinators and subscribers"),
+    DigestAudience.CHANNEL: Text("Group channel"),
+}
+
+
+def get_digest(ctx: Context, command: ShowDigest, filters: schemas.DigestFilters) -> schemas.Digest:
+    """Get the caller's digest.
+
+    Raises:
+        CommandError: The issue is not in the archive.
+    """
+    schedule = get_personal_schedule(ctx.tx, ctx.group.id)
+    reader = make_caller_context(ctx, schedule)
+    if filters.issue is None:
+        content = collect_digest(reader, ctx.now)
+    elif (issue := schedules.list_issues_by_number(ctx.tx, schedule).get(filters.issue)) is None:
+        raise not_found_error(Text("That digest was not found."))
+    elif issue.period_end < schedule.period_end:
+        content = collect_archived_issue(reader, issue)
+    else:
+        content = collect_digest(replace(reader, since=issue.period_start), issue.period_end, issue.result_poll_keys)
+    return schemas.Digest(
+        issue=filters.issue,
+        period_start=content.since,
+        period_end=content.end,
+        period_label=ctx.localize(views.format_period(content.since, content.end)),
+        is_archived=content.end < schedule.period_end,
+        needs_you=_make_section(ctx, content.needs_you),
+        decided=_make_section(ctx, content.decided),
+        undecided=_make_section(ctx, content.undecided),
+        low_turnout=_make_section(ctx, content.low_turnout),
+        overdue=_make_section(ctx, content.overdue),
+        finished=_make_section(ctx, content.finished),
+        due_soon=_make_section(ctx, content.due_soon),
+        unconfirmed_turns=_make_section(ctx, content.unconfirmed_turns),
+        member_states=_make_section(ctx, content.member_states),
+        updates=_make_section(ctx, content.updates),
+        key_dates=_make_section(ctx, content.key_dates),
+        upcoming=_make_section(ctx, content.upcoming),
+    )
+
+
+def _make_section(ctx: Context, items: Sequence[DigestItem]) -> schemas.DigestSection:
+    return schemas.DigestSection(entries=[_make_entry(ctx, item) for item in items[:PAGE_SIZE]], total=len(items))
+
+
+def _make_entry(ctx: Context, item: DigestItem) -> schemas.DigestEntry:
+    entry = views.make_list_item(item, ctx.now)
+    details = entry.text
+    result = None
+    if isinstance(item, SummaryItem) and item.outcome:
+        details = item.outcome.text
+        breakdown = item.breakdown or Breakdown((), ())
+        result = schemas.DigestResult(
+            label=ctx.localize(item.outcome.label),
+            tone=item.outcome.tone,
+            choices=[ctx.localize(choice) for choice in breakdown.categories],
+            neutral_choice_count=breakdown.neutral_category_count,
+            is_for_or_against=item.outcome.is_for_or_against,
+            by_stakeholder_group=[
+                schemas.DigestVotes(
+                    name=ctx.localize(name),
+                    eligible=eligible,
+                    counts=list(counts),
+                    counts_label=ctx.localize(views.format_votes(breakdown, counts)),
+                )
+                for (name, counts), eligible in zip(breakdown.rows, breakdown.max_row_totals, strict=True)
+            ],
+        )
+    return schemas.DigestEntry(
+        subject_id=entry.short_id or None,
+        title=ctx.localize(entry.title),
+        details=ctx.localize(details).splitlines(),
+        result=result,
+        actions=list_allowed_actions(ctx, [button for button in entry.buttons if button.link_target is None]),
+    )
+
+
+def list_digest_issues(ctx: Context, command: ShowDigest) -> schemas.DigestIssueList:
+    """List the digests that were sent, newest first."""
+    issues = schedules.list_issues_by_number(ctx.tx, get_personal_schedule(ctx.tx, ctx.group.id))
+    items = [
+        schemas.DigestIssue(
+            number=number,
+            period_start=issue.period_start,
+            period_end=issue.period_end,
+            period_label=ctx.localize(views.format_period(issue.period_start, issue.period_end)),
+            result_count=len(issue.result_poll_keys),
+        )
+        for number, issue in issues.items()
+    ]
+    return schemas.DigestIssueList(items=items)
+
+
+def list_digest_schedules(ctx: Context, command: ShowDigest) -> schemas.DigestScheduleList:
+    """List the digest schedules."""
+    items = [_make_schedule(ctx, DigestAudience.COORDINATORS)]
+    if list_chat_channels(ctx.tx, ctx.group.id):
+        items.append(_make_schedule(ctx, DigestAudience.CHANNEL))
+    return schemas.DigestScheduleList(items=items)
+
+
+def _make_schedule(ctx: Context, audience: DigestAudience) -> schemas.DigestSchedule:
+    schedule = find_schedule(ctx.tx, ctx.group.id, ScheduleAudience(audience))
+    series = schedule.series if schedule else None
+    label = Text("Change") if series else Text("Turn on")
+    buttons = [button_for(label, partial(ScheduleDigest, to=audience), ctx.group.id)]
+    if series:
+        turn_off = partial(ScheduleDigest, every=unparsed("never"), to=audience)
+        buttons.append(button_for(Text("Turn off"), turn_off, ctx.group.id))
+        buttons += views.make_break_buttons(ctx.group, audience, series, ctx.now)
+    if audience is DigestAudience.COORDINATORS and not ctx.is_coordinator:
+        is_subscribed = subscriptions.is_subscribed(ctx.tx, ctx.group.id, ctx.person_id)
+        buttons.append(views.make_subscription_button(ctx.group.id, is_subscribed=is_subscribed))
+    return schemas.DigestSchedule(
+        audience=audience,
+        audience_label=ctx.localize(_AUDIENCE_LABELS[audience]),
+        recurrence=series.recurrence.rule if series else None,
+        recurrence_label=ctx.localize(views.describe_series(series, ctx.group, ctx.now) or Text("Turned off")),
+        breaks=make_breaks(series.breaks if series else ()),
+        next_at=schedule.due_at if schedule else None,
+        actions=list_allowed_actions(ctx, buttons),
+    )
+
+
+RESOURCES = (
+    Query("digest", ShowDigest, get_digest, schemas.DigestFilters),
+    Query("digest/issues", ShowDigest, list_digest_issues),
+    Query("digest/schedules", ShowDigest, list_digest_schedules),
+)

@@ -1,0 +1,65 @@
+"""Finding digest schedules and their recipients."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from bot.addresses import ChannelRef
+from bot.errors import not_found_error
+from bot.i18n import Text
+from commands.common.context import Context
+from storage.account import notifications, reach
+from storage.digests import schedules, subscriptions
+from storage.digests.schedules import DigestSchedule, ScheduleAudience
+from storage.groups import groups
+from storage.members import memberships, people
+from storage.session import UnitOfWork
+
+
+def get_schedule_and_lock_group(ctx: Context, key: str, *, is_key: bool) -> DigestSchedule:
+    """Return the digest schedule that a job refers to, after locking its group.
+
+    Raises:
+        CommandError: No schedule has this key.
+    """
+    schedule = schedules.find_by_key(ctx.tx, key)
+    if schedule is None:
+        raise not_found_error(Text("That digest was not found."))
+    people.lock_group(ctx.tx, schedule.group_id)
+    ctx.tx.refresh(schedule)  # The schedule may have changed while this job waited for the lock.
+    return schedule
+
+
+def find_schedule(tx: UnitOfWork, group_id: int, audience: ScheduleAudience) -> DigestSchedule | None:
+    """Return a group's schedule for an audience. Its channels have none until a coordinator sets one."""
+    return next(
+        (schedule for schedule in schedules.list_schedules(tx, group_id) if schedule.audience == audience), None
+    )
+
+
+def get_personal_schedule(tx: UnitOfWork, group_id: int) -> DigestSchedule:
+    """Return the schedule for a group's coordinators and subscribers."""
+    schedule = find_schedule(tx, group_id, ScheduleAudience.COORDINATORS)
+    assert schedule is not None, "it is added with the group"
+    return schedule
+
+
+def list_recipient_settings(tx: UnitOfWork, group_id: int) -> Iterator[notifications.NotificationSettings]:
+    """Yield the notification settings of the group's coordinators and subscribers, once for each person."""
+    coordinator_ids = [coordinator.person_id for coordinator in memberships.list_coordinators(tx, group_id)]
+    for person_id in dict.fromkeys([*coordinator_ids, *subscriptions.list_subscriber_ids(tx, group_id)]):
+        if settings := notifications.find_settings(tx, person_id):
+            yield settings
+
+
+def list_chat_channels(tx: UnitOfWork, group_id: int) -> list[ChannelRef]:
+    """List the addresses of a group's channels, without its web page and its mailing lists."""
+    channels = groups.list_channel_addresses(tx, group_id)
+    return [channel for channel in channels if channel.is_on_chat_platform]
+
+
+def list_unreached_names(ctx: Context) -> list[str]:
+    """List the names of the coordinators and subscribers whom no digest can reach."""
+    person_ids = [settings.person_id for settings in list_recipient_settings(ctx.tx, ctx.group.id)]
+    recipients = reach.get_member_reach(ctx.tx, ctx.group.id, ctx.now, person_ids).values()
+    return [recipient.settings.name for recipient in recipients if not recipient.state.is_notified]

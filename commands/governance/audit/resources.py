@@ -1,0 +1,104 @@
+"""The queries that serve the audit log to pages and to the API."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from bot.domain import audit_export
+from bot.domain.audit_chain import ValidChain
+from bot.domain.schemas import PAGE_SIZE, CursorPage
+from bot.framework.resources import Query
+from commands.common.context import Context
+from commands.governance.audit import schemas
+from commands.governance.audit.commands import ShowAuditLog, VerifyAuditLog
+from commands.governance.audit.handlers import show
+from commands.governance.audit.handlers.verification import MAX_UNCACHED_ENTRIES_FOR_PAGES, check_integrity
+from commands.governance.audit.schemas import AuditEntry, HashStatus
+from storage import audit
+
+MAX_PUBLIC_ENTRIES: Final = 10
+MAX_SCANNED_ENTRIES: Final = 200
+"""The number of entries that are searched for those that the public may see."""
+
+
+def list_entries(ctx: Context, command: ShowAuditLog, filters: schemas.AuditFilters) -> CursorPage[AuditEntry]:
+    """List the entries of the audit log, newest first. Only members may."""
+    rows = audit.list_latest_entries(
+        ctx.tx, ctx.group.id, filters.search.strip().upper(), filters.cursor or 2**31 - 1, PAGE_SIZE + 1
+    )
+    return CursorPage[AuditEntry].from_items(_to_schemas(ctx, rows), lambda entry: entry.id)
+
+
+def get_verification(
+    ctx: Context, command: VerifyAuditLog, filters: schemas.VerificationFilters
+) -> schemas.Verification:
+    """Verify the audit log and the tables, and look for a hash that the caller saved."""
+    check = check_integrity(ctx, MAX_UNCACHED_ENTRIES_FOR_PAGES)
+    result = check.report.log
+    differences = check.report.list_differences() if ctx.membership_or_none else []
+    chain = result if isinstance(result, ValidChain) else None
+    return schemas.Verification(
+        first_damaged_entry_id=None if isinstance(result, ValidChain) else result.entry_number,
+        entry_count=chain.entry_count if chain else None,
+        latest_hash=str(audit_export.AuditCheckpoint(chain.head_hash, chain.entry_count)) if chain else None,
+        difference_count=check.report.difference_count,
+        differences=[ctx.localize(text) for text in differences],
+        last_full_check_at=check.reused_from,
+        # In a damaged log, an entry that was altered can still have its old hash stored beside it.
+        lookup=_look_up_hash(ctx, filters.hash) if filters.hash and chain else None,
+        public_entries=None if ctx.membership_or_none else _list_public_entries(ctx),
+    )
+
+
+def _look_up_hash(ctx: Context, text: str) -> schemas.HashLookup:
+    checkpoint = audit_export.parse_checkpoint(text)
+    if checkpoint and (entry := audit.find_by_hash(ctx.tx, ctx.group.id, checkpoint.hash)):
+        return schemas.HashLookup(status=HashStatus.FOUND, entry_id=entry.seq, created_at=entry.created_at)
+    status = HashStatus.NOT_FOUND if checkpoint else HashStatus.INCOMPLETE
+    return schemas.HashLookup(status=status, entry_id=None, created_at=None)
+
+
+def _list_public_entries(ctx: Context) -> list[AuditEntry]:
+    """List the latest entries that are exported or anonymous, and that concern an entity with a public page."""
+    hidden = show.get_hidden_short_ids(ctx)
+    prefixes = _list_page_prefixes(ctx)
+    kinds = ctx.registry.audit.public_kinds | ctx.registry.audit.anonymous_kinds
+    rows = [
+        row
+        for row in audit.list_latest_entries(ctx.tx, ctx.group.id, limit=MAX_SCANNED_ENTRIES)
+        if row.kind in kinds and row.subject not in hidden and row.subject.startswith(prefixes)
+    ]
+    return _to_schemas(ctx, rows[:MAX_PUBLIC_ENTRIES])
+
+
+def _list_page_prefixes(ctx: Context) -> tuple[str, ...]:
+    """List the prefixes of the short ids that have a page, such as "P-"."""
+    paths = (path for handler in ctx.registry.commands.values() for path in handler.command.list_page_paths())
+    return tuple(path for path in paths if path.endswith("-"))
+
+
+def _to_schemas(ctx: Context, rows: Sequence[audit.AuditEntry]) -> list[AuditEntry]:
+    names = audit.get_participant_names(ctx.tx, ctx.group.id)
+    prefixes = _list_page_prefixes(ctx)
+
+    def convert(row: audit.AuditEntry) -> AuditEntry:
+        actor, action = show.describe_entry(ctx, row, names)
+        subject = show.format_subject(row.subject, names)
+        return AuditEntry(
+            id=row.seq,
+            created_at=row.created_at,
+            kind=row.kind,
+            label=ctx.localize(action),
+            actor_label=ctx.localize(actor),
+            subject_id=row.subject if row.subject.startswith(prefixes) else None,
+            subject_label=ctx.localize(subject) if subject else None,
+        )
+
+    return [convert(row) for row in rows]
+
+
+RESOURCES = (
+    Query("audit", ShowAuditLog, list_entries, schemas.AuditFilters),
+    Query("audit/verification", VerifyAuditLog, get_verification, schemas.VerificationFilters),
+)

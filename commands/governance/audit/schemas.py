@@ -1,0 +1,74 @@
+"""The read models of the audit log."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+
+from pydantic import AwareDatetime
+
+from bot.domain.schemas import Filters, FilterText, Schema
+
+
+class AuditEntry(Schema):
+    """An entry of the audit log."""
+
+    id: int
+    """Its position in the log, from 1."""
+    created_at: AwareDatetime
+    kind: str
+    """Such as "poll.opened"."""
+    label: str
+    actor_label: str
+    """A name, or a placeholder for Convenor itself and for anonymous actions."""
+    subject_id: str | None
+    """The id of the entity that it concerns, if that has a page."""
+    subject_label: str | None
+
+
+class AuditFilters(Filters):
+    """The filters of the audit log."""
+
+    search: FilterText = ""
+    """The id of an entity, such as P-1, or a participant number, such as #3."""
+
+
+class HashStatus(StrEnum):
+    """The result of looking up a hash."""
+
+    FOUND = "found"
+    NOT_FOUND = "not_found"
+    INCOMPLETE = "incomplete"
+
+
+class HashLookup(Schema):
+    """Whether a hash that somebody saved is in the audit log."""
+
+    status: HashStatus
+    entry_id: int | None
+    created_at: AwareDatetime | None
+
+
+class VerificationFilters(Schema):
+    """What to look for while verifying the audit log."""
+
+    hash: FilterText = ""
+    """A hash that was saved earlier."""
+
+
+class Verification(Schema):
+    """The result of verifying the log and the tables. Only a hash that was saved earlier can rule out tampering."""
+
+    first_damaged_entry_id: int | None
+    """Null if the chain is intact. Otherwise the next two fields are null."""
+    entry_count: int | None
+    latest_hash: str | None
+    difference_count: int
+    """The number of differences between the tables and an intact log."""
+    differences: list[str]
+    """A sentence about each of the first differences. Empty for visitors."""
+    last_full_check_at: AwareDatetime | None
+    """When the tables and older entries of a large group were last verified. Null if that was just now."""
+    lookup: HashLookup | None
+    """The result of looking for the given hash. Null without one, or if the log is damaged."""
+    public_entries: list[AuditEntry] | None
+    """The latest entries that anyone may see. Null for members, who can list all of them."""

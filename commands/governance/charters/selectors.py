@@ -1,0 +1,104 @@
+"""Loading, finding and suggesting charter presets, each of which is a TOML file named after it."""
+
+from __future__ import annotations
+
+import tomllib
+from collections.abc import Sequence
+from dataclasses import replace
+from difflib import get_close_matches
+from functools import lru_cache
+from pathlib import Path
+from types import MappingProxyType
+from typing import TYPE_CHECKING
+
+from bot.contracts.interactions import Suggestion
+from bot.domain.charters import Charter, InvalidCharterError, parse_charter
+from bot.errors import invalid_argument_error, not_found_error
+from bot.framework.feature import SuggestionFilter
+from bot.i18n import Code, Text, join_and
+from bot.i18n.input_words import matches_any_translation
+from bot.rendering.phrases import format_charter_title
+from commands.common.context import Context
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+PRESETS_DIR = Path(__file__).parent / "presets"
+ORGANIZATION_NEUTRAL_PRESET_NAMES = ("majority", "consent", "balanced")
+"""Presets that are not based on an organisation's published rules. They are listed first."""
+
+
+def load_preset(file: Path) -> Charter:
+    """Load a preset from a TOML file.
+
+    Raises:
+        InvalidCharterError: The file is invalid. The error names the file and the key.
+    """
+    try:
+        data = tomllib.loads(file.read_text(encoding="utf-8"))
+    except tomllib.TOMLDecodeError as error:
+        raise InvalidCharterError(file.name, "", str(error)) from None
+    if "preset" in data:
+        raise InvalidCharterError(file.name, "preset", "is the name of the file")
+    modules = data.pop("modules", [])
+    if not isinstance(modules, list):
+        raise InvalidCharterError(file.name, "modules", "is a list of names")
+    return replace(parse_charter({"preset": file.stem, **data}, file.name), modules=tuple(modules))
+
+
+@lru_cache(maxsize=1)
+def load_presets() -> Mapping[str, Charter]:
+    """Return all presets by name, generic ones first. The files are read only once."""
+    others = sorted({file.stem for file in PRESETS_DIR.glob("*.toml")} - {*ORGANIZATION_NEUTRAL_PRESET_NAMES})
+    return MappingProxyType(
+        {name: load_preset(PRESETS_DIR / f"{name}.toml") for name in (*ORGANIZATION_NEUTRAL_PRESET_NAMES, *others)}
+    )
+
+
+def list_similar_preset_names(raw: str) -> list[str]:
+    """List the preset names that contain the input or, if there are none, that resemble it."""
+    return [name for name in load_presets() if len(raw) > 1 and raw in name] or get_close_matches(raw, load_presets())
+
+
+def get_preset(ctx: Context, raw: str, *, is_key: bool) -> Charter:
+    """Return the preset with the given name, title or unique name prefix, such as `ietf`.
+
+    Raises:
+        CommandError: There is no unique match. The message suggests presets.
+    """
+    query = raw.strip().casefold().replace(" ", "-").replace("_", "-")
+    titled = (preset for preset in load_presets().values() if matches_any_translation(raw, preset.title))
+    if match := load_presets().get(query) or next(titled, None):
+        return match
+    similar = [load_presets()[name] for name in list_similar_preset_names(query)]
+    prefixed = [preset for preset in similar if preset.preset.startswith(query)]
+    if len(prefixed) == 1:
+        return prefixed[0]
+    if similar:
+        names = join_and(*map(format_charter_title, similar))
+        text = Text(
+            "No decision rules called “{input}” were found. Did you mean {suggestions}?", input=raw, suggestions=names
+        )
+        if len(similar) > 1:
+            text = Text("There are several matches: {candidates}. Which one do you mean?", candidates=names)
+        raise invalid_argument_error(
+            "preset", text, *((format_charter_title(preset), preset.preset) for preset in similar)
+        )
+    names = join_and(*map(Code, load_presets()))
+    raise not_found_error(
+        Text(
+            "No decision rules called “{input}” were found. The available rules are {names}.",
+            input=raw,
+            names=names,
+        )
+    )
+
+
+def suggest_presets(ctx: Context, raw: str, accepts: SuggestionFilter) -> Sequence[Suggestion]:
+    """Suggest the presets whose name or title contains the input."""
+    query = raw.strip().casefold()
+    return [
+        Suggestion(name, format_charter_title(preset))
+        for name, preset in load_presets().items()
+        if (query in name or query in preset.title.casefold()) and accepts(preset)
+    ]

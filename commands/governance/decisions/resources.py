@@ -1,0 +1,323 @@
+"""The queries that serve decisions to pages and to the API."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import datetime
+from typing import Final
+
+from bot.dates.days import to_month_index
+from bot.dates.timezones import local_to_utc, to_local_date
+from bot.domain.schemas import PAGE_SIZE, CursorPage
+from bot.errors import not_found_error
+from bot.framework.permissions import list_unavailable_actions, make_button_filter
+from bot.framework.resources import Mutation, Query, WebhookEventType, make_action
+from bot.i18n import Text, verbatim_text
+from bot.rendering.disclosure_labels import format_jurisdiction_conflicts
+from commands.common.context import Context
+from commands.governance.decisions import commands, schemas
+from commands.governance.decisions.handlers import implementation, show
+from commands.governance.decisions.models import (
+    IMPLEMENTATION_STATUS_LABELS,
+    ImplementationHistory,
+    ImplementationProgress,
+)
+from commands.governance.decisions.permissions import find_appeal_deadline, find_challenge_deadline
+from commands.governance.decisions.schemas import DecisionFilters, DecisionListItem
+from commands.governance.decisions.selectors import (
+    find_parent_decision,
+    load_implementation_histories,
+    load_implementation_history,
+    search_decisions,
+)
+from commands.governance.decisions.views.implementation import format_brief_progress
+from commands.polls.api import results
+from storage import disclosures
+from storage.action_items import ActionItem
+from storage.decisions import appeals, decisions
+from storage.decisions.appeals import AppealStatus
+from storage.decisions.decisions import Decision, DecisionStatus
+from storage.members.references import get_person_refs
+from storage.polls import closed
+from storage.polls.annotations import get_annotations
+from storage.polls.closed import EndedPoll
+from storage.polls.polls import Poll
+
+RECENT_DECISION_COUNT: Final = 5
+_STATE_LABELS: Final = {
+    DecisionStatus.IN_FORCE: Text("In force"),
+    DecisionStatus.CHALLENGED: Text("Challenged"),
+    DecisionStatus.ANSWERED: Text("Challenge answered"),
+    DecisionStatus.APPEALED: Text("Under appeal"),
+    DecisionStatus.SUPERSEDED: Text("Superseded"),
+    DecisionStatus.SET_ASIDE: Text("Set aside"),
+}
+_APPEAL_STATE_LABELS: Final = {
+    AppealStatus.GATHERING_SUPPORT: Text("Seeking support"),
+    AppealStatus.OPEN: Text("Awaiting a response"),
+    AppealStatus.MAINTAINED: Text("Outcome maintained"),
+    AppealStatus.OUTCOME_CHANGED: Text("Outcome changed"),
+    AppealStatus.LAPSED: Text("Lapsed"),
+    AppealStatus.CONFIRMED: Text("Outcome confirmed"),
+    AppealStatus.SET_ASIDE: Text("Outcome set aside"),
+}
+
+
+def list_decisions(
+    ctx: Context, command: commands.ListDecisions, filters: DecisionFilters
+) -> CursorPage[DecisionListItem]:
+    """List decisions, newest first."""
+    rows = search_decisions(ctx, filters.state, filters.search, PAGE_SIZE + 1, after_poll_id=filters.cursor)
+    return CursorPage[DecisionListItem](
+        items=_make_list_items(ctx, rows[:PAGE_SIZE]),
+        # The items of a multipart decision share its number, so the number is no cursor.
+        next_cursor=str(rows[PAGE_SIZE - 1].poll.id) if rows[PAGE_SIZE:] else None,
+    )
+
+
+def list_recent_decisions(ctx: Context, command: commands.ListDecisions) -> CursorPage[DecisionListItem]:
+    """List the five newest decisions."""
+    rows = search_decisions(ctx, None, "", RECENT_DECISION_COUNT)
+    return CursorPage[DecisionListItem](items=_make_list_items(ctx, rows), next_cursor=None)
+
+
+def get_decision(ctx: Context, command: commands.ShowDecision) -> schemas.Decision:
+    """Get a decision, with its challenges, appeals, minority views and implementation."""
+    return _make_decision(ctx, command.decision, command.decision.poll)
+
+
+def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Decision:
+    tx = ctx.tx
+    parent = find_parent_decision(tx, decision)
+    history = implementation.filter_history(load_implementation_history(tx, parent), decision) if parent else None
+    progress = history.compute_progress(ctx.now) if history else None
+    [disputes] = _list_disputes(ctx, [decision])
+    buttons, manage_buttons = show.list_decision_buttons(ctx, poll, decision)
+    buttons += show.list_minority_view_buttons(ctx, decision, [view.author.id for view in disputes.minority_views])
+    actions = [
+        make_action(button, ctx.localize) for button in filter(make_button_filter(ctx), (*buttons, *manage_buttons))
+    ]
+    if decision.is_declared and decision.is_in_force:
+        actions += list_unavailable_actions(ctx, decision, [commands.ChallengeOutcome], actions)
+    row = closed.get_ended_poll(tx, decision.poll_id)
+    outcome = results.get_outcome(tx, row, public=ctx.is_outsider)
+    return schemas.Decision(
+        **dict(make_list_item(ctx, outcome, decision, progress)),
+        review_at=decision.review_at,
+        challenge_until=find_challenge_deadline(decision),
+        appeal_until=find_appeal_deadline(tx, decision),
+        appeal_suspended_until=decision.appeal_suspended_until,
+        superseded_by_id=f"D-{decision.replaced_by_number}" if decision.replaced_by_number else None,
+        appeals=disputes.appeals,
+        minority_views=disputes.minority_views,
+        progress=_make_progress(ctx, decision, history, progress) if history and progress else None,
+        actions=actions,
+    )
+
+
+def get_decision_of_poll(ctx: Context, command: results.ShowPoll) -> schemas.Decision:
+    """Get the decision that resulted from a poll."""
+    if (decision := decisions.find_for_poll(ctx.tx, command.poll.id)) is None:
+        raise not_found_error(Text("That decision was not found in this group."))
+    return _make_decision(ctx, decision, command.poll)
+
+
+def list_disputed_items(ctx: Context, command: results.ShowPoll) -> schemas.DisputedItems:
+    """List the challenges, appeals and minority views on the items of a multipart poll."""
+    rows = closed.list_poll_items_with_decisions(ctx.tx, command.poll.id) if command.poll.item_count else []
+    decided = [row.decision for row in rows if row.decision]
+    disputes = _list_disputes(ctx, decided) if decided else []
+    return schemas.DisputedItems(items=[item for item in disputes if item.appeals or item.minority_views])
+
+
+def _list_disputes(ctx: Context, rows: Sequence[Decision]) -> list[schemas.Disputes]:
+    ids = [decision.id for decision in rows]
+    cases = appeals.list_for_decisions(ctx.tx, ids)
+    views = appeals.list_minority_views(ctx.tx, *ids)
+    people = get_person_refs(
+        ctx,
+        {view.author_number for view in views}.union(
+            (case.appellant_number for case in cases), (case.responder.number for case in cases if case.responder)
+        ),
+    )
+    return [
+        schemas.Disputes(
+            id=decision.short_id,
+            poll_id=decision.poll.short_id,
+            question=ctx.localize(verbatim_text(decision.poll.question)),
+            appeals=[
+                schemas.Appeal(
+                    level=case.level,
+                    state=case.state,
+                    state_label=ctx.localize(_APPEAL_STATE_LABELS[case.state]),
+                    appellant=people[case.appellant_number],
+                    reason=ctx.localize_optional(case.reason),
+                    due_at=case.due_at,
+                    responder=people[case.responder.number] if case.responder else None,
+                    response=ctx.localize_optional(case.response),
+                )
+                for case in cases
+                if case.decision_id == decision.id
+            ],
+            minority_views=[
+                schemas.MinorityView(author=people[view.author_number], text=ctx.localize_optional(view.text))
+                for view in views
+                if view.decision_id == decision.id
+            ],
+        )
+        for decision in rows
+    ]
+
+
+def _make_list_items(ctx: Context, rows: Sequence[EndedPoll]) -> list[DecisionListItem]:
+    listed = [(row, row.decision) for row in rows if row.decision]
+    histories = load_implementation_histories(ctx.tx, [entry for _, entry in listed if not entry.item_number])
+    progress = {key: history.compute_progress(ctx.now) for key, history in histories.items()}
+    outcomes = results.list_outcomes(ctx.tx, rows, public=ctx.is_outsider)
+    jurisdictions = disclosures.count_jurisdictions(ctx.tx, [row.poll.id for row in rows])
+    return [
+        make_list_item(ctx, outcomes[row.poll.id], decision, progress.get(decision.id), jurisdictions)
+        for row, decision in listed
+    ]
+
+
+def make_list_item(
+    ctx: Context,
+    outcome: results.PollOutcome,
+    decision: Decision,
+    progress: ImplementationProgress | None,
+    jurisdictions: Mapping[int, tuple[int, int]] | None = None,
+) -> DecisionListItem:
+    """Convert a decision, given its outcome and its implementation. A list loads `jurisdictions` for all rows."""
+    if jurisdictions is None:
+        has_disclosures = get_annotations(ctx.tx, decision.poll_id).has_disclosures
+        jurisdictions = disclosures.count_jurisdictions(ctx.tx, [decision.poll_id]) if has_disclosures else {}
+    conflicts = format_jurisdiction_conflicts(jurisdictions.get(decision.poll_id))
+    return DecisionListItem(
+        id=decision.short_id,
+        poll_id=decision.poll.short_id,
+        question=ctx.localize(verbatim_text(decision.poll.question)),
+        state=decision.state,
+        state_label=ctx.localize(_STATE_LABELS[decision.state]),
+        outcome=results.make_outcome(ctx, outcome),
+        decided_at=decision.decided_at,
+        implementation=_summarize_progress(ctx, progress) if progress and decision.is_in_force else None,
+        jurisdiction_summary=ctx.localize(conflicts) if conflicts else None,
+    )
+
+
+def _summarize_progress(ctx: Context, progress: ImplementationProgress) -> schemas.ImplementationSummary | None:
+    if (summary := format_brief_progress(progress)) is None:
+        return None
+    return schemas.ImplementationSummary(
+        status=progress.status,
+        status_label=ctx.localize(IMPLEMENTATION_STATUS_LABELS[progress.status]),
+        is_overdue=bool(progress.overdue_action_items),
+        summary=ctx.localize(summary),
+    )
+
+
+def _make_progress(
+    ctx: Context,
+    decision: Decision,
+    history: ImplementationHistory,
+    progress: ImplementationProgress,
+) -> schemas.Progress | None:
+    if (summary := _summarize_progress(ctx, progress)) is None:
+        return None
+    by_item = progress.progress_by_item
+    overdue = {number for number, _ in progress.overdue_action_items}
+    items = [
+        schemas.ItemProgress(
+            number=number,
+            title=ctx.localize(verbatim_text(history.item_titles[number])),
+            status=item.status,
+            status_label=ctx.localize(IMPLEMENTATION_STATUS_LABELS[item.status]),
+            is_overdue=number in overdue,
+            note=ctx.localize_optional(item.note),
+            updated_at=item.updated_at,
+            follow_ups=_make_follow_ups(ctx, item.open_action_items if item.status.is_open else ()),
+        )
+        for number, item in by_item.items()
+        if len(by_item) > 1
+    ]
+    return schemas.Progress(
+        **dict(summary),
+        note=ctx.localize_optional(
+            by_item[decision.item_number].note if decision.item_number else progress.latest_note
+        ),
+        updated_at=progress.updated_at,
+        items=items,
+        quarters=[*_iter_quarters(history, progress, ctx.group.timezone)] if items else [],
+    )
+
+
+def _iter_quarters(
+    history: ImplementationHistory, progress: ImplementationProgress, timezone: str
+) -> Iterator[schemas.QuarterProgress]:
+    """Yield each calendar quarter from the first event until now, or until the work ended."""
+    last = progress.as_of if progress.has_unfinished_items else history.events[-1].created_at
+    days = (to_local_date(instant, timezone) for instant in (history.events[0].created_at, last))
+    first_quarter, last_quarter = (to_month_index(day) // 3 for day in days)
+    for quarter in range(first_quarter, last_quarter + 1):
+        year, month = divmod(3 * (quarter + 1), 12)
+        end = local_to_utc(datetime(year, month + 1, 1), timezone) - datetime.resolution  # noqa: DTZ001
+        items = history.compute_progress(min(end, progress.as_of)).progress_by_item.values()
+        yield schemas.QuarterProgress(
+            year=quarter // 4, quarter=quarter % 4 + 1, counts=Counter(item.status for item in items)
+        )
+
+
+def _make_follow_ups(ctx: Context, items: Sequence[ActionItem]) -> list[schemas.FollowUp]:
+    return [
+        schemas.FollowUp(
+            id=item.short_id,
+            text=ctx.localize(verbatim_text(item.text)),
+            assignee_names=ctx.localize(Text("{names}", names=item.assignee_label)),
+            due_at=item.due_at,
+            is_overdue=item.is_overdue(ctx.now),
+        )
+        for item in items
+    ]
+
+
+_DECISION: Final = "decisions/{decision}"
+RESOURCES = (
+    Query("decisions", commands.ListDecisions, list_decisions, DecisionFilters),
+    Query("decisions/recent", commands.ListDecisions, list_recent_decisions),
+    Query(_DECISION, commands.ShowDecision, get_decision),
+    Query("polls/{poll}/decision", results.ShowPoll, get_decision_of_poll),
+    Query("polls/{poll}/disputed-items", results.ShowPoll, list_disputed_items),
+    Mutation("polls/{poll}/decision", commands.DetermineOutcome, returns="polls/{poll}/decision", creates=True),
+    Mutation(f"{_DECISION}/challenge", commands.ChallengeOutcome, returns=_DECISION),
+    Mutation(f"{_DECISION}/appeal", commands.AppealOutcome, returns=_DECISION),
+    Mutation(f"{_DECISION}/minority-views", commands.AddMinorityView, returns=_DECISION),
+    Mutation(f"{_DECISION}/minority-views/delete", commands.DeleteMinorityView, returns=_DECISION),
+    Mutation(
+        f"{_DECISION}/status",
+        commands.UpdateImplementationStatus,
+        returns=_DECISION,
+        body=schemas.UpdateImplementationStatusRequest,
+    ),
+    Mutation(f"{_DECISION}/supersede", commands.SupersedeDecision, returns=_DECISION),
+    WebhookEventType(
+        "decision.created",
+        "A binding poll was passed or rejected, or its outcome was determined."
+        " The field `data.outcome.is_adopted` says whether the proposal was adopted.",
+        DecisionListItem,
+    ),
+    WebhookEventType(
+        "decision.updated",
+        "A decision was challenged, changed, set aside or superseded, or its implementation progressed.",
+        DecisionListItem,
+    ),
+    WebhookEventType("decision.implemented", "A decision has been implemented in full.", DecisionListItem),
+    Mutation(f"{_DECISION}/appeal/decide", commands.DecideAppeal, returns=_DECISION),
+    Mutation(f"{_DECISION}/appeal/support", commands.SupportAppeal, returns=_DECISION),
+    Mutation(f"{_DECISION}/challenge/respond", commands.RespondToChallenge, returns=_DECISION),
+    Mutation(f"{_DECISION}/challenge/accept", commands.AcceptChallengeResponse, returns=_DECISION),
+    Mutation(f"{_DECISION}/suspended-actions", commands.CancelOrKeepSuspendedActionItems, returns=_DECISION),
+    Mutation(f"{_DECISION}/review", commands.ScheduleDecisionReview, returns=_DECISION),
+    Mutation("mediations", commands.RequestMediation, returns="actions/{action}"),
+)

@@ -1,0 +1,290 @@
+"""The queries that serve objections and comments to pages and to the API."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from functools import partial
+from typing import Literal
+
+from bot.blocks import Button
+from bot.domain.schemas import PAGE_SIZE, Action, Filters
+from bot.framework.calls import button_for
+from bot.framework.feature import passes_guard
+from bot.framework.permissions import list_unavailable_actions
+from bot.framework.resources import Mutation, Query, make_action
+from bot.i18n import Text, verbatim_text
+from commands.common.context import Context
+from commands.governance.objections import permissions, schemas
+from commands.governance.objections.commands import (
+    UNRESOLVED_STATUSES,
+    AcceptAmendment,
+    DeleteComment,
+    EditComment,
+    EscalateCommentToObjection,
+    HideComment,
+    MaintainObjection,
+    ObjectionKindChoice,
+    OverruleObjection,
+    RaiseObjection,
+    ReplyToComment,
+    ResolveObjection,
+    RespondToObjection,
+    ShowCommentDisposition,
+    ShowObjection,
+    SupportObjection,
+    VoteOnAmendments,
+    WithdrawObjection,
+)
+from commands.governance.objections.selectors import available_buttons, comment_impact
+from commands.governance.objections.views import public_comments
+from commands.polls.api.results import ShowPoll
+from commands.polls.api.timeline import PollEvent, TimelineEntry, list_timeline, make_vote
+from commands.polls.api.voting import find_own_voter, is_quick_poll
+from storage.groups.tables import Participant
+from storage.members.references import StakeholderGroupIndex
+from storage.objections import comments, objections
+from storage.objections.objections import (
+    Objection,
+    ObjectionStatus,
+    ObjectionSupporter,
+    ResponseDisposition,
+)
+from storage.polls.annotations import get_annotations
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+
+DISPOSITION_PAGE_SIZE = 200
+_STATES: dict[ObjectionStatus, Literal["answered", "resolved", "overruled", "withdrawn", "hidden", "posted"]] = {
+    ObjectionStatus.POSTED: "posted",
+    ObjectionStatus.HIDDEN: "hidden",
+    ObjectionStatus.ANSWERED: "answered",
+    ObjectionStatus.RESOLVED: "resolved",
+    ObjectionStatus.OVERRULED: "overruled",
+    ObjectionStatus.WITHDRAWN: "withdrawn",
+}
+_REMOVED_CONTENT: Mapping[str, object] = {
+    "author_name": None,
+    "stakeholder_group": None,
+    "is_guest": False,
+    "is_unconfirmed": False,
+    "organisation": None,
+    "opinion_label": None,
+    "text": None,
+    "remedy": None,
+    "supporter_names": [],
+    "response": None,
+    "changes_text": None,
+}
+"""What replaces the content of a hidden or deleted comment."""
+
+
+def list_objections(ctx: Context, command: ShowPoll, filters: Filters) -> schemas.Discussion:
+    """List the objections and comments on a poll and its items, with their responses."""
+    tx = ctx.tx
+    poll = command.poll
+    groups = StakeholderGroupIndex(ctx)
+    raised = [] if filters.cursor else objections.list_for_poll(tx, poll.id)
+    raised.sort(key=lambda objection: (not objection.is_open, -objection.number))
+    supporters = objections.list_supporters(tx, poll.id) if raised else []
+    newest: list[Objection] = []
+    replies: list[Objection] = []
+    hidden: list[schemas.HiddenComments] = []
+    if get_annotations(tx, poll.id).has_comments:
+        newest = comments.list_newest(tx, poll.id, PAGE_SIZE + 1, before_number=filters.cursor)
+        hidden = _list_hidden_comments(ctx, poll.id)
+        if not poll.is_open_call:
+            replies = comments.list_replies(tx, raised + newest[:PAGE_SIZE])
+
+    buttons = []
+    form = None
+    takes_objections = poll.state == PollStatus.OPEN and not is_quick_poll(poll)
+    if takes_objections and find_own_voter(ctx, poll) is not None and ctx.membership_or_none is not None:
+        label = Text("Object to an item") if poll.item_count else Text("Raise an objection")
+        buttons.append(button_for(label, partial(RaiseObjection, poll=poll), poll.group_id))
+    if _can_comment_on_page(ctx, poll):
+        buttons.append(public_comments.make_comment_button(poll))
+        if not permissions.is_discussion_member(ctx, poll):
+            arguments = {"poll": poll.short_id, "kind": ObjectionKindChoice.COMMENT.value}
+            form = Action(command=RaiseObjection.path, label=ctx.localize(Text("Add a comment")), arguments=arguments)
+
+    if filters.cursor:
+        timeline = [TimelineEntry(row.raised_at, row) for row in reversed(newest[:PAGE_SIZE])]
+    else:
+        timeline = list_timeline(ctx, poll, raised + newest[:PAGE_SIZE], PAGE_SIZE)
+    return schemas.Discussion(
+        timeline=[_convert_timeline_entry(ctx, groups, poll, entry) for entry in timeline],
+        items=[
+            _make_read_model(ctx, groups, row, supporters, available_buttons.list_objection_buttons(ctx, row), replies)
+            for row in raised + newest[:PAGE_SIZE]
+        ],
+        next_cursor=str(newest[PAGE_SIZE - 1].number) if len(newest) > PAGE_SIZE else None,
+        hidden=hidden,
+        changes=_list_text_changes(ctx, groups, poll),
+        actions=[make_action(button, ctx.localize) for button in buttons],
+        form=form,
+    )
+
+
+def _convert_timeline_entry(
+    ctx: Context, groups: StakeholderGroupIndex, poll: Poll, entry: TimelineEntry
+) -> schemas.TimelineEntry:
+    make_entry = partial(schemas.TimelineEntry, occurred_at=entry.occurred_at)
+    match entry.content:
+        case Objection() as row:
+            return make_entry(id=row.short_id, kind="comment" if row.is_comment else "objection")
+        case PollEvent() as event:
+            return make_entry(
+                id=event.anchor, kind="event", version_number=event.version_number, text=ctx.localize(event.text)
+            )
+        case vote:
+            return make_entry(
+                id=f"reason-{vote.participant_number}", kind="reason", vote=make_vote(ctx, groups, poll, vote)
+            )
+
+
+def _can_comment_on_page(ctx: Context, poll: Poll) -> bool:
+    """Return whether a poll's page takes the caller's comment. A visitor has to confirm theirs by email."""
+    can_identify = ctx.membership_or_none is not None or (ctx.web_links is not None and ctx.web_links.can_send_email)
+    return can_identify and poll.parent_id is None and passes_guard(permissions.require_open_for_comments, ctx, poll)
+
+
+def _list_text_changes(ctx: Context, groups: StakeholderGroupIndex, poll: Poll) -> list[schemas.TextChange] | None:
+    """List the changes since a poll's public comment period, or return None if it had none."""
+    changes = comment_impact.list_changes_since_comments(ctx, poll)
+    if changes is None:
+        return None
+    return [
+        schemas.TextChange(
+            item_number=change.item_number or None,
+            passages=[
+                (ctx.localize_optional(old) or "", ctx.localize_optional(new) or "") for old, new in change.passages
+            ],
+            comments=[
+                _make_read_model(ctx, groups, comment, (), available_buttons.list_objection_buttons(ctx, comment))
+                for comment in change.comments
+            ],
+        )
+        for change in changes.items
+    ]
+
+
+def get_objection(ctx: Context, command: ShowObjection) -> schemas.Objection:
+    """Get an objection or a comment, with its supporters and its response."""
+    row = command.objection
+    supporters = objections.list_supporters(ctx.tx, row.poll_id)
+    buttons = available_buttons.list_buttons_with_edit(ctx, row)
+    replies = comments.list_replies(ctx.tx, [row])
+    return _make_read_model(ctx, StakeholderGroupIndex(ctx), row, supporters, buttons, replies)
+
+
+def get_disposition(ctx: Context, command: ShowCommentDisposition, filters: Filters) -> schemas.Disposition:
+    """Get the disposition of comments of a public comment period."""
+    tx = ctx.tx
+    poll = command.poll
+    groups = StakeholderGroupIndex(ctx)
+    permissions.require_public_comment_poll(ctx, poll)
+    rows = comments.list_ordered_by_poll_item(tx, poll.id, DISPOSITION_PAGE_SIZE + 1, after_number=filters.cursor)
+    counts = comments.count_comments(tx, poll.id)
+    return schemas.Disposition(
+        items=[_make_read_model(ctx, groups, row) for row in rows[:DISPOSITION_PAGE_SIZE]],
+        next_cursor=str(rows[DISPOSITION_PAGE_SIZE - 1].number) if rows[DISPOSITION_PAGE_SIZE:] else None,
+        hidden=_list_hidden_comments(ctx, poll.id),
+        total=counts.comment_count,
+        answered=counts.answered_count,
+        accepted=comments.count_accepted(tx, poll.id),
+    )
+
+
+def _list_hidden_comments(ctx: Context, poll_id: int) -> list[schemas.HiddenComments]:
+    return [
+        schemas.HiddenComments(
+            count=batch.comment_count,
+            author_name=ctx.localize_optional(batch.hidden_by_name),
+            text=ctx.localize_optional(batch.reason),
+        )
+        for batch in comments.list_hiding_rulings(ctx.tx, poll_id)
+    ]
+
+
+def _make_read_model(
+    ctx: Context,
+    groups: StakeholderGroupIndex,
+    row: Objection,
+    supporters: Sequence[ObjectionSupporter] = (),
+    buttons: Iterable[Button] = (),
+    replies: Sequence[Objection] = (),
+) -> schemas.Objection:
+    def make_statement(author: Participant | None, text: str) -> schemas.Statement | None:
+        if author is None:
+            return None
+        return schemas.Statement(author_name=ctx.localize_optional(author.name), text=ctx.localize_optional(text))
+
+    shows_stakeholder = not row.is_comment or (row.is_discussion and ctx.membership_or_none is not None)
+    converted = schemas.Objection(
+        id=row.short_id,
+        kind="comment" if row.is_comment else "objection",
+        state="maintained" if row.is_maintained else _STATES.get(row.state, "open"),
+        is_discussion=row.is_discussion,
+        parent_id=row.parent.short_id if row.parent else None,
+        replies=[
+            _make_read_model(ctx, groups, reply, (), available_buttons.list_objection_buttons(ctx, reply))
+            for reply in replies
+            if reply.parent_id == row.id
+        ],
+        edited_at=row.edited_at,
+        poll_id=row.poll.short_id,
+        question=ctx.localize(verbatim_text(row.poll.question)),
+        item_number=row.poll.item_number or None,
+        author_name=ctx.localize_optional(row.author.name),
+        stakeholder_group=groups.find(row.stakeholder) if shows_stakeholder and not row.is_anonymous else None,
+        is_guest=row.is_guest and not row.is_anonymous,
+        is_unconfirmed=row.is_unconfirmed,
+        organisation=ctx.localize_optional(row.organization),
+        opinion_label=ctx.localize(public_comments.OPINION_LABELS[row.opinion]) if row.opinion else None,
+        raised_at=row.raised_at,
+        text=ctx.localize_optional(row.text),
+        remedy=ctx.localize_optional(row.remedy),
+        supporter_names=[
+            ctx.localize_optional(supporter.participant.name)
+            for supporter in supporters
+            if supporter.objection_id == row.id
+        ],
+        response=make_statement(row.responder, row.response) if row.has_published_response else None,
+        is_response_withheld=row.state == ObjectionStatus.RESPONSE_WITHHELD,
+        changes_text=row.resolution == ResponseDisposition.CHANGES if row.has_published_response else None,
+        ruling=make_statement(row.ruled_by, row.ruling)
+        if row.state in (ObjectionStatus.OVERRULED, ObjectionStatus.HIDDEN)
+        else None,
+        actions=_list_actions(ctx, row, buttons),
+    )
+    return converted.model_copy(update=_REMOVED_CONTENT) if row.is_removed else converted
+
+
+def _list_actions(ctx: Context, row: Objection, buttons: Iterable[Button]) -> list[Action]:
+    actions = [make_action(button, ctx.localize) for button in buttons]
+    if not row.is_comment and row.state in UNRESOLVED_STATUSES:
+        actions += list_unavailable_actions(ctx, row, [OverruleObjection], actions)
+    elif any(action.command == DeleteComment.path for action in actions):
+        actions += list_unavailable_actions(ctx, row, [EditComment], actions)
+    return actions
+
+
+RESOURCES = (
+    Query("polls/{poll}/objections", ShowPoll, list_objections, Filters),
+    Query("polls/{poll}/disposition", ShowCommentDisposition, get_disposition, Filters),
+    Query("objections/{objection}", ShowObjection, get_objection),
+    Mutation("polls/{poll}/objections", RaiseObjection, returns="objections/{objection}"),
+    Mutation("objections/{objection}/accept", AcceptAmendment, returns="objections/{objection}"),
+    Mutation("objections/{objection}/escalate", EscalateCommentToObjection, returns="objections/{objection}"),
+    Mutation("objections/{objection}/hide", HideComment, returns="objections/{objection}"),
+    Mutation("objections/{objection}/maintain", MaintainObjection, returns="objections/{objection}"),
+    Mutation("objections/{objection}/overrule", OverruleObjection, returns="objections/{objection}"),
+    Mutation("objections/{objection}/resolve", ResolveObjection, returns="objections/{objection}"),
+    Mutation("objections/{objection}/respond", RespondToObjection, returns="objections/{objection}"),
+    Mutation("objections/{objection}/support", SupportObjection, returns="objections/{objection}"),
+    Mutation("objections/{objection}/withdraw", WithdrawObjection, returns="objections/{objection}"),
+    Mutation("objections/{objection}/reply", ReplyToComment, returns="objections/{objection}"),
+    Mutation("objections/{objection}/edit", EditComment, returns="objections/{objection}"),
+    Mutation("objections/{objection}/delete", DeleteComment, returns="objections/{objection}"),
+    Mutation("amendment-polls", VoteOnAmendments, returns="polls/{poll}"),
+)

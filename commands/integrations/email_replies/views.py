@@ -1,0 +1,297 @@
+"""Responses to replies by email. Each has a heading, which is its subject, and one button to a web page."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from functools import partial
+from itertools import islice
+from typing import Final, NamedTuple
+
+from bot.blocks import Block, ButtonRow, Footnote, Heading, Paragraph, Part, Quote, to_blocks
+from bot.contracts.interactions import Reply
+from bot.domain.members import GroupProfile
+from bot.errors import ErrorCode
+from bot.framework.calls import button_for
+from bot.framework.email_updates import link_title_to_entity_page
+from bot.i18n import Bold, LazyText, ShortDateTime, Text
+from bot.rendering.phrases import join_lines, prevent_url_autolinking
+from bot.rendering.truncation import truncate_text
+from commands.community.account.commands import ShowInbox
+from commands.integrations.email_replies.commands import SubmitEmailReplyFromWeb
+from commands.polls.api import voting
+from commands.polls.commands import ShowPoll
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+
+INCOMPLETE_TEXT_NOTICE: Final = Text(
+    "You can vote by email only when replying to a message that contains the full text of a single poll."
+)
+SECRET_BALLOT_NOTICE: Final = Text("This is a secret ballot, so you cannot vote by email.")
+BALLOT_NEEDS_WEB_PAGE_NOTICE: Final = Text(
+    "You cannot vote by email, because this ballot needs more than a one-line reply."
+)
+_INBOX_BUTTON: Final = ButtonRow((button_for(Text("Open my inbox"), ShowInbox),))
+_WORD: Final = re.compile(r"[\u2e80-\u9fff]{1,2}|[^\s\u2e80-\u9fff]{1,40}")
+_NAMED_LINK: Final = re.compile(r"\[([^\[\]]*)\]\(([^\s()]*)\)")
+_EMPHASIS: Final = re.compile(r"(?P<mark>\*{1,3}|\b_{1,3}|`)(?=\S).{1,500}?(?<=\S)(?P=mark)")
+_MAX_LISTED_CHOICES: Final = 5
+"""The number of choices that the hint lists, or that get a button each."""
+_MAX_EXCERPT_LENGTH: Final = 200
+"""The characters of a reply that are quoted."""
+
+
+class PollParagraph(NamedTuple):
+    """A part of a poll's text. As on its page, only the backgrounds are Markdown."""
+
+    text: str
+    is_markdown: bool = False
+
+
+def list_poll_paragraphs(poll: Poll, items: Sequence[Poll]) -> list[PollParagraph]:
+    """List a poll's texts other than its question: background, link, options and items.
+
+    Time slots are left out, because they are formatted for each reader.
+    """
+    options = (
+        f"{number} {option}"
+        for number, option in enumerate(voting.list_custom_options(poll.options), 1)
+        if not voting.is_time_slot(option)
+    )
+    paragraphs = [
+        PollParagraph(poll.text, is_markdown=True),
+        PollParagraph(poll.link),
+        PollParagraph("\n".join(options)),
+    ]
+    for item in items:
+        if item.state != PollStatus.CANCELLED:
+            title = PollParagraph(f"{item.item_number} {item.question}")
+            paragraphs += [title, PollParagraph(item.text, is_markdown=True), PollParagraph(item.link)]
+    return [paragraph for paragraph in paragraphs if paragraph.text]
+
+
+def render_poll_text(poll: Poll, items: Sequence[Poll], max_words: int, *, allow_links: bool) -> tuple[Block, ...]:
+    """Render a poll's text, cut to `max_words`. A reply can vote only on a complete text.
+
+    Links are disabled unless `allow_links` is set, because the recipient may not know the sender.
+    """
+    blocks: list[Part] = []
+    is_complete = True
+    remaining_words = max_words
+    for text, is_markdown in list_poll_paragraphs(poll, items):
+        shown = truncate_words(text, remaining_words)
+        blocks.append(Quote(shown if allow_links else disable_links(shown), is_markdown=is_markdown))
+        if shown != text:
+            is_complete = False
+            break
+        remaining_words -= len(_WORD.findall(text))
+    if slots := [
+        Text("{number}. {label}", number=number, label=voting.format_option(option))
+        for number, option in enumerate(poll.options, 1)
+        if voting.is_time_slot(option)
+    ]:
+        blocks.append(Paragraph(join_lines(*slots)))
+    blocks += [voting.format_choice_limit(poll), voting.format_non_binding_notice(poll)]
+    if not is_complete:
+        link = link_title_to_entity_page(Text("Read more"), poll.group_id, poll.short_id)
+        blocks.append(Paragraph(link))
+    elif choices := voting.list_email_vote_choices(poll):
+        blocks.append(Footnote(_format_voting_hint(poll, choices)))
+    answers = voting.make_answer_buttons(poll)
+    if 0 < len(answers) <= _MAX_LISTED_CHOICES:
+        blocks.append(ButtonRow(answers))
+    return to_blocks(blocks)
+
+
+def truncate_words(full_text: str, max_words: int) -> str:
+    """Truncate a text to a number of words. In scripts without spaces, two characters count as a word."""
+    beyond = next(islice(_WORD.finditer(full_text), max_words, None), None)
+    if beyond is None:
+        return full_text
+    end = beyond.start()
+    closing_mark = ""
+    # Half of a link or of an emphasis would be shown with its Markdown syntax.
+    for link in _NAMED_LINK.finditer(full_text):
+        if link.start() < end < link.end():
+            end = link.start()
+    for span in _EMPHASIS.finditer(full_text):
+        if span.start() < end <= span.end("mark"):
+            end = span.start()
+        elif span.start() < end < span.end():
+            closing_mark = span["mark"]
+    return f"{full_text[:end].rstrip()}{closing_mark} …"
+
+
+def disable_links(text: str) -> str:
+    """Spell out named links, and keep all URLs from being linked, even if Markdown's escapes disguise them."""
+    spelled_out = _NAMED_LINK.sub(r"\1 (\2)", text).replace("](", "] (")
+    return prevent_url_autolinking(re.sub(r"\\+([:/.])", r"\1", spelled_out))
+
+
+def _format_voting_hint(poll: Poll, choices: Sequence[str]) -> LazyText:
+    if len(choices) > _MAX_LISTED_CHOICES:
+        return Text("You can also reply to this email with the number of your chosen option on the first line.")
+    *others, last = (voting.format_email_choice(poll, choice) for choice in choices)
+    listed = last
+    if others:
+        before = others[0]
+        for label in others[1:]:
+            before = Text("{before}, {option}", before=before, option=label)
+        listed = Text("{before} or {option}", before=before, option=last)
+    return Text("You can also reply to this email with {options} on the first line.", options=listed)
+
+
+def _render_response(subject: LazyText, message: LazyText, label: LazyText, poll: Poll) -> Reply:
+    button = button_for(label, partial(ShowPoll, poll=poll), poll.group_id)
+    return Reply.from_parts(Heading(subject), message, ButtonRow((button,)), error_code=ErrorCode.INCOMPLETE)
+
+
+def _render_form_prompt(
+    subject: LazyText, message: LazyText, label: LazyText, poll: Poll, *, text: str = "", choice: str = ""
+) -> Reply:
+    """Render a response whose button opens the form with what the sender wrote, so that they can edit it."""
+    call = partial(SubmitEmailReplyFromWeb, poll=poll)
+    if text.strip():
+        call = partial(call, text=text.strip())
+    if choice:
+        call = partial(call, choice=choice)
+    button = button_for(label, call, poll.group_id, open_form=True)
+    return Reply.from_parts(Heading(subject), message, ButtonRow((button,)), error_code=ErrorCode.INCOMPLETE)
+
+
+def render_vote_counted(poll: Poll, group: GroupProfile, choice: str, reason: str, coordinator: str) -> Reply:
+    """Render the confirmation of a vote. `coordinator` is whom to tell if someone else sent it."""
+    vote = voting.format_email_choice(poll, choice)
+    message = Text("{vote}, {reason}", vote=vote, reason=reason) if reason else vote
+    text = Text("Your vote on “{question}” has been recorded: {vote}.", question=poll.question, vote=Bold(message))
+    change = Text("You can change your vote until {closes}.", closes=ShortDateTime(poll.closes_at))
+    warning = Text("If you did not send this vote, please change it and inform {name}.", name=coordinator)
+    if not coordinator:
+        warning = Text("If you did not send this vote, please change it.")
+    button = button_for(Text("Change vote"), partial(ShowPoll, poll=poll), poll.group_id)
+    subject = Text("Vote recorded: {vote}", vote=vote)
+    lines = join_lines(text, voting.format_inference_warning(poll, group), change, warning)
+    return Reply.from_parts(Heading(subject), lines, ButtonRow((button,)))
+
+
+def render_vote_refused(poll: Poll, reason: LazyText) -> Reply:
+    """Render the response to a vote that was not counted, with the reason."""
+    return _render_response(Text("Your vote was not counted"), reason, Text("View poll"), poll)
+
+
+def render_unclear_vote_response(poll: Poll, text: str) -> Reply:
+    """Render the response to a reply that is not clearly a vote. Its author can submit it on the page."""
+    wrote = Text("You wrote: “{text}”", text=_make_excerpt(text))
+    if not text.strip():
+        wrote = Text("No vote was found in your email.")
+    message = join_lines(wrote, Text("Your vote has not been counted yet."))
+    return _render_form_prompt(Text("Confirm your vote"), message, Text("Read and vote"), poll, text=text)
+
+
+def render_confirm_other_sender_prompt(poll: Poll, text: str, choice: str, sender: str) -> Reply:
+    """Render the question whether a reply from another address was the member's. It never goes to the sender."""
+    message = join_lines(
+        Text("Someone sent an email reply on your behalf from {address}.", address=sender),
+        Text("They wrote: “{text}”", text=_make_excerpt(text)),
+        Text("No vote has been counted."),
+    )
+    return _render_form_prompt(
+        Text("Did you send this reply?"), message, Text("Yes, that was me"), poll, text=text, choice=choice
+    )
+
+
+def render_mailing_list_vote_prompt(poll: Poll, choice: str) -> Reply:
+    """Render the request to vote on the page, for a member in whose name a vote was posted on a list."""
+    vote = voting.format_email_choice(poll, choice)
+    message = join_lines(
+        poll.question,
+        Text(
+            "A mailing list post in your name says “{vote}”. Votes sent to the list are not counted.",
+            vote=vote,
+        ),
+    )
+    label = Text("Read and vote")
+    return _render_form_prompt(Text("Did you mean to vote?"), message, label, poll, choice=choice)
+
+
+def render_vote_change_prompt(poll: Poll, choice: str, reason: str) -> Reply:
+    """Render the request to confirm a changed vote on the page.
+
+    Anyone who has seen the email could have sent the reply, so it changes nothing by itself.
+    """
+    vote = voting.format_email_choice(poll, choice)
+    message = join_lines(
+        Text("You have already voted on “{question}”, and that vote still counts.", question=poll.question),
+        Text("To change your vote to {vote}, confirm the change on the web page.", vote=Bold(vote)),
+        Text("If you did not request this change, you can ignore this email."),
+    )
+    return _render_form_prompt(
+        Text("Change your vote?"), message, Text("Change vote"), poll, text=reason, choice=choice
+    )
+
+
+def render_web_vote_required(poll: Poll, reason: LazyText) -> Reply:
+    """Render the response that this vote can be cast only on the web page, with the reason."""
+    message = join_lines(reason, Text("Your vote has not been counted yet."))
+    return _render_response(Text("Please vote on the web page"), message, Text("Vote"), poll)
+
+
+def render_question_changed(poll: Poll) -> Reply:
+    """Render the response to a reply about a text that has since been edited."""
+    message = join_lines(
+        Text("The question now reads: {question}", question=Bold(poll.question)),
+        Text("Please vote on the revised question."),
+    )
+    return _render_response(Text("The question has changed"), message, Text("Read and vote"), poll)
+
+
+def render_poll_ended_response(poll: Poll, outcome: LazyText | None) -> Reply:
+    """Render the response to a reply after a poll ended. `outcome` is None while it is being counted."""
+    if poll.state == PollStatus.CANCELLED:
+        return _render_response(
+            Text("Voting has ended"), Text("This poll has been cancelled."), Text("View poll"), poll
+        )
+    closed = Text("The poll closed {closed}.", closed=ShortDateTime(poll.closes_at))
+    return _render_response(
+        Text("Voting has ended"), join_lines(closed, outcome) if outcome else closed, Text("View result"), poll
+    )
+
+
+def render_no_single_poll_response() -> Reply:
+    """Render the response to a reply whose email contained several polls, or none."""
+    message = join_lines(
+        Text("Convenor could not tell which poll your reply refers to."), Text("No vote has been counted.")
+    )
+    return Reply.from_parts(Heading(Text("Please respond on the web page")), message, _INBOX_BUTTON)
+
+
+def render_email_revoked() -> Reply:
+    """Render the response to a reply whose email is older than a sign-out or a restore."""
+    message = join_lines(
+        Text("The email that you replied to can no longer be used for voting."),
+        Text("No vote has been counted."),
+    )
+    return Reply.from_parts(Heading(Text("Please respond on the web page")), message, _INBOX_BUTTON)
+
+
+def render_unsubscribed(blocks: Sequence[Block]) -> Reply:
+    """Render the response to an unsubscribe request, from the paragraphs of that command's reply."""
+    paragraphs = [block for block in blocks if isinstance(block, Paragraph)]
+    return Reply.from_parts(Heading(Text("Unsubscribed")), paragraphs, _INBOX_BUTTON)
+
+
+def render_leaked_email_warning() -> Reply:
+    """Render the warning that a personal email reached a mailing list, with a new link."""
+    message = join_lines(
+        Text("An email intended only for you has been sent to a mailing list, where others can read it."),
+        Text(
+            "For your security, your previous links have been revoked, and replies to the email that"
+            " reached the list will no longer be accepted."
+        ),
+        Text("Please check that your votes are correct."),
+    )
+    return Reply.from_parts(Heading(Text("Your new sign-in link")), message, _INBOX_BUTTON)
+
+
+def _make_excerpt(text: str) -> str:
+    return truncate_text(" ".join(text.split()), _MAX_EXCERPT_LENGTH)

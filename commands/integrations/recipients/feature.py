@@ -1,0 +1,40 @@
+"""Everything that this feature registers with the engine."""
+
+from __future__ import annotations
+
+from bot.framework import hooks
+from bot.framework.audit_kinds import OrdinaryAct
+from bot.framework.events import MemberLeft, MembersRemoved
+from bot.framework.feature import EntityLookup, Feature, listen_for
+from bot.framework.member_events import MemberDeactivated
+from bot.framework.router import collect_handlers
+from bot.i18n import Text
+from commands.integrations.recipients import commands, handlers, notifications, selectors
+from storage.audit_kinds import RecipientAudit
+from storage.integrations import recipients
+from storage.session import UnitOfWork
+
+feature = Feature[UnitOfWork](
+    name="recipient",
+    description=Text("External recipients, such as mailing lists"),
+    commands=collect_handlers(handlers.router),
+    entity_lookups=(
+        EntityLookup(
+            commands.RECIPIENT_ENTITY,
+            selectors.get_recipient,
+            selectors.suggest_recipients,
+            selectors.make_recipient_button_id,
+        ),
+    ),
+    hooks=(
+        hooks.make_inbox_hook(notifications.list_inbox_items, precheck=recipients.EXTERNAL_RECIPIENT_INBOX_QUERIES),
+    ),
+    listeners=(
+        listen_for(MemberDeactivated, notifications.notify_coordinators_if_paused),
+        listen_for(MemberLeft, notifications.notify_coordinators_if_paused),
+        listen_for(MembersRemoved, notifications.notify_coordinators_if_paused),
+    ),
+    audit_kinds={
+        RecipientAudit.RESUMED: OrdinaryAct(Text("Delivery to a webhook or mailing list resumed")),
+    },
+)

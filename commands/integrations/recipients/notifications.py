@@ -1,0 +1,85 @@
+"""Asking coordinators whether paused recipients should be resumed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from bot.blocks import Button
+from bot.domain.delivery_log import Speed
+from bot.framework.calls import button_for, unparsed
+from bot.framework.events import Event
+from bot.framework.inbox import InboxItem
+from bot.i18n import LazyText, Text
+from bot.rendering.phrases import with_group_name
+from commands.common.context import Context
+from commands.community.groups.commands import ManageChannels
+from commands.integrations.recipients.commands import ListRecipients, ResumeRecipient
+from commands.integrations.recipients.selectors import format_recipient_label, make_recipient_button_id
+from commands.integrations.webhooks.commands import RemoveWebhook
+from storage import audit
+from storage.account import delivery_log
+from storage.groups import groups
+from storage.integrations import recipients
+from storage.integrations.recipients import ExternalRecipient, RecipientKind
+from storage.members import people
+from storage.session import UnitOfWork
+
+
+def explain_why_recipient_is_paused(tx: UnitOfWork, group_id: int, recipient: ExternalRecipient) -> LazyText:
+    """Return why a recipient is paused: a backup was restored, or its owner has left the group."""
+    label = format_recipient_label(recipient)
+    if recipient.owner_number is None:
+        return Text(
+            "{recipient}: paused as a precaution because Convenor was restored from a backup. Resume delivery?",
+            recipient=label,
+        )
+    return Text(
+        "{recipient}: paused because {name}, who set it up, has left the group. Resume delivery?",
+        recipient=label,
+        name=audit.find_participant_name(tx, group_id, recipient.owner_number) or "",
+    )
+
+
+def make_resume_and_remove_buttons(group_id: int, recipient: ExternalRecipient) -> tuple[Button, ...]:
+    """Return Resume, and a button that leads to the command which removes such a recipient."""
+    resume = button_for(
+        ResumeRecipient.title,
+        partial(ResumeRecipient, recipient=unparsed(make_recipient_button_id(recipient))),
+        group_id,
+    )
+    match RecipientKind(recipient.kind):
+        case RecipientKind.WEBHOOK:
+            return resume, button_for(
+                Text("Remove webhook"), partial(RemoveWebhook, webhook=unparsed(recipient.key)), group_id
+            )
+        case RecipientKind.MAILING_LIST:
+            return resume, button_for(Text("Channels"), ManageChannels, group_id)
+
+
+def notify_coordinators_if_paused(ctx: Context, event: Event) -> None:
+    """Notify the coordinators if a departure has left a recipient paused."""
+    if recipients.list_paused(ctx.tx, ctx.group, ctx.now):
+        delivery_log.schedule_coordinator_notification_planning(ctx.tx, ctx.group.id, ctx.now)
+
+
+def list_inbox_items(ctx: Context) -> Iterator[InboxItem]:
+    """Yield an item for each paused recipient in the groups that the caller coordinates."""
+    tx = ctx.tx
+    for membership in groups.list_joined_groups(tx, ctx.person_id):
+        if not membership.is_coordinator:
+            continue
+        group = people.get_group(tx, membership.group_id)
+        for recipient in recipients.list_paused(tx, group, ctx.now):
+            text = with_group_name(
+                groups.get_name_unless_current_group(tx, ctx.group_or_none, group.id),
+                explain_why_recipient_is_paused(tx, group.id, recipient),
+            )
+            details = button_for(Text("Details"), ListRecipients, group.id)
+            yield InboxItem(
+                text,
+                make_resume_and_remove_buttons(group.id, recipient),
+                is_problem=True,
+                speed=Speed.AT_ONCE,
+                web_link_target=details,
+            )

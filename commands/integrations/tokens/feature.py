@@ -1,0 +1,21 @@
+"""Everything that this feature registers with the engine."""
+
+from __future__ import annotations
+
+from bot.framework.feature import EntityLookup, Feature
+from bot.framework.router import collect_handlers
+from bot.i18n import Text
+from commands.integrations.tokens import commands, handlers, resources, selectors
+from storage.session import UnitOfWork
+
+feature = Feature[UnitOfWork](
+    name="token",
+    description=Text("API tokens that let applications act on your behalf"),
+    resources=resources.RESOURCES,
+    commands=collect_handlers(handlers.router),
+    entity_lookups=(
+        EntityLookup(
+            commands.TOKEN_ENTITY, selectors.get_token, selectors.suggest_tokens, lambda token: str(token.name)
+        ),
+    ),
+)

@@ -1,0 +1,75 @@
+"""Scheduled work for webhooks."""
+
+from __future__ import annotations
+
+from bot.domain.audit_chain import format_timestamp
+from commands.common.context import Context
+from commands.integrations.webhooks.commands import CHECK_DELIVERY_JOB
+from commands.integrations.webhooks.notifications import (
+    DECISION_CREATED_EVENT_TYPE,
+    DECISION_EVENT_MESSAGE,
+    DECISION_IMPLEMENTED_EVENT_TYPE,
+    DECISION_UPDATED_EVENT_TYPE,
+    find_public_decision_summary,
+    hash_decision_state,
+    schedule_delivery_check,
+)
+from storage.account import delivery_log
+from storage.engine import outbox
+from storage.integrations import webhooks
+from storage.members import people
+
+
+def enqueue_decision_events(ctx: Context, subject: str) -> None:
+    """Enqueue an event for each webhook that has not been sent the current state of a decision.
+
+    A decision that is older than the webhook is sent only if it is public or was sent before.
+
+    Args:
+        ctx: The job's context.
+        subject: The group's id and the decision's short id, such as `3/D-1`.
+    """
+    group_id, _, short_id = subject.partition("/")
+    tx = ctx.tx
+    group = people.get_group(tx, int(group_id))
+    people.lock_group(tx, group.id)
+    summary = find_public_decision_summary(ctx.registry, tx, group, short_id, ctx.now)
+    if summary is None:  # Other items of the multipart poll have no outcome yet.
+        return
+    digest = hash_decision_state(summary, group)
+    for webhook in webhooks.list_webhooks(tx, group.id):
+        sent = webhooks.find_sent_decision(tx, webhook.key, short_id)
+        is_new = sent is None and summary.list_item.created_at >= webhook.created_at
+        is_public = group.was_public_at(summary.proposed_at)
+        has_news = sent.state_hash != digest if sent else is_new or is_public
+        if not has_news:
+            continue
+        is_implemented = summary.is_done and not (sent and sent.is_implemented)
+        if is_new:
+            kind = DECISION_CREATED_EVENT_TYPE
+        elif is_implemented:
+            kind = DECISION_IMPLEMENTED_EVENT_TYPE
+        else:
+            kind = DECISION_UPDATED_EVENT_TYPE
+        webhooks.save_sent_decision(tx, webhook.key, short_id, digest, is_done=summary.is_done)
+        outbox.enqueue_message(
+            tx,
+            DECISION_EVENT_MESSAGE,
+            f"{kind} {short_id} {format_timestamp(ctx.now)}",
+            webhook.outbox_address,
+            ctx.now,
+        )
+        schedule_delivery_check(ctx, webhook)
+
+
+def check_webhook_delivery(ctx: Context, key: str) -> None:
+    """Notify the coordinators if a webhook keeps failing, or check again later while events are undelivered."""
+    webhook = webhooks.find_by_key(ctx.tx, key)
+    if webhook is None:
+        return
+    backlog = webhooks.get_backlog(ctx.tx, webhook.outbox_address)
+    if backlog.is_failing:
+        delivery_log.schedule_coordinator_notification_planning(ctx.tx, webhook.group_id, ctx.now)
+    elif backlog.undelivered_count:
+        CHECK_DELIVERY_JOB.cancel(ctx.tx, webhook.key)
+        schedule_delivery_check(ctx, webhook)

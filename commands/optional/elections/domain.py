@@ -1,0 +1,59 @@
+"""Rules about the timing of elections."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from bot.dates.timezones import end_of_day, start_of_day
+from bot.domain.members import TERM_RENEWAL_PERIOD, GroupProfile, Role
+from bot.domain.notifications import DAY
+from storage.offices.elections import Election
+
+MIN_FULL_NOMINATION_PERIOD = timedelta(days=7)
+"""The shortest nomination period if a coordinator's term can end (as at CNCF)."""
+MIN_NOMINATION_PERIOD_TOLERANCE = timedelta(days=1)
+"""Tolerance that lets the same day of next week count as a week, at any hour."""
+
+
+def is_short_nomination_period(opens_at: datetime, closes_at: datetime) -> bool:
+    """Return whether nominations, and therefore the vote, are so short that most members could miss them."""
+    return closes_at < opens_at + MIN_FULL_NOMINATION_PERIOD - MIN_NOMINATION_PERIOD_TOLERANCE
+
+
+def compute_vote_deadline(
+    group: GroupProfile,
+    nominations_opened_at: datetime,
+    nominations_closed_at: datetime,
+    min_duration: timedelta,
+    opens_at: datetime | None = None,
+) -> datetime:
+    """Return when the vote of an election closes.
+
+    The vote lasts as many days as the nominations did, until the end of the last day. A period of less than
+    a day is repeated to the minute.
+
+    Args:
+        group: The group whose time zone decides when a day ends.
+        nominations_opened_at: Start of the nomination period.
+        nominations_closed_at: End of the nomination period.
+        min_duration: The shortest vote that the group's rules allow.
+        opens_at: When the vote opens, if that is later than the end of the nominations.
+    """
+    opens_at = opens_at or nominations_closed_at
+    if nominations_closed_at - nominations_opened_at < DAY:
+        return opens_at + max(nominations_closed_at - nominations_opened_at, min_duration)
+    days = round(
+        (start_of_day(nominations_closed_at, group.timezone) - start_of_day(nominations_opened_at, group.timezone))
+        / DAY
+    )
+    # The job runs slightly after 23:59, which must not add a day.
+    earliest = (opens_at + min_duration).replace(second=0, microsecond=0)
+    return max(end_of_day(opens_at, group.timezone, days), end_of_day(earliest, group.timezone))
+
+
+def get_time_for_counting_free_seats(election: Election, result_at: datetime) -> datetime:
+    """Return the time as of which free seats are counted.
+
+    An election of members ends the terms that expire soon, so those seats count as free.
+    """
+    return result_at + TERM_RENEWAL_PERIOD if election.role is Role.MEMBER else result_at

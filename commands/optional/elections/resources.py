@@ -1,0 +1,75 @@
+"""The query that serves a poll's election to pages and to the API."""
+
+from __future__ import annotations
+
+from bot.domain.polls.choices import format_option_key
+from bot.errors import not_found_error
+from bot.framework.resources import Mutation, Query, make_action
+from bot.i18n import Text
+from bot.rendering.role_labels import format_role
+from commands.common.context import Context
+from commands.common.offices.elections import get_latest_election_poll
+from commands.optional.elections import commands, schemas, selectors, views
+from commands.optional.elections.handlers.details import list_election_buttons
+from commands.polls.api.results import ShowPoll
+from commands.polls.commands import NominateCandidate
+from storage.members.references import get_person_refs
+from storage.offices import elections
+from storage.offices.elections import CandidateStatus
+from storage.polls import binding_polls
+
+
+def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
+    """Get the seats, candidates and dates of the election to which a poll belongs."""
+    tx = ctx.tx
+    poll = command.poll
+    if poll.purpose not in (elections.NOMINATION_BINDING_POLL_KIND, elections.ELECTION_BINDING_POLL_KIND):
+        raise not_found_error(Text("This poll is not part of an election."))
+    election = elections.get_for_poll(tx, poll)
+    entries = elections.list_candidates(tx, election.id)
+    latest = get_latest_election_poll(tx, election.id)
+    candidates = views.list_shown_candidates(entries, is_over=latest.ended_at is not None)
+    holders = selectors.list_outgoing_office_holders(tx, election) if poll.ended_at is None else []
+    outgoing = [member.participant_number for member in holders]
+    people = get_person_refs(ctx, {*outgoing, *(candidate.participant_number for candidate in candidates)})
+    is_member = ctx.membership_or_none is not None
+    return schemas.Election(
+        role=election.role,
+        role_label=ctx.localize(format_role(election.role)),
+        seats=election.seat_count,
+        term_ends_at=election.term_ends_at,
+        affiliation_limit=election.affiliation_limit,
+        outgoing=[people[number] for number in outgoing],
+        candidates=[
+            schemas.Candidate(
+                person=people[candidate.participant_number],
+                option=format_option_key(candidate.option_number - 1) if candidate.option_number else None,
+                organisation=ctx.localize_optional(candidate.organization),
+                term_number=candidate.term_number,
+                statement=(ctx.localize_optional(candidate.visible_statement)) if is_member else None,
+                is_elected=candidate.status == CandidateStatus.ELECTED,
+                has_withdrawn=candidate.status == CandidateStatus.WITHDRAWN or not (candidate.role or candidate.rank),
+                has_filled_vacancy=candidate.status == CandidateStatus.FILLED_VACANCY,
+            )
+            for candidate in candidates
+        ],
+        stages=[
+            schemas.Stage(
+                poll_id=stage.short_id,
+                is_vote=stage.purpose == elections.ELECTION_BINDING_POLL_KIND,
+                opens_at=stage.opens_at,
+                closes_at=stage.ended_at or stage.closes_at,
+                has_ended=stage.ended_at is not None,
+            )
+            for stage in binding_polls.list_for_election(tx, election.id)
+            if stage.opens_at >= ctx.visible_since
+        ],
+        actions=[make_action(button, ctx.localize) for button in list_election_buttons(ctx, poll, entries, latest)],
+    )
+
+
+RESOURCES = (
+    Query("polls/{poll}/election", ShowPoll, get_election),
+    Mutation("elections", commands.OpenElection, returns="polls/{poll}"),
+    Mutation("polls/{poll}/nominations", NominateCandidate, returns="polls/{poll}/election"),
+)

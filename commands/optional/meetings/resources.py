@@ -1,0 +1,276 @@
+"""The queries that serve meetings to pages and to the API."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from functools import partial
+from typing import Final
+
+from bot.blocks import Button, Paragraph
+from bot.dates.timezones import to_local_date
+from bot.domain.schemas import PAGE_SIZE, CursorPage, make_series_details
+from bot.framework.calls import button_for
+from bot.framework.permissions import list_allowed_actions
+from bot.framework.resources import Mutation, Query, make_action
+from bot.i18n import Bold, LazyText, Text, verbatim_text
+from bot.rendering.phrases import format_text_or_erased_placeholder, split_lines
+from commands.common.context import Context
+from commands.optional.meetings import commands, schemas
+from commands.optional.meetings.handlers import agenda, show
+from commands.optional.meetings.handlers.in_session import load_running_meeting_view
+from commands.optional.meetings.handlers.minutes import compile_visible_minutes
+from commands.optional.meetings.handlers.notes import get_notes_caller_can_strike
+from commands.optional.meetings.permissions import can_chair_meeting, can_manage_meeting
+from commands.optional.meetings.schemas import MeetingFilters, MeetingListItem
+from commands.optional.meetings.views import cards
+from commands.optional.meetings.views.in_session import MAX_WAITING_SPEAKERS_NAMED_ON_CARD
+from storage.members.references import get_person_refs
+from storage.optional.meetings import agenda_items, meetings
+from storage.optional.meetings.agenda_items import AgendaItem
+from storage.optional.meetings.meetings import Meeting, MeetingStatus, RsvpResponse
+
+_STATE_LABELS: Final = {
+    MeetingStatus.PLANNED: Text("Scheduled", context="meeting"),
+    MeetingStatus.RUNNING: Text("In progress", context="meeting"),
+    MeetingStatus.ENDED: Text("Adjourned", context="meeting"),
+    MeetingStatus.CANCELLED: Text("Cancelled", context="meeting"),
+}
+
+
+def list_meetings(ctx: Context, command: commands.ListMeetings, filters: MeetingFilters) -> CursorPage[MeetingListItem]:
+    """List meetings, the one that starts last first."""
+    rows = meetings.search_meetings(
+        ctx.tx, ctx.group.id, ctx.visible_since, filters.state, filters.cursor, PAGE_SIZE + 1
+    )
+    items = [_make_list_item(ctx, meeting) for meeting in rows]
+    return CursorPage[MeetingListItem].from_items(items, lambda item: item.id.removeprefix("M-"))
+
+
+def list_upcoming_meetings(ctx: Context, command: commands.ListMeetings) -> schemas.UpcomingMeetings:
+    """List the meetings that are in progress or scheduled, the next one first."""
+    rows = meetings.list_upcoming(ctx.tx, ctx.group.id, PAGE_SIZE)
+    items = [_make_list_item(ctx, meeting) for meeting in rows if meeting.planned_at >= ctx.visible_since]
+    new = button_for(Text("New meeting"), commands.ScheduleMeeting, ctx.group.id, open_form=True)
+    return schemas.UpcomingMeetings(items=items, actions=list_allowed_actions(ctx, [new]))
+
+
+def get_meeting(ctx: Context, command: commands.ShowMeeting) -> schemas.Meeting:
+    """Get a meeting with its agenda, its speaker queue or its minutes, depending on its status."""
+    meeting = command.meeting
+    has_location = ctx.membership_or_none is not None and meeting.state in (
+        MeetingStatus.PLANNED,
+        MeetingStatus.RUNNING,
+    )
+    is_held = meeting.state in (MeetingStatus.RUNNING, MeetingStatus.ENDED)
+    reason = "" if is_held else agenda_items.get_meeting_change_reason(ctx.tx, meeting)
+    base = schemas.Meeting(
+        **dict(_make_list_item(ctx, meeting)),
+        location=ctx.localize_optional(meeting.link) if has_location else None,
+        facilitator_names=[],
+        change_reason=ctx.localize_optional(reason),
+        agenda=[],
+        attending_count=0,
+        rsvps=None,
+        session=None,
+        minutes=None,
+        rsvp_actions=[],
+        actions=[],
+    )
+    describe = {
+        MeetingStatus.PLANNED: _describe_planned,
+        MeetingStatus.RUNNING: _describe_running,
+        MeetingStatus.ENDED: _describe_adjourned,
+        MeetingStatus.CANCELLED: _describe_cancelled,
+    }[meeting.state]
+    return base.model_copy(update=describe(ctx, meeting))
+
+
+def _describe_planned(ctx: Context, meeting: Meeting) -> dict[str, object]:
+    entries = agenda.list_agenda_entries(ctx.registry, ctx.tx, ctx.group, meeting, ctx.now)
+    view = agenda.make_agenda_view(ctx.tx, ctx.group, meeting, entries)
+    rsvps = [row for row in view.rsvps if row.rsvp in (RsvpResponse.ATTENDING, RsvpResponse.APOLOGIES)]
+    fields: dict[str, object] = {
+        "facilitator_names": [ctx.localize(verbatim_text(name)) for name in view.facilitator_names],
+        "agenda": [
+            *(_make_planned_item(ctx, entry) for entry in entries),
+            _make_generated_item(ctx, cards.ANY_OTHER_BUSINESS_TITLE),
+        ],
+        "attending_count": sum(row.rsvp == RsvpResponse.ATTENDING for row in rsvps),
+    }
+    if ctx.membership_or_none is None:
+        return fields
+    people = get_person_refs(ctx, [row.participant_number for row in rsvps])
+    buttons = view.list_buttons(
+        can_manage=can_manage_meeting(ctx, meeting),
+        can_remove=show.can_change_agenda_items(ctx, meeting, entries),
+    )
+    actions = list_allowed_actions(ctx, buttons)
+    return fields | {
+        "rsvps": [schemas.Rsvp(person=people[row.participant_number], response=row.rsvp) for row in rsvps if row.rsvp],
+        "rsvp_actions": [action for action in actions if action.command == commands.SendRsvp.path],
+        "actions": [action for action in actions if action.command != commands.SendRsvp.path],
+    }
+
+
+def _describe_running(ctx: Context, meeting: Meeting) -> dict[str, object]:
+    view = load_running_meeting_view(ctx.tx, ctx.group, meeting)
+    is_chair = can_chair_meeting(ctx, meeting)
+    queue = view.speaker_queue
+    notes = show.format_recent_notes(ctx, meeting)
+    waiting = queue.waiting_speeches[: None if is_chair else MAX_WAITING_SPEAKERS_NAMED_ON_CARD]
+    buttons = [*view.list_member_buttons()]
+    if notes and get_notes_caller_can_strike(ctx, meeting):
+        buttons.append(
+            button_for(Text("Remove note"), partial(commands.StrikeMinuteNote, meeting=meeting), meeting.group_id)
+        )
+    chair_buttons: Iterable[Button] = ()
+    if is_chair:
+        own = (button for button in view.list_chair_buttons() if button not in buttons)
+        chair_buttons = (*own, view.make_take_up_button(Text("Adjourn meeting"), None))
+    items = []
+    for number, item in enumerate(view.agenda_items, 1):
+        take_up = make_action(view.make_take_up_button(Text("Take up"), str(number)), ctx.localize)
+        changes = {
+            "is_current": item.id == view.current_item.id,
+            "take_up": take_up if is_chair and item.taken_up_at is None else None,
+        }
+        items.append(_make_stored_item(ctx, item).model_copy(update=changes))
+    session = schemas.Session(
+        present_count=view.present_count,
+        speakers=[
+            schemas.Speaker(
+                name=ctx.localize_optional(speech.speaker.name),
+                is_guest=speech.speaker.is_guest,
+                is_point_of_order=speech.is_point_of_order,
+                has_floor=speech is queue.current_speech,
+            )
+            for speech in (queue.current_speech, *waiting)
+            if speech
+        ],
+        waiting_count=len(queue.waiting_speeches),
+        chair_notes=[*map(ctx.localize, view.format_queue())] if is_chair else [],
+        recent_notes=[*map(ctx.localize, notes)],
+        chair_actions=[make_action(button, ctx.localize) for button in chair_buttons],
+    )
+    actions = list_allowed_actions(ctx, buttons)
+    add_note = next((action for action in actions if action.command == commands.AddMinuteNote.path), None)
+    form = add_note and add_note.model_copy(update={"arguments": {"meeting": meeting.short_id}})
+    return {"agenda": items, "session": session, "actions": actions, "form": form}
+
+
+def _describe_adjourned(ctx: Context, meeting: Meeting) -> dict[str, object]:
+    view = compile_visible_minutes(ctx, meeting)
+    _, *parts, last = view.list_sections()
+    sections = [*(_make_section(ctx, part) for part in parts), _make_section(ctx, last, Text("Attendance"))]
+    minutes = schemas.Minutes(
+        summary=ctx.localize(last if view.is_empty else view.format_summary()),
+        sections=[] if view.is_empty else sections,
+        text=ctx.localize(view.format_full_text()),
+    )
+    return {"minutes": minutes, "actions": list_allowed_actions(ctx, show.list_correction_buttons(ctx, view))}
+
+
+def _describe_cancelled(ctx: Context, meeting: Meeting) -> dict[str, object]:
+    buttons = [cards.make_schedule_again_button(meeting)] if can_manage_meeting(ctx, meeting) else []
+    return {"actions": list_allowed_actions(ctx, buttons)}
+
+
+def _make_section(ctx: Context, part: LazyText, title: LazyText | None = None) -> schemas.MinutesSection:
+    """Convert a part of the minutes. They are stored as text, in which a bold first line is a heading."""
+    lines = [*split_lines(part)]
+    if title is None and any(isinstance(arg, Bold) for arg in lines[0].args.values()):
+        title = lines.pop(0)
+    return schemas.MinutesSection(
+        title=ctx.localize(title) if title else None,
+        lines=[*map(ctx.localize, lines)],
+        blocks=tuple(map(Paragraph, lines)),
+    )
+
+
+def _make_planned_item(ctx: Context, entry: agenda.AgendaEntry) -> schemas.AgendaItem:
+    if entry.stored_item:
+        return _make_stored_item(ctx, entry.stored_item)
+    if not agenda.is_item_visible(ctx, entry.related_short_ids, None):
+        return _make_generated_item(ctx, cards.HIDDEN_AGENDA_ITEM_PLACEHOLDER)
+    if not entry.suggested_item_title:
+        return _make_generated_item(ctx, entry.text, entry.related_short_ids)
+    title = format_text_or_erased_placeholder(entry.suggested_item_title)
+    return _make_generated_item(ctx, title, entry.related_short_ids, entry.status)
+
+
+def _make_generated_item(
+    ctx: Context, title: LazyText, short_ids: tuple[str, ...] = (), detail: LazyText | None = None
+) -> schemas.AgendaItem:
+    return schemas.AgendaItem(
+        title=ctx.localize(title),
+        detail=ctx.localize(detail) if detail else None,
+        author_name=None,
+        duration_minutes=None,
+        related_ids=list(short_ids),
+        is_current=False,
+    )
+
+
+def _make_stored_item(ctx: Context, item: AgendaItem) -> schemas.AgendaItem:
+    item = agenda.redact_agenda_item_for_caller(ctx, item)
+    return schemas.AgendaItem(
+        title=ctx.localize(cards.format_item_title(item)),
+        detail=None,
+        author_name=ctx.localize_optional(item.author.name) if item.author else None,
+        duration_minutes=item.duration_minutes,
+        related_ids=list(item.short_ids),
+        is_current=False,
+    )
+
+
+def _make_list_item(ctx: Context, meeting: Meeting) -> MeetingListItem:
+    return MeetingListItem(
+        id=meeting.short_id,
+        title=ctx.localize(cards.format_meeting_title(meeting, ctx.group.name)),
+        state=meeting.state,
+        state_label=ctx.localize(_STATE_LABELS[meeting.state]),
+        starts_at=meeting.starts_at,
+        duration_minutes=meeting.duration_minutes,
+        recurrence_label=ctx.localize(
+            meeting.series.describe(to_local_date(ctx.now, ctx.group.timezone), ctx.group.timezone)
+        )
+        if meeting.series
+        else None,
+        series=make_series_details(meeting.series) if meeting.series else None,
+        created_at=meeting.planned_at,
+        ended_at=meeting.ended_at,
+        minutes_approved_at=meeting.approved_at,
+    )
+
+
+RESOURCES = (
+    Query("meetings", commands.ListMeetings, list_meetings, MeetingFilters),
+    Query("meetings/upcoming", commands.ListMeetings, list_upcoming_meetings),
+    Query("meetings/{meeting}", commands.ShowMeeting, get_meeting),
+    Mutation("meetings", commands.ScheduleMeeting, returns="meetings/{meeting}"),
+    Mutation(
+        "scheduling-polls",
+        commands.ScheduleMeeting,
+        returns="polls/{poll}",
+        body=schemas.SchedulingPollRequest,
+        summary="Open a poll that chooses the time of a meeting",
+        operation_id="open_scheduling_poll",
+    ),
+    Mutation("meetings/{meeting}/series", commands.EditMeetingSeries, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/edit", commands.EditMeeting, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/cancel", commands.CancelMeeting, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/rsvp", commands.SendRsvp, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/agenda", commands.AddAgendaItem, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/notes", commands.AddMinuteNote, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/agenda/edit", commands.EditAgendaItem, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/agenda/next", commands.TakeUpAgendaItem, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/agenda/remove", commands.RemoveAgendaItem, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/adjourn", commands.AdjournMeeting, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/apologies", commands.SendApologies, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/confirm", commands.ConfirmMeetingWithEmptyAgenda, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/decide", commands.OpenConsensusCallFromMeeting, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/floor", commands.GiveFloor, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/order", commands.RaisePointOfOrder, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/speak", commands.RequestToSpeak, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/notes/remove", commands.StrikeMinuteNote, returns="meetings/{meeting}"),
+)

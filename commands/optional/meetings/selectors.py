@@ -1,0 +1,95 @@
+"""Finding and suggesting meetings, and looking up who facilitates them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.blocks import ListItem
+from bot.contracts.interactions import Suggestion
+from bot.errors import not_found_error
+from bot.framework.feature import SuggestionFilter
+from bot.framework.form_limits import MAX_MENU_OPTIONS
+from bot.i18n import Code, Text
+from bot.parse.tokenizer import parse_short_id_number
+from commands.common.context import Context
+from commands.optional.meetings.views import cards
+from commands.polls.api import opening
+from storage.db.normalize import filter_matches
+from storage.optional.meetings import meetings
+from storage.optional.meetings.meetings import Meeting
+from storage.polls.polls import Poll
+from storage.rotation import turns
+from storage.rotation.turns import Turn
+from storage.session import UnitOfWork
+
+_MAX_MEETINGS_READ = 100
+
+
+def get_meeting(ctx: Context, text: str, *, is_key: bool) -> Meeting:
+    """Return the meeting that a short id or key refers to. A job can get the meetings of any group.
+
+    Raises:
+        CommandError: The caller's group has no such meeting.
+    """
+    if is_key:
+        meeting = meetings.find_by_key(ctx.tx, text)
+    else:
+        meeting = meetings.find_by_number(ctx.tx, ctx.group.id, parse_short_id_number(text, "m"))
+    if meeting is None or (ctx.group_or_none is not None and meeting.group_id != ctx.group.id):
+        raise not_found_error(
+            Text(
+                "That meeting was not found in this group. To view all meetings, use {list}",
+                list=Code("/meeting list"),
+            )
+        )
+    return meeting
+
+
+def suggest_meetings(ctx: Context, text: str, is_suitable: SuggestionFilter) -> Sequence[Suggestion]:
+    """Suggest the meetings that match the text, upcoming ones before past ones."""
+    if ctx.group_or_none is None:
+        return ()
+    upcoming = meetings.list_upcoming(ctx.tx, ctx.group.id, MAX_MENU_OPTIONS)
+    candidates = (*upcoming, *meetings.list_past(ctx.tx, ctx.group.id, MAX_MENU_OPTIONS))
+    matches = filter_matches(candidates, text, is_suitable, lambda meeting: f"{meeting.short_id} {meeting.title}")
+    return [Suggestion(meeting.short_id, cards.format_menu_label(meeting)) for meeting in matches[:MAX_MENU_OPTIONS]]
+
+
+def find_facilitator_rotation_turn(tx: UnitOfWork, meeting: Meeting) -> Turn | None:
+    """Return the assigned facilitator's turn in which the meeting starts, or None."""
+    later = turns.list_ending_after(tx, meeting.group_id, meeting.starts_at)
+    current = (turn for turn in later if turn.starts_at <= meeting.starts_at and turn.rotation.role == "facilitator")
+    return next((turn for turn in current if turn.holders), None)
+
+
+def list_facilitator_names(tx: UnitOfWork, meeting: Meeting) -> list[str]:
+    """List the names of those whose turn it is to facilitate the meeting."""
+    turn = find_facilitator_rotation_turn(tx, meeting)
+    return [assignee.participant.name for assignee in turn.holders] if turn else []
+
+
+def list_confirmed_attendees(tx: UnitOfWork, poll: Poll, trusted: set[int]) -> set[int]:
+    """Return who attended the meeting that agreed on a poll, as recorded by themselves or one of the `trusted`."""
+    meeting = meetings.find_by_number(tx, poll.group_id, poll.meeting_number) if poll.meeting_number else None
+    assert meeting is not None, "a meeting is never deleted"
+    return {
+        attendee.participant_number
+        for attendee in meetings.list_attendance(tx, meeting.id)
+        if attendee.arrived_at is not None and attendee.marked_by_number in (attendee.participant_number, *trusted)
+    }
+
+
+def find_scheduled_meeting(tx: UnitOfWork, poll: Poll) -> ListItem | None:
+    """Return the upcoming meeting that was scheduled at one of a poll's times since it opened."""
+    times = opening.list_offered_times(poll)
+    upcoming = meetings.list_upcoming(tx, poll.group_id, _MAX_MEETINGS_READ)
+    meeting = next((row for row in upcoming if row.starts_at in times and row.planned_at >= poll.opens_at), None)
+    return cards.render_list_item(meeting, tx.get_group(poll.group_id).name) if meeting else None
+
+
+def find_time_to_schedule(tx: UnitOfWork, poll_key: str) -> opening.AgreedMeetingTime | None:
+    """Return the time that a poll selected, unless a meeting has already been scheduled at one of its times."""
+    agreed = opening.find_agreed_time(tx, poll_key)
+    if agreed is None or find_scheduled_meeting(tx, agreed.poll):
+        return None
+    return agreed

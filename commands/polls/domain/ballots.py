@@ -1,0 +1,200 @@
+"""Parsing of a voter's input into a stored choice, which `bot.domain.polls.choices` describes.
+
+A stored choice parses to itself, so a button can carry it as its payload without ambiguity.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+from typing import Final
+
+from bot.contracts.arguments import join_list, split_list
+from bot.domain.polls.choices import Ranking, Selection, list_option_keys, parse_option_key, split_choice
+from bot.domain.polls.methods import (
+    ABSTAIN,
+    AGREEMENT_GRADIENT_STEPS,
+    CAN_LIVE_WITH,
+    FIST_TO_FIVE_STEPS,
+    NO,
+    YES,
+    BallotType,
+    VotingMethod,
+)
+from bot.domain.polls.poll_rules import PollRules
+from commands.polls.domain.options import (
+    ChoiceErrorCode,
+    InvalidChoiceError,
+    list_matching_option_keys,
+    list_option_keys_with_abstain,
+    matches_fixed_choice,
+    normalize_without_emoji_or_punctuation,
+    parse_option,
+    parse_option_list,
+)
+from commands.polls.domain.rankings import parse_ranking
+from commands.polls.domain.scores import parse_ratings, require_within_budget
+
+
+def list_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ...]:
+    """List the individual choices on a poll's ballot, in display order.
+
+    A poll with options also offers an abstention, unless one of the options already is one, the poll is a
+    hum or an availability poll, or the rules forbid abstaining.
+    """
+    method = rules.method
+    if method in (VotingMethod.HUM, VotingMethod.AVAILABILITY):
+        return list_option_keys(options)
+    choices = list_option_keys_with_abstain(options) if method.has_custom_options else method.traits.fixed_choices
+    if rules.is_uncontested_election:
+        choices = (*choices[: len(options)], NO, *choices[len(options) :])
+    return tuple(choice for choice in choices if choice != ABSTAIN) if rules.forbids_abstention else choices
+
+
+def parse_choice(rules: PollRules, options: Sequence[str], text: str) -> str:
+    """Parse typed text or a button payload into a stored choice.
+
+    Raises:
+        InvalidChoiceError: The text is not a valid ballot under these rules.
+    """
+    valid_choices = list_choices(rules, options)
+    if not text.strip():
+        raise InvalidChoiceError(text, ChoiceErrorCode.EMPTY, valid_choices)
+    try:
+        choice = (
+            _parse_uncontested(options, text)
+            if rules.is_uncontested_election
+            else _parse_by_ballot_type(rules, options, text)
+        )
+    except InvalidChoiceError as error:
+        if ABSTAIN in valid_choices or ABSTAIN not in error.possible_choices:
+            raise
+        others = tuple(candidate for candidate in error.possible_choices if candidate != ABSTAIN)
+        raise InvalidChoiceError(error.text, error.code, others) from None
+    if choice == ABSTAIN and ABSTAIN not in valid_choices:
+        raise InvalidChoiceError(text, ChoiceErrorCode.UNKNOWN, valid_choices)
+    return choice
+
+
+def _parse_by_ballot_type(rules: PollRules, options: Sequence[str], text: str) -> str:
+    method = rules.method
+    match method.traits.ballot_type:
+        case BallotType.FIXED_CHOICE:
+            return _parse_fixed_choice(method, text, options)
+        case BallotType.SINGLE_OPTION if "|" in text:
+            raise InvalidChoiceError(text, ChoiceErrorCode.TOO_MANY, list_option_keys_with_abstain(options))
+        case BallotType.SINGLE_OPTION:
+            return parse_option(options, text)
+        case BallotType.MULTIPLE_OPTIONS:
+            choice = _parse_approvals(options, text)
+            if 0 < rules.max_choices < len(split_choice(choice)):
+                raise InvalidChoiceError(text, ChoiceErrorCode.OVER_LIMIT, ())
+            return choice
+        case BallotType.RANKING:
+            return parse_ranking(options, text)
+        case BallotType.RATINGS:
+            choice = parse_ratings(method, options, text, rules.budget)
+            require_within_budget(choice, rules.budget)
+            return choice
+
+
+def _parse_uncontested(options: Sequence[str], text: str) -> str:
+    """Parse an uncontested election's ballot: yes for all candidates, no for none, or a list of those approved."""
+    if text == NO or not list_matching_option_keys(options, text):
+        if matches_fixed_choice(text, YES):
+            return str(Selection(tuple(range(len(options)))))
+        if matches_fixed_choice(text, NO):
+            return NO
+    if NO in split_list(text):  # "None of them" was ticked beside a name.
+        raise InvalidChoiceError(text, ChoiceErrorCode.TOO_MANY, ())
+    return _parse_approvals(options, text)
+
+
+def _parse_fixed_choice(method: VotingMethod, text: str, labels: Sequence[str]) -> str:
+    """Parse one of the method's fixed choices. `labels` are the poll's own names for the gradients, if any."""
+    choices = method.traits.fixed_choices
+    if text in choices:
+        return text
+    if method is VotingMethod.GRADIENTS and (matches := list_matching_option_keys(labels, text)):
+        return choices[parse_option_key(matches[0])]
+    for choice in choices:
+        if normalize_without_emoji_or_punctuation(text) == _DISPLAY_NAMES.get(choice) or matches_fixed_choice(
+            text, choice
+        ):
+            return choice
+    raise InvalidChoiceError(text, ChoiceErrorCode.UNKNOWN, choices)
+
+
+def _parse_approvals(options: Sequence[str], text: str) -> str:
+    approved = {*parse_option_list(options, text)}
+    if not approved:
+        raise InvalidChoiceError(text, ChoiceErrorCode.EMPTY, list_option_keys_with_abstain(options))
+    if ABSTAIN in approved and len(approved) > 1:
+        raise InvalidChoiceError(text, ChoiceErrorCode.TOO_MANY, tuple(sorted(approved)))
+    if ABSTAIN in approved:
+        return ABSTAIN
+    return str(Selection(tuple(map(parse_option_key, approved))))
+
+
+def parse_choice_leniently(
+    rules: PollRules, options: Sequence[str], text: str, previous_choice: str = "", start_rank: int = 1
+) -> tuple[str, str]:
+    """Parse a vote leniently, accepting `2 1 3` as a list and ignoring repeats of an option in a list.
+
+    A long ranking is entered over several forms. If `start_rank` is greater than 1, the text continues the
+    ranking in `previous_choice` from that rank.
+
+    Returns:
+        The stored choice, and the key of an option that was ranked twice ("" if none). Its first rank counts.
+
+    Raises:
+        InvalidChoiceError: The text is not a valid ballot under these rules.
+    """
+    is_ranked = rules.method is VotingMethod.RANKED
+    if re.fullmatch(_NUMBER_LIST, text.strip()) and (
+        is_ranked or rules.method.traits.ballot_type is BallotType.MULTIPLE_OPTIONS
+    ):
+        text = join_list(text.split())  # `2 1 3`
+    duplicate = ""
+    try:
+        choice = parse_choice(rules, options, text)
+    except InvalidChoiceError as error:
+        if error.code is not ChoiceErrorCode.DUPLICATE or (is_ranked and {">", "="} & {*text}):
+            raise
+        duplicate = error.possible_choices[0]
+        choice = parse_choice(rules, options, _remove_duplicates(options, text))
+    if is_ranked and start_rank > 1 and choice != ABSTAIN:
+        higher_tiers = Ranking.parse(previous_choice).tiers[: start_rank - 1]
+        choice = str(Ranking(higher_tiers + Ranking.parse(choice).tiers))
+    return choice, duplicate if is_ranked else ""
+
+
+def split_vote_and_reason(rules: PollRules, options: Sequence[str], text: str) -> tuple[str, str]:
+    """Split a text such as `no, too early` into the longest leading vote and the remaining words.
+
+    The result only fills in a ballot for the voter to review. The vote is "" if the text does not begin with one.
+    """
+    rules = replace(rules, max_choices=0)  # The voter decides which of too many choices to drop.
+    words = re.sub(r"([，。；！])(?=\S)", r"\1 ", text, count=1).split()
+    for length in range(min(len(words), _MAX_VOTE_WORDS), 0, -1):
+        with suppress(InvalidChoiceError):
+            return parse_choice_leniently(rules, options, " ".join(words[:length]))[0], " ".join(words[length:])
+    return "", text
+
+
+def _remove_duplicates(options: Sequence[str], text: str) -> str:
+    """Keep only the first mention of each option in a list."""
+    first: dict[str, str] = {}
+    for part in split_list(text):
+        first.setdefault(parse_option(options, part.rpartition("=")[0] or part), part)
+    return join_list(first.values())
+
+
+_MAX_VOTE_WORDS: Final = 40
+_DISPLAY_NAMES: Final = {CAN_LIVE_WITH: "i can live with it"} | {
+    step: step.rpartition("-")[2] for step in (*AGREEMENT_GRADIENT_STEPS, *FIST_TO_FIVE_STEPS)
+}
+"""Ballot labels of the choices that are stored under a different name."""
+_NUMBER_LIST: Final = r"[0-9]{1,2}(?:\s+[0-9]{1,2})+"

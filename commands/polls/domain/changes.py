@@ -1,0 +1,310 @@
+"""What the services report after they have posted, changed or ended a poll. The views put it into words.
+
+A `Forecast` says who will hear of the change, and when. The results of voting are in `votes`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from bot.blocks import Block, Button, ListItem
+from bot.dates.series import Series
+from bot.frozen import frozen
+from bot.i18n import LazyText
+from commands.common.delivery.forecast import Forecast
+from commands.polls.domain.differences import Passage
+from commands.polls.domain.versions import Wording
+from commands.polls.models import PollDetails, QuorumReduction
+from storage.objections.comments import PollWithUnansweredComments
+from storage.polls.alternates import AvailableAlternate
+from storage.polls.poll_series import PollRecurrence
+from storage.polls.polls import Poll
+
+# Opening
+
+
+@frozen
+class NotEmailed:
+    """The members who take part by email, and so do not hear of a call to the public."""
+
+    count: int
+
+
+@frozen(kw_only=True)
+class PollPosted:
+    """A new poll was opened or scheduled."""
+
+    poll: Poll
+    audience: Forecast | NotEmailed
+    recurrence: PollRecurrence | None = None
+    quorum_reduction: QuorumReduction | None = None
+    prompts: Sequence[Block] = ()
+    """What other features ask the proposer."""
+
+
+@frozen
+class UnansweredComments:
+    """A closed comment period in which some comments still have no response."""
+
+    period: PollWithUnansweredComments
+    respond_buttons: tuple[Button, ...]
+
+
+@frozen
+class CallPosted:
+    """A new call was opened or scheduled."""
+
+    posted: PollPosted
+    unanswered: UnansweredComments | None
+
+
+# Editing
+
+
+@frozen
+class EditConflict:
+    """An edit was refused, because another was published after its author began."""
+
+    poll: Poll
+    missed_passages: tuple[Passage, ...]
+    draft_key: str
+
+
+@frozen(kw_only=True)
+class EditPreview:
+    """An edit of a poll with votes awaits its author's confirmation."""
+
+    poll: Poll
+    wording: Wording
+    invalidated_count: int
+    restored_count: int
+    open_objection_count: int
+    closes_at: datetime
+    forecast: Forecast
+    is_correction: bool
+    """Whether it qualifies as a spelling correction."""
+    draft_key: str
+
+
+@frozen
+class AffectedVoters:
+    """The people who had voted or signed before an edit."""
+
+    invalidated_count: int
+    valid_count: int
+    forecast: Forecast
+
+
+@frozen(kw_only=True)
+class PollEdited:
+    """A poll's texts or rules have changed."""
+
+    poll: Poll
+    is_correction: bool
+    """Whether only the spelling changed, so that the votes were kept."""
+    voters: AffectedVoters | None
+    withdrawn_statements: Sequence[Block]
+    """What other features say about statements that applied only to the old wording."""
+    next_round: Poll | None
+
+
+@frozen
+class OptionsAdded:
+    """An informal poll has more options. All votes still count."""
+
+    poll: Poll
+    options: tuple[str, ...]
+    can_caller_vote: bool
+    next_round: Poll | None
+
+
+@frozen
+class OptionsRemoved:
+    """An informal poll has fewer options. Those who chose one of them are asked again."""
+
+    poll: Poll
+    options: tuple[str, ...]
+    voters: AffectedVoters | None
+    next_round: Poll | None
+
+
+@frozen
+class HiddenOption:
+    """The hiding that Undo reverses."""
+
+    poll_key: str
+    author_number: int
+    seq: int
+
+
+@frozen
+class OptionHidden:
+    """The wording of a removed option is no longer shown."""
+
+    label: str
+    undo_state: HiddenOption
+
+
+# Dates
+
+
+@frozen
+class Extension:
+    """What Undo needs to restore a deadline."""
+
+    poll_key: str
+    old_closes_at: datetime
+    new_closes_at: datetime
+    seq: int
+    text_digest: str
+
+
+@frozen
+class PollExtended:
+    """An open poll has a later deadline."""
+
+    poll: Poll
+    forecast: Forecast
+    undo_state: Extension
+
+
+@frozen
+class ScheduleChange:
+    """What Undo needs to restore the dates of a scheduled poll."""
+
+    poll_key: str
+    old_opens_at: datetime
+    old_closes_at: datetime
+    new_opens_at: datetime
+    new_closes_at: datetime
+    seq: int
+
+
+@frozen
+class PollRescheduled:
+    """A scheduled poll has new dates."""
+
+    poll: Poll
+    forecast: Forecast
+    undo_state: ScheduleChange
+
+
+@frozen
+class SeriesChange:
+    """What Undo needs to reverse an edit of a series. The times are those that its scheduled round had before."""
+
+    poll_key: str
+    before: Series
+    after: Series
+    opens_at: datetime
+    closes_at: datetime
+    seq: int
+
+
+@frozen
+class SeriesSchedule:
+    """How a poll repeats, and when its next round opens."""
+
+    recurrence: PollRecurrence
+    next_opens_at: datetime
+
+
+@frozen
+class SeriesEdited:
+    """A recurring poll has a new schedule."""
+
+    poll: Poll
+    schedule: SeriesSchedule
+    forecast: Forecast
+    undo_state: SeriesChange
+
+
+# People
+
+
+@frozen
+class PollReassigned:
+    """Another facilitator manages a poll."""
+
+    poll: Poll
+    manager_name: str
+    manager_forecast: Forecast
+    former_manager_forecast: Forecast
+
+
+@frozen
+class VoterRecused:
+    """The caller has left a poll's roll."""
+
+    objection_notice: LazyText | None
+    """What became of their objection, if they had one."""
+    alternate: AvailableAlternate | None
+
+
+# Ending
+
+
+@frozen
+class CountPending:
+    """Voting has ended in a poll that is too large to count at once."""
+
+
+@frozen
+class DrawAnnounced:
+    """The sources for the draw that will break a tie were announced."""
+
+    details: PollDetails
+
+
+@frozen
+class ChosenTime:
+    """What Undo needs to reopen a scheduling poll."""
+
+    poll_key: str
+    meeting_short_id: str | None
+    event_revision: int
+
+
+@frozen
+class TimeChosen:
+    """A scheduling poll was closed with one of its options."""
+
+    option: str
+    meeting: ListItem | None
+    """The meeting that this has scheduled."""
+    undo_state: ChosenTime | None
+    """None for a change, or if closing has started a procedure, which cannot be undone."""
+    forecast: Forecast | None
+    """When the members hear of the event, or None if a meeting takes its place."""
+    is_change: bool = False
+
+
+@frozen
+class PollCanceled:
+    """A whole poll was cancelled."""
+
+    poll: Poll
+    forecast: Forecast
+    can_reopen: bool
+    next_round: Poll | None
+
+
+@frozen
+class ItemCanceled:
+    """One item of a multipart poll was cancelled."""
+
+    item: Poll
+    forecast: Forecast
+    open_objection_count: int
+
+
+@frozen
+class PostingUndone:
+    """A poll was taken back before anyone had voted."""
+
+    poll: Poll
+    forecast: Forecast
+
+
+Cancellation = PollCanceled | ItemCanceled | PostingUndone

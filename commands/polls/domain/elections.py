@@ -1,0 +1,207 @@
+"""Counting of a ranked poll by its tally method, with seat limits and an optional tie-breaking draw."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from bot.domain.polls.choices import Ranking, format_option_key
+from bot.domain.polls.poll_rules import PollRules, TallyMethod
+from bot.errors import CommandError
+from bot.frozen import frozen
+from commands.polls.tally.elections import (
+    Ballot,
+    BallotSet,
+    CountOptions,
+    RankedBallot,
+    make_preference_profile,
+)
+from commands.polls.tally.methods import COUNTING_RULES
+from commands.polls.tally.outcomes import PairwiseMatrix, Tally, TransferRound
+from commands.polls.tally.pairwise import make_pairwise_matrix
+
+
+@frozen
+class ElectionResult:
+    """The result of counting ranked ballots, with options given as keys such as `#2`."""
+
+    winner_keys: tuple[str, ...]
+    """The elected options, in order of election."""
+    tied_keys: tuple[str, ...] = ()
+    """The options that tie for the remaining seats."""
+    runner_up_keys: tuple[str, ...] = ()
+    """The options that were not elected, best first, if the method ranks them."""
+    votes_versus_default_option: tuple[tuple[str, int, int], ...] = ()
+    """Debian method: each option with the ballots that rank it above and below the default option, best first."""
+    has_default_option_won: bool = False
+    """Whether the Debian method's default option won, so that nothing is adopted."""
+    keys_tied_with_previous: tuple[str, ...] = ()
+    """The runners-up that rank equally with the option listed before them."""
+    passed_over_keys: tuple[str, ...] = ()
+    """The runners-up that would have been elected but for a seat limit."""
+
+
+def count_election(
+    rules: PollRules,
+    options: Sequence[str],
+    eligible_voters: int,
+    ranking_counts: Iterable[tuple[str, int]],
+    draw_order: Sequence[int] = (),
+) -> ElectionResult:
+    """Count ranked ballots by the poll's tally method.
+
+    Args:
+        rules: The poll's rules.
+        options: The option labels.
+        eligible_voters: The size of the voter roll, for Debian's quorum.
+        ranking_counts: Each ranking as a stored choice, with its number of ballots.
+        draw_order: Zero-based option indexes in the order of a tie-breaking draw (RFC 3797), if there was one.
+    """
+    ballot_set = make_ballot_set(rules, options, eligible_voters, ranking_counts)
+    candidates = tuple(map(format_option_key, ballot_set.active_option_indexes))
+    try:
+        tally = COUNTING_RULES[rules.tally_method or TallyMethod.IRV].count_ballots(ballot_set, tuple(draw_order))
+    except CommandError:
+        # No ballot is valid: each is blank or has several first preferences, which Scottish STV rejects.
+        drawn = [format_option_key(option) for option in draw_order if option in ballot_set.active_option_indexes]
+        if drawn and ballot_set.ballot_counts:
+            return ElectionResult(tuple(drawn[: rules.seat_count]))
+        return ElectionResult((), tied_keys=candidates)
+    if rules.tally_method is TallyMethod.SCHULZE and (rules.seat_count > 1 or rules.seat_limits):
+        return _fill_seats(tally.ranking, rules, draw_order)
+    if rules.seat_limits and not tally.tied_options:
+        order = dict.fromkeys(
+            (*tally.elected_and_tied_options, *_rank_options(tally), *ballot_set.active_option_indexes)
+        )
+        return _fill_seats([(option,) for option in order], rules, ())
+    winners = tuple(
+        format_option_key(option) for option in tally.elected_and_tied_options if option not in tally.tied_options
+    )
+    runners_up = tuple(option for option in map(format_option_key, _rank_options(tally)) if option not in winners)
+    tied = tuple(map(format_option_key, tally.tied_options))
+    if rules.tally_method is not TallyMethod.DEBIAN:
+        return ElectionResult(
+            winners,
+            tied,
+            runners_up,
+            keys_tied_with_previous=_list_tied_with_previous(tally.ranking, tally.elected_and_tied_options),
+        )
+    return ElectionResult(
+        winners,
+        tied,
+        runners_up,
+        _compare_with_default(tally),
+        has_default_option_won=winners == candidates[-1:],
+    )
+
+
+def _fill_seats(order: Sequence[Sequence[int]], rules: PollRules, draw_order: Sequence[int]) -> ElectionResult:
+    """Fill the seats from a ranking whose tiers hold equally ranked options.
+
+    A candidate who would exceed an affiliation limit is passed over (RFC 8713, section 4.17). Equally
+    ranked candidates who cannot all be elected remain tied unless there is a draw.
+    """
+    if draw_order:
+        order = [(option,) for tier in order for option in sorted(tier, key=draw_order.index)]
+    winners: list[int] = []
+    tied: list[int] = []
+    passed_over: list[int] = []
+    for tier in order:
+        if len(winners) == rules.seat_count:
+            break
+        eligible = [option for option in tier if _can_seat_together(rules, [*winners, option])]
+        passed_over += [option for option in tier if option not in eligible]
+        if not _can_seat_together(rules, winners + eligible):
+            tied = eligible
+            break
+        winners += eligible
+    runners_up = (option for tier in order for option in tier if option not in winners)
+    tied_with_previous = _list_tied_with_previous(order, winners)
+    return ElectionResult(
+        tuple(map(format_option_key, winners)),
+        tuple(map(format_option_key, tied)),
+        tuple(map(format_option_key, runners_up)),
+        keys_tied_with_previous=tied_with_previous,
+        passed_over_keys=tuple(map(format_option_key, passed_over)),
+    )
+
+
+def _can_seat_together(rules: PollRules, indexes: Sequence[int]) -> bool:
+    """Return whether there are seats for all of these options, within every seat limit."""
+    numbers = {index + 1 for index in indexes}
+    return len(numbers) <= rules.seat_count and all(
+        len(numbers.intersection(limit.option_numbers)) <= max(limit.max_seats, 0) for limit in rules.seat_limits
+    )
+
+
+def list_pairwise_results(
+    rules: PollRules, options: Sequence[str], ranking_counts: Iterable[tuple[str, int]]
+) -> tuple[tuple[int, int, int, int], ...]:
+    """List each pair of options as (winner, loser, winner's votes, loser's votes), strongest win first.
+
+    Options are zero-based indexes. Withdrawn options are left out. The list is empty if no ballot ranks an option.
+    """
+    try:
+        profile = make_preference_profile(make_ballot_set(rules, options, 0, ranking_counts))
+    except CommandError:  # Nobody ranked anything.
+        return ()
+    return tuple(
+        (pair.winner_index, pair.loser_index, pair.winner_votes, pair.loser_votes)
+        for pair in make_pairwise_matrix(profile).list_results()
+    )
+
+
+def _list_tied_with_previous(order: Iterable[Sequence[int]], winners: Sequence[int]) -> tuple[str, ...]:
+    unelected_tiers = ([option for option in tier if option not in winners] for tier in order)
+    return tuple(format_option_key(option) for tier in unelected_tiers for option in tier[1:])
+
+
+def _compare_with_default(tally: Tally) -> tuple[tuple[str, int, int], ...]:
+    """Compare each option with the default option, which is the last one."""
+    (pairs,) = (round_.preference_counts for round_ in tally.rounds if isinstance(round_, PairwiseMatrix))
+    *options, default = pairs
+    comparisons = [(format_option_key(option), pairs[option][default], pairs[default][option]) for option in options]
+    return tuple(sorted(comparisons, key=lambda pair: (-pair[1], pair[2])))
+
+
+def make_ballot_set(
+    rules: PollRules,
+    options: Sequence[str],
+    eligible_voters: int,
+    ranking_counts: Iterable[tuple[str, int]],
+    title: str = "",
+) -> BallotSet:
+    """Build the ballot set that `convenor count` would count from stored rankings and their frequencies."""
+    ballots: dict[Ballot, int] = {
+        RankedBallot(tiers): number
+        for choice, number in sorted(ranking_counts)
+        if (tiers := Ranking.parse(choice).tiers)
+    }
+    count_options = CountOptions()
+    if rules.tally_method is TallyMethod.DEBIAN:
+        default = len(options) - 1
+        count_options = CountOptions(default_option_index=default, eligible_voter_count=eligible_voters)
+        if rules.supermajority_ratio > 1:
+            ratios = tuple((option, rules.supermajority_ratio) for option in range(default))
+            count_options = replace(count_options, majority_ratios=ratios)
+    withdrawn = frozenset(number - 1 for number in rules.withdrawn_option_numbers)
+    seats = 1 if rules.tally_method is TallyMethod.SCHULZE else min(rules.seat_count, len(options) - len(withdrawn))
+    return BallotSet(tuple(options), ballots, seats, withdrawn, title=title, count_options=count_options)
+
+
+def _rank_options(tally: Tally) -> tuple[int, ...]:
+    """Rank all options, best first, or return nothing if the method gives no order.
+
+    In a count by rounds, an option that was excluded later ranks higher.
+    """
+    if tally.ranking:
+        return tuple(option for tier in tally.ranking for option in tier)
+    rounds = [round_ for round_ in tally.rounds if isinstance(round_, TransferRound)]
+    if not rounds:
+        return ()
+    excluded = [option for round_ in reversed(rounds) for option in round_.excluded_options]
+    votes = rounds[-1].votes_by_option
+    return (
+        *sorted((option for option in votes if option not in excluded), key=lambda option: -votes[option]),
+        *excluded,
+    )

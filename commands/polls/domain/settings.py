@@ -1,0 +1,72 @@
+"""What a proposer chooses about a poll, apart from its question and its dates."""
+
+from __future__ import annotations
+
+from dataclasses import fields, replace
+from fractions import Fraction
+from typing import Any
+
+from bot.domain.polls.methods import VotingMethod
+from bot.domain.polls.poll_rules import TallyMethod
+from bot.domain.polls.thresholds import Threshold
+from bot.frozen import frozen
+from commands.polls.commands import OpenPoll, VoteVisibilityChoice
+from commands.polls.domain.options import is_yes_no_options
+from commands.polls.domain.scores import DEFAULT_DOT_BUDGET
+
+
+@frozen(kw_only=True)
+class PollSettings:
+    """A proposer's choices, named after the parameters of `OpenPoll`. The charter decides those that are left out."""
+
+    text: str = ""
+    link: str = ""
+    options: tuple[str, ...] = ()
+    items: str = ""
+    kind: str = ""
+    method: VotingMethod | None = None
+    votes: VoteVisibilityChoice | None = None
+    binding: bool | None = None
+    threshold: str = ""
+    group_threshold: str = ""
+    quorum: Fraction | int | Threshold | None = None
+    group_quorum: Fraction | None = None
+    groups: int = 0
+    rule: TallyMethod | None = None
+    seats: int = 0
+    budget: int | None = None
+    max_: int | None = None
+    add_options: bool = False
+    publish: bool = False
+    quick: bool = False
+
+    @classmethod
+    def from_command(cls, command: OpenPoll) -> PollSettings:
+        """Read a request, resolving shorthands such as dot voting, and options that are only yes and no."""
+        settings = cls(**{field.name: getattr(command, field.name) for field in fields(cls)})
+        if settings.method is VotingMethod.DOTS or (settings.method is None and settings.budget):
+            settings = replace(settings, method=VotingMethod.SCORE, budget=settings.budget or DEFAULT_DOT_BUDGET)
+        if settings.max_ == 1 and settings.method in (None, VotingMethod.CHOICE):
+            settings = replace(settings, max_=None)
+        if settings.max_ and settings.method is None:
+            settings = replace(settings, method=VotingMethod.APPROVAL)
+        if settings.method is None and is_yes_no_options(settings.options) and not settings.add_options:
+            settings = replace(settings, options=())
+        # Scores inform a decision but do not make it.
+        if settings.binding is None and settings.has_scored_items:
+            settings = replace(settings, binding=False)
+        return settings
+
+    def to_arguments(self) -> dict[str, Any]:
+        """Return the settings that are not left out, as arguments for `OpenPoll`."""
+        return {field.name: value for field in fields(self) if (value := getattr(self, field.name)) != field.default}
+
+    @property
+    def has_scored_items(self) -> bool:
+        """Whether voters score the items of a multipart poll."""
+        return bool(self.items) and self.method is VotingMethod.SCORE
+
+    @property
+    def quorum_names(self) -> list[str]:
+        """The parameters with which the proposer has set a quorum."""
+        return [name for name in ("quorum", "group_quorum", "groups") if getattr(self, name)]

@@ -1,0 +1,46 @@
+"""Parsing of the thresholds and quorums that users enter."""
+
+from fractions import Fraction
+from typing import Final
+
+from bot.domain.charter_values import parse_ratio
+from bot.domain.polls.houses import parse_house_thresholds
+from bot.domain.polls.thresholds import Threshold, parse_share
+from bot.i18n.input_words import compile_localized_pattern
+
+
+def validate_threshold_text(text: str) -> str:
+    """Return the text unchanged if it is a threshold, a set of house thresholds or a supermajority ratio.
+
+    Which of these applies depends on the voting method, so the text is interpreted later.
+
+    Raises:
+        ValueError: The text is none of them.
+    """
+    for parse in (Threshold.parse, parse_house_thresholds, parse_ratio):
+        try:
+            parse(text)
+        except ValueError:
+            continue
+        return text
+    raise ValueError(text)
+
+
+def parse_quorum_input(text: str) -> Fraction | int | Threshold:
+    """Parse a quorum as a number of voters, a share, or a threshold such as "majority" or ">1/2".
+
+    A bare "1" is the share, meaning everyone.
+
+    Raises:
+        ValueError: The text is none of them.
+    """
+    match = compile_localized_pattern(_VOTER_COUNT).fullmatch(text.casefold().strip())
+    if match and text.strip() != "1":
+        return int(match[1])
+    try:
+        return parse_share(text)
+    except ValueError:
+        return Threshold.parse(text)
+
+
+_VOTER_COUNT: Final = r"(?:{at least} )?([1-9][0-9]{0,5})(?: (?:{people}|person|{members}|{votes}|voters))?"

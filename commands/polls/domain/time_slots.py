@@ -1,0 +1,154 @@
+"""Selection of a meeting time that shares the burden of night-time hours fairly between regions.
+
+Night is from 22:00 to 07:00 in each respondent's time zone. It is reported in aggregate, never by person.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
+from datetime import MAXYEAR, MINYEAR, UTC, date, datetime, time
+from fractions import Fraction
+from typing import Final
+
+from bot.domain.polls.choices import Ratings, format_option_key
+from bot.domain.polls.methods import VotingMethod
+from bot.domain.polls.results import PollResult, SlotAvailability
+from bot.domain.polls.verdict import ResultReason
+from bot.frozen import frozen
+
+NIGHT_START_HOUR: Final = 22
+NIGHT_END_HOUR: Final = 7
+SLOT_FORMAT: Final = "%Y-%m-%dT%H:%MZ"
+"""The format of a time slot stored as a poll option. It is in UTC and sorts chronologically."""
+_SLOT_PATTERN: Final = r"\d{4}-\d\d-\d\d(T\d\d:\d\dZ)?(/\d{4}-\d\d-\d\d(?(1)T\d\d:\d\dZ))?"
+
+
+def format_time_slot_option(start: date, end: date | None = None) -> str:
+    """Format a datetime (in UTC) or a date as a poll option. A date is the same in every time zone.
+
+    With an end time or a last day, the option is an ISO 8601 interval: `2027-07-05/2027-07-07`.
+    """
+    if end is not None and end != start:
+        return f"{format_time_slot_option(start)}/{format_time_slot_option(end)}"
+    return f"{start.astimezone(UTC):{SLOT_FORMAT}}" if isinstance(start, datetime) else start.isoformat()
+
+
+def is_time_slot(label: str) -> bool:
+    """Return whether an option's label is a stored time slot, which must be formatted for each reader."""
+    if not re.fullmatch(_SLOT_PATTERN, label):
+        return False
+    try:
+        # In the first and the last year, converting to a time zone could overflow.
+        return all(MINYEAR < parse_time_slot_option(part).year < MAXYEAR for part in label.split("/"))
+    except ValueError:
+        return False
+
+
+def is_all_day_slot(slot_key: str) -> bool:
+    """Return whether a stored time slot consists of whole days."""
+    return "T" not in slot_key
+
+
+def parse_time_slot_option(slot_key: str) -> datetime:
+    """Parse the start of a stored time slot into a UTC datetime. An all-day slot gives noon."""
+    start = slot_key.partition("/")[0]
+    if is_all_day_slot(start):
+        return datetime.combine(date.fromisoformat(start), time(12), UTC)
+    return datetime.strptime(start, SLOT_FORMAT).replace(tzinfo=UTC)
+
+
+def find_time_slot_end(slot_key: str) -> datetime | None:
+    """Return the end of a stored time slot in UTC, or None if it has none. A last day gives noon."""
+    end = slot_key.partition("/")[2]
+    return parse_time_slot_option(end) if end else None
+
+
+def select_time_slot(result: PollResult, option_key: str) -> PollResult:
+    """Return the result with a slot that a person chose, such as `#2`, in place of the suggested one."""
+    available = sum(
+        slot.yes_count + slot.maybe_count for slot in result.slot_availabilities if slot.option_key == option_key
+    )
+    verdict = replace(
+        result.verdict, reason=ResultReason.MEETING_TIME_SUGGESTED, option_totals=((option_key, available),)
+    )
+    return replace(result, verdict=verdict)
+
+
+@frozen
+class AvailabilityResponse:
+    """One voter's stored choice in a scheduling poll, with their region and time zone."""
+
+    region: str
+    timezone: str
+    choice: str
+
+
+def is_night_time(local_time: datetime) -> bool:
+    """Return whether a local time is between 22:00 and 07:00."""
+    return local_time.hour >= NIGHT_START_HOUR or local_time.hour < NIGHT_END_HOUR
+
+
+def suggest_meeting_time(
+    result: PollResult,
+    options: Sequence[str],
+    responses: Iterable[AvailabilityResponse],
+    to_local_time: Callable[[datetime, str], datetime],
+) -> PollResult:
+    """Return the result with each slot's availability and the suggested slot added.
+
+    The candidates are the slots that at least half of the respondents can or may attend or, failing that,
+    that anyone can. They are compared by these criteria, in order:
+
+    - the smallest share of respondents at night in the worst-affected region,
+    - the fewest respondents at night,
+    - the most who can attend, then the most who may attend,
+    - the position on the ballot.
+
+    `to_local_time` converts a datetime to a named time zone.
+    """
+    respondents = tuple(responses)
+    if not respondents:
+        return result
+    candidates = [_evaluate_slot(index, slot_key, respondents, to_local_time) for index, slot_key in enumerate(options)]
+    possible = [candidate for candidate in candidates if candidate[0].yes_count + candidate[0].maybe_count]
+    well_attended = [
+        candidate
+        for candidate in possible
+        if 2 * (candidate[0].yes_count + candidate[0].maybe_count) >= len(respondents)
+    ]
+    best = sorted(well_attended or possible, key=_sort_key)[:1]
+    suggestion = tuple((slot.option_key, slot.yes_count + slot.maybe_count) for slot, _ in best)
+    verdict = replace(result.verdict, reason=ResultReason.MEETING_TIME_SUGGESTED, option_totals=suggestion)
+    return replace(result, verdict=verdict, slot_availabilities=tuple(slot for slot, _ in candidates))
+
+
+def _evaluate_slot(
+    index: int,
+    slot_key: str,
+    responses: Sequence[AvailabilityResponse],
+    to_local_time: Callable[[datetime, str], datetime],
+) -> tuple[SlotAvailability, Fraction]:
+    """Return a slot's availability, and the share of the worst-affected region for which it is at night."""
+    respondents: Counter[str] = Counter()
+    at_night: Counter[str] = Counter()
+    ratings: Counter[int] = Counter()
+    timezones = {response.timezone for response in responses}
+    is_night = {
+        timezone: not is_all_day_slot(slot_key)
+        and is_night_time(to_local_time(parse_time_slot_option(slot_key), timezone))
+        for timezone in timezones
+    }
+    for response in responses:
+        respondents[response.region] += 1
+        at_night[response.region] += is_night[response.timezone]
+        ratings[Ratings.parse(response.choice).to_points(VotingMethod.AVAILABILITY).get(index, 0)] += 1
+    worst_share = max(Fraction(at_night[region], respondents[region]) for region in respondents)
+    return SlotAvailability(format_option_key(index), ratings[2], ratings[1], at_night.total()), worst_share
+
+
+def _sort_key(candidate: tuple[SlotAvailability, Fraction]) -> tuple[Fraction, int, int, int]:
+    slot, worst_share = candidate
+    return worst_share, slot.night_time_count, -slot.yes_count, -slot.maybe_count

@@ -1,0 +1,366 @@
+"""A single poll."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from functools import partial
+from typing import NamedTuple
+
+from bot.blocks import Block, Button, ButtonStyle, Footnote, Paragraph
+from bot.domain.polls.methods import OBJECT
+from bot.domain.schemas import Action, SeriesDetails, StakeholderGroupRef, make_series_details
+from bot.framework.calls import button_for
+from bot.framework.feature import RelatedDetails
+from bot.framework.permissions import list_allowed_actions, list_unavailable_actions, make_button_filter
+from bot.framework.resources import make_action
+from bot.framework.visibility import is_entity_visible, is_short_id_visible
+from bot.i18n import LazyText, Text, verbatim_text
+from bot.rendering.phrases import format_name_or_placeholder, format_text_or_erased_placeholder
+from commands.common.context import Context
+from commands.polls import permissions, schemas
+from commands.polls.commands import CancelPoll, CastVote, ClosePoll, ExtendPoll, RemindVoters, ShowPoll
+from commands.polls.domain.ballots import list_choices
+from commands.polls.models import CallerVote, PollDetails
+from commands.polls.public_comment import guests
+from commands.polls.resources import items, results, summaries, versions, votes
+from commands.polls.selectors.caller_vote import get_caller_vote
+from commands.polls.selectors.choices import get_caller_choice
+from commands.polls.selectors.details import build_poll_details
+from commands.polls.selectors.follow_ups import list_follow_ups
+from commands.polls.selectors.forecasts import count_reminder_deliveries
+from commands.polls.selectors.own_voter import find_own_voter
+from commands.polls.selectors.reach import get_live_turnout
+from commands.polls.services.voting.proxies import list_represented_members
+from commands.polls.views import confirmations, conflicts, draws, edits, labels, minutes, open_letter
+from commands.polls.views import details as views
+from commands.polls.views.card import make_vote_again_button
+from commands.polls.views.closing import make_stop_series_button
+from commands.polls.views.decision_rule import describe_proxy_votes, format_silence_notice
+from commands.polls.views.disclosure import explain_disclosure
+from commands.polls.views.elections import format_withdrawn_candidates
+from commands.polls.views.heard import FollowUp
+from commands.polls.views.managing import render_reminder_deliveries
+from commands.polls.views.receipts import make_proxy_vote_buttons
+from commands.reminders.commands import AddReminder
+from storage.members.references import StakeholderGroupIndex, get_person_refs
+from storage.polls import interests, poll_series, polls, signatures, voter_rolls
+from storage.polls.annotations import get_annotations
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus, VoteVisibility
+from storage.polls.voters import Voter
+
+MAX_SIGNATORIES = 1000
+_KINDS_WITH_OWN_QUERY = ("objection", "group with terms")
+"""The `EntityLookup.kind` of objections and elections, which pages read with their own queries."""
+
+
+def get_poll(ctx: Context, command: ShowPoll) -> schemas.Poll:
+    """Get a poll, with the viewer's ballot paper and the result as far as they may see it."""
+    poll = command.poll
+    details = build_poll_details(ctx.tx, poll, ctx.group, public=ctx.is_outsider)
+    groups = StakeholderGroupIndex(ctx)
+    own = get_caller_vote(ctx, poll)
+    turnout = get_live_turnout(ctx, poll, details.turnout_rows)
+    summary = summaries.make_summary(ctx, groups, poll, details.outcome, turnout)
+    manage_buttons = permissions.list_manage_buttons(ctx, poll)
+    related = _collect_related_details(ctx, details)
+    series = _get_series(ctx, poll)
+    meeting_id = poll.meeting_short_id
+    is_vote = not poll.is_open_call
+    disclosure_note = explain_disclosure(poll, details.result) if details.result else None
+    minutes_summary = (
+        minutes.format_minutes_paragraph(details, details.outcome) if details.outcome and is_vote else None
+    )
+    return schemas.Poll(
+        **dict(summary),
+        background=ctx.localize_optional(poll.text),
+        fields=[
+            schemas.LabelledText(label=ctx.localize(label), text=ctx.localize(text))
+            for label, text in views.list_background_fields(poll)
+        ],
+        version=poll.current_text_digest,
+        version_number=poll.version_number,
+        versions=versions.list_versions(ctx, poll),
+        consulted_groups=_list_consulted_groups(ctx, groups, poll),
+        proposer=get_person_refs(ctx, [poll.proposer_number])[poll.proposer_number],
+        ai_use=details.ai_use,
+        parent_id=poll.short_id.partition(".")[0] if poll.parent_id else None,
+        previous_poll_id=_find_previous_poll_id(ctx, poll),
+        meeting_id=meeting_id if meeting_id and is_short_id_visible(ctx, meeting_id) else None,
+        series=series.schedule,
+        next_round_at=series.next_round.opens_at if series.next_round else None,
+        is_check_in=poll.is_check_in,
+        is_about_office=bool(poll.participant_numbers),
+        follow_ups=[_make_follow_up(ctx, entry) for entry in list_follow_ups(ctx, poll, turnout, manage_buttons)],
+        vote_again=_find_vote_again_action(ctx, details),
+        silence_notice=ctx.localize_optional(format_silence_notice(details.rules, details.quorum)),
+        choices=[votes.make_choice(ctx, poll, key) for key in list_choices(details.rules, poll.options)],
+        items=items.list_items(ctx, groups, details),
+        item_scores=items.find_scores(ctx, groups, poll),
+        draw=_make_draw(ctx, details),
+        rule=ctx.localize(views.describe_poll_rules(details)) if is_vote else "",
+        charter_version=details.charter_version or None,
+        conditions=[*results.iter_conditions(groups, details)],
+        result=results.make_result(ctx, groups, details),
+        disclosure_note=ctx.localize_optional(disclosure_note),
+        ballot_paper=votes.make_ballot_paper(ctx, details, own),
+        own_vote=_make_own_vote(ctx, details, own) if is_vote else None,
+        comments=_make_comment_totals(details),
+        signatures=_make_signatures(ctx, details),
+        notes=[*map(ctx.localize, _iter_notes(ctx, details))],
+        minutes_summary=ctx.localize_optional(minutes_summary),
+        actions=[
+            make_action(button, ctx.localize)
+            for button in filter(make_button_filter(ctx), _list_buttons(ctx, details, related))
+        ],
+        manage_actions=_list_manage_actions(ctx, poll, [*manage_buttons, *related.manage_buttons], series),
+    )
+
+
+def _list_consulted_groups(ctx: Context, groups: StakeholderGroupIndex, poll: Poll) -> list[StakeholderGroupRef]:
+    if not poll.is_draft or ctx.is_outsider:
+        return []
+    sizes = voter_rolls.list_current_roll_sizes(ctx.tx, poll.group_id, ctx.now, ctx.now)
+    return [ref for size in sizes if size.eligible_count and (ref := groups.find(size.stakeholder_name))]
+
+
+def _make_follow_up(ctx: Context, entry: FollowUp) -> schemas.VoterFollowUp:
+    return schemas.VoterFollowUp(
+        title=ctx.localize(entry.title),
+        detail=ctx.localize_optional(entry.detail),
+        is_unreached=entry.is_unreached,
+        action=make_action(entry.button, ctx.localize) if entry.button else None,
+    )
+
+
+def _find_vote_again_action(ctx: Context, details: PollDetails) -> Action | None:
+    button = make_vote_again_button(details) if details.poll.state == PollStatus.CLOSED else None
+    return next(iter(list_allowed_actions(ctx, [button])), None) if button else None
+
+
+def _collect_related_details(ctx: Context, details: PollDetails) -> RelatedDetails:
+    excluded: tuple[str, ...] = _KINDS_WITH_OWN_QUERY
+    # A decision has its own query too. Until there is one, its feature offers to determine the outcome.
+    if details.outcome and details.outcome.decision_short_id:
+        excluded += ("decision",)
+    return ctx.registry.collect_related_details(ctx, "poll", details.poll, excluded)
+
+
+class _Series(NamedTuple):
+    """How a poll recurs. Both fields are None if it does not."""
+
+    schedule: SeriesDetails | None = None
+    next_round: Poll | None = None
+
+
+def _get_series(ctx: Context, poll: Poll) -> _Series:
+    if not get_annotations(ctx.tx, poll.id).is_recurring:
+        return _Series()
+    next_round = poll_series.find_scheduled_poll(ctx.tx, poll.id)
+    recurrence = poll_series.find_recurrence(ctx.tx, (next_round or poll).id)
+    return _Series(make_series_details(recurrence.series) if recurrence else None, next_round)
+
+
+def _find_previous_poll_id(ctx: Context, poll: Poll) -> str | None:
+    """Return the short id of the poll that this one follows, if the viewer may see it."""
+    previous = polls.find_by_id(ctx.tx, poll.previous_poll_id) if poll.previous_poll_id else None
+    return previous.short_id if previous and is_entity_visible(ctx, "poll", previous) else None
+
+
+def _make_comment_totals(details: PollDetails) -> schemas.CommentTotals | None:
+    counts = details.comment_counts
+    if counts is None or details.poll.is_draft:
+        return None
+    return schemas.CommentTotals(
+        total=counts.comment_count,
+        answered=counts.answered_count,
+        support=counts.good_count,
+        support_with_changes=counts.needs_changes_count,
+        do_not_support=counts.not_good_count,
+    )
+
+
+def _list_manage_actions(ctx: Context, poll: Poll, buttons: list[Button], series: _Series) -> list[Action]:
+    """List a manager's actions, then those that an open poll refuses at the moment, and cancelling last."""
+    if series.next_round and permissions.can_manage_poll(ctx, poll):
+        buttons.append(make_stop_series_button(poll.group_id, series.next_round.key))
+    actions = [
+        make_action(button, ctx.localize, ButtonStyle.DANGER if button.path == CancelPoll.path else ButtonStyle.PLAIN)
+        for button in buttons
+    ]
+    if poll.state == PollStatus.OPEN and not poll.parent_id and permissions.can_manage_poll(ctx, poll):
+        actions += list_unavailable_actions(ctx, poll, (ExtendPoll, RemindVoters, ClosePoll, CancelPoll), actions)
+    return sorted(actions, key=lambda action: action.command == CancelPoll.path)
+
+
+def _list_texts(blocks: Iterable[Block]) -> list[LazyText]:
+    return [block.text for block in blocks if isinstance(block, Paragraph | Footnote)]
+
+
+def _make_draw(ctx: Context, details: PollDetails) -> schemas.Draw | None:
+    tie = details.tie
+    if tie is None or not (tie.draw_sources or tie.drawn_order):
+        return None
+
+    def list_labels(choices: Iterable[str]) -> list[str]:
+        return [ctx.localize(labels.format_choice(details.poll.options, choice)) for choice in choices]
+
+    def sanitize(texts: Iterable[str]) -> list[str]:
+        return [ctx.localize(verbatim_text(text)) for text in texts]
+
+    return schemas.Draw(
+        options=list_labels(tie.tied_options),
+        sources=sanitize(tie.draw_sources),
+        previous_sources=sanitize(tie.previous_draw_sources),
+        numbers=sanitize(tie.draw_values),
+        order=list_labels(tie.drawn_order),
+        verify_command=ctx.localize(draws.format_verify_command(tie)) if tie.drawn_order else None,
+    )
+
+
+def _make_own_vote(ctx: Context, details: PollDetails, own: CallerVote) -> schemas.OwnVote | None:
+    poll = details.poll
+    voter = find_own_voter(ctx, poll)
+    if ctx.membership_or_none is None and voter is None:
+        return None
+    status = conflicts.format_recusal_or_alternate_status(own)
+    label = _find_vote_label(ctx, poll, voter, own)
+    notices: list[LazyText] = []
+    is_objector = voter is not None and voter.participant_number in details.objection_summary.objector_numbers
+    if poll.state == PollStatus.OPEN and voter is None and not status:
+        joined_late = Text("You cannot vote in this poll because you are not on its voter roll.")
+        off_roll = labels.format_not_on_roll_notice(poll) if poll.has_record_date else joined_late
+        notices = [labels.LEFT_DURING_POLL_NOTICE if own.has_left else off_roll]
+    elif label:
+        notices = [notice for notice in (status, confirmations.format_affiliation_cap_notice(poll)) if notice]
+    elif poll.state == PollStatus.OPEN and (own.choice is not None or is_objector):
+        notices = list(views.describe_caller_vote(details, voter, own))
+    elif status:
+        notices = [status]
+    is_open = poll.state == PollStatus.OPEN
+    return schemas.OwnVote(
+        to_confirm=versions.find_vote_to_confirm(ctx, poll, voter),
+        ballot=votes.make_ballot(poll, get_caller_choice(ctx, poll, voter)) if is_open else None,
+        reason=ctx.localize_optional(voter.reason) if voter and voter.has_voted else None,
+        label=label,
+        edit_reason=_find_reason_action(ctx, poll, voter) if label else None,
+        withdraw=_find_withdraw_action(ctx, poll, voter),
+        notices=[*map(ctx.localize, notices)],
+    )
+
+
+def _find_vote_label(ctx: Context, poll: Poll, voter: Voter | None, own: CallerVote) -> str | None:
+    if poll.state != PollStatus.OPEN or voter is None or not voter.has_voted or not own.choice:
+        return None
+    if poll.item_count or poll.method in votes.BALLOT_TYPES:
+        return ctx.localize(confirmations.format_vote(poll, own.choice))
+    return votes.make_choice(ctx, poll, own.choice).label
+
+
+def _find_reason_action(ctx: Context, poll: Poll, voter: Voter | None) -> Action | None:
+    if voter is None or voter.choice == OBJECT or poll.visibility == VoteVisibility.SECRET:
+        return None
+    button = confirmations.make_add_reason_button(poll)
+    return make_action(replace(button, label=Text("Change reason")) if voter.reason else button, ctx.localize)
+
+
+def _find_withdraw_action(ctx: Context, poll: Poll, voter: Voter | None) -> Action | None:
+    if poll.state != PollStatus.OPEN or voter is None or not (voter.has_voted or voter.choice is not None):
+        return None
+    return make_action(confirmations.make_withdraw_vote_button(poll), ctx.localize)
+
+
+def _iter_notes(ctx: Context, details: PollDetails) -> Iterator[LazyText]:
+    if not details.has_ended:
+        if by_proxy := describe_proxy_votes(details.proxy_count):
+            yield by_proxy
+        if details.poll.options and (withdrawn := format_withdrawn_candidates(details.candidates)):
+            yield withdrawn
+    yield from _list_texts(edits.render_corrections(details.changes))
+    yield from _list_texts(conflicts.render_recusal_and_interest_summary(details))
+    if ctx.is_coordinator and (reminders := render_reminder_deliveries(count_reminder_deliveries(ctx, details.poll))):
+        yield from _list_texts([reminders])
+
+
+def _list_buttons(ctx: Context, details: PollDetails, related: RelatedDetails) -> list[Button]:
+    """List what a member can do besides voting and managing the poll."""
+    poll = details.poll
+    if ctx.membership_or_none is None or poll.is_open_call:
+        return [*related.buttons]
+    tracks_interests = bool(details.declared_interest_count or interests.has_general_statements(ctx.tx, poll.group_id))
+    offered = views.make_viewer_buttons(
+        details,
+        find_own_voter(ctx, poll),
+        can_show_names=False,
+        tracks_interests=tracks_interests,
+        is_member=True,
+    )
+    related_paths = {button.path for button in related.buttons}
+    buttons = [
+        button
+        for button in offered
+        # The page itself has the other sections, and the buttons of the viewer's vote.
+        if dict(button.values).get("section", "voters") == "voters"
+        and button.path != CastVote.path
+        and button.path not in related_paths
+    ]
+    if poll.state == PollStatus.SCHEDULED and not poll.is_draft:
+        when = f"{poll.opens_at:%Y-%m-%d %H:%M} UTC"
+        buttons.append(
+            button_for(Text("Remind me"), partial(AddReminder, text=poll.short_id, when=when), poll.group_id)
+        )
+    return [
+        *buttons,
+        *make_proxy_vote_buttons(poll, list_represented_members(ctx, poll, find_own_voter(ctx, poll))),
+        *related.buttons,
+    ]
+
+
+def _make_signatures(ctx: Context, details: PollDetails) -> schemas.Signatures | None:
+    tx = ctx.tx
+    poll = details.poll
+    counts = details.signature_counts
+    if counts is None:
+        return None
+    organizations = signatures.list_organizations(tx, poll.id, MAX_SIGNATORIES)
+    people = signatures.list_individual_signatories(tx, poll.id, MAX_SIGNATORIES - len(organizations))
+    number = guests.find_caller_participant_number(ctx)
+    has_signed = bool(number and signatures.find_signature(tx, poll.id, number))
+    actions = []
+    if poll.state == PollStatus.OPEN:
+        button = open_letter.make_withdraw_signature_button(poll) if has_signed else open_letter.make_sign_button(poll)
+        actions.append(make_action(button, ctx.localize))
+    return schemas.Signatures(
+        organisations=counts.organization_count,
+        individuals=counts.individual_count,
+        signatories=[
+            *(
+                schemas.Signatory(
+                    kind="organisation",
+                    name=ctx.localize_optional(entry.name),
+                    is_verified=bool(entry.confirmer_number or entry.verifying_email_domain),
+                    verified_by=ctx.localize(format_name_or_placeholder(entry.confirmer_name))
+                    if entry.confirmer_number
+                    else None,
+                    verified_domain=entry.verifying_email_domain or None,
+                )
+                for entry in organizations
+            ),
+            *(
+                schemas.Signatory(
+                    kind="guest" if person.is_guest else "member", name=ctx.localize_optional(person.name)
+                )
+                for person in people
+            ),
+        ],
+        removals=[
+            schemas.Quotation(
+                text=ctx.localize(format_text_or_erased_placeholder(removal.reason)),
+                author_name=ctx.localize_optional(removal.remover_name),
+            )
+            for removal in signatures.list_signature_removals(tx, poll.group_id, poll.short_id)
+        ],
+        viewer_has_signed=has_signed,
+        actions=actions,
+    )

@@ -1,0 +1,403 @@
+"""Results, conditions for passing, availability and the rounds of a count."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from functools import partial
+from itertools import starmap
+from typing import Literal
+
+from bot.domain.polls.choices import Ratings, format_option_key, names_option
+from bot.domain.polls.methods import ABSTAIN, NO, OBJECT, YES, BallotType, VotingMethod
+from bot.domain.polls.poll_rules import count_votes_needed_for_quorum
+from bot.domain.polls.results import PollResult, ResultRow
+from bot.domain.polls.thresholds import MAJORITY
+from bot.domain.polls.verdict import ResultReason
+from bot.domain.schemas import Action, StakeholderGroupRef
+from bot.errors import not_found_error
+from bot.framework.calls import button_for
+from bot.framework.feature import passes_guard
+from bot.framework.permissions import list_allowed_actions
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.polls import schemas
+from commands.polls.commands import ChoosePollTime, ShowPoll
+from commands.polls.domain.events import scheduled_meeting_hook, time_slot_button_hook
+from commands.polls.domain.time_slots import find_time_slot_end, is_all_day_slot, parse_time_slot_option
+from commands.polls.models import PollDetails
+from commands.polls.permissions import require_can_choose_time
+from commands.polls.resources.chosen_time import make_chosen_time_details
+from commands.polls.resources.votes import make_choice
+from commands.polls.schemas import Condition, ConditionKind, Position
+from commands.polls.selectors.ballot_files import find_ballot_export
+from commands.polls.selectors.details import find_visible_result
+from commands.polls.selectors.outcome import get_outcome
+from commands.polls.selectors.voter_lists import can_see_votes
+from commands.polls.tally.outcomes import PairwiseMatrix, PairwiseResult, RoundAction, TransferRound
+from commands.polls.views import labels
+from storage.members.references import StakeholderGroupIndex
+from storage.polls import ballots
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+
+_UNITS: dict[VotingMethod, Literal["approvals", "first_preferences", "points", "volume"]] = {
+    VotingMethod.APPROVAL: "approvals",
+    VotingMethod.RANKED: "first_preferences",
+    VotingMethod.SCORE: "points",
+    VotingMethod.HUM: "volume",
+}
+_ROUND_ACTIONS: dict[
+    RoundAction, Literal["first_preferences", "surplus", "exclusion", "last_seats", "keep_factors"]
+] = {
+    RoundAction.FIRST_PREFERENCES: "first_preferences",
+    RoundAction.TRANSFER_SURPLUS: "surplus",
+    RoundAction.EXCLUSION: "exclusion",
+    RoundAction.FILL_REMAINING_SEATS: "last_seats",
+    RoundAction.UPDATE_KEEP_FACTORS: "keep_factors",
+}
+
+# Results
+
+
+def make_result(ctx: Context, groups: StakeholderGroupIndex, details: PollDetails) -> schemas.Result | None:
+    """Convert a poll's totals, or return None if the viewer may see none."""
+    poll = details.poll
+    result = details.result
+    if result is None or not _has_table_of_totals(ctx, poll, result):
+        return None
+    overall = result.overall_row
+    breakdown = result.breakdown
+    if result.method.traits.ballot_type in (BallotType.RANKING, BallotType.RATINGS):
+        breakdown = ()  # These ballots cannot be added up by group.
+    rows = (overall, *breakdown)
+    keys = dict.fromkeys(key for row in rows for key, _ in row.totals_by_choice)
+    choices = [
+        schemas.ChoiceTotal(
+            **make_choice(ctx, poll, key).model_dump(),
+            total=None if overall.is_withheld else overall.count(key),
+            is_winner=poll.state == PollStatus.CLOSED and names_option(key) and key in result.winner_keys,
+        )
+        for key in keys
+        if key != ABSTAIN or not result.method.has_custom_options or any(row.count(key) for row in rows)
+    ]
+    if not choices:
+        return None
+    return schemas.Result(
+        unit=_UNITS.get(result.method, "votes"),
+        choices=choices,
+        by_stakeholder_group=[
+            schemas.GroupResult(
+                stakeholder_groups=[*map(groups.find, row.stakeholder_names)],
+                voted=row.voted_count,
+                eligible=row.eligible_count,
+                totals=[row.count(choice.key) for choice in choices],
+                position=_find_position(result, row) if row.stakeholder_name else None,
+            )
+            for row in breakdown
+        ],
+    )
+
+
+def _has_table_of_totals(ctx: Context, poll: Poll, result: PollResult) -> bool:
+    """Return whether a table of totals suits a poll's method."""
+    # Items have their own results, as averages if scored.
+    if poll.item_count or poll.is_scored or not result.overall_row.voted_count:
+        return False
+    if result.method is VotingMethod.RANKED and not poll.participant_numbers:
+        # First preferences alone would mislead, and the rounds need the ballots.
+        return can_see_votes(ctx, poll)
+    # Rough consensus is not a count of heads (RFC 7282), and times have a resource of their own.
+    return result.method not in (VotingMethod.ROUGH_CONSENSUS, VotingMethod.AVAILABILITY)
+
+
+def _find_groups(groups: StakeholderGroupIndex, rows: Sequence[ResultRow]) -> list[StakeholderGroupRef]:
+    return [ref for row in rows if (ref := groups.find(row.stakeholder_name))]
+
+
+def _find_position(result: PollResult, row: ResultRow) -> Position | None:
+    in_favor = row.count(YES)
+    against = row.count(NO)
+    verdict = result.verdict
+    if result.method.has_custom_options:
+        return None
+    if row.meets_threshold:
+        return Position.IN_FAVOUR
+    if against and against >= in_favor:
+        return Position.TIED if against == in_favor else Position.AGAINST
+    # A house has no threshold of its own, because the one that applies to it depends on the other houses.
+    if row.meets_threshold is False or (
+        verdict.reason is ResultReason.GROUPS_AGAINST and row.stakeholder_name in verdict.failing_group_names
+    ):
+        return Position.BELOW_THRESHOLD
+    return Position.IN_FAVOUR if in_favor else None
+
+
+# Conditions for passing
+
+
+def iter_conditions(groups: StakeholderGroupIndex, details: PollDetails) -> Iterator[Condition]:
+    """Yield the requirements for passing. While the votes are hidden, only those on turnout have numbers."""
+    poll = details.poll
+    rules = details.rules
+    result = details.result
+    if poll.state not in (PollStatus.OPEN, PollStatus.CLOSED) or poll.is_open_call or poll.is_check_in:
+        return
+    if poll.item_count:
+        return
+    yield from _iter_turnout_conditions(groups, details)
+    if rules.threshold and not rules.is_determined_by_facilitator:
+        is_majority = rules.threshold == MAJORITY and rules.min_votes_in_favor <= 1
+        yield _make_threshold_condition(details).model_copy(update={"is_simple_majority": is_majority})
+    elif rules.min_votes_in_favor and not rules.is_determined_by_facilitator:
+        yield _infer_condition(details, ConditionKind.THRESHOLD, ResultReason.BELOW_THRESHOLD)
+    if rules.house_thresholds:
+        yield _infer_condition(details, ConditionKind.STAKEHOLDER_GROUP_THRESHOLD, ResultReason.GROUPS_AGAINST)
+    yield from _iter_ceiling_conditions(details)
+    if rules.stakeholder_threshold:
+        is_majority = rules.stakeholder_threshold == MAJORITY
+        yield _make_group_threshold_condition(groups, details).model_copy(update={"is_simple_majority": is_majority})
+    if OBJECT in rules.method.traits.blocking_choices and not rules.is_determined_by_facilitator:
+        count = len(details.objection_summary.open_short_ids)
+        if result and details.has_ended:
+            count = result.verdict.blocking_count
+        yield Condition(kind=ConditionKind.NO_OPEN_OBJECTION, is_met=not count, actual=count, required=0)
+
+
+def _iter_turnout_conditions(groups: StakeholderGroupIndex, details: PollDetails) -> Iterator[Condition]:
+    rules = details.rules
+    if quorum := details.quorum:
+        voted = details.vote_count - details.proxy_count
+        yield Condition(kind=ConditionKind.QUORUM, is_met=voted >= quorum, actual=voted, required=quorum)
+    if any(row.combined_names for row in details.turnout_rows):
+        if rules.min_stakeholder_groups:
+            yield _infer_condition(details, ConditionKind.STAKEHOLDER_GROUPS_VOTING, ResultReason.TOO_FEW_GROUPS)
+        if rules.stakeholder_quorum_share:
+            yield _infer_condition(details, ConditionKind.STAKEHOLDER_GROUP_QUORUM, ResultReason.NO_GROUP_QUORUM)
+        return
+    rows = [
+        row for row in details.turnout_rows if row.stakeholder_name and (row.available_count or row.quorum_vote_count)
+    ]
+    if required := min(rules.min_stakeholder_groups, len(rows)):
+        voting = sum(row.quorum_vote_count > 0 for row in rows)
+        yield Condition(
+            kind=ConditionKind.STAKEHOLDER_GROUPS_VOTING,
+            is_met=voting >= required,
+            actual=voting,
+            required=required,
+        )
+    if rules.stakeholder_quorum_share and rows:
+        share = rules.stakeholder_quorum_share
+        failing = _find_groups(
+            groups,
+            [row for row in rows if row.quorum_vote_count < count_votes_needed_for_quorum(share, row.available_count)],
+        )
+        yield Condition(
+            kind=ConditionKind.STAKEHOLDER_GROUP_QUORUM,
+            is_met=not failing,
+            actual=len(rows) - len(failing),
+            required=len(rows),
+            failing_stakeholder_groups=failing,
+        )
+
+
+def _infer_condition(details: PollDetails, kind: ConditionKind, failure: ResultReason) -> Condition:
+    """Build a condition whose figures the viewer does not have, from the result's reason alone."""
+    result = details.result
+    if result is not None and (result.has_passed or result.verdict.reason is ResultReason.GROUPS_NOT_REACHED):
+        return Condition(kind=kind, is_met=True)
+    if result is not None and result.verdict.reason is failure:
+        return Condition(kind=kind, is_met=False)
+    return Condition(kind=kind, is_met=None)
+
+
+def _iter_ceiling_conditions(details: PollDetails) -> Iterator[Condition]:
+    """Yield the limits on abstentions and on votes against. `required` is the most that are allowed."""
+    rules = details.rules
+    result = details.result
+    verdict = result.verdict if result and not result.overall_row.is_withheld else None
+
+    def make_condition(kind: ConditionKind, actual: int | None, allowed: int) -> Condition:
+        if actual is None:
+            return Condition(kind=kind, is_met=None)
+        return Condition(kind=kind, is_met=actual <= allowed, actual=actual, required=allowed)
+
+    if rules.max_share_abstaining < 1:
+        allowed = int(rules.max_share_abstaining * details.vote_count)
+        yield make_condition(ConditionKind.MAX_ABSTENTIONS, verdict.abstention_count if verdict else None, allowed)
+    if rules.max_votes_against or rules.max_share_against < 1:
+        for_and_against = verdict.in_favor_count + verdict.against_count if verdict else 0
+        yield make_condition(
+            ConditionKind.MAX_VOTES_AGAINST,
+            verdict.against_count if verdict else None,
+            rules.count_allowed_votes_against(for_and_against),
+        )
+    vetoes = rules.method.traits.blocking_choices
+    if vetoes and OBJECT not in vetoes:
+        veto_count = result.overall_row.sum_votes(vetoes) if result and verdict else None
+        yield make_condition(ConditionKind.MAX_VOTES_AGAINST, veto_count, 0)
+
+
+def _make_threshold_condition(details: PollDetails) -> Condition:
+    kind = ConditionKind.THRESHOLD
+    rules = details.rules
+    result = details.result
+    if result is None or result.overall_row.is_withheld:
+        return _infer_condition(details, kind, ResultReason.REJECTED)
+    overall = result.overall_row
+    if rules.passes_if_nobody_votes and not overall.voted_count:
+        return Condition(kind=kind, is_met=True)
+    if rules.method is not VotingMethod.VOTE or rules.threshold is None:
+        return Condition(kind=kind, is_met=bool(overall.meets_threshold))
+    base = overall.count_threshold_base(rules.threshold.base)
+    required = max(1, rules.min_votes_in_favor, rules.threshold.count_required_votes(base))
+    is_met = bool(overall.meets_threshold) and overall.count(YES) >= required
+    return Condition(kind=kind, is_met=is_met, actual=overall.count(YES), required=required)
+
+
+def _make_group_threshold_condition(groups: StakeholderGroupIndex, details: PollDetails) -> Condition:
+    kind = ConditionKind.STAKEHOLDER_GROUP_THRESHOLD
+    result = details.result
+    if result is None or any(row.is_withheld or row.combined_names for row in result.stakeholder_rows):
+        return _infer_condition(details, kind, ResultReason.GROUPS_AGAINST)
+    rows = [row for row in result.stakeholder_rows if row.stakeholder_name and row.meets_threshold is not None]
+    failing = _find_groups(groups, [row for row in rows if not row.meets_threshold])
+    return Condition(
+        kind=kind,
+        is_met=result.has_passed or (bool(rows) and not failing),
+        actual=len(rows) - len(failing),
+        required=len(rows),
+        failing_stakeholder_groups=failing,
+    )
+
+
+# Scheduling polls
+
+
+def get_availability(ctx: Context, command: ShowPoll) -> schemas.Availability:
+    """Get the times of a scheduling poll, with the number of people who can attend at each."""
+    poll = command.poll
+    if poll.method != VotingMethod.AVAILABILITY:
+        raise not_found_error(Text("This is not a scheduling poll."))
+    result = find_visible_result(ctx.tx, poll, public=ctx.is_outsider)
+    counts = {slot.option_key: slot for slot in result.slot_availabilities} if result else {}
+    suggested = _find_suggested_key(poll, result)
+    represented = _count_available_groups(ctx, poll) if counts and can_see_votes(ctx, poll) else None
+    find_meeting = ctx.registry.find_hook(scheduled_meeting_hook)
+    meeting = find_meeting(ctx.tx, poll) if find_meeting and ctx.membership_or_none else None
+    can_schedule = meeting is None and (
+        poll.state == PollStatus.CLOSED or passes_guard(require_can_choose_time, ctx, poll)
+    )
+
+    def make_slot(index: int, option: str) -> schemas.Slot:
+        key = format_option_key(index)
+        starts_at = parse_time_slot_option(option)
+        count = counts.get(key)
+        return schemas.Slot(
+            key=key,
+            label=ctx.localize(labels.format_option(option)),
+            starts_at=starts_at,
+            ends_at=find_time_slot_end(option),
+            is_all_day=is_all_day_slot(option),
+            is_at_night_for_viewer=labels.is_slot_at_night(option, ctx.locale.timezone),
+            is_suggested=key == suggested,
+            available=count.yes_count if count else None,
+            if_needed=count.maybe_count if count else None,
+            at_night=count.night_time_count if count else None,
+            stakeholder_groups_represented=None if represented is None else represented[index],
+            schedule=_find_schedule_action(ctx, poll, option) if can_schedule else None,
+        )
+
+    return schemas.Availability(
+        slots=[make_slot(index, option) for index, option in enumerate(poll.options)],
+        meeting_id=meeting.short_id if meeting else None,
+        chosen=make_chosen_time_details(ctx, poll) if poll.has_event else None,
+    )
+
+
+def _find_suggested_key(poll: Poll, result: PollResult | None) -> str | None:
+    if result is None or not result.slot_availabilities or poll.state == PollStatus.CANCELLED:
+        return None
+    return next((key for key, _ in result.verdict.option_totals), None)
+
+
+def _count_available_groups(ctx: Context, poll: Poll) -> Counter[int]:
+    """Count the stakeholder groups from which somebody can attend, by the index of each time."""
+    pairs = {
+        (index, vote.stakeholder)
+        for vote in ballots.count_votes(ctx.tx, poll.id)
+        for index in Ratings.parse(vote.choice).by_index
+    }
+    return Counter(index for index, stakeholder in pairs if stakeholder)
+
+
+def _find_schedule_action(ctx: Context, poll: Poll, option: str) -> Action | None:
+    """Return the action that schedules a time, if it is still ahead and the viewer may do so."""
+    if parse_time_slot_option(option) <= ctx.now:
+        return None
+    if poll.state == PollStatus.CLOSED:
+        buttons = [make(ctx.tx, poll, option) for make in ctx.registry.get_hooks(time_slot_button_hook)]
+    else:
+        buttons = [
+            button_for(Text("Schedule this time"), partial(ChoosePollTime, poll=poll, time=option), poll.group_id)
+        ]
+    return next(iter(list_allowed_actions(ctx, buttons)), None)
+
+
+# Counts
+
+
+def get_count(ctx: Context, command: ShowPoll) -> schemas.Count:
+    """Get the rounds, the pairwise results and the ballot file of a closed ranked or scored poll."""
+    poll = command.poll
+    is_countable = poll.method in (VotingMethod.RANKED, VotingMethod.SCORE) and not poll.item_count
+    if poll.state != PollStatus.CLOSED or not is_countable:
+        raise not_found_error(Text("This poll has no count."))
+    result = get_outcome(ctx.tx, poll, public=ctx.is_outsider).result
+    export = find_ballot_export(ctx.tx, poll) if ctx.membership_or_none else None
+    rounds: list[schemas.Round] = []
+    pairs: list[PairwiseResult] = []
+    if result is not None:
+        pairs += starmap(PairwiseResult, result.pairwise_results)
+    if export is not None:
+        for step in export.expected_tally.rounds:
+            if isinstance(step, TransferRound):
+                rounds.append(_make_round(step))
+            elif isinstance(step, PairwiseMatrix) and not pairs:
+                pairs += step.list_results()
+    return schemas.Count(
+        rounds=rounds,
+        pairs=[
+            schemas.Pair(
+                winner=format_option_key(pair.winner_index),
+                loser=format_option_key(pair.loser_index),
+                winner_votes=pair.winner_votes,
+                loser_votes=pair.loser_votes,
+            )
+            for pair in pairs
+        ],
+        file=schemas.BallotFile(
+            filename=export.filename, content=export.file_content, recount_command=export.recount_command
+        )
+        if export
+        else None,
+    )
+
+
+def _make_round(step: TransferRound) -> schemas.Round:
+    return schemas.Round(
+        number=step.round_number,
+        action=_ROUND_ACTIONS[step.action],
+        transferred=[format_option_key(index) for index in step.transferred_options],
+        quota=None if step.quota is None else float(step.quota),
+        exhausted_votes=float(step.exhausted_votes),
+        entries=[
+            schemas.RoundEntry(
+                option=format_option_key(index),
+                votes=float(votes),
+                is_elected=index in step.elected_options,
+                is_excluded=index in step.excluded_options,
+            )
+            for index, votes in step.votes_by_option.items()
+        ],
+    )

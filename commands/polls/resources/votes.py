@@ -1,0 +1,224 @@
+"""Ballot papers and individual votes."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import Literal, NamedTuple
+
+from bot.blocks import Button
+from bot.domain.polls.choices import RATING_SCALES, Ranking, Ratings, format_option_key, list_option_keys, split_choice
+from bot.domain.polls.methods import ABSTAIN, NEUTRAL_CHOICES, NO, OBJECT, BallotType, VotingMethod
+from bot.domain.schemas import PAGE_SIZE, Filters, PersonRef
+from bot.errors import permission_denied_error
+from bot.framework.resources import list_after_cursor, make_action
+from bot.i18n import LazyText, Plural, Text, verbatim_text
+from bot.rendering.disclosure_labels import format_capacity
+from commands.common.context import Context
+from commands.polls import permissions, schemas
+from commands.polls.commands import ShowPoll
+from commands.polls.domain.ballots import list_choices
+from commands.polls.domain.item_scores import CONFLICT_OF_INTEREST_CHOICE, parse_item_score
+from commands.polls.domain.scores import list_ratings
+from commands.polls.models import CallerVote, PollDetails
+from commands.polls.schemas import Choice, Side
+from commands.polls.selectors.ballot_files import MAX_EXPORTED_VOTES
+from commands.polls.selectors.own_voter import find_own_voter
+from commands.polls.selectors.voter_lists import can_see_votes
+from commands.polls.views import labels
+from commands.polls.views.disclosure import explain_ballot_privacy, summarize_ballot_privacy
+from commands.polls.views.elections import NONE_OF_THE_CANDIDATES_LABEL
+from commands.polls.views.items import make_item_vote_buttons
+from storage.members.references import StakeholderGroupIndex
+from storage.polls import ballots, interests, poll_items, polls
+from storage.polls.ballots import NamedVote
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus, VoteVisibility
+
+BALLOT_TYPES: dict[VotingMethod, Literal["approval", "ranking", "scores", "availability"]] = {
+    VotingMethod.APPROVAL: "approval",
+    VotingMethod.RANKED: "ranking",
+    VotingMethod.SCORE: "scores",
+    VotingMethod.HUM: "scores",
+    VotingMethod.AVAILABILITY: "availability",
+}
+"""The ballot of each method that does not take a single choice."""
+
+
+def list_votes(ctx: Context, command: ShowPoll, filters: Filters) -> schemas.Votes:
+    """List votes by name. Only members may, and only once the poll's visibility allows it."""
+    poll = command.poll
+    if not can_see_votes(ctx, poll):
+        raise permission_denied_error(Text("The individual votes in this poll are not visible to you."))
+    groups = StakeholderGroupIndex(ctx)
+    rows = ballots.list_named_votes(ctx.tx, poll.id, 0, MAX_EXPORTED_VOTES)
+    rows.sort(key=lambda vote: not _get_reason(vote))
+    following = list_after_cursor(rows, filters.cursor, lambda vote: vote.participant_number)
+
+    return schemas.Votes(
+        items=[make_vote(ctx, groups, poll, vote) for vote in following[:PAGE_SIZE]],
+        next_cursor=str(following[PAGE_SIZE - 1].participant_number) if following[PAGE_SIZE:] else None,
+        total=len(rows),
+    )
+
+
+def make_vote(ctx: Context, groups: StakeholderGroupIndex, poll: Poll, vote: NamedVote) -> schemas.Vote:
+    """Convert a vote that the viewer may see."""
+    choice = None if poll.item_count else make_choice(ctx, poll, vote.choice)
+    return schemas.Vote(
+        voter=PersonRef(
+            id=vote.participant_number,
+            name=ctx.localize_optional(vote.name),
+            stakeholder_group=groups.find(vote.stakeholder),
+        ),
+        proxy=PersonRef(
+            id=vote.proxy_number,
+            name=ctx.localize_optional(vote.proxy_name),
+            stakeholder_group=groups.find(vote.stakeholder),
+        )
+        if vote.proxy_number
+        else None,
+        capacity=vote.capacity,
+        capacity_label=ctx.localize(format_capacity(vote.capacity)) if vote.capacity else None,
+        ballot=make_ballot(poll, vote.choice),
+        label=choice.label if choice else None,
+        side=choice.side if choice else None,
+        reason=ctx.localize(verbatim_text(_get_reason(vote))) or None,
+    )
+
+
+def _get_reason(vote: NamedVote) -> str:
+    """Return a vote's reason, unless it is an objection, which is listed with its response instead."""
+    return "" if vote.choice == OBJECT else vote.reason
+
+
+def make_choice(ctx: Context, poll: Poll, stored: str) -> Choice:
+    """Convert a stored choice."""
+    traits = poll.method.traits
+    side = None
+    if stored in NEUTRAL_CHOICES:
+        side = Side.NEUTRAL
+    elif stored in traits.fixed_choices:
+        side = Side.IN_FAVOUR if stored in traits.choices_in_favor else Side.AGAINST
+    label: LazyText = labels.format_button_label(poll.options, stored)
+    if stored == NO and poll.options:
+        label = NONE_OF_THE_CANDIDATES_LABEL
+    return Choice(key=stored, label=ctx.localize(label), side=side)
+
+
+def make_ballot(poll: Poll, stored: str) -> schemas.Ballot | None:
+    """Convert a stored choice to the ballot of the poll's method. A multipart poll has none of its own."""
+    method = poll.method
+    if poll.item_count or not stored:
+        return None
+    if stored == ABSTAIN or method not in BALLOT_TYPES:
+        return schemas.ChoiceBallot(choice=stored)
+    if method is VotingMethod.APPROVAL:
+        return schemas.ApprovalBallot(approved=[*split_choice(stored)])
+    if method is VotingMethod.RANKED:
+        return schemas.RankingBallot(
+            ranking=[[format_option_key(index) for index in tier] for tier in Ranking.parse(stored).tiers]
+        )
+    points = Ratings.parse(stored).to_points(method)
+    scores = {key: points.get(index, 0) for index, key in enumerate(list_option_keys(poll.options))}
+    if method is VotingMethod.AVAILABILITY:
+        scale = RATING_SCALES[method]
+        return schemas.AvailabilityBallot(availability={key: scale[score] for key, score in scores.items()})
+    return schemas.ScoresBallot(scores=scores)
+
+
+def make_ballot_paper(ctx: Context, details: PollDetails, own: CallerVote) -> schemas.BallotPaper | None:
+    """Build the viewer's ballot paper, or return None if they cannot vote now."""
+    poll = details.poll
+    method = details.rules.method
+    can_reclaim = bool(own.alternate_name) and not own.is_recused and poll.state == PollStatus.OPEN
+    may_take_part = ctx.membership_or_none is not None or poll.has_record_date
+    if not (may_take_part and (permissions.can_vote(ctx, poll) or can_reclaim)):
+        return None
+    answers = _get_item_answers(ctx, poll) if poll.item_count else _get_answers(ctx, details)
+    reason: Literal["optional", "required", "forbidden"] = poll.reason_policy.value
+    if poll.visibility == VoteVisibility.SECRET:
+        reason = "forbidden"
+    return schemas.BallotPaper(
+        type="items" if poll.item_count else BALLOT_TYPES.get(method, "choice"),
+        version=poll.current_text_digest,
+        choices=answers.choices,
+        ratings=_list_rating_choices(ctx, poll),
+        budget=details.rules.budget or None,
+        max_choices=details.rules.max_choices or None,
+        items=_list_ballot_items(ctx, poll),
+        reason=reason,
+        privacy_notice=ctx.localize(summarize_ballot_privacy(poll, details.group)),
+        privacy_details=ctx.localize_optional(explain_ballot_privacy(poll, details.group)),
+        submit=make_action(labels.make_vote_button(poll, Text("Submit vote")), ctx.localize),
+        shortcuts=[make_action(button, ctx.localize) for button in answers.shortcuts],
+    )
+
+
+class _Answers(NamedTuple):
+    """What a ballot paper offers: the choices to mark, and the buttons that cast a whole vote at once."""
+
+    choices: list[Choice]
+    shortcuts: list[Button]
+
+
+def _get_answers(ctx: Context, details: PollDetails) -> _Answers:
+    poll = details.poll
+    withdrawn = {
+        format_option_key(entry.option_number - 1)
+        for entry in details.candidates
+        if entry.option_number and not entry.is_standing
+    }
+    keys = [key for key in list_choices(poll.rules, poll.options) if key not in withdrawn]
+    shortcuts = []
+    if poll.method in BALLOT_TYPES and ABSTAIN in keys:  # It cannot be marked beside the options.
+        keys.remove(ABSTAIN)
+        shortcuts.append(labels.make_vote_button(poll, Text("Abstain"), choice=ABSTAIN))
+    return _Answers([make_choice(ctx, poll, key) for key in keys], shortcuts)
+
+
+def _get_item_answers(ctx: Context, parent: Poll) -> _Answers:
+    if parent.is_scored:
+        return _Answers(_list_score_choices(ctx), [])
+    choices = [make_choice(ctx, parent, key) for key in list_choices(parent.rules, parent.options) if key != OBJECT]
+    # A button without a choice only opens a form.
+    return _Answers(choices, [button for button in make_item_vote_buttons(parent) if "choice" in dict(button.values)])
+
+
+def _list_rating_choices(ctx: Context, poll: Poll) -> list[Choice]:
+    if poll.method.traits.ballot_type is not BallotType.RATINGS:
+        return []
+    return [
+        Choice(
+            key=level, label=level if level.isdigit() else ctx.localize(labels.format_rating_label(level)), side=None
+        )
+        for level in list_ratings(poll.method, poll.rules.budget)
+    ]
+
+
+def _list_score_choices(ctx: Context) -> list[Choice]:
+    scores: dict[str, LazyText] = {str(n): Plural("{n} point", "{n} points", n=n) for n in range(6)}
+    scores[CONFLICT_OF_INTEREST_CHOICE] = Text("Conflict of interest")
+    return [Choice(key=key, label=ctx.localize(label), side=None) for key, label in scores.items()]
+
+
+def _list_ballot_items(ctx: Context, parent: Poll) -> list[schemas.BallotItem]:
+    if not parent.item_count or (voter := find_own_voter(ctx, parent)) is None:
+        return []
+    conflicted: Collection[str] = ()
+    if parent.is_scored:
+        conflicted = interests.list_conflicted_poll_item_numbers(ctx.tx, parent.id, voter.participant_number)
+    if "" in conflicted:  # The interest is in the whole poll.
+        return []
+    votes = poll_items.list_item_votes(ctx.tx, parent.id, voter.membership_id, voter.participant_number)
+    current = {vote.item_number: vote.choice for vote in votes if vote.item_number not in conflicted}
+    if parent.rules.method is VotingMethod.SCORE:
+        current = {number: choice and str(parse_item_score(choice)) for number, choice in current.items()}
+    return [
+        schemas.BallotItem(
+            number=item.item_number,
+            title=ctx.localize(verbatim_text(item.question)),
+            choice=current[item.item_number] or None,
+        )
+        for item in polls.list_poll_items(ctx.tx, parent.id)
+        if item.item_number in current
+    ]

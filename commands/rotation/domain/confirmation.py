@@ -1,0 +1,149 @@
+"""Rules for when members are asked to confirm a turn, and what they are asked."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, time, timedelta
+from enum import Enum
+from typing import Final
+
+from bot.dates.series import Breaks, find_break
+from bot.dates.timezones import local_to_utc, to_local_date
+from bot.domain.notifications import make_default_schedule
+from storage.rotation.pools import PoolMember
+from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnStatus
+
+CONFIRMATION_NOTICE_PERIOD: Final = timedelta(days=7)
+"""How long before a turn its holders are asked to confirm."""
+DAY: Final = timedelta(days=1)
+
+
+def get_notice_start(starts_at: datetime, timezone: str, holidays: Breaks) -> datetime:
+    """Return when the notice period of a turn begins. The group's holidays do not count towards it."""
+    instant = starts_at
+    for _ in range(CONFIRMATION_NOTICE_PERIOD.days):
+        instant -= DAY
+        while find_break(holidays, to_local_date(instant, timezone)):
+            instant -= DAY
+    return instant
+
+
+def _is_working_day(day: date, timezone: str, holidays: Breaks) -> bool:
+    return find_break(holidays, day) is None and make_default_schedule(timezone).is_working_day(day)
+
+
+def get_working_day_before(starts_at: datetime, days: int, timezone: str, holidays: Breaks) -> datetime:
+    """Return the start of the local day `days` days before a turn, in UTC.
+
+    If that day falls on a weekend or in the group's holiday, the last working day before it is used.
+    """
+    day = to_local_date(starts_at, timezone) - days * DAY
+    while not _is_working_day(day, timezone, holidays):
+        day -= DAY
+    return local_to_utc(datetime.combine(day, time()), timezone)
+
+
+def get_time_to_ask_backup(starts_at: datetime, asked_at: datetime, timezone: str, holidays: Breaks) -> datetime:
+    """Return when the backup is asked if the holder has not answered.
+
+    This is two days before the turn, but at least a day after the holder was asked, and on a working day. A holiday
+    that leaves no such time before the turn is ignored, or nobody would be asked.
+    """
+    request_at = max(get_working_day_before(starts_at, 2, timezone, holidays), asked_at + DAY)
+    while not _is_working_day(to_local_date(request_at, timezone), timezone, holidays):
+        request_at += DAY
+    if holidays and request_at >= starts_at:
+        return get_time_to_ask_backup(starts_at, asked_at, timezone, ())
+    return request_at
+
+
+def is_away_for_turn(member: PoolMember, turn: Turn, now: datetime) -> bool:
+    """Return whether a member is away now or at a later turn's start, for more than a day or half of the turn."""
+    tolerance = min(DAY, (turn.ends_at - turn.starts_at) / 2)
+    return any(
+        since <= max(now, turn.starts_at) < until and until - max(since, turn.starts_at) > tolerance
+        for since, until in member.absences
+    )
+
+
+def list_unable_holders(turn: Turn) -> list[TurnAssignment]:
+    """List the holders who are away, or have declined the rest of the turn."""
+    return [holder for holder in turn.holders if holder.state in (AssigneeStatus.AWAY, AssigneeStatus.STEPPING_DOWN)]
+
+
+def list_replaceable_holders(turn: Turn, now: datetime) -> list[TurnAssignment]:
+    """List the holders whom the backup may replace: those who cannot serve, then those who have not answered."""
+    silent = [
+        holder
+        for holder in turn.holders
+        if turn.state == TurnStatus.ASSIGNED
+        and holder.state == AssigneeStatus.AWAITING_CONFIRMATION
+        and now >= get_time_to_ask_backup(turn.starts_at, holder.changed_at, turn.group.timezone, turn.group.holidays)
+    ]
+    return [*list_unable_holders(turn), *silent]
+
+
+def has_vacancy(turn: Turn) -> bool:
+    """Return whether an offered or running turn has too few holders."""
+    return (
+        turn.state in (TurnStatus.ASSIGNED, TurnStatus.RUNNING) and len(turn.holders) < turn.rotation.holders_per_turn
+    )
+
+
+def needs_cover(turn: Turn, now: datetime) -> bool:
+    """Return whether the backup is asked to take a turn."""
+    return has_vacancy(turn) or bool(list_replaceable_holders(turn, now))
+
+
+def find_time_to_tell_coordinators(turn: Turn, now: datetime) -> datetime | None:
+    """Return from when the coordinators are asked to find cover for a turn, or None if they are not needed.
+
+    They are asked at once if it has no holder, or no backup. Otherwise the backup can answer until the working
+    day before the turn, or for a day if it is running.
+    """
+    if not needs_cover(turn, now):
+        return None
+    if not turn.holders or turn.backup_number is None:
+        return now
+    if turn.state != TurnStatus.RUNNING:
+        return get_working_day_before(turn.starts_at, 1, turn.group.timezone, turn.group.holidays)
+    return min((holder.changed_at + DAY for holder in list_replaceable_holders(turn, now)), default=None)
+
+
+def needs_coordinator(turn: Turn, now: datetime) -> bool:
+    """Return whether the coordinators are now asked to find cover for a turn."""
+    tell_at = find_time_to_tell_coordinators(turn, now)
+    return tell_at is not None and tell_at <= now
+
+
+class TurnOfferKind(Enum):
+    """What a member can accept or decline about a turn."""
+
+    SWAP = "swap"
+    """Another member has proposed a swap or a hand-over."""
+    OWN_TURN = "own_turn"
+    """The turn is the member's own."""
+    RECLAIM = "reclaim"
+    """The member declined, and can take the turn back because nobody else has confirmed it."""
+    BACKUP = "backup"
+    """The member is the backup, and the turn needs cover."""
+
+
+def find_turn_offer_kind(turn: Turn, participant: int, now: datetime) -> TurnOfferKind | None:
+    """Return what a participant can currently accept or decline about a turn, if anything."""
+    if not turn.is_unfinished or now >= turn.ends_at:
+        return None
+    if turn.swap_partner_number == participant and not turn.find_holder(participant):
+        return TurnOfferKind.SWAP
+    assignment = turn.find_assignment(participant)
+    if assignment is not None and assignment.holds_turn:
+        return TurnOfferKind.OWN_TURN
+    if turn.backup_number == participant and needs_cover(turn, now):
+        return TurnOfferKind.BACKUP
+    if turn.state == TurnStatus.RUNNING:
+        return None
+    is_confirmed = any(holder.state == AssigneeStatus.CONFIRMED for holder in turn.holders)
+    return (
+        TurnOfferKind.RECLAIM
+        if assignment and assignment.state == AssigneeStatus.DECLINED and not is_confirmed
+        else None
+    )

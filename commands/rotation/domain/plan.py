@@ -1,0 +1,264 @@
+"""The plan of a group's rotations, as a function of their settings, members and offered turns."""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from datetime import datetime
+from itertools import islice, takewhile
+from typing import Final, NamedTuple
+
+from bot.frozen import frozen
+from commands.rotation.domain.confirmation import CONFIRMATION_NOTICE_PERIOD
+from commands.rotation.domain.order import (
+    LOOKAHEAD_TURNS,
+    FutureTurn,
+    HolderChanges,
+    OrderOptions,
+    PastTurn,
+    PlannedAssignment,
+    choose_backup,
+    plan_turns,
+)
+from commands.rotation.domain.schedule import TurnPeriod, TurnSchedule
+from storage.rotation.pools import PoolMember, TurnHolder
+from storage.rotation.rotations import Rotation
+from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnStatus
+
+_FORECAST_TURNS: Final = 3 * (LOOKAHEAD_TURNS + 1)
+"""How far parallel rotations are planned beyond their stored turns, so that storing another changes no earlier one."""
+_MAX_BRIDGING_TURNS: Final = 200
+"""The most turns that are planned to reach a rotation that starts much later. The cost grows with their square."""
+
+
+@frozen
+class RotationState:
+    """A rotation with everything of its own that its plan depends on."""
+
+    rotation: Rotation
+    schedule: TurnSchedule
+    members_by_number: dict[int, PoolMember]
+    """Everyone who could take turns, by participant number."""
+    turns: list[Turn]
+    preview_periods: Sequence[TurnPeriod] = ()
+    """The periods of further turns to plan, which are not stored."""
+    cancelled_meeting_numbers: frozenset[int] = frozenset()
+
+    @property
+    def reachable_pool_members(self) -> list[PoolMember]:
+        """The members who take part in the rotation and can be reached."""
+        return [member for member in self.members_by_number.values() if member.is_reachable and member.is_taking_part]
+
+    @property
+    def upcoming_turns(self) -> list[Turn]:
+        """The turns that have not started."""
+        return [turn for turn in self.turns if turn.is_upcoming]
+
+    @property
+    def served_turns(self) -> list[PastTurn]:
+        """The running and finished turns, with those who served in them. That of a cancelled meeting is left out."""
+        return [
+            PastTurn(turn.starts_at, self._make_holders(served), _describe_changes(turn))
+            for turn in self.turns
+            if turn.state in (TurnStatus.RUNNING, TurnStatus.ENDED)
+            and turn.meeting_number not in self.cancelled_meeting_numbers
+            and (served := list_serving_assignees(turn))
+        ]
+
+    @property
+    def order_options(self) -> OrderOptions:
+        """The settings that determine the order."""
+        return OrderOptions(
+            sharing_rule=self.rotation.turn_sharing,
+            holders_per_turn=self.rotation.holders_per_turn,
+            tiebreak_seed=self.rotation.tiebreak_seed,
+            listed_numbers=self.rotation.participant_numbers if self.rotation.has_chosen_order else (),
+            reordered_at=self.rotation.reordered_at,
+        )
+
+    def make_future_turn(self, turn: Turn, now: datetime) -> FutureTurn:
+        """Describe what is left of a stored turn for the ordering rules."""
+        unwilling = (
+            AssigneeStatus.DECLINED,
+            AssigneeStatus.DECLINED_AS_BACKUP,
+            AssigneeStatus.HANDED_OVER,
+            AssigneeStatus.SWAPPED,
+        )
+        # Those who were replaced have not refused, so they are asked if nobody else is left.
+        replaced = (AssigneeStatus.OVERRIDDEN, AssigneeStatus.TAKEN_OVER)
+        return FutureTurn(
+            starts_at=max(turn.starts_at, now),
+            holders=self._make_holders(turn.holders),
+            excluded_participant_numbers=frozenset(
+                assignee.participant_number for assignee in turn.assignments if assignee.state in unwilling
+            ),
+            busy_participant_numbers=frozenset(
+                assignee.participant_number for assignee in turn.assignments if assignee.state in replaced
+            ),
+            is_assigned=turn.state != TurnStatus.PLANNED,
+            backup_participant_number=turn.backup_number,
+            changes=_describe_changes(turn),
+        )
+
+    def _make_holders(self, assignees: Iterable[TurnAssignment]) -> tuple[TurnHolder, ...]:
+        """Convert assignments. One that was made without a stakeholder group counts for the member's present one."""
+        return tuple(
+            self.members_by_number[assignee.participant_number].as_turn_holder
+            if assignee.stakeholder_id is None and assignee.participant_number in self.members_by_number
+            else TurnHolder(assignee.participant_number, assignee.stakeholder_id, assignee.region)
+            for assignee in assignees
+        )
+
+
+def _describe_changes(turn: Turn) -> HolderChanges:
+    original = tuple(assignee.participant_number for assignee in turn.assignments[: turn.rotation.holders_per_turn])
+    if turn.former_holder is None or set(original) == set(turn.holder_numbers):
+        return HolderChanges()
+    relieving = (AssigneeStatus.HANDED_OVER, AssigneeStatus.TAKEN_OVER, AssigneeStatus.OVERRIDDEN)
+    relieved = frozenset(assignee.participant_number for assignee in turn.assignments if assignee.state in relieving)
+    return HolderChanges(
+        original,
+        relieved.difference(turn.holder_numbers),
+        any(assignee.state == AssigneeStatus.SWAPPED for assignee in turn.assignments),
+    )
+
+
+def list_serving_assignees(turn: Turn) -> list[TurnAssignment]:
+    """List the holders of a turn that has begun, after anybody who gave it up in its second half."""
+    midpoint = turn.starts_at + (turn.ends_at - turn.starts_at) / 2
+    former = turn.former_holder
+    if former and former.changed_at > midpoint and not turn.find_holder(former.participant_number):
+        return [former, *turn.holders]
+    return turn.holders
+
+
+_Timeline = Sequence[tuple[TurnPeriod, PlannedAssignment]]
+"""The plan of one rotation, earliest first."""
+
+
+def _list_overlapping(timeline: _Timeline, period: TurnPeriod) -> list[PlannedAssignment]:
+    first = bisect_right(timeline, period.starts_at, key=lambda entry: entry[0].ends_at)
+    end = bisect_left(timeline, period.ends_at, key=lambda entry: entry[0].starts_at)
+    return [assignment for _, assignment in timeline[first:end]]
+
+
+class _StoredTurn(NamedTuple):
+    """What other rotations need to know of a turn. They ask thousands of times, for which a row is too slow."""
+
+    rotation_id: int
+    starts_at: datetime
+    ends_at: datetime
+    is_offered: bool
+    holder_numbers: list[int]
+    confirmed_numbers: list[int]
+    backup_number: int | None
+
+    @classmethod
+    def from_turn(cls, turn: Turn) -> _StoredTurn:
+        confirmed = [holder.participant_number for holder in turn.holders if holder.state == AssigneeStatus.CONFIRMED]
+        is_offered = turn.state != TurnStatus.PLANNED
+        return cls(
+            turn.rotation_id,
+            turn.starts_at,
+            turn.ends_at,
+            is_offered,
+            turn.holder_numbers,
+            confirmed,
+            turn.backup_number,
+        )
+
+
+def plan_rotations(states: Sequence[RotationState], now: datetime) -> dict[str, tuple[PlannedAssignment, ...]]:
+    """Plan the upcoming turns of a group's rotations.
+
+    Rotations with a chosen order are planned first, then those with longer turns, then older ones. Each avoids the
+    holders of those before it. If they all avoided each other, the plan would depend on the previous plan.
+
+    Args:
+        states: The rotations, oldest first.
+        now: The current time.
+
+    Returns:
+        By rotation key, an assignment for each of its upcoming turns or preview periods.
+    """
+    plans = {}
+    earlier: list[_Timeline] = []
+    ordered = sorted(
+        states, key=lambda state: (not state.rotation.has_chosen_order, -state.schedule.estimate_turn_days())
+    )
+    unfinished = [_StoredTurn.from_turn(turn) for state in states for turn in state.turns if turn.is_unfinished]
+    for position, state in enumerate(ordered, 1):
+        upcoming = {
+            TurnPeriod(turn.starts_at, turn.ends_at): state.make_future_turn(turn, now) for turn in state.upcoming_turns
+        }
+        periods = [*upcoming, *state.preview_periods]
+        count = len(periods)
+        if periods and len(states) > 1:
+            periods += _list_forecast_periods(state.schedule, periods[-1].ends_at, ordered[position:])
+        rotation_id = state.rotation.id
+        others = [turn for turn in unfinished if turn.rotation_id != rotation_id]
+        future = [
+            _add_clashes(
+                upcoming.get(period) or FutureTurn(starts_at=period.starts_at, needs_backup=False),
+                period,
+                earlier,
+                others,
+                now,
+            )
+            for period in periods
+        ]
+        plan = plan_turns(state.reachable_pool_members, state.order_options, state.served_turns, future)
+        plans[state.rotation.key] = plan[:count]
+        running = [
+            (
+                TurnPeriod(turn.starts_at, turn.ends_at),
+                PlannedAssignment(state.make_future_turn(turn, now).holders, turn.backup_number),
+            )
+            for turn in state.turns
+            if turn.state == TurnStatus.RUNNING
+        ]
+        earlier.append([*running, *zip(periods, plan, strict=True)])
+    return plans
+
+
+def _list_forecast_periods(
+    schedule: TurnSchedule, earliest: datetime, dependents: Sequence[RotationState]
+) -> list[TurnPeriod]:
+    """List the periods from an instant until well after the last turn of the rotations that must avoid them."""
+    ends = [turn.ends_at for state in dependents for turn in state.upcoming_turns]
+    ends += (period.ends_at for state in dependents for period in state.preview_periods)
+    horizon = max(ends, default=earliest)
+    bridging = takewhile(lambda period: period.ends_at <= horizon, schedule.iterate_periods(earliest))
+    periods = list(islice(bridging, _MAX_BRIDGING_TURNS))
+    return [*periods, *islice(schedule.iterate_periods(periods[-1].ends_at if periods else earliest), _FORECAST_TURNS)]
+
+
+def _add_clashes(
+    turn: FutureTurn,
+    period: TurnPeriod,
+    earlier: Sequence[_Timeline],
+    others: Sequence[_StoredTurn],
+    now: datetime,
+) -> FutureTurn:
+    """Add who is busy during a turn, given the rotations that were planned `earlier` and all `others`' turns."""
+    planned = [assignment for timeline in earlier for assignment in _list_overlapping(timeline, period)]
+    stored = [other for other in others if period.starts_at < other.ends_at and other.starts_at < period.ends_at]
+    busy = {holder.participant_number for assignment in planned for holder in assignment.holders}
+    # An offer that nobody has accepted must not change a plan, because it is made merely as time passes.
+    has_no_plan = turn.is_assigned or (not turn.holders and turn.starts_at <= now + CONFIRMATION_NOTICE_PERIOD)
+    avoided = {assignment.backup_participant_number for assignment in planned}
+    for other in stored:
+        busy.update(other.holder_numbers if has_no_plan and other.is_offered else other.confirmed_numbers)
+        avoided.update(other.holder_numbers, [other.backup_number])
+    return replace(
+        turn,
+        busy_participant_numbers=turn.busy_participant_numbers | busy,
+        avoided_backup_numbers=frozenset(filter(None, avoided)),
+    )
+
+
+def choose_backup_for_running_turn(state: RotationState, turn: Turn, now: datetime) -> int | None:
+    """Return the backup for the rest of a running turn, who is the present one if they can serve."""
+    past = [served for served in state.served_turns if served.starts_at < turn.starts_at]
+    return choose_backup(state.reachable_pool_members, state.order_options, past, state.make_future_turn(turn, now))

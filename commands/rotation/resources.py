@@ -1,0 +1,206 @@
+"""The queries that serve rotations to pages and to the API."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from functools import partial
+
+from bot.blocks import Button
+from bot.dates.series import (
+    list_remaining_breaks,
+)
+from bot.domain.schemas import PAGE_SIZE, CursorPage, Filters, PersonRef, make_series_details
+from bot.errors import not_found_error
+from bot.framework.calls import button_for
+from bot.framework.feature import passes_guard
+from bot.framework.permissions import list_allowed_actions
+from bot.framework.resources import Mutation, Query, list_after_cursor
+from bot.framework.series import format_days_argument, format_removal_label
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.rotation import commands, lookup, permissions, schemas, views
+from commands.rotation.domain.next_turn import NextTurn
+from commands.rotation.domain.plan import RotationState
+from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
+from commands.rotation.domain.schedule import get_last_day
+from commands.rotation.schemas import TurnState
+from commands.rotation.selectors import (
+    describe_schedule,
+    explain_order,
+    find_opt_out,
+    find_own_next_turns,
+    get_override_reason,
+    load_active_states,
+    load_state_with_next_turn,
+)
+from storage.groups.tables import Participant
+from storage.members.references import get_stakeholder_group_refs
+from storage.rotation import turns
+from storage.rotation.rotations import Rotation
+from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
+
+STARTED_TURNS_SHOWN = 6
+UPCOMING_TURNS_SHOWN = 6
+
+_STATES = {
+    TurnStatus.RUNNING: TurnState.CURRENT,
+    TurnStatus.ENDED: TurnState.ENDED,
+    TurnStatus.SKIPPED: TurnState.SKIPPED,
+    TurnStatus.CANCELLED: TurnState.CANCELLED,
+}
+
+
+def list_rotations(ctx: Context, command: commands.ShowRotation) -> schemas.RotationList:
+    """List the rotations that have not ended."""
+    active = load_active_states(ctx)
+    next_turns = find_own_next_turns(ctx, active)
+    return schemas.RotationList(
+        items=[_to_schema(ctx, state, next_turns.get(state.rotation.key)) for state in active],
+        actions=list_allowed_actions(ctx, [views.make_create_button(ctx.group.id)]),
+    )
+
+
+def get_rotation(ctx: Context, command: commands.ShowRotation) -> schemas.Rotation:
+    """Get a rotation by its own id, or by the id of one of its turns."""
+    target = command.rotation
+    assert target is not None
+    state, next_turn = load_state_with_next_turn(ctx, target.rotation if isinstance(target, Turn) else target)
+    return _to_schema(ctx, state, next_turn, target if isinstance(target, Turn) else None)
+
+
+def list_current_turns(ctx: Context, command: commands.ShowRotation) -> schemas.TurnList:
+    """List the current turn and the next turn of each rotation, earliest first."""
+    first: dict[tuple[int, bool], Turn] = {}
+    for turn in turns.list_ending_after(ctx.tx, ctx.group.id, ctx.now):
+        if turn.is_unfinished:
+            first.setdefault((turn.rotation_id, turn.is_upcoming), turn)
+    return schemas.TurnList(items=_convert_turns(ctx, [*first.values()]))
+
+
+def list_turns(ctx: Context, command: commands.ShowRotation, filters: Filters) -> CursorPage[schemas.Turn]:
+    """List the past and planned turns of all rotations, earliest first."""
+    visible = turns.list_ending_after(ctx.tx, ctx.group.id, ctx.visible_since)
+    following = list_after_cursor(visible, filters.cursor, lambda turn: turn.number)
+    rows = [turn for turn in following if turn.state != TurnStatus.CANCELLED]
+    items = _convert_turns(ctx, rows[: PAGE_SIZE + 1])
+    return CursorPage[schemas.Turn].from_items(items, lambda turn: turn.id.removeprefix("T-"))
+
+
+def get_turn(ctx: Context, command: commands.ShowRotation, key: schemas.TurnKey) -> schemas.Turn:
+    """Get a turn.
+
+    Raises:
+        CommandError: The group has no such turn that the caller may see.
+    """
+    turn = lookup.get_turn(ctx, key.turn, is_key=False)
+    if turn.ends_at < ctx.visible_since:
+        raise not_found_error(Text("That turn was not found in this group."))
+    return _convert_turns(ctx, [turn])[0]
+
+
+def _to_schema(
+    ctx: Context, state: RotationState, next_turn: NextTurn | None, selected: Turn | None = None
+) -> schemas.Rotation:
+    rotation = state.rotation
+    started = [
+        turn
+        for turn in state.turns
+        if not turn.is_upcoming
+        and turn.starts_at <= ctx.now
+        and turn.state != TurnStatus.CANCELLED
+        and turn.ends_at >= ctx.visible_since
+    ]
+    counts = Counter(holder.stakeholder_id for turn in state.served_turns for holder in turn.holders)
+    active_ids = {member.stakeholder_id for member in state.reachable_pool_members}
+    reason = get_override_reason(ctx.tx, selected) if selected and not ctx.sees_only_public_content else ""
+    return schemas.Rotation(
+        id=rotation.short_id,
+        title=ctx.localize(views.format_title(rotation.role)),
+        has_ended=rotation.has_ended,
+        series=make_series_details(rotation.series),
+        follows_meetings=rotation.follows_meetings,
+        has_chosen_order=rotation.has_chosen_order,
+        own_next_turn_at=next_turn.starts_at if next_turn and not next_turn.is_later else None,
+        own_next_turn_label=ctx.localize(views.format_next_turn(next_turn, ctx.group.timezone)) if next_turn else None,
+        recurrence_label=ctx.localize(describe_schedule(ctx, rotation)),
+        order_explanation=[ctx.localize(sentence) for sentence in explain_order(ctx, state)],
+        announces_handovers=rotation.announces_handovers,
+        sharing=rotation.turn_sharing,
+        turns=_convert_turns(ctx, [*started[-STARTED_TURNS_SHOWN:], *state.upcoming_turns[:UPCOMING_TURNS_SHOWN]]),
+        selected_turn=_convert_turns(ctx, [selected], reason)[0] if selected else None,
+        shares=[
+            schemas.TurnShare(stakeholder_group=ref, turn_count=counts[ref.id])
+            for ref in get_stakeholder_group_refs(ctx).values()
+            if ref.id in active_ids or counts[ref.id]
+        ],
+        actions=list_allowed_actions(ctx, _list_rotation_buttons(ctx, rotation)),
+    )
+
+
+def _list_rotation_buttons(ctx: Context, rotation: Rotation) -> Iterator[Button]:
+    group_id = rotation.group_id
+    if (is_opted_out := find_opt_out(ctx, rotation)) is not None:
+        yield views.make_opt_out_button(rotation, rejoin=is_opted_out)
+    if not rotation.has_ended:
+        yield views.make_edit_button(rotation)
+        for days in list_remaining_breaks(rotation.series.breaks, rotation.series.get_day(ctx.now, ctx.group.timezone)):
+            remove = partial(commands.EditRotation, rotation=rotation, unskip=format_days_argument(days))
+            yield button_for(format_removal_label(days), remove, group_id)
+        yield button_for(Text("Pause rotation"), partial(commands.PauseRotation, rotation=rotation), group_id)
+        yield views.make_skip_button(rotation)
+        yield views.make_end_button(rotation)
+
+
+def _list_turn_buttons(ctx: Context, turn: Turn) -> Iterator[Button]:
+    if ctx.membership_or_none is None:
+        return
+    yield from views.list_own_turn_buttons(turn, ctx.membership.participant_number, ctx.now, Text("Decline"))
+    if ctx.is_coordinator and passes_guard(permissions.require_unfinished_turn, ctx, turn):
+        yield button_for(Text("Assign turn"), partial(commands.OverrideTurn, turn=turn), turn.group_id)
+
+
+def _get_state(turn: Turn) -> TurnState:
+    is_confirmed = {holder.state for holder in turn.holders} == {AssigneeStatus.CONFIRMED}
+    return _STATES.get(turn.state, TurnState.CONFIRMED if is_confirmed else TurnState.PLANNED)
+
+
+def _convert_turns(ctx: Context, rows: Sequence[Turn], override_reason: str = "") -> list[schemas.Turn]:
+    refs = get_stakeholder_group_refs(ctx) if rows else {}
+
+    def make_ref(participant: Participant, stakeholder_id: int | None = None) -> PersonRef:
+        return PersonRef(
+            id=participant.number,
+            name=ctx.localize_optional(participant.name),
+            stakeholder_group=refs.get(stakeholder_id) if stakeholder_id else None,
+        )
+
+    return [
+        schemas.Turn(
+            id=turn.short_id,
+            role_label=ctx.localize(views.format_role_label(turn.rotation.role)),
+            is_facilitation=turn.rotation.role == FACILITATOR_ROLE_NAME,
+            state=_get_state(turn),
+            starts_at=turn.starts_at,
+            ends_at=turn.ends_at,
+            last_day=get_last_day(turn),
+            holders=[make_ref(holder.participant, holder.stakeholder_id) for holder in turn.holders],
+            backup=make_ref(turn.backup) if turn.backup and not ctx.sees_only_public_content else None,
+            explanation=ctx.localize(views.explain_choice_of_holders(turn, override_reason)),
+            actions=list_allowed_actions(ctx, _list_turn_buttons(ctx, turn)),
+        )
+        for turn in rows
+    ]
+
+
+RESOURCES = (
+    Query("rotations", commands.ShowRotation, list_rotations),
+    Query("rotations/current", commands.ShowRotation, list_current_turns),
+    Query("rotations/{rotation}", commands.ShowRotation, get_rotation),
+    Query("turns", commands.ShowRotation, list_turns, Filters),
+    Query("turns/{turn}", commands.ShowRotation, get_turn, schemas.TurnKey),
+    Mutation("rotations/{rotation}/optout", commands.OptOutOfRotation, returns="rotations/{rotation}"),
+    Mutation("turns/{turn}/accept", commands.ConfirmTurn, returns="turns/{turn}"),
+    Mutation("turns/{turn}/decline", commands.DeclineTurn, returns="turns/{turn}"),
+    Mutation("turns/{turn}/swap", commands.SwapTurn, returns="turns/{turn}"),
+)

@@ -1,0 +1,87 @@
+"""The boundaries of the planner's rules. Its scenarios are in tests/integration/test_delivery.py."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from bot.domain import delivery_log as rules
+from bot.domain.delivery_log import DeliveryReason, DeliveryState, NotificationKind, Speed
+from bot.domain.notifications import NotificationFrequency, NotificationSchedule
+from commands.common.delivery.invitees import apply_daily_limit, limit_speed
+from commands.common.delivery.planner import apply_delays
+from storage.account.delivery_log import Notification
+
+DAILY = NotificationSchedule("UTC")
+WEEKLY = NotificationSchedule("UTC", NotificationFrequency.WEEKLY)
+MONDAY = datetime(2026, 12, 7, 9, tzinfo=UTC)
+"""The time of a daily and a weekly message."""
+MINUTE = timedelta(minutes=1)
+DAY = timedelta(days=1)
+SENT = Notification(
+    person_id=1,
+    sender_id=2,
+    group_id=1,
+    kind=NotificationKind.NEW,
+    entity_key="poll",
+    send_at=MONDAY,
+    state=DeliveryState.SENT,
+    reason=DeliveryReason.AT_ONCE,
+    message_subject="third",
+)
+
+
+@pytest.mark.parametrize(
+    ("third", "is_limited"),
+    [
+        (SENT, True),
+        (replace(SENT, message_subject="first"), False),
+        (replace(SENT, sender_id=3), False),
+        (replace(SENT, is_confidential=True), False),
+        (replace(SENT, send_at=MONDAY - DAY), False),
+        (replace(SENT, state=DeliveryState.HELD), False),
+        (replace(SENT, state=DeliveryState.HELD, send_at=MONDAY + MINUTE), True),
+    ],
+)
+def test_limit_counts_one_senders_other_messages_of_the_day(third: Notification, is_limited: bool) -> None:
+    others = [replace(SENT, message_subject="first"), replace(SENT, message_subject="second"), third]
+    time = (MONDAY, DeliveryReason.AT_ONCE)
+    expected = (MONDAY + DAY, DeliveryReason.SENDER_LIMIT) if is_limited else time
+    assert apply_delays(DAILY, time, (), others, 2, is_confidential=False) == expected
+
+
+def test_invitee_gets_one_email_a_day_and_nothing_at_once() -> None:
+    last_emails = (None, MONDAY - DAY, MONDAY - MINUTE)
+    assert [apply_daily_limit(DAILY, MONDAY, last) for last in last_emails] == [MONDAY, MONDAY, MONDAY + DAY]
+    assert [*map(limit_speed, Speed)] == [Speed.DAILY, Speed.DAILY, Speed.DIGEST]
+
+
+def test_urgent_item_joins_a_daily_message_that_is_no_later() -> None:
+    assert rules.get_send_time(DAILY, Speed.AT_ONCE, MONDAY - 2 * MINUTE) == (MONDAY, DeliveryReason.NEXT_MESSAGE)
+    assert rules.get_send_time(DAILY, Speed.AT_ONCE, MONDAY - 3 * MINUTE) == (MONDAY - MINUTE, DeliveryReason.AT_ONCE)
+
+
+@pytest.mark.parametrize(
+    ("after", "time_left", "expected"),
+    [
+        (MONDAY - MINUTE, 6 * DAY - MINUTE, MONDAY),
+        (MONDAY - MINUTE, 6 * DAY, MONDAY + 4 * DAY),
+        (MONDAY, 6 * DAY - MINUTE, MONDAY + 4 * DAY),
+    ],
+)
+def test_weekly_message_reminds_if_it_is_ahead_and_near_the_deadline(
+    after: datetime, time_left: timedelta, expected: datetime
+) -> None:
+    assert rules.find_reminder_time(WEEKLY, after, MONDAY + time_left, None) == (
+        expected,
+        DeliveryReason.BEFORE_DEADLINE,
+    )
+
+
+def test_overdue_item_gets_a_notice_in_each_of_three_weeks() -> None:
+    due_at = MONDAY - MINUTE
+    earlier_notices = (None, due_at - MINUTE, due_at, due_at + 7 * DAY, due_at + 14 * DAY)
+    times = [rules.find_overdue_notice_time(DAILY, due_at, due_at, notified_at) for notified_at in earlier_notices]
+    assert [(time[0] - MONDAY).days if time else None for time in times] == [0, 0, 7, 14, None]

@@ -1,0 +1,82 @@
+"""Views of `/inbox`: pending items, the member's groups and the shortcut buttons."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.blocks import Button
+from bot.domain.members import Role
+from bot.i18n import verbatim_text
+from commands.community.account.views import inbox as views
+from storage.services.activity import GroupActivity
+from tests.support.chat import expected_views
+from tests.support.chat.expected_views import assert_matches_view
+from tests.support.harness import World
+from tests.support.samples.sample_inbox_items import ACTION, GROUP, POLL, TURN, VALUES
+from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
+
+WSIS = GroupActivity(
+    1,
+    GROUP,
+    Role.MEMBER,
+    is_pending_approval=False,
+    is_deactivated=False,
+    has_lost_platform_role=False,
+    open_poll_count=2,
+    open_action_item_count=5,
+    missed_poll_count=0,
+    facilitator_name="Ben",
+)
+SHORTCUT_BUTTONS = [
+    Button(verbatim_text(label), "help") for label in ("New poll", "Add action item", "Remind me", "Settings")
+]
+
+
+def test_inbox_matches_expected_view() -> None:
+    shown = views.render_inbox([POLL, ACTION, TURN], 1, [WSIS], None, SHORTCUT_BUTTONS)
+    assert_matches_view("inbox", shown.blocks, **VALUES, who2="Ben")
+
+
+def test_more_than_five_items_are_paginated() -> None:
+    first = expected_views.render_notation(views.render_inbox([POLL] * 7, 1, [WSIS], None, SHORTCUT_BUTTONS))
+    assert first[11:13] == ["And 2 more.", "[Next]"]
+    second = expected_views.render_notation(views.render_inbox([POLL] * 7, 2, [WSIS], None, SHORTCUT_BUTTONS))
+    assert second.index("---") == 5
+
+
+def test_more_than_five_groups_move_to_a_menu() -> None:
+    groups = [replace(WSIS, group_id=number, group_name=f"Group {number}") for number in range(1, 8)]
+    assert "[[Other groups|Group 6; Group 7]]" in expected_views.render_notation(
+        views.render_inbox([], 1, groups, None, SHORTCUT_BUTTONS)
+    )
+
+
+async def test_empty_inbox_counts_polls_opened_before_joining(world: World) -> None:
+    ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
+    await ana.send('/poll open "Send it?" closes:friday')
+    await world.advance(days=4)
+    await ana.send('/poll open "Meet weekly?" closes:friday')
+    cleo = world.get_actor("cleo")
+    await cleo.send("/member join government")
+    await cleo.send("/inbox")
+    assert expected_views.render_notation(world.last_response)[:6] == [
+        "# You have no pending items",
+        "---",
+        "**Tea**",
+        "The group has 1 poll open.",
+        "[Polls] [Action items] [View group]",
+        "1 poll was opened before you joined.",
+    ]
+
+
+async def test_user_without_a_group_is_offered_to_join_or_create_one(world: World) -> None:
+    zoe = world.get_actor("zoe")
+    await zoe.send_dm("/inbox")
+    line = "You are not a member of any group yet. To create one, enter `/manage` in the channel you want to use."
+    assert expected_views.render_notation(world.last_response)[3] == line
+    await create_group(world, members={"ana": GOVERNMENT})
+    await zoe.send("/inbox")
+    assert expected_views.render_notation(world.last_response)[3:5] == [
+        "You are not a member of any group yet.",
+        "[Join]",
+    ]

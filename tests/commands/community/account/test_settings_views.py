@@ -1,0 +1,32 @@
+"""Views of the personal settings page and form."""
+
+from __future__ import annotations
+
+from bot.contracts.interactions import Form
+from tests.support.chat.expected_views import assert_matches_view, format_language_menu
+from tests.support.harness import World
+from tests.support.scenarios.groups import GOVERNMENT, create_group
+
+
+async def test_settings_page_matches_expected_view(world: World) -> None:
+    (ana,) = await create_group(world, members={"ana": GOVERNMENT})
+    await ana.send("/settings zone:Nairobi")
+    await ana.send("/settings")
+    change = {"Saturday, Sunday": "Saturday and Sunday", "Slack, Discord": "Console", " [Unlink account]": ""}
+    assert_matches_view("settings", world.last_response, replacements=change)
+
+
+async def test_settings_form_is_prefilled_and_saves_changes(world: World) -> None:
+    (ana,) = await create_group(world, members={"ana": GOVERNMENT})
+    await ana.send("/settings")
+    await ana.click("Change settings", expect="prompt")
+    form = world.last_response
+    assert isinstance(form, Form)
+    filled = {"Once a day": "=Once a day", "9:00": "=9:00", "English; French": format_language_menu()}
+    assert_matches_view("settings-window", form, replacements=filled)
+    assert [field.value for field in form.fields] == ["daily", "9", "saturday | sunday", "en", "UTC"]
+    response = await ana.submit_form(form, messages="weekly", at="8", quiet="friday", language="en", zone="Nairobi")
+    assert (
+        response.text == "Saved: Notifications are set to “once a week at 8:00”.\n"
+        "Quiet days are set to “Friday”.\nYour time zone is now Nairobi."
+    )

@@ -1,0 +1,162 @@
+"""Member sync: members who leave or return to the group's channel."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.contracts.interactions import Form
+from tests.support.chat.expected_views import assert_matches_view
+from tests.support.harness import World
+from tests.support.scenarios.groups import GOVERNMENT, create_group
+from tests.support.scenarios.poll_group import list_audit_kinds
+
+MEMBER_NAMES = ("ana", "ben", "cleo", "dan", "eve", "fay", "gil", "hana")
+LEFT_CHANNEL_MESSAGE = "You are no longer in the channel for Tea."
+
+
+@pytest.mark.postgres
+async def test_departure_lowers_the_quorum_and_keeps_the_ballot(world: World) -> None:
+    ana, ben, cleo, dan, eve, fay, *_ = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
+    await ana.send('/action add "Minutes" who:@eve due:friday')
+    card = (await ana.send('/poll "Adopt?" quorum:2/3')).get_post()
+    assert "0 of 8 voted." in card
+    assert "at least 6 members" in card
+    await eve.click("Yes", on="P-1")
+    assert not (await eve.leave_workspace()).posts, "she has voted"
+    card = (await ben.leave_workspace()).get_post()
+    assert "Turnout: 1 of 7" in card
+    assert "at least 5 members" in card
+    await cleo.leave_workspace()
+    card = (await dan.leave_workspace()).get_post()
+    assert "Turnout: 1 of 5" in card
+    assert "at least 4 members" in card
+    assert not (await fay.leave_workspace()).posts, "a poll needs at least two thirds of what it needed at first"
+
+    for rejected in (
+        await eve.click("No", on="P-1", expect="refusal"),
+        await eve.send_dm("/poll list", expect="refusal"),
+        await eve.send("/join", expect="refusal"),
+    ):
+        assert rejected.text == LEFT_CHANNEL_MESSAGE
+    inbox = (await eve.send_dm("/inbox")).text
+    assert LEFT_CHANNEL_MESSAGE in inbox
+    assert "Adopt?" not in inbox
+    assert "5 members left during the vote." in (await ana.click("Details", on="P-1")).text
+
+    card = (await dan.rejoin_workspace()).get_post()
+    assert "Turnout: 1 of 6" in card
+    assert "at least 4 members" in card
+    assert "Turnout: 2 of 6" in (await dan.click("No", on="P-1")).get_post()
+    await eve.rejoin_workspace()
+    assert "Your vote has been changed to no." in (await eve.click("No", on="P-1")).text
+    assert (await list_audit_kinds(world, "#5"))[-2:] == [
+        "sync.member_deactivated",
+        "sync.member_reactivated",
+    ]
+
+
+async def test_early_close_ignores_departed_and_absent_members_and_keeps_the_quorum_floor(
+    world: World,
+) -> None:
+    ana, ben, cleo, dan, _, fay, gil, hana = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
+    await hana.send('/away until:"in 30 days"')
+    card = (await ana.send('/poll "Adopt?" quorum:all "in 9 days"')).get_post()
+    assert "0 of 8 voted." in card
+    assert "at least 7 members" in card
+    await ana.click("Yes")
+    await ben.leave_workspace()
+    await cleo.send("/member leave confirmed:yes")
+    await dan.send_dm("/privacy erase", expect="prompt")
+    await dan.click("Erase my data")
+    await ana.send('/member remove @eve "Left the ministry"')
+    await fay.send('/away until:"in 30 days"')
+    await gil.send('/away until:"in 2 days"')
+    assert "1 person has not voted yet." in (await ana.send("/poll close P-1", expect="refusal")).text, (
+        "he is back in time"
+    )
+    card = (await gil.click("Yes", on="P-1")).get_post()
+    assert "Turnout: 2 of 6" in card
+    assert "at least 5 members" in card
+    assert "Close" in (await ana.click("Details", on="P-1")).text
+    assert "Everyone has voted." in (await ana.send("/poll remind P-1", expect="refusal")).text
+    await ana.send("/poll close P-1 confirmed:yes")
+
+
+async def test_departures_are_reported_and_memberships_end_after_a_month(world: World) -> None:
+    ana, ben, cleo, dan, *_ = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
+    await ana.send('/action add "Minutes" who:@ben due:friday')
+    for actor in (ben, cleo, dan):
+        await actor.leave_workspace()
+    (notification,) = (await world.advance(days=1)).list_dms("ana")
+    assert "3 members have left the channel: ben, cleo and dan." in notification
+    message = world.get_message("They cannot read", "dm:ana").blocks
+    assert_matches_view("gone", message[:2], who="ben", who2="cleo", who3="dan")
+    await ana.click("Remove from group", expect="prompt")
+    assert isinstance(world.last_response, Form)
+    await ana.submit_form(world.last_response, reason="They left.")
+    assert "Removed: ben, cleo and dan." in (await ana.click("Remove 3 people")).text
+    await ana.click("Undo")
+    await cleo.rejoin_workspace()
+    week = await world.advance(days=35)
+    assert "2 memberships have lapsed because the members had no access to the group for a month." in "".join(
+        week.list_dms("ana")
+    )
+    assert "Minutes" in (await ana.send("/action list @ana")).text, "it went back to who added it"
+    assert "ben" not in (await ana.send("/member list")).text
+    assert "cleo" in (await ana.send("/member list")).text
+
+
+async def test_facilitators_act_as_coordinators_while_none_is_present(world: World) -> None:
+    ana, ben, cleo = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": GOVERNMENT})
+    await ana.send("/member role @ben facilitator")
+    await ben.send("/group settings name:Coffee", expect="refusal")
+    await ana.leave_workspace()
+    assert (
+        "Tea currently has no coordinator. You can act as coordinator in the meantime."
+        in (await ben.send_dm("/inbox")).text
+    )
+    assert "1 member has left the channel: ana." in (await ben.send_dm("/inbox")).text
+    await ben.send("/group settings name:Coffee")
+    await cleo.send("/group settings name:Cake", expect="refusal")
+    await ana.rejoin_workspace()
+    await ben.send("/group settings name:Cake", expect="refusal")
+    assert "has no coordinator" not in (await ben.send_dm("/inbox")).text
+
+
+async def test_departed_member_cannot_read_the_group_through_its_channel(world: World) -> None:
+    ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT})
+    await ana.send('/poll "Adopt?"')
+    await ben.leave_workspace()
+    assert (await ben.send("/poll show P-1", expect="refusal")).text == LEFT_CHANNEL_MESSAGE
+    await ben.rejoin_workspace()
+    assert "Adopt?" in (await ben.send("/poll show P-1")).text
+
+
+async def test_pending_member_cannot_read_the_group_in_direct_messages(world: World) -> None:
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/group create "Tea" rules:majority')
+    await ana.send("/group settings joining:approved")
+    await ana.send('/poll "Adopt?"')
+    await ben.send("/join")
+    for line in ("/poll list", "/poll show P-1", "/audit show", "/member list"):
+        assert (
+            await ben.send_dm(line, expect="refusal")
+        ).text == "Your membership has not yet been approved by a coordinator."
+    inbox = (await ben.send_dm("/inbox")).text
+    assert "Your request to join Tea is awaiting approval." in inbox
+    assert "poll" not in inbox
+
+
+async def test_removed_member_keeps_the_locale_of_their_only_group(world: World) -> None:
+    ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT})
+    await ana.send("/group settings language:fr zone:Nairobi")
+    await ana.send('/member remove @ben "Autre poste"')
+    (message,) = (await world.advance(days=1)).list_dms("ben")
+    assert "Votre adhésion à Tea a été retirée" in message
+    assert "Nairobi" in (await ben.send_dm("/settings")).text
+
+
+async def test_first_poll_closes_in_the_timezone_of_the_new_group(world: World) -> None:
+    (ana,) = world.get_actors("ana")
+    await ana.send('/group create "Tea" zone:Nairobi ask:"Adopt?"')
+    assert "18:00 in Nairobi" in (await ana.send("/poll show P-1")).text

@@ -1,0 +1,483 @@
+"""Mandates: an office that was conferred by a vote can only be changed by a vote."""
+
+from __future__ import annotations
+
+import ast
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from bot.contracts.interactions import Form
+from bot.domain.members import Role
+from tests.support.harness import Actor, Expectation, InteractionResult, World
+from tests.support.scenarios.new_groups import read_memberships
+from tests.support.scenarios.offices import (
+    advance_past_poll,
+    cast_ballots,
+    elect_gus,
+    list_holders,
+    list_positions,
+    open_nominations,
+    read_refusal,
+    read_reply,
+)
+
+ROOT = Path(__file__).parents[4]
+
+
+async def test_mandates_change_only_by_vote(world: World, steering_group: list[Actor]) -> None:
+    ana, ben, chi, dan, eve, fay, gus = steering_group
+    await elect_gus(world, "coordinator")
+    error_text = await read_refusal(gus, '/member role @gus coordinator until:"31 december 2035"')
+    assert error_text.startswith(
+        "You were elected to serve until Sun 31 Dec 2028. Your term can only be changed by a vote."
+    )
+    await eve.send("/member recall @ana by:@fay")
+    assert "Propose coordinator" in await read_refusal(ana, "/member role @dan coordinator")
+    await read_refusal(ana, '/member remove @eve "Troublemaker"')
+    await cast_ballots("P-4", "yes", ben, chi, dan, eve, fay, gus)
+    posts = (await advance_past_poll(world)).posts
+    assert (
+        "Following the vote in P-4, ana now has the role of member.\n"
+        "Following the vote in P-4, fay now has the role of coordinator."
+    ) in posts
+    assert "only become a coordinator through a vote" in await read_refusal(gus, "/member role @ana coordinator")
+    assert await list_holders(world) == {"fay", "gus"}
+
+
+@pytest.mark.parametrize("role", ["coordinator", "facilitator", "member"])
+async def test_no_command_changes_an_elected_members_office(
+    world: World, steering_group: list[Actor], role: str
+) -> None:
+    ana, *_ = steering_group
+    await elect_gus(world, role)
+    before = await list_positions(world)
+    for line in (
+        "/member role @gus observer",
+        f"/member role @gus {role} until:2027-06-30",
+        f"/member role @gus {role} until:2035-12-31",
+        "/member role @gus coordinator vote:no",
+        "/member add @gus until:2035-12-31",
+        '/member remove @gus "Coup"',
+        '/member remove @gus @ben "Coup" confirmed:yes',
+        "/account link who:@gus",
+    ):
+        error_text = await read_refusal(ana, line)
+        assert "Propose replacement" in error_text or "link" in line, line
+    await ana.send('/member import "@gus, , member, , , 2035" send:yes skip:yes')
+    assert "No terms of office have expired." in await read_refusal(ana, "/election expire")
+    assert await list_positions(world) == before
+
+
+async def test_mandate_ends_with_its_term_except_for_a_coordinator(world: World, steering_group: list[Actor]) -> None:
+    ana, ben, chi, *_ = people = steering_group
+    for role, candidate, number in (("facilitator", ben, 2), ("coordinator", chi, 4)):
+        await ana.send(f'/election open "Who?" {role} until:2027-01-10 closes:"in 1 hour"')
+        await candidate.send(f'/election nominate P-{number} "Me."')
+        await world.advance(hours=1)
+        await cast_ballots(f"P-{number + 1}", "yes", *people)
+        await world.advance(hours=1)
+    await world.advance(days=21)
+    await read_refusal(ana, "/member role @chi coordinator until:2035-12-31")
+    assert (await ana.send("/election expire")).get_post() == "ben’s term of office has ended. New role: member."
+    assert await list_holders(world) == {"ana", "chi"}
+
+
+async def test_nobody_can_extend_their_own_term(steering_group: list[Actor]) -> None:
+    ana, ben, *_ = steering_group
+    await ana.send("/member role @ben coordinator until:2027-12-31")
+    for line in ("/member role @ben coordinator until:2035-12-31", "/member add @ben until:2035-12-31"):
+        assert "You cannot extend your own term of office." in await read_refusal(ben, line)
+    assert "own term" in await read_refusal(ben, '/member import "@ben, , , , , 2035"')
+    await ben.send("/member show")
+    form = await ben.open_form("/member role @ben")
+    # No end is the longest term.
+    await ben.submit_form(form, role="coordinator", until="", expect="refusal")
+    post = (await ana.send("/member role @ben coordinator until:2028-12-31")).get_post()
+    assert post == "ana has extended ben’s term as coordinator until Sun 31 Dec 2028."
+
+
+async def test_only_a_vote_adds_a_coordinator_once_one_is_elected(world: World, steering_group: list[Actor]) -> None:
+    ana, ben, chi, dan, eve, _, gus = steering_group
+    await elect_gus(world, "coordinator")
+    await world.get_actor("zoe").add_platform_role("@friends")
+    for actor in (ana, gus):
+        for line in (
+            "/member role @ben coordinator",
+            "/member add @zoe role:coordinator",
+            '/member import "@zoe, , coordinator"',
+            "/member role @friends coordinator",
+            "/member add @friends role:coordinator",
+        ):
+            assert "Adding a coordinator or renewing a term requires a vote" in await read_refusal(actor, line), line
+    await ana.send("/member role @ben coordinator", expect="refusal")
+    await ana.click("Propose coordinator", expect="prompt")
+    assert isinstance(world.last_response, Form)
+    assert "Should ben become a coordinator?" in (await ana.submit_form(world.last_response)).text
+    await cast_ballots("P-4", "yes", ben, chi, dan, eve)
+    await advance_past_poll(world)
+    assert await list_holders(world) == {"ana", "ben", "gus"}
+    assert "ben was elected by the members" in await read_refusal(gus, "/member role @ben member")
+
+
+async def test_platform_role_appoints_no_coordinator_once_one_is_elected(
+    world: World, steering_group: list[Actor]
+) -> None:
+    ana, ben, chi, dan, *_, gus = people = steering_group
+    await ben.add_platform_role("@chairs")
+    assert "ben now has the role of coordinator" in (await ana.send("/member role @chairs coordinator")).get_post()
+    await open_nominations(ana, gus)
+    await chi.add_platform_role("@chairs")
+    await chi.send("/member away tomorrow")
+    await advance_past_poll(world)
+    await cast_ballots("P-3", "yes", *people)
+    await advance_past_poll(world)
+    await dan.add_platform_role("@chairs")
+    assert await list_holders(world) == {"ana", "ben", "gus"}
+    for late in (chi, dan):
+        await read_refusal(late, "/member role @eve facilitator")
+    await ben.send("/member role @eve facilitator")
+
+
+async def test_coordinator_by_platform_role_can_be_recalled(world: World, steering_group: list[Actor]) -> None:
+    ana, ben, *others = steering_group
+    await ben.add_platform_role("@chairs")
+    await ana.send("/member role @chairs coordinator")
+    await ben.send("/member away tomorrow")
+    await others[0].send("/member recall @ben")
+    await cast_ballots("P-2", "yes", *others)
+    await advance_past_poll(world)
+    await ben.remove_platform_role("@chairs")
+    await ben.add_platform_role("@chairs")
+    await read_refusal(ben, "/member role @eve facilitator")
+    assert await list_holders(world) == {"ana", "chi"}
+
+
+async def test_old_invitation_cannot_appoint_a_coordinator_after_an_election(
+    world: World, steering_group: list[Actor]
+) -> None:
+    ana, *_, gus = people = steering_group
+    await ana.send('/member import "Zoe, , coordinator"')
+    await open_nominations(ana, gus)
+    await advance_past_poll(world)
+    await cast_ballots("P-3", "yes", *people)
+    await advance_past_poll(world)
+    assert "Adding a coordinator or renewing a term requires a vote" in await read_refusal(
+        ana, "/member add @zoe role:coordinator"
+    )
+
+
+async def test_unclaimed_invitation_can_be_corrected(world: World, steering_group: list[Actor]) -> None:
+    ana, *_ = steering_group
+    await ana.send('/member import "Zoe, , coordinator"')
+    await ana.send("/member role Zoe member")
+    assert await list_holders(world) == {"ana"}
+
+
+async def test_undoing_a_removal_cannot_appoint_a_coordinator_during_a_recall(
+    steering_group: list[Actor],
+) -> None:
+    ana, ben, *_ = steering_group
+    await ana.send('/member import "Zoe, , coordinator"')
+    await ana.send('/member remove Zoe "A slip"')
+    await ben.send("/member recall @ana")
+    assert "No one can be appointed" in await read_refusal(ana, "/undo confirmed:yes")
+
+
+async def send_as_administrator(actor: Actor, line: str, *, expect: Expectation = "success") -> InteractionResult:
+    request = actor.make_request(line)
+    request = replace(request, platform_info=replace(request.platform_info, is_admin=True))
+    return await actor.submit_request(request, expect=expect)
+
+
+@pytest.mark.optional
+async def test_administrator_can_appoint_a_coordinator_only_if_none_is_left(
+    world: World, steering_group: list[Actor]
+) -> None:
+    ana, *_, gus = steering_group
+    await elect_gus(world, "coordinator")
+    root = world.get_actor("root")
+    await ana.leave_workspace()
+    assert (
+        "only if the group has none"
+        in (await send_as_administrator(root, "/member role @ben coordinator", expect="refusal")).text
+    )
+    await gus.leave_workspace()
+    await send_as_administrator(root, "/member role @ben coordinator")
+
+
+async def test_recalled_facilitator_can_only_return_by_vote(world: World, steering_group: list[Actor]) -> None:
+    ana, ben, chi, dan, eve, fay, gus = steering_group
+    await elect_gus(world, "facilitator")
+    assert "nor elected" in await read_refusal(ben, "/member recall @chi")
+    assert "more senior role" in await read_refusal(ben, "/member recall @gus by:@ana")
+    assert "Should eve replace gus as facilitator?" in (await ben.send("/member recall @gus by:@eve")).text
+    await cast_ballots("P-4", "yes", ben, chi, dan, eve)
+    await advance_past_poll(world)
+    assert f"{(await read_memberships(world))['eve'].term_ends_at:%F}" == "2028-12-31", "the rest of the term"
+    assert "vacant" not in await read_reply(fay, "/inbox")
+
+    await read_refusal(ana, "/member role @gus facilitator")
+    await read_refusal(ana, "/member role @gus coordinator")
+    await gus.send("/member leave")
+    await read_refusal(ana, "/member add @gus role:facilitator")
+    await gus.send("/join")
+    assert "Until Sun 31 Dec 2028, they can only become a facilitator through a vote" in await read_refusal(
+        ana, "/member role @gus facilitator"
+    )
+
+    await ben.send("/member recall @eve by:@gus")
+    await cast_ballots("P-5", "yes", ben, chi, dan, fay)
+    await advance_past_poll(world)
+    assert await list_holders(world, Role.FACILITATOR) == {"gus"}
+
+
+@pytest.mark.parametrize("escape", ["/member resign", "/member leave"])
+async def test_resigning_or_leaving_does_not_evade_a_recall(
+    world: World, steering_group: list[Actor], escape: str
+) -> None:
+    ana, ben, chi, *others = steering_group
+    await ana.send("/member role @ben coordinator")
+    await chi.send("/member recall @ben")
+    await cast_ballots("P-2", "yes", chi, *others)
+    await ben.send(escape)
+    if "ben" not in await read_memberships(world):
+        await ben.send("/join")
+    await read_refusal(ana, "/member role @ben coordinator")
+    await advance_past_poll(world)
+    await chi.send("/member resign")
+    assert "was voted out of office or resigned from an elected office" in await read_refusal(
+        ana, "/member role @ben coordinator"
+    )
+
+
+@pytest.mark.parametrize("is_before_result", [False, True])
+async def test_erasure_does_not_evade_a_recall(
+    world: World, steering_group: list[Actor], is_before_result: bool
+) -> None:
+    ana, ben, chi, dan, eve, _, gus = steering_group
+    await elect_gus(world, "facilitator")
+    await ben.send("/member recall @gus")
+    await cast_ballots("P-4", "yes", ben, chi, dan, eve)
+    if not is_before_result:
+        await advance_past_poll(world)
+    await gus.send("/privacy erase confirmed:yes")
+    await advance_past_poll(world)
+    await gus.send("/join")
+    await ana.send("/member approve @gus")
+    assert "Until Sun 31 Dec 2028, gus can only become a facilitator through a vote" in await read_refusal(
+        ana, "/member role @gus facilitator"
+    )
+    await ana.send("/member role @chi facilitator")
+
+
+async def test_disqualification_lasts_at_least_a_year(world: World, steering_group: list[Actor]) -> None:
+    _, ben, *others = steering_group
+    await ben.send("/member recall @ana")
+    await cast_ballots("P-2", "yes", ben, *others)
+    await world.advance(days=7)
+    await world.advance(days=364)
+    assert "was voted out of office or resigned from an elected office" in await read_refusal(
+        ben, "/member role @ana coordinator"
+    )
+    await world.advance(days=1)
+    assert "This group elects its coordinators" in await read_refusal(ben, "/member role @ana coordinator")
+
+
+async def test_recall_applies_even_if_the_successor_has_left(world: World, steering_group: list[Actor]) -> None:
+    ana, _ben, chi, *others = steering_group
+    await ana.send("/member role @ben coordinator")
+    await chi.send("/member recall @ben")
+    await cast_ballots("P-2", "yes", chi, *others)
+    await chi.send("/member leave")
+    await advance_past_poll(world)
+    assert await list_holders(world) == {"ana"}
+
+
+async def test_recalled_coordinator_cannot_become_acting_coordinator(world: World, steering_group: list[Actor]) -> None:
+    ana, ben, chi, *others = steering_group
+    await chi.send("/member recall @ana")
+    await cast_ballots("P-2", "yes", chi, *others)
+    await advance_past_poll(world)
+    for name in ("ana", "ben"):
+        await chi.send(f"/member role @{name} facilitator")
+    await chi.leave_workspace()
+    await read_refusal(ana, "/member role @dan observer")
+    await ben.send("/member role @dan observer")
+
+
+@pytest.mark.optional
+async def test_only_an_elected_coordinator_can_close_a_group_that_has_one(
+    world: World, steering_group: list[Actor]
+) -> None:
+    ana, *_, gus = steering_group
+    await elect_gus(world, "coordinator")
+    assert "This group has an elected coordinator, so only an elected coordinator can close it" in await read_refusal(
+        ana, "/group close confirmed:yes"
+    )
+    await gus.send("/group close confirmed:yes")
+
+
+# Resignation
+
+
+@pytest.mark.parametrize("line", ["/member resign", "/member role @gus member"])
+@pytest.mark.optional
+async def test_resigning_keeps_the_membership(world: World, steering_group: list[Actor], line: str) -> None:
+    ana, ben, *_, gus = steering_group
+    await elect_gus(world, "facilitator")
+    await read_refusal(gus, "/member role @ben facilitator")
+    await read_refusal(gus, "/member role @gus coordinator")
+    assert "do not hold an office" in await read_refusal(ben, "/member resign")
+    assert (await gus.send(line)).get_post() == "gus has resigned. New role: member."
+    assert (await list_positions(world))["gus"] == (Role.MEMBER, None, True)
+    assert "only become a facilitator through a vote" in await read_refusal(
+        ana, "/member role @gus facilitator until:2035-12-31"
+    )
+
+
+async def test_last_coordinator_must_propose_a_successor_before_resigning(
+    world: World, steering_group: list[Actor]
+) -> None:
+    ana, ben, chi, dan, eve, _, gus = steering_group
+    await elect_gus(world, "coordinator")
+    await ana.send("/member resign")
+    assert "First propose a successor for the" in await read_refusal(gus, "/member resign")
+    await gus.click("Propose replacement", expect="prompt")
+    assert isinstance(world.last_response, Form)
+    assert "Should ben replace gus as coordinator?" in (await gus.submit_form(world.last_response, by="@ben")).text
+    await cast_ballots("P-4", "yes", ben, chi, dan, eve)
+    await advance_past_poll(world)
+    assert await list_holders(world) == {"ben"}
+
+
+# Transparency
+
+
+async def test_every_change_of_office_is_announced_in_the_channel(steering_group: list[Actor]) -> None:
+    ana, _, chi, *_ = steering_group
+    for actor, line, post in (
+        (ana, "/member role @ben facilitator", "ana has appointed ben as facilitator."),
+        (
+            ana,
+            "/member role @ben facilitator vote:no",
+            "ana has changed ben’s role to facilitator (non-voting).",
+        ),
+        (ana, "/member role @ben member", "ana has removed ben from office. New role: member."),
+        (ana, "/member add @zoe role:facilitator", "ana has appointed zoe as facilitator."),
+        (ana, '/member remove @zoe "Left the team"', "ana has removed zoe from the group and from office."),
+        (ana, "/undo confirmed:yes", "zoe has been reinstated as a member and office holder."),
+        (
+            ana,
+            "/member role @chi member until:2028-12-31",
+            "ana has appointed chi as member until Sun 31 Dec 2028.",
+        ),
+        (chi, "/member leave", "chi has left the group and no longer holds office."),
+    ):
+        assert post in (await actor.send(line)).posts
+    assert not any("dan" in post for post in (await ana.send("/member role @dan observer")).posts)
+
+
+async def test_import_announces_its_appointments_in_one_message(steering_group: list[Actor]) -> None:
+    ana, *_ = steering_group
+    people = " | ".join(f"@p{number}, , facilitator" for number in range(12))
+    (post,) = (text for text in (await ana.send(f'/member import "{people}"')).posts if "appointed" in text)
+    assert post.count("appointed") == 10
+    assert "2 more changes of office" in post
+
+
+async def test_report_counts_privileged_acts_and_shows_names_only_to_members(
+    world: World, steering_group: list[Actor]
+) -> None:
+    ana, ben, *_ = steering_group
+    await ana.send("/member role @chi facilitator until:2027-06-30")
+    await ana.send("/member role @chi facilitator until:2028-06-30")
+    await ana.send("/member role @chi member")
+    counts = "Administrative actions: 1 appointment, 1 term extended, 1 removal from office"
+    report = await read_reply(ben, '/report "this year"')
+    assert counts in report
+    assert "Mon 21 Dec Term of office extended ana chi" in report
+    for copy in (
+        await read_reply(ben, '/report "this year" plain:yes'),
+        await read_reply(world.get_actor("zoe"), "/report"),
+    ):
+        assert counts in copy
+        assert "chi" not in copy
+
+
+async def test_removing_several_members_needs_confirmation_and_can_be_undone(
+    world: World, steering_group: list[Actor]
+) -> None:
+    ana, *_ = steering_group
+    crowd = " ".join(f"@p{number}" for number in range(20))
+    await ana.send(f"/member add {crowd}")
+    everybody = set(await read_memberships(world))
+    assert "Remove 21 people" in await read_reply(ana, f'/member remove @ben {crowd} "Inactive"')
+    assert set(await read_memberships(world)) == everybody
+    await ana.click("Remove 21 people")
+    assert len(await read_memberships(world)) == 6
+    await ana.click("Undo")
+    assert set(await read_memberships(world)) == everybody
+
+
+# Only one module writes offices
+
+OFFICE_COLUMNS = {"role", "can_vote", "term_ends_at", "term_count", "mandate_poll_id", "mapped_role"}
+VOTER_COLUMNS = {"stakeholder_id", "affiliation", "is_pending_approval"}
+
+
+GUARDED_COLUMNS = {
+    "memberships.get_membership_row": OFFICE_COLUMNS | VOTER_COLUMNS,
+    "memberships.save_voter_history_and_get_row": OFFICE_COLUMNS,
+}
+"""By the function that returned a membership's row, the attributes that only `commands.common.offices` may assign."""
+
+
+def list_office_writes(source: str) -> list[str]:
+    """List the code that writes an office, or that changes a voter without keeping the history."""
+    writes = []
+    for function in ast.walk(ast.parse(source)):
+        if isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef):
+            writes += [ast.unparse(node) for node in ast.walk(function) if is_office_write(node, function)]
+    return writes
+
+
+def is_office_write(node: ast.AST, function: ast.AST) -> bool:
+    if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store):
+        # The row is either the call itself, or a variable that was assigned its result.
+        origins = [node.value] + [
+            other.value
+            for other in ast.walk(function)
+            if isinstance(other, ast.Assign) and ast.unparse(other.targets[0]) == ast.unparse(node.value)
+        ]
+        getters = (ast.unparse(origin.func) for origin in origins if isinstance(origin, ast.Call))
+        return any(node.attr in GUARDED_COLUMNS.get(getter, ()) for getter in getters)
+    if not isinstance(node, ast.Call):
+        return False
+    called = ast.unparse(node.func)
+    if called == "memberships.add_membership":
+        return ast.unparse(node.args[5]) not in ("Role.MEMBER", "base_role")
+    is_update = any(name in called for name in ("update(MEMBERSHIP_TABLE)", "update(Membership)", "_update_group("))
+    return is_update and any(keyword.arg in OFFICE_COLUMNS for keyword in node.keywords)
+
+
+@pytest.mark.parametrize(
+    "statement",
+    [
+        "memberships.get_membership_row(tx, 1).term_ends_at = None",
+        "row = memberships.get_membership_row(tx, 1); row.name, row.is_pending_approval = name, False",
+        "row = memberships.save_voter_history_and_get_row(tx, 1, now); row.role = role",
+        "sa.update(MEMBERSHIP_TABLE).where(x).values(role=role)",
+        "sa.update(Membership).where(x).values(can_vote=False)",
+        "memberships.add_membership(tx, 1, 1, 1, name, Role.COORDINATOR, now)",
+    ],
+)
+def test_write_to_an_office_is_detected(statement: str) -> None:
+    assert list_office_writes(f"def handle(): {statement}")
+
+
+def test_only_the_offices_module_writes_a_role_or_a_term() -> None:
+    paths = (path for package in ("adapters", "bot", "commands", "storage") for path in (ROOT / package).rglob("*.py"))
+    writers = {str(path.relative_to(ROOT)) for path in paths if list_office_writes(path.read_text())}
+    assert writers == {"commands/common/offices/offices.py"}
