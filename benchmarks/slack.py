@@ -22,6 +22,7 @@ from benchmarks.group_builder import temporary_folder
 from benchmarks.measure import Measurement, Throughput, compare_throughput, compare_to_limit
 from benchmarks.slack_load import SlackLoad, create_voters
 from bot.addresses import AccountRef, ChannelRef
+from bot.ids import PersonId
 from storage.db.base import get_table
 from storage.engine.outbox import JobEntry
 from storage.groups import groups
@@ -114,7 +115,7 @@ async def _prepare_database(folder: Path) -> None:
     group = await make_busy_group(folder)
 
     def move_to_slack(tx: UnitOfWork) -> None:
-        tx.add(Account(ref=AccountRef("slack", "T1", COORDINATOR), person_id=1))
+        tx.add(Account(ref=AccountRef("slack", "T1", COORDINATOR), person_id=PersonId(1)))
         groups.add_channel(tx, 1, ChannelRef("slack", "T1", LARGE_CHANNEL), group.clock.now())
         tx.exec(sa.delete(get_table(JobEntry)))
 

@@ -20,6 +20,7 @@ from enum import StrEnum
 from hashlib import sha256
 
 from bot.frozen import frozen
+from bot.ids import ParticipantNumber
 from bot.system import generate_key
 
 GENESIS_HASH = "0" * 64
@@ -47,7 +48,7 @@ def to_canonical_json(value: AuditValue) -> str:
     return _encode(value)
 
 
-def format_actor(number: int | None) -> str:
+def format_actor(number: ParticipantNumber | None) -> str:
     """Format the actor of an audit entry.
 
     Args:

@@ -10,7 +10,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 from types import MappingProxyType
-from typing import Final, NewType
+from typing import Final
 
 from bot.addresses import GROUP_ID_LINK_PREFIX, AccountRef
 from bot.contracts.interactions import PlatformInfo, UserLocale
@@ -18,9 +18,7 @@ from bot.dates.series import Breaks
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.catalog import find_supported_language
-
-MembershipId = NewType("MembershipId", int)
-"""The id of a membership. It has its own type, because it is easily confused with a participant's number."""
+from bot.ids import MembershipId, ParticipantNumber, PersonId
 
 
 class Role(StrEnum):
@@ -172,7 +170,7 @@ SELECTABLE_STAKEHOLDER_NAMES = (
 class PersonProfile:
     """What is needed to address a person: their name, their locale, and whether they await admission."""
 
-    id: int | None
+    id: PersonId | None
     """None until something about the person is stored."""
     name: str
     language: str = ""
@@ -260,7 +258,7 @@ class MemberAccess:
     """What a member may do in a group, for checking permissions."""
 
     id: MembershipId
-    participant_number: int
+    participant_number: ParticipantNumber
     """The member's pseudonym in the audit log: "participant 7"."""
     stakeholder: str
     role: Role
@@ -270,7 +268,7 @@ class MemberAccess:
     """None if the temporary role lasts until it is revoked."""
     can_vote: bool
     """False for the group's staff."""
-    added_by_participant_number: int | None
+    added_by_participant_number: ParticipantNumber | None
     """The participant number of whoever added the member, or None if nobody did or the member has since acted."""
     platform_role_id: str | None
     """The platform role or user group on which the membership depends, if any."""

@@ -29,6 +29,7 @@ from bot.dates.series import (
     Series,
 )
 from bot.domain.members import GroupStatus, Role
+from bot.ids import ParticipantNumber
 
 PAGE_SIZE: Final = 50
 
@@ -168,7 +169,7 @@ class StakeholderGroupRef(Schema):
 class PersonRef(Schema):
     """A current or former participant of a group."""
 
-    id: int
+    id: ParticipantNumber
     """The participant number, which never changes within the group."""
     name: str | None
     """Null if the person's data has been erased."""

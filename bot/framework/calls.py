@@ -19,6 +19,7 @@ from bot.framework.buttons import ButtonValues, make_undo_buttons_for_path
 from bot.framework.commands import Command
 from bot.framework.signature import GROUP_PARAM, OPEN_FORM_FLAG, SKIP_CONFIRMATION_PARAM
 from bot.i18n import LazyText
+from bot.ids import ParticipantNumber
 
 Call = Callable[..., Command]
 """A command's class, or a `partial` of it with some of its arguments. Arguments that are None are left out."""
@@ -32,7 +33,7 @@ def unparsed(text: str | None) -> Any:
     return text
 
 
-def by_number(participant_number: int) -> Any:
+def by_number(participant_number: ParticipantNumber) -> Any:
     """Give the argument of a `PersonParam` as a participant number, which keeps names out of payloads."""
     return f"#{participant_number}"
 

@@ -20,6 +20,7 @@ from bot.framework.payloads import is_undo
 from bot.framework.summaries import BEGINNING_OF_TIME, SummaryContext
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text, to_text, verbatim_text
+from bot.ids import PersonId
 from bot.ports.store import Draft, T
 from bot.ports.web import WebServices
 from bot.rendering.formatter import format_plain_text, remove_isolates
@@ -111,7 +112,7 @@ class CommandContext(Generic[T]):
         return self.membership_or_none
 
     @property
-    def person_id(self) -> int:
+    def person_id(self) -> PersonId:
         """The id of a caller who must be stored, such as a member or the owner of an inbox."""
         assert self.person.id is not None
         return self.person.id

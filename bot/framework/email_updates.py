@@ -9,6 +9,7 @@ from bot.blocks import Block, Button
 from bot.domain.delivery_log import Speed
 from bot.frozen import frozen
 from bot.i18n import LazyText, Link, TextArg
+from bot.ids import ParticipantNumber
 
 
 @frozen(kw_only=True)
@@ -35,7 +36,7 @@ class EmailUpdate:
     poll_short_id: str = ""
     """The short id of the poll whose result it is. The delivery log lists it under that id."""
     speed: Speed = Speed.DAILY
-    sender_number: int | None = None
+    sender_number: ParticipantNumber | None = None
     """As for an `InboxItem`."""
     voting_period: tuple[datetime, datetime] | None = None
     """When its poll opened and was to close. If the poll could not wait for the daily message, nor does its result."""

@@ -11,6 +11,7 @@ from enum import StrEnum
 from bot.addresses import ChannelRef
 from bot.contracts.interactions import Reply
 from bot.frozen import frozen
+from bot.ids import ParticipantNumber
 
 
 @frozen
@@ -54,14 +55,14 @@ class ChannelAdded(Event):
 class MemberLeft(Event):
     """The event that a member has left the group, so that their duties must be reassigned."""
 
-    participant_number: int
+    participant_number: ParticipantNumber
 
 
 @frozen(kw_only=True)
 class MembersRemoved(Event):
     """The event that a coordinator removed members. `MemberLeft` has already been emitted for each."""
 
-    participant_numbers: tuple[int, ...]
+    participant_numbers: tuple[ParticipantNumber, ...]
     were_never_eligible: bool
     """Whether they should never have been members. Their contributions to open polls then do not count."""
     should_cancel_posts: bool
@@ -73,15 +74,15 @@ class ParticipantErasing(Event):
     """The event that a participant's personal data is about to be erased. Features refresh the cards that show it."""
 
     group_id: int
-    participant_number: int
+    participant_number: ParticipantNumber
 
 
 @frozen
 class PlaceholderMembershipClaimed(Event):
     """The event that a person who had joined by themselves took over the membership created for them."""
 
-    old_participant_number: int
-    new_participant_number: int
+    old_participant_number: ParticipantNumber
+    new_participant_number: ParticipantNumber
 
 
 @frozen
@@ -99,7 +100,7 @@ class FirstCommandUsed(Event):
 class MembersChanged(Event):
     """The event that members joined, or that their role, stakeholder group or absences changed."""
 
-    participant_numbers: tuple[int, ...]
+    participant_numbers: tuple[ParticipantNumber, ...]
     joined_server_at: datetime | None = None
     """When members by a platform role joined the server. They cannot vote in polls that opened earlier."""
 

@@ -6,9 +6,10 @@ from datetime import timedelta
 
 from bot.addresses import AccountRef
 from bot.contracts.interactions import PlatformUserGroup
-from bot.domain.members import MembershipId, Role
+from bot.domain.members import Role
 from bot.framework.events import Event
 from bot.frozen import frozen
+from bot.ids import MembershipId, ParticipantNumber, PersonId
 
 
 @frozen
@@ -18,7 +19,7 @@ class MemberDeactivated(Event):
     They are inactive until a `MembersChanged` event lists them.
     """
 
-    participant_number: int
+    participant_number: ParticipantNumber
 
 
 @frozen
@@ -37,7 +38,7 @@ class ProfileReported(Event):
 class PersonTimezoneChanged(Event):
     """The event that a person has chosen another time zone, or that their platform reports one."""
 
-    person_id: int
+    person_id: PersonId
 
 
 @frozen
@@ -82,7 +83,7 @@ class RoleHoldersDismissed(Event):
 class StakeholderChosen(Event):
     """The event that a member with several mapped roles has chosen another stakeholder group to represent."""
 
-    participant_number: int
+    participant_number: ParticipantNumber
     platform_role_name: str
     """The name of the role on the platform."""
     stakeholder: str

@@ -8,11 +8,11 @@ from typing import Annotated, Any, Final, TypeVar
 
 from bot.addresses import AccountRef
 from bot.dates import DayBoundary
-from bot.domain.members import MembershipId
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.catalog import fold_case_and_accents
 from bot.i18n.input_words import fold_and_expand_contractions, get_folded_translations, to_english_keywords
+from bot.ids import MembershipId, PersonId
 
 V = TypeVar("V")
 
@@ -295,7 +295,7 @@ class PersonRef:
 
     name: str
     account: AccountRef | None = None
-    person_id: int | None = None
+    person_id: PersonId | None = None
     membership_id: MembershipId | None = None
 
 

@@ -18,6 +18,7 @@ from bot.domain.members import GroupProfile
 from bot.domain.schemas import Schema
 from bot.frozen import frozen
 from bot.i18n import LazyText
+from bot.ids import PersonId
 from bot.ports.store import T
 
 if TYPE_CHECKING:
@@ -98,7 +99,7 @@ class SummaryContext(Generic[T]):
     """The end of the period for upcoming events."""
     is_for_coordinator: bool
     """Whether the reader may see what coordinators see."""
-    person_id: int | None = None
+    person_id: PersonId | None = None
     """The reader, if the summary is for one person."""
     is_for_outsider: bool = False
     """Whether the reader is outside the group. Figures for small stakeholder groups are then withheld."""

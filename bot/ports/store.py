@@ -12,9 +12,10 @@ from bot.contracts.auth import AuthLevel
 from bot.contracts.interactions import CapabilityRegistry
 from bot.contracts.member_sync import MemberSyncRequest
 from bot.domain.audit_chain import AuditKind
-from bot.domain.members import CallerInfo, GroupProfile, MemberAccess, MembershipId, Role
+from bot.domain.members import CallerInfo, GroupProfile, MemberAccess, Role
 from bot.frozen import frozen
 from bot.i18n import Text
+from bot.ids import MembershipId, ParticipantNumber, PersonId
 from bot.ports.queues import OutageStatus, PendingDelivery, QueuedMessage, ScheduledJob
 
 R = TypeVar("R")
@@ -133,9 +134,9 @@ class PersonMatch:
 
     name: str
     account: AccountRef | None
-    person_id: int | None
+    person_id: PersonId | None
     membership_id: MembershipId | None
-    participant_number: int | None = None
+    participant_number: ParticipantNumber | None = None
     stakeholder: str = ""
     """Their stakeholder group. With `participant`, it distinguishes members who have the same name."""
 
@@ -167,7 +168,7 @@ class CallerOperations(Protocol):
     def get_last_audit_entry_time(self, group: GroupProfile) -> datetime:
         """Return the time of a group's last audit entry. No later entry may have an earlier time."""
 
-    def get_or_create_person(self, account: AccountRef, name: str, now: datetime) -> int:
+    def get_or_create_person(self, account: AccountRef, name: str, now: datetime) -> PersonId:
         """Return the id of the person who owns an account, creating the person with `name` if it is new."""
 
     def is_group_channel(self, group_id: int, channel: ChannelRef) -> bool:
@@ -176,7 +177,7 @@ class CallerOperations(Protocol):
     def is_group_closed(self, group_id: int) -> bool:
         """Return whether a group has been closed permanently."""
 
-    def list_group_ids_with_inactive_membership(self, person_id: int) -> Collection[int]:
+    def list_group_ids_with_inactive_membership(self, person_id: PersonId) -> Collection[int]:
         """List the groups in which a person's membership is awaiting approval or deactivated."""
 
     def count_recent_audit_entries(
@@ -238,7 +239,7 @@ class LookupOperations(Protocol):
     def list_group_names_of_account(self, account: AccountRef, text: str = "") -> Sequence[str]:
         """List the names of the open groups that an account's owner belongs to, filtered by `text` if it is given."""
 
-    def iter_caller_info_per_group(self, account: AccountRef, person_id: int | None) -> Iterator[CallerInfo]:
+    def iter_caller_info_per_group(self, account: AccountRef, person_id: PersonId | None) -> Iterator[CallerInfo]:
         """Yield the result of `load_caller_info` for each open group in which an account's owner is active."""
 
     def has_groups(self) -> bool:
@@ -251,7 +252,7 @@ class LookupOperations(Protocol):
         """
 
     def run_inbox_prechecks(
-        self, queries: tuple[tuple[object, ...], ...], person_id: int, now: datetime
+        self, queries: tuple[tuple[object, ...], ...], person_id: PersonId, now: datetime
     ) -> Sequence[bool]:
         """Run the inbox prechecks of all features (`hooks.make_inbox_hook`) as one query.
 
@@ -370,7 +371,9 @@ class EmailOperations(Protocol):
     def find_sent_email(self, message_id: str) -> TrackedEmail | None:
         """Return the sent email with this `TrackedEmail.message_id`, or None if it is unknown."""
 
-    def spend_email_quota(self, quota: EmailQuota, now: datetime, requested: int, person_id: int | None = None) -> int:
+    def spend_email_quota(
+        self, quota: EmailQuota, now: datetime, requested: int, person_id: PersonId | None = None
+    ) -> int:
         """Count emails against the day's quota (UTC), and return how many of the `requested` ones may be sent.
 
         With `person_id`, they also count against the quota of the person who causes them.

@@ -13,6 +13,7 @@ from bot.dates.timezones import end_of_day, get_timezone, to_local_date
 from bot.errors import invalid_argument_error
 from bot.framework.params import CLEARED
 from bot.i18n import Code, Text
+from bot.ids import ParticipantNumber
 from bot.parse.due_dates import resolve_due_date
 from bot.parse.series import NO_OCCURRENCE_TEXT, edit_series, make_series
 from commands.action_items.commands import AddActionItem, EditActionItem
@@ -23,14 +24,14 @@ from storage import action_items
 from storage.action_items import ActionItem
 
 
-def get_due_timezone(ctx: Context, assignees: list[int]) -> str:
+def get_due_timezone(ctx: Context, assignees: list[ParticipantNumber]) -> str:
     """Return the zone in which a due day ends: the caller's if the item is theirs alone, or else the group's."""
     if assignees == [ctx.membership.participant_number]:
         return ctx.locale.timezone
     return ctx.group.timezone
 
 
-def make_due_dates(ctx: Context, command: AddActionItem, assignees: list[int]) -> DueDates:
+def make_due_dates(ctx: Context, command: AddActionItem, assignees: list[ParticipantNumber]) -> DueDates:
     """Return the dates of a new action item.
 
     Raises:
@@ -43,7 +44,7 @@ def make_due_dates(ctx: Context, command: AddActionItem, assignees: list[int]) -
     return _start_series(ctx, phrase, due_at, assignees) if phrase else DueDates(due_at=due_at)
 
 
-def edit_due_dates(ctx: Context, command: EditActionItem, assignees: list[int]) -> DueDates:
+def edit_due_dates(ctx: Context, command: EditActionItem, assignees: list[ParticipantNumber]) -> DueDates:
     """Return the dates of an action item after an edit. A new due date alone does not move the later ones.
 
     Raises:
@@ -105,7 +106,9 @@ def _require_can_repeat(ctx: Context, item: ActionItem) -> None:
         raise invalid_argument_error("every", text)
 
 
-def _start_series(ctx: Context, phrase: SeriesPhrase, due_at: datetime | None, assignees: list[int]) -> DueDates:
+def _start_series(
+    ctx: Context, phrase: SeriesPhrase, due_at: datetime | None, assignees: list[ParticipantNumber]
+) -> DueDates:
     """Start a series. Without a time of day, it takes that of the first due date, or else the end of the day."""
     rule = phrase.recurrence.parsed_rule
     timezone = rule.timezone or get_due_timezone(ctx, assignees)

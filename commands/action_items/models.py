@@ -6,6 +6,7 @@ from datetime import datetime
 
 from bot.dates.series import Series
 from bot.frozen import frozen
+from bot.ids import ParticipantNumber
 from commands.action_items.commands import AddActionItem
 from storage.action_items import ActionItem, ActionItemStatus
 
@@ -45,9 +46,9 @@ class ItemSnapshot:
     label: str
     poll_id: int | None
     dates: DueDates
-    assignees: list[int]
+    assignees: list[ParticipantNumber]
     is_for_each: bool
-    done_times: dict[int, datetime]
+    done_times: dict[ParticipantNumber, datetime]
     state: ActionItemStatus
     result: str
     ended_at: datetime | None

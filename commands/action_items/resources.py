@@ -15,6 +15,7 @@ from bot.framework.resources import Mutation, Query, make_action
 from bot.framework.signature import get_signature
 from bot.framework.visibility import is_short_id_visible
 from bot.i18n import Text, verbatim_text
+from bot.ids import ParticipantNumber
 from commands.action_items import commands, schemas, views
 from commands.action_items.domain import DAY, WEEK, count_days_overdue
 from commands.action_items.permissions import get_access, list_visible_notes
@@ -47,7 +48,7 @@ def list_action_items(
         ctx.visible_since,
         state=filters.state,
         text=filters.search,
-        participant=filters.assignee,
+        participant=ParticipantNumber(filters.assignee) if filters.assignee else None,
         stakeholder_id=None if ctx.sees_only_public_content else filters.stakeholder_group,
         label=normalize_name(filters.label),
         poll_short_id=filters.poll or None,

@@ -12,6 +12,7 @@ from bot.framework.feature import SuggestionFilter, accept_all_entities
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Code, Text, verbatim_text
 from bot.i18n.input_words import compile_localized_pattern, make_keyword_set
+from bot.ids import ParticipantNumber
 from bot.parse.member_names import format_ambiguous_name, format_unknown_name
 from bot.parse.resolver import NOBODY_KEYWORDS
 from bot.parse.tokenizer import parse_short_id_number
@@ -105,7 +106,7 @@ def format_assignees_as_argument(assignees: AssignedMembers) -> str:
     return format_assignee_numbers([member.participant_number for member in assignees])
 
 
-def format_assignee_numbers(participants: Sequence[int]) -> str:
+def format_assignee_numbers(participants: Sequence[ParticipantNumber]) -> str:
     """Format participant numbers as the argument that `resolve_assignees` reads."""
     return ",".join(f"#{number}" for number in participants) or NOBODY
 

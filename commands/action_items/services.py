@@ -18,6 +18,7 @@ from bot.framework.events import ActionItemChanged
 from bot.framework.params import CLEARED, get_edited_value
 from bot.framework.undo import UNDO_PERIOD, undo_conflict_error
 from bot.i18n import DueDate, Text
+from bot.ids import ParticipantNumber, PersonId
 from bot.rendering.reply_json import serialize_text
 from commands.action_items import domain, views
 from commands.action_items.commands import AddActionItem, AssignedMembers, EditActionItem
@@ -98,7 +99,7 @@ def add_item(
     return item
 
 
-def _save_new_item(ctx: Context, item: ActionItem, assignees: Sequence[int]) -> None:
+def _save_new_item(ctx: Context, item: ActionItem, assignees: Sequence[ParticipantNumber]) -> None:
     action_items.set_assignees(ctx.tx, item, assignees)
     ctx.tx.save(item)
     facts: dict[str, AuditValue] = {**_make_facts(ctx, item), "assignees": [*assignees]}
@@ -202,7 +203,7 @@ def _add_next_occurrence(ctx: Context, item: ActionItem) -> None:
     _save_new_item(ctx, following, assignees)
 
 
-def _list_successors(ctx: Context, item: ActionItem) -> list[int]:
+def _list_successors(ctx: Context, item: ActionItem) -> list[ParticipantNumber]:
     """List who gets an action item that has lost all its assignees: its creator, or else a coordinator."""
     creator = memberships.find_by_number(ctx.tx, item.group_id, item.creator_number)
     successors = [creator] if creator else memberships.list_coordinators(ctx.tx, item.group_id)[:1]
@@ -430,7 +431,7 @@ def reopen_item(ctx: Context, item: ActionItem) -> None:
             remove_assignee(ctx, item, assignee.number)
 
 
-def _mark_as_open(ctx: Context, item: ActionItem, parts: Collection[int] = ()) -> None:
+def _mark_as_open(ctx: Context, item: ActionItem, parts: Collection[ParticipantNumber] = ()) -> None:
     before = _list_responsible(item)
     if item.ended_at is not None:
         ctx.emit_event(ActionItemReopening(item))
@@ -472,7 +473,7 @@ def add_note(ctx: Context, item: ActionItem, text: str) -> ProgressNote:
     return note
 
 
-def list_note_recipients(item: ActionItem, note: ProgressNote) -> list[int]:
+def list_note_recipients(item: ActionItem, note: ProgressNote) -> list[ParticipantNumber]:
     """List who hears of a note. An assignee reports to the creator; anybody else also addresses the assignees."""
     if note.author_number in item.assignee_numbers and note.author_number != item.creator_number:
         return [item.creator_number]
@@ -480,7 +481,11 @@ def list_note_recipients(item: ActionItem, note: ProgressNote) -> list[int]:
 
 
 def set_assignees(
-    ctx: Context, item: ActionItem, assignees: Sequence[int], kind: ActionItemAudit, assigner: int | None = None
+    ctx: Context,
+    item: ActionItem,
+    assignees: Sequence[ParticipantNumber],
+    kind: ActionItemAudit,
+    assigner: ParticipantNumber | None = None,
 ) -> None:
     """Replace the assignees of an open action item. See `record_change` for `kind` and `assigner`."""
     item.mark_changed(ctx.now)
@@ -490,7 +495,7 @@ def set_assignees(
     record_change(ctx, item, kind, before, facts, assigner=assigner)
 
 
-def remove_assignee(ctx: Context, item: ActionItem, participant: int) -> None:
+def remove_assignee(ctx: Context, item: ActionItem, participant: ParticipantNumber) -> None:
     """Remove one assignee. If none is left, assign the item to its creator, or else to a coordinator.
 
     A mediation is cancelled instead, because its creator is a party.
@@ -505,7 +510,7 @@ def remove_assignee(ctx: Context, item: ActionItem, participant: int) -> None:
     _end_if_all_done(ctx, item)
 
 
-def remind_assignees(ctx: Context, item: ActionItem, members: AssignedMembers | None) -> list[int]:
+def remind_assignees(ctx: Context, item: ActionItem, members: AssignedMembers | None) -> list[PersonId]:
     """Have an action item announced again to some or all who still have to do it, and return their person ids.
 
     Raises:
@@ -529,10 +534,10 @@ def record_change(
     ctx: Context,
     item: ActionItem,
     kind: ActionItemAudit,
-    before: Collection[int],
+    before: Collection[ParticipantNumber],
     facts: Mapping[str, AuditValue] | None = None,
     *,
-    assigner: int | None = None,
+    assigner: ParticipantNumber | None = None,
     is_automatic: bool = False,
     **personal_values: Any,
 ) -> None:
@@ -573,7 +578,7 @@ def _notify_of_loss(
     ctx: Context,
     item: ActionItem,
     kind: ActionItemAudit,
-    before: Collection[int],
+    before: Collection[ParticipantNumber],
     audit_seq: int,
     *,
     is_correction: bool,
@@ -593,13 +598,13 @@ def _notify_of_loss(
     notify_participants(ctx, item, to_notify, audit_seq, deadline, is_correction=is_correction)
 
 
-def _list_responsible(item: ActionItem) -> list[int]:
+def _list_responsible(item: ActionItem) -> list[ParticipantNumber]:
     if item.ended_at is not None:
         return []
     return [assignee.number for assignee in item.pending_assignees]
 
 
-def _notify_of_gain(ctx: Context, item: ActionItem, assignment: ActionAssignment, assigner: int) -> None:
+def _notify_of_gain(ctx: Context, item: ActionItem, assignment: ActionAssignment, assigner: ParticipantNumber) -> None:
     """Have the planner announce an assignment, unless the assignee still believes that the item is theirs."""
     person_id = notifications.find_participant_person_id(ctx.tx, item.group_id, assignment.participant_number)
     if person_id is None:
@@ -615,7 +620,7 @@ def _notify_of_gain(ctx: Context, item: ActionItem, assignment: ActionAssignment
 def notify_participants(
     ctx: Context,
     item: ActionItem,
-    participants: Collection[int],
+    participants: Collection[ParticipantNumber],
     audit_seq: int,
     deadline: datetime | None = None,
     *,
@@ -628,5 +633,5 @@ def notify_participants(
     change_notices.add_change_notice(ctx, audit_seq, item.text, person_ids, deadline=deadline)
 
 
-def _has_heard(ctx: Context, person_id: int, entity_keys: Collection[str]) -> bool:
+def _has_heard(ctx: Context, person_id: PersonId, entity_keys: Collection[str]) -> bool:
     return any(item.entity_key in entity_keys for item in notifications.list_notified_items(ctx.tx, person_id))

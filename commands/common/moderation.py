@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from bot.domain.audit_chain import AuditKind, AuditValue
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from storage import audit
 from storage.account import change_notices, notifications
@@ -21,7 +22,7 @@ def record_hiding(
     entity: HasShortId,
     facts: Mapping[str, AuditValue] | None = None,
     *,
-    author_number: int,
+    author_number: ParticipantNumber,
     title: str,
     reason: str,
 ) -> int:
@@ -42,7 +43,9 @@ def record_hiding(
     return seq
 
 
-def record_unhiding(ctx: Context, kind: AuditKind, entity: HasShortId, *, author_number: int, hiding_seq: int) -> None:
+def record_unhiding(
+    ctx: Context, kind: AuditKind, entity: HasShortId, *, author_number: ParticipantNumber, hiding_seq: int
+) -> None:
     """Log that the hiding in the audit entry `hiding_seq` is undone, and retract the author's notice of it."""
     audit.log_event(ctx, kind, entity, audit.make_affected_facts(ctx, [author_number]))
     change_notices.retract_change_notice(ctx.tx, entity.group_id, hiding_seq, ctx.now)

@@ -17,6 +17,7 @@ from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.framework.params import PersonRef
 from bot.i18n import Code, Text, join_and, verbatim_text
 from bot.i18n.input_words import compile_localized_pattern, make_keyword_set
+from bot.ids import ParticipantNumber
 from bot.parse.dates import parse_datetime_argument
 from bot.parse.matchers import SELF_KEYWORDS
 from bot.parse.member_names import format_ambiguous_name
@@ -153,7 +154,7 @@ def _parse_day(ctx: Context, text: str) -> datetime | None:
     return None
 
 
-def get_pool_member(ctx: Context, rotation: Rotation, number: int) -> PoolMember:
+def get_pool_member(ctx: Context, rotation: Rotation, number: ParticipantNumber) -> PoolMember:
     """Return the member with this participant number as a candidate for turns.
 
     Raises:
@@ -208,7 +209,7 @@ def is_callers_next_turn(ctx: Context, turn: Turn) -> bool:
     return next(own_ids, None) == turn.id
 
 
-def resolve_pool(ctx: Context, names: tuple[str, ...]) -> tuple[frozenset[int], tuple[int, ...]]:
+def resolve_pool(ctx: Context, names: tuple[str, ...]) -> tuple[frozenset[int], tuple[ParticipantNumber, ...]]:
     """Resolve names to stakeholder group ids, or to participant numbers in the given order. One of them is empty.
 
     Raises:
@@ -217,7 +218,7 @@ def resolve_pool(ctx: Context, names: tuple[str, ...]) -> tuple[frozenset[int], 
     if len(names) == 1 and normalize_name(names[0]) in _EVERYONE_KEYWORDS:
         return frozenset(), ()
     stakeholders = set[int]()
-    participants = list[int]()
+    participants = list[ParticipantNumber]()
     for name in (part for text in names for part in compile_localized_pattern(_MENTION_SEPARATOR).split(text)):
         candidate = _resolve_name(ctx, name)
         if isinstance(candidate, Member):

@@ -9,6 +9,7 @@ from typing import Any
 
 from bot.dates.series import Series
 from bot.frozen import frozen
+from bot.ids import ParticipantNumber, PersonId
 from commands.rotation.domain.schedule import TurnPeriod
 from storage.groups.tables import Participant
 from storage.rotation.rotations import PlatformRole, Rotation, TurnSharingRule
@@ -23,7 +24,7 @@ class RotationSettings:
     follows_meetings: bool
     role: str
     stakeholder_group_ids: frozenset[int]
-    participant_numbers: tuple[int, ...]
+    participant_numbers: tuple[ParticipantNumber, ...]
     balances_named_people: bool
     reordered_at: datetime | None
     turn_sharing: TurnSharingRule
@@ -67,14 +68,14 @@ class SkippedPeriod:
     period: TurnPeriod
     day: date
     turn_count: int
-    holder_numbers: set[int]
+    holder_numbers: set[ParticipantNumber]
 
 
 @frozen
 class OptOutChange:
     """The result of opting a member out of a rotation, or back in."""
 
-    person_ids: Collection[int]
+    person_ids: Collection[PersonId]
     """The person who is told of it."""
     continuing_turn: Turn | None
     """Their running turn, which an opt-out does not end."""

@@ -18,6 +18,7 @@ from bot.framework.context import MessageContext
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text, join_and
+from bot.ids import ParticipantNumber
 from bot.rendering.phrases import with_group_name
 from commands.common.context import Context
 from commands.common.delivery import forecast
@@ -85,7 +86,7 @@ def _find_inbox_item(ctx: Context, turn: Turn, member: MemberAccess) -> InboxIte
     return _find_loss_notice(ctx, turn, number)
 
 
-def _can_learn_of_turn(ctx: Context, turn: Turn, number: int) -> bool:
+def _can_learn_of_turn(ctx: Context, turn: Turn, number: ParticipantNumber) -> bool:
     """Return whether messages reach a participant. An invitee must have been emailed the turn, or still can be."""
     person_ids = notifications.list_person_ids_for_participants(ctx.tx, turn.group_id, [number])
     states = reach.get_member_states(ctx.tx, turn.group_id, ctx.now, person_ids)
@@ -147,7 +148,7 @@ def _make_start_notice(ctx: Context, turn: Turn) -> InboxItem:
     )
 
 
-def _find_loss_notice(ctx: Context, turn: Turn, number: int) -> InboxItem | None:
+def _find_loss_notice(ctx: Context, turn: Turn, number: ParticipantNumber) -> InboxItem | None:
     """Return the notice that a participant no longer holds a turn, unless they gave it up."""
     assignment = turn.find_assignment(number)
     if assignment is None:
@@ -251,7 +252,7 @@ def notify_of_changed_turns(ctx: Context, group_id: int, before: Roster, after: 
     This only wakes their notification planners, which announce each inbox item once.
     """
     old_duties = dict(before.duties_by_turn_id)
-    concerned: set[int] = set()
+    concerned: set[ParticipantNumber] = set()
     for turn in after:
         duty = make_duty(turn)
         old = old_duties.pop(turn.id, None)
@@ -289,7 +290,7 @@ def make_cover_forecast(ctx: Context, turn: Turn) -> forecast.Forecast:
     )
 
 
-def render_holder_warnings(ctx: Context, numbers: Collection[int]) -> tuple[Block, ...]:
+def render_holder_warnings(ctx: Context, numbers: Collection[ParticipantNumber]) -> tuple[Block, ...]:
     """Name those of the participants who will not hear that they have gained or lost a turn."""
     person_ids = notifications.list_person_ids_for_participants(ctx.tx, ctx.group.id, numbers)
     return forecast.render_warnings(ctx, person_ids, invitee_topic=InviteeTopic.TURN)

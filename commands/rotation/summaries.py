@@ -12,6 +12,7 @@ from bot.domain.members import GroupStatus
 from bot.framework import hooks
 from bot.framework.summaries import CountsByStakeholderGroup, SummaryContext, SummaryItem, SummarySection
 from bot.i18n import Plural, Text, join_and
+from bot.ids import ParticipantNumber
 from commands.rotation import views
 from commands.rotation.domain.next_turn import NextTurn, find_next_turns
 from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
@@ -82,7 +83,9 @@ def list_overview_facts(context: SummaryContext[UnitOfWork]) -> Iterable[Summary
         yield SummaryItem(own.starts_at, views.format_next_role_and_day(own), label=Text("Your next turn"))
 
 
-def _find_next_turn(context: SummaryContext[UnitOfWork], unfinished: Sequence[Turn], number: int) -> NextTurn | None:
+def _find_next_turn(
+    context: SummaryContext[UnitOfWork], unfinished: Sequence[Turn], number: ParticipantNumber
+) -> NextTurn | None:
     """Return a participant's next turn in any rotation. Further turns are planned only if one could be earlier."""
     stored_until = min({turn.rotation_id: turn.ends_at for turn in unfinished}.values())
     for turn in unfinished:

@@ -49,6 +49,7 @@ from bot.i18n import (
     join_and,
     verbatim_text,
 )
+from bot.ids import ParticipantNumber
 from bot.rendering.phrases import join_lines, split_lines, with_label
 from commands.community.account.commands import ShowHelp
 from commands.polls.commands import OpenPoll
@@ -339,7 +340,7 @@ def make_swap_button(turn: Turn) -> Button:
     )
 
 
-def list_own_turn_buttons(turn: Turn, number: int, now: datetime, decline_label: Text) -> list[Button]:
+def list_own_turn_buttons(turn: Turn, number: ParticipantNumber, now: datetime, decline_label: Text) -> list[Button]:
     """List the buttons with which a participant can answer for a turn, swap it or hand it over."""
     kind = find_turn_offer_kind(turn, number, now)
     if kind is None:
@@ -435,7 +436,7 @@ def make_called_off_notice(turn: Turn) -> InboxItem:
     return _make_notice(turn, text, f"called off {turn.rescheduled_at}")
 
 
-def make_vacancy_notice(turn: Turn, now: datetime, is_notified: Callable[[int], bool]) -> InboxItem:
+def make_vacancy_notice(turn: Turn, now: datetime, is_notified: Callable[[ParticipantNumber], bool]) -> InboxItem:
     """Build the inbox item that asks a coordinator to choose a holder for a turn.
 
     `is_notified` says whether the participant with a given number hears of the turn.

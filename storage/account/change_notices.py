@@ -11,6 +11,7 @@ from sqlmodel import Field, Relationship, col, delete, func, select, update
 from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, Speed
 from bot.domain.members import GroupProfile, PersonProfile
 from bot.i18n import Text
+from bot.ids import PersonId
 from storage.account import delivery_log
 from storage.account.notifications import NotifiedItem
 from storage.audit import AuditEntry, make_personal_text_expression
@@ -35,8 +36,8 @@ class ChangeNotice(Model, table=True):
 
     __tablename__ = "change_notice"
 
-    person_id: int = personal_column(
-        Text("notifications of changes that affect you"), foreign_key="person.id", primary_key=True
+    person_id: PersonId = personal_column(
+        Text("notifications of changes that affect you"), foreign_key="person.id", primary_key=True, sa_type=sa.Integer
     )
     entity_key: RetainedText = Field(primary_key=True, index=True)
     """The key under which the planner knows it, made of `group_id` and `seq`."""
@@ -101,7 +102,7 @@ def add_change_notice(
     ctx: _CommandContext,
     seq: int,
     title: str,
-    person_ids: Iterable[int],
+    person_ids: Iterable[PersonId],
     buttons: str = "",
     *,
     headline: str = "",
@@ -155,7 +156,7 @@ def retract_change_notice(session: Session, group_id: int, seq: int, now: dateti
     )
     session.exec(delete(ChangeNotice).where(is_about, ~was_notified))
     session.exec(update(ChangeNotice).where(is_about).values(is_undone=True, speed=Speed.AT_ONCE))
-    notified = session.exec(select(ChangeNotice.person_id).where(is_about)).all()
+    notified = session.exec(select(col(ChangeNotice.person_id)).where(is_about)).all()
     delivery_log.schedule_bulk_notification_planning(session, notified, now)
 
 
@@ -165,7 +166,7 @@ def delete_notices_of_entry(session: Session, group_id: int, seq: int) -> None:
 
 
 def delete_change_notices(
-    session: Session, person_id: int, group_id: int, subject: str, kinds: Iterable[str]
+    session: Session, person_id: PersonId, group_id: int, subject: str, kinds: Iterable[str]
 ) -> list[str]:
     """Delete a person's notices of some kinds of audit entry about one subject, and return their entity keys."""
     entries = select(AuditEntry.seq).where(
@@ -182,7 +183,7 @@ def delete_change_notices(
     return [notice.entity_key for notice in notices]
 
 
-def list_change_notices(session: Session, person_id: int, since: datetime, limit: int) -> list[ChangeNotice]:
+def list_change_notices(session: Session, person_id: PersonId, since: datetime, limit: int) -> list[ChangeNotice]:
     """List up to `limit` of a person's notices from after `since`, newest first."""
     entry = get_relationship(ChangeNotice.entry)
     # An entry's changes can hold a whole voter roll.

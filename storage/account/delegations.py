@@ -11,6 +11,7 @@ from sqlmodel import col
 
 from bot.addresses import AccountRef
 from bot.i18n import Text
+from bot.ids import PersonId
 from storage.account import linking, revocations
 from storage.db.base import Model, account_column
 from storage.db.session import Session
@@ -49,12 +50,12 @@ def is_delegated(session: Session, account: AccountRef) -> bool:
     return session.read_once((Delegation, account), lambda: session.get(Delegation, account)) is not None
 
 
-def list_undelegated_accounts(session: Session, person_id: int) -> list[AccountRef]:
+def list_undelegated_accounts(session: Session, person_id: PersonId) -> list[AccountRef]:
     """List the accounts of a person that are not delegated."""
     return [account for account in linking.list_accounts(session, person_id) if not is_delegated(session, account)]
 
 
-def revoke_delegations(session: Session, person_id: int, now: datetime) -> None:
+def revoke_delegations(session: Session, person_id: PersonId, now: datetime) -> None:
     """Revoke the links and sessions of a person's delegated accounts, and delete the person's link code."""
     for account in linking.list_accounts(session, person_id):
         if is_delegated(session, account):

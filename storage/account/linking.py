@@ -11,6 +11,7 @@ from sqlmodel import Field, col, select
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.i18n import Text
+from bot.ids import ParticipantNumber, PersonId
 from storage.db.base import Model, account_column, address_column, datetime_column, participant_key, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
@@ -23,7 +24,9 @@ class LinkCode(Model, table=True):
 
     __tablename__ = "link_code"
 
-    person_id: int = personal_column(Text("code for linking an account"), foreign_key="person.id", primary_key=True)
+    person_id: PersonId = personal_column(
+        Text("code for linking an account"), foreign_key="person.id", primary_key=True, sa_type=sa.Integer
+    )
     hash: str = Field(unique=True)
     account: AccountRef = address_column(AccountRef)
     expires_at: datetime = datetime_column()
@@ -60,7 +63,7 @@ class LinkedParticipant(Model, table=True):
         Text("group memberships that were merged when you linked your accounts"), primary_key=True
     )
     group_id: int = Field(foreign_key="group.id", primary_key=True)
-    number: int = Field(primary_key=True)
+    number: ParticipantNumber = Field(primary_key=True, sa_type=sa.Integer)
 
 
 # Private conversations
@@ -80,7 +83,7 @@ def set_private_conversation_id(session: Session, account: AccountRef, conversat
 # Codes
 
 
-def save_code(session: Session, person_id: int, code_hash: str, account: AccountRef, expires_at: datetime) -> None:
+def save_code(session: Session, person_id: PersonId, code_hash: str, account: AccountRef, expires_at: datetime) -> None:
     """Store a person's code, replacing any earlier one."""
     code = {"person_id": person_id, "hash": code_hash, "account": account, "expires_at": expires_at}
     session.exec(upsert(session, LinkCode), params=code)
@@ -92,7 +95,7 @@ def find_code(session: Session, code_hash: str, now: datetime) -> LinkCode | Non
     return session.exec(query.execution_options(populate_existing=True)).first()
 
 
-def delete_code(session: Session, person_id: int) -> None:
+def delete_code(session: Session, person_id: PersonId) -> None:
     """Delete the person's unused code, if there is one."""
     session.exec(sa.delete(LinkCode).where(col(LinkCode.person_id) == person_id))
 
@@ -131,7 +134,7 @@ def purge_expired(session: Session, before: datetime) -> None:
 _LINKS = select(LinkedAccount).join(Account, col(Account.ref) == LinkedAccount.account)
 
 
-def list_linked_accounts(session: Session, person_id: int) -> list[LinkedAccount]:
+def list_linked_accounts(session: Session, person_id: PersonId) -> list[LinkedAccount]:
     """List the accounts that were linked to a person, the oldest first."""
     query = _LINKS.where(Account.person_id == person_id).order_by(col(Account.id))
     return list(session.exec(query))
@@ -142,13 +145,13 @@ def find_linked_account(session: Session, account: AccountRef) -> LinkedAccount 
     return session.exec(_LINKS.where(LinkedAccount.account == account)).first()
 
 
-def list_accounts(session: Session, person_id: int) -> list[AccountRef]:
+def list_accounts(session: Session, person_id: PersonId) -> list[AccountRef]:
     """List a person's accounts, starting with the one that receives private messages."""
     query = select(col(Account.ref)).where(Account.person_id == person_id)
     return list(session.exec(query.order_by(col(Account.is_preferred).desc(), col(Account.id))))
 
 
-def list_participant_accounts(session: Session, group_id: int, number: int) -> list[AccountRef]:
+def list_participant_accounts(session: Session, group_id: int, number: ParticipantNumber) -> list[AccountRef]:
     """List the accounts of a current member."""
     query = (
         select(col(Account.ref))
@@ -158,13 +161,13 @@ def list_participant_accounts(session: Session, group_id: int, number: int) -> l
     return list(session.exec(query))
 
 
-def set_preferred_account(session: Session, person_id: int, account: AccountRef) -> None:
+def set_preferred_account(session: Session, person_id: PersonId, account: AccountRef) -> None:
     """Send a person's private messages to this one of their accounts from now on."""
     statement = sa.update(Account).where(col(Account.person_id) == person_id)
     session.exec(statement.values(is_preferred=col(Account.ref) == account))
 
 
-def redirect_pending_messages(session: Session, person_id: int, account: AccountRef, not_before: datetime) -> None:
+def redirect_pending_messages(session: Session, person_id: PersonId, account: AccountRef, not_before: datetime) -> None:
     """Redirect the pending private messages to a person's other accounts to `account`, except cards.
 
     They are sent from `not_before` on, and their attempt counts are reset.

@@ -13,6 +13,7 @@ from bot.domain.delivery_log import DeliveryReason
 from bot.domain.members import InvitationStatus
 from bot.domain.notifications import MemberState, NotificationFrequency
 from bot.frozen import frozen
+from bot.ids import PersonId
 from storage.account import notifications
 from storage.account.notifications import NotificationPreferences, NotificationSettings
 from storage.db.session import Session
@@ -38,7 +39,7 @@ _IS_LISTED = col(Membership.person_id).in_(sa.bindparam("person_ids", expanding=
 class MentionRoute:
     """The channel in which a member of a group can be mentioned."""
 
-    person_id: int
+    person_id: PersonId
     group_id: int
     account: AccountRef
     channel: ChannelRef
@@ -83,7 +84,9 @@ def _list_mention_routes(session: Session, query: sa.Select[*tuple[Any, ...]], *
     return list(routes.values())
 
 
-def get_mention_routes(session: Session, group_id: int, person_ids: Collection[int]) -> dict[int, MentionRoute]:
+def get_mention_routes(
+    session: Session, group_id: int, person_ids: Collection[PersonId]
+) -> dict[PersonId, MentionRoute]:
     """Return where some members can be mentioned, by person id, whether or not they need it."""
     if not person_ids:
         return {}
@@ -130,8 +133,8 @@ def _select_members(opt_in_platforms: tuple[str, ...], *, is_listed: bool) -> sa
 
 
 def get_member_reach(
-    session: Session, group_id: int, now: datetime, person_ids: Collection[int] | None = None
-) -> dict[int, MemberReach]:
+    session: Session, group_id: int, now: datetime, person_ids: Collection[PersonId] | None = None
+) -> dict[PersonId, MemberReach]:
     """Return how a group's current members, or some of them, are notified. The keys are person ids.
 
     It takes one statement, and a second if private messages do not reach somebody.
@@ -154,8 +157,8 @@ def get_member_reach(
 
 
 def get_member_states(
-    session: Session, group_id: int, now: datetime, person_ids: Collection[int] | None = None
-) -> dict[int, MemberState]:
+    session: Session, group_id: int, now: datetime, person_ids: Collection[PersonId] | None = None
+) -> dict[PersonId, MemberState]:
     """Return the states of a group's current members, or of some of them, by person id."""
     return {person_id: reach.state for person_id, reach in get_member_reach(session, group_id, now, person_ids).items()}
 
@@ -194,7 +197,7 @@ def may_need_mention_condition(session: Session) -> sa.ColumnElement[bool]:
     )
 
 
-def list_person_ids_in_doubt(session: Session, group_id: int, *, includes_invitees: bool) -> list[int]:
+def list_person_ids_in_doubt(session: Session, group_id: int, *, includes_invitees: bool) -> list[PersonId]:
     """List the members whom a private message may not reach, without loading their states.
 
     Without `includes_invitees`, an invitee is listed only if their emails have stopped or not begun.

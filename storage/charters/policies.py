@@ -6,6 +6,7 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.domain.disclosures import DisclosureQuestion
+from bot.ids import PersonId
 from storage.db.session import Session
 from storage.groups.modules import select_records
 from storage.groups.tables import MEMBERSHIP_NOT_ENDED_CONDITION, Group, Membership
@@ -40,9 +41,9 @@ def get_policy(session: Session, group_id: int) -> ParticipationPolicy:
     return ParticipationPolicy(*row)
 
 
-def list_member_person_ids(session: Session, group_id: int) -> list[int]:
+def list_member_person_ids(session: Session, group_id: int) -> list[PersonId]:
     """List the person id of each current member."""
-    query = select(Membership.person_id).where(Membership.group_id == group_id, MEMBERSHIP_NOT_ENDED_CONDITION)
+    query = select(col(Membership.person_id)).where(Membership.group_id == group_id, MEMBERSHIP_NOT_ENDED_CONDITION)
     return list(session.exec(query).all())
 
 

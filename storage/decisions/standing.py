@@ -9,6 +9,7 @@ from sqlmodel import col, func, select
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.domain.members import CallerInfo
+from bot.ids import PersonId
 from storage import action_items
 from storage.db.session import Session
 from storage.decisions.appeals import AppealCase
@@ -25,7 +26,7 @@ from storage.polls.voter_rolls import RollEntry
 _IS_IN_FORCE = col(Decision.state).not_in((DecisionStatus.SUPERSEDED, DecisionStatus.SET_ASIDE))
 
 
-def find_membership_with_standing(session: Session, group_id: int, person_id: int | None) -> Member | None:
+def find_membership_with_standing(session: Session, group_id: int, person_id: PersonId | None) -> Member | None:
     """Return a person's current membership, or their last one if others ended it."""
     member = None if person_id is None else memberships.find_latest_for_person(session, group_id, person_id)
     return member if member is not None and member.keeps_standing else None

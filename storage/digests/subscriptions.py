@@ -7,6 +7,7 @@ from sqlmodel import Field, col, delete, select
 
 from bot.domain.members import GroupStatus
 from bot.i18n import Text
+from bot.ids import PersonId
 from storage.db.base import Model, personal_column
 from storage.db.session import Session
 from storage.digests.schedules import DigestIssue, DigestSchedule, ScheduleAudience
@@ -26,31 +27,31 @@ class DigestSubscription(Model, table=True):
     __tablename__ = "digest_subscription"
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
-    person_id: int = personal_column(
-        Text("your subscriptions to digests"), foreign_key="person.id", primary_key=True, index=True
+    person_id: PersonId = personal_column(
+        Text("your subscriptions to digests"), foreign_key="person.id", primary_key=True, index=True, sa_type=sa.Integer
     )
 
 
-def is_subscribed(session: Session, group_id: int, person_id: int) -> bool:
+def is_subscribed(session: Session, group_id: int, person_id: PersonId) -> bool:
     """Return whether a person has subscribed to a group's digest."""
     return session.get(DigestSubscription, (group_id, person_id)) is not None
 
 
-def add_subscription(session: Session, group_id: int, person_id: int) -> None:
+def add_subscription(session: Session, group_id: int, person_id: PersonId) -> None:
     """Subscribe a person who is not yet subscribed."""
     session.add(DigestSubscription(group_id=group_id, person_id=person_id))
 
 
-def delete_subscription(session: Session, group_id: int, person_id: int) -> None:
+def delete_subscription(session: Session, group_id: int, person_id: PersonId) -> None:
     """Unsubscribe a person."""
     own = col(DigestSubscription.group_id) == group_id, col(DigestSubscription.person_id) == person_id
     session.exec(delete(DigestSubscription).where(*own))
 
 
-def list_subscriber_ids(session: Session, group_id: int) -> list[int]:
+def list_subscriber_ids(session: Session, group_id: int) -> list[PersonId]:
     """List the person ids of the subscribers who are active in the group."""
     query = (
-        select(DigestSubscription.person_id)
+        select(col(DigestSubscription.person_id))
         .join(Membership, col(Membership.person_id) == DigestSubscription.person_id)
         .where(DigestSubscription.group_id == group_id, Membership.group_id == group_id, ACTIVE_MEMBERSHIP_CONDITION)
     )
@@ -80,7 +81,7 @@ WEEKLY_INBOX_QUERY = select(Membership).where(
 
 
 def list_issues_for_person(
-    session: Session, person_id: int, since: datetime
+    session: Session, person_id: PersonId, since: datetime
 ) -> list[tuple[DigestSchedule, DigestIssue]]:
     """List the issues after a given time that a person receives, oldest first, each with its schedule."""
     query = ISSUES_INBOX_QUERY.where(DigestIssue.period_end > since)
@@ -88,7 +89,7 @@ def list_issues_for_person(
     return list(session.exec(query, params={"person": person_id}))
 
 
-def list_weekly_memberships(session: Session, person_id: int, joined_before: datetime) -> list[Membership]:
+def list_weekly_memberships(session: Session, person_id: PersonId, joined_before: datetime) -> list[Membership]:
     """List the memberships for which a person without a chat gets a weekly digest instead of the issues."""
     query = WEEKLY_INBOX_QUERY.where(Membership.joined_at < joined_before).order_by(col(Membership.id))
     return list(session.exec(query, params={"person": person_id}))

@@ -7,6 +7,7 @@ from typing import Final
 import sqlalchemy as sa
 from sqlalchemy.orm import Mapped
 
+from bot.ids import ParticipantNumber
 from storage import audit
 from storage.audit_kinds import GroupAudit
 from storage.db.session import Session
@@ -24,7 +25,7 @@ def switch_modules(
     *,
     on: Collection[str] = (),
     off: Collection[str] = (),
-    actor: int | None = None,
+    actor: ParticipantNumber | None = None,
 ) -> None:
     """Switch modules on and off by name. If that changes anything, log it and announce it in every channel.
 

@@ -13,6 +13,7 @@ from sqlmodel import col
 
 from bot.addresses import WEB_ADDRESS_PREFIX, ChannelRef
 from bot.domain.members import GroupProfile
+from bot.ids import ParticipantNumber
 from storage.db.session import Session
 from storage.groups import groups
 from storage.groups.tables import (
@@ -38,7 +39,7 @@ class ExternalRecipient(NamedTuple):
     kind: str
     key: str
     name: str
-    owner_number: int | None
+    owner_number: ParticipantNumber | None
     """None after a restore, because the backup cannot tell whether the recipient was removed later."""
     is_owner_active_member: bool
 
@@ -110,7 +111,7 @@ def is_mailing_list_paused(session: Session, address: ChannelRef, now: datetime)
     return group is not None and is_paused(session, group, str(address), now)
 
 
-def set_owner(session: Session, kind: RecipientKind, key: str, owner_number: int) -> None:
+def set_owner(session: Session, kind: RecipientKind, key: str, owner_number: ParticipantNumber) -> None:
     """Make a participant responsible for a recipient, which resumes it."""
     source = _SOURCES[kind]
     session.exec(sa.update(source.model).where(source.key == key).values(owner_number=owner_number))

@@ -12,6 +12,7 @@ from sqlmodel import Field, col, delete, select, update
 from bot.addresses import AccountRef
 from bot.contracts.auth import AuthLevel
 from bot.i18n import Text
+from bot.ids import PersonId
 from bot.ports.store import TokenGrant
 from storage.db.base import Model, account_column, datetime_column, enum_column
 from storage.db.session import Session
@@ -87,7 +88,7 @@ def set_token_last_used_at(session: Session, key: str, now: datetime) -> None:
     session.exec(update(ApiToken).where(col(ApiToken.key) == key).values(last_used_at=now))
 
 
-def list_tokens(session: Session, person_id: int) -> list[ApiToken]:
+def list_tokens(session: Session, person_id: PersonId) -> list[ApiToken]:
     """List the tokens of all of a person's accounts, oldest first. Expired ones are included."""
     query = select(ApiToken).join(Account, col(Account.ref) == ApiToken.account).where(Account.person_id == person_id)
     return list(session.exec(query.order_by(col(ApiToken.created_at), ApiToken.name)))

@@ -10,8 +10,8 @@ import sqlalchemy as sa
 from sqlalchemy.orm import aliased
 from sqlmodel import Field, Relationship, col, select
 
-from bot.domain.members import MembershipId
 from bot.i18n import Text
+from bot.ids import MembershipId, ParticipantNumber, PersonId
 from storage.db.base import Model, datetime_column, personal_column
 from storage.db.session import Session
 from storage.groups.tables import Membership
@@ -109,7 +109,7 @@ _UNANSWERED = _ALTERNATES.where(
 ).order_by(col(Alternate.id))
 
 
-def list_unanswered_requests(session: Session, person_id: int) -> list[Alternate]:
+def list_unanswered_requests(session: Session, person_id: PersonId) -> list[Alternate]:
     """List the requests that a person has not answered, in all their groups."""
     return list(session.exec(_UNANSWERED, params={"person_id": person_id}))
 
@@ -154,7 +154,7 @@ LAPSED_INBOX_QUERIES = tuple(
 """The inbox queries for a person whose alternate or proxy has left, and for one whose represented member has."""
 
 
-def list_lapsed(session: Session, person_id: int, since: datetime, *, is_stand_in: bool) -> list[Alternate]:
+def list_lapsed(session: Session, person_id: PersonId, since: datetime, *, is_stand_in: bool) -> list[Alternate]:
     """List a person's arrangements that lapsed after `since` because the other member left.
 
     `is_stand_in` selects those in which the person was the alternate or proxy, instead of being represented.
@@ -175,7 +175,7 @@ PROXY_INBOX_QUERIES = tuple(
 """The inbox queries for a person who has given a proxy, and for one who has accepted one."""
 
 
-def list_expired_proxies(session: Session, person_id: int, since: datetime, now: datetime) -> list[Alternate]:
+def list_expired_proxies(session: Session, person_id: PersonId, since: datetime, now: datetime) -> list[Alternate]:
     """List the proxies that a person gave or held, and that have expired since a given time."""
     has_expired = col(Alternate.proxy_until).between(since, now)
     return [
@@ -185,7 +185,7 @@ def list_expired_proxies(session: Session, person_id: int, since: datetime, now:
     ]
 
 
-def list_partner_numbers(session: Session, group_id: int, number: int) -> list[int]:
+def list_partner_numbers(session: Session, group_id: int, number: ParticipantNumber) -> list[ParticipantNumber]:
     """List the participants whose arrangements with a participant have lapsed."""
     query = _LAPSED.where(
         col(_HOLDER.group_id) == group_id, (col(_HOLDER.number) == number) | (col(_OTHER.number) == number)

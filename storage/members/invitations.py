@@ -9,7 +9,8 @@ from sqlalchemy.orm import aliased
 from sqlmodel import Field, col, delete, func, select
 
 from bot.domain.invitations import MAX_EMAILS, MAX_EMAILS_WITHOUT_NEW_POLL, EmailAllowance
-from bot.domain.members import InvitationStatus, JoinMethod, MembershipId
+from bot.domain.members import InvitationStatus, JoinMethod
+from bot.ids import MembershipId, PersonId
 from storage.db.base import Model, RetainedText, datetime_column
 from storage.db.session import Session
 from storage.groups.tables import (
@@ -50,7 +51,7 @@ class PendingInvitation(NamedTuple):
     """An invitation that is not sent yet, with the person who asked for it."""
 
     membership_id: MembershipId
-    inviter_person_id: int | None
+    inviter_person_id: PersonId | None
 
 
 _INVITER = aliased(Membership, name="inviter")
@@ -67,7 +68,7 @@ def list_unsent_invitations(session: Session, group_id: int) -> list[PendingInvi
     return [PendingInvitation(*row) for row in session.exec(query).all()]
 
 
-def resume_paused_invitations(session: Session, group_id: int) -> list[int]:
+def resume_paused_invitations(session: Session, group_id: int) -> list[PersonId]:
     """Let a group email the invitees who have had only their invitation, and return their person ids."""
     query = select(Membership).where(
         Membership.group_id == group_id,
@@ -106,8 +107,8 @@ def list_emails(session: Session, mailbox_digest: str) -> list[InviteeEmail]:
 
 
 def get_names_and_emails(
-    session: Session, group_id: int, person_ids: Collection[int]
-) -> dict[int, tuple[str, list[InviteeEmail]]]:
+    session: Session, group_id: int, person_ids: Collection[PersonId]
+) -> dict[PersonId, tuple[str, list[InviteeEmail]]]:
     """Return the name and the result of `list_emails` for a group's invitees among some people, by person id."""
     query = (
         select(Membership.person_id, Membership.name, InviteeEmail)
@@ -115,7 +116,7 @@ def get_names_and_emails(
         .where(Membership.group_id == group_id, current_membership_condition(Membership))
         .where(col(Membership.person_id).in_(person_ids), col(Membership.invitation_status).is_not(None))
     )
-    invitees: dict[int, tuple[str, list[InviteeEmail]]] = {}
+    invitees: dict[PersonId, tuple[str, list[InviteeEmail]]] = {}
     for person_id, name, email in session.exec(query.order_by(col(InviteeEmail.id))):
         _, emails = invitees.setdefault(person_id, (name, []))
         if email is not None:

@@ -10,6 +10,7 @@ from sqlmodel import col, select
 from bot.addresses import AccountRef, ChannelRef
 from bot.delivery_failures import DeliveryFailure
 from bot.domain.members import Role
+from bot.ids import ParticipantNumber, PersonId
 from storage.db.row_changes import update_rows
 from storage.db.session import Session
 from storage.groups import dead_letters, groups
@@ -48,7 +49,7 @@ def _is_in(channel: ChannelRef, container: ChannelRef) -> bool:
     return container in (channel, channel.whole_workspace, channel.whole_workspace.without_workspace)
 
 
-def _list_accounts(session: Session, person_id: int) -> list[Account]:
+def _list_accounts(session: Session, person_id: PersonId) -> list[Account]:
     return list(session.exec(select(Account).where(Account.person_id == person_id)))
 
 
@@ -63,13 +64,13 @@ def set_channel_presence(session: Session, account: AccountRef, channel: Channel
         row.left_channels = updated
 
 
-def get_platform_roles(session: Session, person_id: int) -> set[str]:
+def get_platform_roles(session: Session, person_id: PersonId) -> set[str]:
     """Return the ids of the mapped platform roles that any of a person's accounts has."""
     return {role for account in _list_accounts(session, person_id) for role in account.platform_role_ids}
 
 
 def update_platform_roles(
-    session: Session, person_id: int, account: AccountRef, held: set[str], lost: set[str]
+    session: Session, person_id: PersonId, account: AccountRef, held: set[str], lost: set[str]
 ) -> set[str]:
     """Record the platform roles that an account has or has lost, and return those that changed."""
     query = select(Account).where(Account.person_id == person_id, Account.ref == account)
@@ -81,13 +82,15 @@ def update_platform_roles(
     return after ^ before
 
 
-def list_current_and_former_group_ids(session: Session, person_id: int) -> list[int]:
+def list_current_and_former_group_ids(session: Session, person_id: PersonId) -> list[int]:
     """List the ids of a person's current and former groups, in order."""
     query = select(Membership.group_id).where(Membership.person_id == person_id).distinct()
     return list(session.exec(query.order_by(col(Membership.group_id))))
 
 
-def has_left_group(session: Session, person_id: int, group_id: int, ignored_address: ChannelRef | None = None) -> bool:
+def has_left_group(
+    session: Session, person_id: PersonId, group_id: int, ignored_address: ChannelRef | None = None
+) -> bool:
     """Return whether a person has left all of a group's channels that they were in, except `ignored_address`.
 
     This is never true of somebody who takes part only by email.
@@ -117,7 +120,7 @@ def has_left_group(session: Session, person_id: int, group_id: int, ignored_addr
 class DeactivatedMember(NamedTuple):
     """A member who has left the group's channels or lost their platform role."""
 
-    participant_number: int
+    participant_number: ParticipantNumber
     name: str
     has_lost_platform_role: bool
 
@@ -183,7 +186,7 @@ def _is_coordinator_by_office(row: Membership) -> bool:
     return row.role is Role.COORDINATOR or row.mapped_role is Role.COORDINATOR
 
 
-def list_acting_coordinator_groups(session: Session, person_id: int) -> list[tuple[int, str]]:
+def list_acting_coordinator_groups(session: Session, person_id: PersonId) -> list[tuple[int, str]]:
     """List the id and name of each group in which a person is an acting coordinator."""
     query = select(Group.id, Group.name).join(Membership, col(Membership.group_id) == Group.id)
     query = query.where(Membership.person_id == person_id, MEMBERSHIP_NOT_ENDED_CONDITION, _IS_ACTING).order_by(

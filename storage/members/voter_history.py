@@ -5,8 +5,9 @@ from datetime import datetime
 import sqlalchemy as sa
 from sqlmodel import Field, col
 
-from bot.domain.members import OFFICE_VOTE_ELIGIBILITY_LEAD_TIME, MembershipId, Role
+from bot.domain.members import OFFICE_VOTE_ELIGIBILITY_LEAD_TIME, Role
 from bot.i18n import Text
+from bot.ids import MembershipId
 from storage.db.base import Model, UtcDateTime, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.groups.tables import Membership

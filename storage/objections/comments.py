@@ -11,6 +11,7 @@ from sqlalchemy.orm import aliased
 from sqlmodel import col, func, select
 
 from bot.domain.polls.methods import VotingMethod
+from bot.ids import ParticipantNumber, PersonId
 from storage.audit import make_personal_text_expression
 from storage.db.session import Session
 from storage.groups.tables import ACTIVE_MEMBERSHIP_CONDITION, IS_FACILITATOR_CONDITION, Membership
@@ -265,7 +266,7 @@ _TO_ANSWER = _UNANSWERED_POLLS.where(
 ).limit(sa.bindparam("limit"))
 
 
-def list_polls_to_answer(session: Session, person_id: int, limit: int) -> list[PollWithUnansweredComments]:
+def list_polls_to_answer(session: Session, person_id: PersonId, limit: int) -> list[PollWithUnansweredComments]:
     """List the polls with unanswered comments that a person proposed or facilitates, in all their groups."""
     rows = session.exec(_TO_ANSWER, params={"person_id": person_id, "limit": limit}).all()
     return [PollWithUnansweredComments(*row) for row in rows]
@@ -296,7 +297,7 @@ _NEW_IN_DISCUSSIONS = (
 )
 
 
-def list_new_in_discussions(session: Session, person_id: int, since: datetime, limit: int) -> list[Objection]:
+def list_new_in_discussions(session: Session, person_id: PersonId, since: datetime, limit: int) -> list[Objection]:
     """List the comments on a person's undecided polls and in their threads, newest first.
 
     In a thread in which they have written, only what follows their latest comment is new.
@@ -318,19 +319,19 @@ def list_polls_with_unanswered_comments(session: Session, group_id: int) -> list
     return [PollWithUnansweredComments(*row) for row in session.exec(_OF_GROUP, params={"group_id": group_id}).all()]
 
 
-def list_answered_author_ids(session: Session, poll_id: int, response_seq: int) -> list[int]:
+def list_answered_author_ids(session: Session, poll_id: int, response_seq: int) -> list[PersonId]:
     """List the person ids of the authors whose comments received the response in the audit entry `response_seq`."""
     return _list_authors(session, poll_id, col(Objection.response_seq) == response_seq)
 
 
-def list_author_ids_with_withheld_response(session: Session, poll_id: int) -> list[int]:
+def list_author_ids_with_withheld_response(session: Session, poll_id: int) -> list[PersonId]:
     """List the person ids of the authors whose responses are being withheld."""
     return _list_authors(session, poll_id, col(Objection.state) == ObjectionStatus.RESPONSE_WITHHELD)
 
 
-def _list_authors(session: Session, poll_id: int, condition: sa.ColumnElement[bool]) -> list[int]:
+def _list_authors(session: Session, poll_id: int, condition: sa.ColumnElement[bool]) -> list[PersonId]:
     is_author = (col(Membership.group_id) == Objection.group_id) & (col(Membership.number) == Objection.author_number)
-    query = select(Membership.person_id).distinct().join(Objection, is_author)
+    query = select(col(Membership.person_id)).distinct().join(Objection, is_author)
     return list(session.exec(query.where(_IS_COMMENT, is_about_poll_condition(poll_id), condition)))
 
 
@@ -350,7 +351,7 @@ def respond_to_identical_comments(
     comment: Objection,
     state: ObjectionStatus,
     resolution: ResponseDisposition,
-    responded_by: int,
+    responded_by: ParticipantNumber,
     response_seq: int,
 ) -> int:
     """Give one response to a comment and all unanswered ones with the same text, and return their number."""
@@ -376,7 +377,7 @@ def list_identical_comment_statuses(session: Session, comment: Objection) -> lis
     return [(comment_id, state) for comment_id, state in session.exec(query).all()]
 
 
-def hide_identical_comments(session: Session, comment: Objection, ruled_by: int, ruling_seq: int) -> None:
+def hide_identical_comments(session: Session, comment: Objection, ruled_by: ParticipantNumber, ruling_seq: int) -> None:
     """Hide a comment and all unanswered ones with the same text."""
     update_objections(
         session,

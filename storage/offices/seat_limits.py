@@ -8,7 +8,7 @@ from typing import NamedTuple
 import sqlalchemy as sa
 from sqlmodel import Field, col, func, select
 
-from bot.domain.members import MembershipId
+from bot.ids import MembershipId
 from storage.db.base import Model, RetainedText, enum_column
 from storage.db.session import Session
 from storage.groups.tables import (

@@ -16,6 +16,7 @@ from sqlmodel.sql.expression import SelectOfScalar
 
 from bot.domain.members import GroupProfile, GroupStatus
 from bot.frozen import frozen
+from bot.ids import ParticipantNumber, PersonId
 from storage.db.base import (
     EPOCH,
     Model,
@@ -90,12 +91,12 @@ class LiaisonRequest(Model, table=True):
     sent_at: datetime = datetime_column()
     is_offer: bool
     """Whether it was posted to all related groups."""
-    helper_number: int | None = None
+    helper_number: ParticipantNumber | None = Field(default=None, sa_type=sa.Integer)
     """The number of the sending group's member who offers help, or None if the group asks for something."""
     state: LiaisonStatus = enum_column(LiaisonStatus)
     assigned_group_id: int | None = Field(default=None, foreign_key="group.id")
     """The group that is responsible for it now, or None while it is on offer."""
-    claimant_number: int | None = None
+    claimant_number: ParticipantNumber | None = Field(default=None, sa_type=sa.Integer)
     """The number of the member there who claimed it, or whose help was requested."""
     due_at: datetime = datetime_column()
 
@@ -288,7 +289,7 @@ def list_sent_since(session: Session, group_id: int, changed_after: datetime) ->
 
 
 def list_for_person(
-    session: Session, person_id: int, changed_after: datetime = EPOCH, *, is_open: bool
+    session: Session, person_id: PersonId, changed_after: datetime = EPOCH, *, is_open: bool
 ) -> list[tuple[LiaisonSide, bool]]:
     """List the open or closed requests in the groups in which a person is active, by due date.
 
@@ -373,7 +374,7 @@ def list_previously_contacted_groups(session: Session, group_id: int) -> list[Gr
     return [GroupProfile(*row) for row in session.exec(query).all()]
 
 
-def list_offer_keys(session: Session, group_id: int, number: int) -> list[str]:
+def list_offer_keys(session: Session, group_id: int, number: ParticipantNumber) -> list[str]:
     """List the keys of all of a participant's offers of help."""
     query = (
         select(LiaisonRequest.key)

@@ -6,6 +6,7 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.domain.members import GroupStatus
+from bot.ids import PersonId
 from storage.db.session import Session
 from storage.groups.tables import ACTIVE_MEMBERSHIP_CONDITION, Group, Membership, select_rows_in_person_groups
 from storage.polls.polls import Poll
@@ -26,7 +27,7 @@ def list_starting_after(session: Session, group_id: int, since: datetime) -> lis
     return list(session.read_all(_STARTING_AFTER, group_id=group_id, since=since))
 
 
-def list_upcoming_for_person(session: Session, person_id: int, now: datetime) -> list[tuple[Poll, int]]:
+def list_upcoming_for_person(session: Session, person_id: PersonId, now: datetime) -> list[tuple[Poll, int]]:
     """List the polls with an upcoming event in a person's groups, each with the person's participant number."""
     query = (
         select(Poll, Membership.number)

@@ -6,6 +6,7 @@ from sqlmodel import Field, col, select
 from bot.domain.disclosures import DisclosureQuestion
 from bot.domain.members import Role
 from bot.i18n import Text
+from bot.ids import ParticipantNumber, PersonId
 from storage.db.base import Model, participant_key, participant_relationship, personal_column
 from storage.db.session import Session
 from storage.disclosures import IS_GENERAL_CONDITION, Disclosure
@@ -29,8 +30,10 @@ class PollReassignment(Model, table=True):
     seq: int = Field(primary_key=True)
     """Its audit entry."""
     group_id: int
-    from_number: int = personal_column(Text("polls reassigned to or from you"), survives_erasure=True)
-    to_number: int = personal_column(survives_erasure=True)
+    from_number: ParticipantNumber = personal_column(
+        Text("polls reassigned to or from you"), survives_erasure=True, sa_type=sa.Integer
+    )
+    to_number: ParticipantNumber = personal_column(survives_erasure=True, sa_type=sa.Integer)
 
     from_participant: Participant = participant_relationship("PollReassignment.from_number")
     to_participant: Participant = participant_relationship("PollReassignment.to_number")
@@ -55,10 +58,10 @@ def has_general_statements(session: Session, group_id: int) -> bool:
     return session.exec(query.limit(1)).first() is not None
 
 
-_DECLARED = select(Disclosure.author_number).where(Disclosure.poll_id == sa.bindparam("poll_id"), _IS_INTEREST)
+_DECLARED = select(col(Disclosure.author_number)).where(Disclosure.poll_id == sa.bindparam("poll_id"), _IS_INTEREST)
 
 
-def list_conflicted_participant_numbers(session: Session, poll_id: int) -> list[int]:
+def list_conflicted_participant_numbers(session: Session, poll_id: int) -> list[ParticipantNumber]:
     """List the participants who have declared an interest in a poll."""
     return list(session.exec(_DECLARED, params={"poll_id": poll_id}))
 
@@ -70,7 +73,7 @@ _IS_CONFLICTED = sa.exists().where(
 )
 
 
-def list_conflicted_poll_item_numbers(session: Session, parent_id: int, participant: int) -> list[str]:
+def list_conflicted_poll_item_numbers(session: Session, parent_id: int, participant: ParticipantNumber) -> list[str]:
     """List the item numbers of a multipart poll in which a participant has an interest. "" is the poll itself."""
     within = (col(Poll.id) == parent_id) | (col(Poll.parent_id) == parent_id)
     theirs = sa.exists().where(
@@ -110,7 +113,7 @@ _TO_REASSIGN = (
 )
 
 
-def list_polls_to_reassign(session: Session, person_id: int) -> list[Poll]:
+def list_polls_to_reassign(session: Session, person_id: PersonId) -> list[Poll]:
     """List the open polls that a person should reassign, because they have declared an interest in them."""
     return list(session.exec(_TO_REASSIGN, params={"person_id": person_id}))
 
@@ -137,6 +140,6 @@ REASSIGNED_POLL_INBOX_QUERY = (
 """The inbox query for the keys of the unfinished polls that were reassigned to the person."""
 
 
-def list_reassigned_poll_keys(session: Session, person_id: int) -> list[str]:
+def list_reassigned_poll_keys(session: Session, person_id: PersonId) -> list[str]:
     """List the keys of the unfinished polls that were reassigned to a person."""
     return list(session.exec(REASSIGNED_POLL_INBOX_QUERY, params={"person": person_id}))

@@ -10,6 +10,7 @@ import sqlalchemy as sa
 from sqlmodel import col, func, select
 
 from bot.domain.disclosures import DisclosureQuestion
+from bot.ids import ParticipantNumber
 from storage.db.session import Session
 from storage.disclosures import Disclosure
 from storage.objections.objections import Objection, ObjectionKind, ObjectionSupporter, is_about_poll_condition
@@ -27,7 +28,9 @@ class Involvement(IntEnum):
     SUPPORTED_OBJECTION = 4
 
 
-def get_involvement_by_poll(session: Session, poll_ids: Collection[int]) -> dict[int, dict[int, Involvement]]:
+def get_involvement_by_poll(
+    session: Session, poll_ids: Collection[int]
+) -> dict[int, dict[ParticipantNumber, Involvement]]:
     """Return how participants are involved, by poll id and participant number, in one statement."""
     rows = session.exec_each({poll_id: _select_involved(poll_id) for poll_id in poll_ids})
     return {poll_id: {number: Involvement(kind) for number, kind in involved} for poll_id, involved in rows.items()}

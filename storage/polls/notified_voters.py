@@ -7,7 +7,7 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.domain.delivery_log import NotificationKind
-from bot.domain.members import MembershipId
+from bot.ids import MembershipId
 from storage.account.delivery_log import Notification
 from storage.db.base import get_table
 from storage.db.session import Session

@@ -9,6 +9,7 @@ from sqlmodel import Field, col, func, select
 
 from bot.domain.polls.edits import PollEdit
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from storage.audit import AuditEntry, make_personal_text_expression
 from storage.db.base import (
     Model,
@@ -35,7 +36,9 @@ class PollChange(Model, table=True):
     seq: int = Field(primary_key=True)
     group_id: int
     kind: PollChangeKind = enum_column(PollChangeKind)
-    actor_number: int | None = personal_column(Text("changes you made to polls"), survives_erasure=True)
+    actor_number: ParticipantNumber | None = personal_column(
+        Text("changes you made to polls"), survives_erasure=True, sa_type=sa.Integer
+    )
     """The participant who made the change, or None for a job."""
     edit: PollEdit | None = json_column(PollEdit, default=None)
     """How the texts changed, if they did."""
@@ -66,13 +69,18 @@ for _field in ("reason", "ruling"):
 
 
 def add_change(
-    session: Session, poll: Poll, seq: int, kind: PollChangeKind, actor: int | None, edit: PollEdit | None = None
+    session: Session,
+    poll: Poll,
+    seq: int,
+    kind: PollChangeKind,
+    actor: ParticipantNumber | None,
+    edit: PollEdit | None = None,
 ) -> None:
     """Record that the audit entry `seq` changed a poll."""
     session.add(PollChange(poll_id=poll.id, group_id=poll.group_id, seq=seq, kind=kind, actor_number=actor, edit=edit))
 
 
-def count_changes_by_actor(session: Session, poll_id: int, kind: PollChangeKind, actor: int) -> int:
+def count_changes_by_actor(session: Session, poll_id: int, kind: PollChangeKind, actor: ParticipantNumber) -> int:
     """Count the changes of one kind that a participant has made to a poll."""
     query = select(func.count()).where(
         PollChange.poll_id == poll_id, PollChange.kind == kind, PollChange.actor_number == actor

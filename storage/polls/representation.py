@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 import sqlalchemy as sa
 from sqlmodel import col, select
 
-from bot.domain.members import MembershipId
+from bot.ids import MembershipId
 from storage.members import memberships, role_mappings, sync_state
 from storage.members.role_mappings import RoleMapping
 from storage.polls.ballots import Ballot, SecretVoter

@@ -13,8 +13,8 @@ from sqlalchemy.orm import aliased
 from sqlmodel import col, func, select
 from sqlmodel.sql.expression import Select
 
-from bot.domain.members import MembershipId
 from bot.frozen import frozen
+from bot.ids import MembershipId, ParticipantNumber, PersonId
 from storage.db.session import Session
 from storage.groups.tables import Membership
 from storage.polls.ballots import (
@@ -41,14 +41,14 @@ class Voter:
     """Somebody who can vote in a poll, with the values that their `Ballot` had when it was read."""
 
     membership_id: MembershipId
-    participant_number: int
-    represented_participant_number: int | None
+    participant_number: ParticipantNumber
+    represented_participant_number: ParticipantNumber | None
     """The participant whose alternate they are."""
     has_voted_secretly: bool
     text_digest: str | None
     is_counted: bool
     """Whether they have a named ballot on a text that still counts."""
-    entered_by_number: int | None
+    entered_by_number: ParticipantNumber | None
     """The participant who entered the vote on their behalf."""
     changed_seq: int | None
     is_unfinished: bool
@@ -90,7 +90,7 @@ _VOTER_COLUMNS = (  # In the order of the fields of `Voter`.
 _OWN_BALLOT = (col(Ballot.poll_id) == Poll.id) & (col(Ballot.membership_id) == RollEntry.membership_id)
 
 
-def find_for_participant(session: Session, poll_id: int, participant: int) -> Voter | None:
+def find_for_participant(session: Session, poll_id: int, participant: ParticipantNumber) -> Voter | None:
     """Return a participant's part in a poll, even after their removal from the group. Nothing is hidden."""
     query = (
         sa.select(*_VOTER_COLUMNS)
@@ -103,7 +103,9 @@ def find_for_participant(session: Session, poll_id: int, participant: int) -> Vo
     return Voter(*row) if row else None
 
 
-def list_closed_voted_in_by_participant(session: Session, group_id: int, participant: int, limit: int) -> list[Poll]:
+def list_closed_voted_in_by_participant(
+    session: Session, group_id: int, participant: ParticipantNumber, limit: int
+) -> list[Poll]:
     """List the closed polls in which a participant's vote was counted or, if secret, may have been. Newest first."""
     has_vote = (
         sa.exists()
@@ -156,7 +158,7 @@ def _join_own_part() -> sa.Join:
 _OWN_PART = _join_own_part()
 
 
-def _get_remembered(session: Session, person_id: int | None) -> dict[int, Voter | None]:
+def _get_remembered(session: Session, person_id: PersonId | None) -> dict[int, Voter | None]:
     """Return the parts of a person that were read since the last write, by poll id."""
     remembered: dict[int, Voter | None] = session.get_cache_until_write().setdefault((Voter, person_id), {})
     return remembered
@@ -178,7 +180,7 @@ _IN_POLLS = (
 )
 
 
-def get_by_poll_id(session: Session, polls: Iterable[Poll], person_id: int | None) -> dict[int, Voter | None]:
+def get_by_poll_id(session: Session, polls: Iterable[Poll], person_id: PersonId | None) -> dict[int, Voter | None]:
     """Return a person's part in each poll, or None where they cannot vote. This takes at most one statement."""
     poll_ids = [poll.id for poll in polls]
     remembered = _get_remembered(session, person_id)
@@ -188,7 +190,7 @@ def get_by_poll_id(session: Session, polls: Iterable[Poll], person_id: int | Non
     return {poll_id: remembered.get(poll_id) for poll_id in poll_ids}
 
 
-def find_for_person(session: Session, poll: Poll, person_id: int | None) -> Voter | None:
+def find_for_person(session: Session, poll: Poll, person_id: PersonId | None) -> Voter | None:
     """Return a person's part in a poll, or None if they cannot vote in it."""
     try:
         return _get_remembered(session, person_id)[poll.id]
@@ -209,7 +211,7 @@ _BY_KEY = _POLL_WITH_OWN_PART.where(Poll.key == sa.bindparam("key"))
 _BY_NUMBER = _POLL_WITH_OWN_PART.where(Poll.number == sa.bindparam("number"), Poll.item_number == sa.bindparam("item"))
 
 
-def _find_poll(session: Session, query: sa.Executable, person_id: int | None, **params: Hashable) -> Poll | None:
+def _find_poll(session: Session, query: sa.Executable, person_id: PersonId | None, **params: Hashable) -> Poll | None:
     rows = session.read_all(query, person_id=person_id, **params)
     if not rows:
         return None
@@ -218,13 +220,13 @@ def _find_poll(session: Session, query: sa.Executable, person_id: int | None, **
     return poll
 
 
-def find_poll_by_key(session: Session, group_id: int, key: str, person_id: int | None) -> Poll | None:
+def find_poll_by_key(session: Session, group_id: int, key: str, person_id: PersonId | None) -> Poll | None:
     """Return a group's poll with this key, and remember a person's part in it."""
     return _find_poll(session, _BY_KEY, person_id, group_id=group_id, key=key)
 
 
 def find_poll_by_number(
-    session: Session, group_id: int, number: int, item_number: str, person_id: int | None
+    session: Session, group_id: int, number: int, item_number: str, person_id: PersonId | None
 ) -> Poll | None:
     """Return a group's poll or item with this number, and remember a person's part in it."""
     return _find_poll(session, _BY_NUMBER, person_id, group_id=group_id, number=number, item=item_number)
@@ -257,7 +259,7 @@ _OPEN = (
 )
 
 
-def list_open_polls(session: Session, person_id: int) -> OpenPolls:
+def list_open_polls(session: Session, person_id: PersonId) -> OpenPolls:
     """List the open polls in which a person can vote, and those that they proposed."""
     found = OpenPolls([], [])
     remembered = _get_remembered(session, person_id)

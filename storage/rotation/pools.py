@@ -10,6 +10,7 @@ from sqlmodel import Field, col, select
 
 from bot.domain.members import NEW_MEMBER_PERIOD, Role
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from storage.account.notifications import IS_UNREACHABLE_CONDITION
 from storage.db.base import Model, participant_key, personal_column
 from storage.db.session import Session
@@ -34,8 +35,8 @@ class RotationOptOut(Model, table=True):
 
     rotation_id: int = Field(foreign_key="rotation.id", primary_key=True)
     group_id: int
-    participant_number: int = personal_column(
-        Text("rotations you opted out of"), survives_erasure=True, primary_key=True
+    participant_number: ParticipantNumber = personal_column(
+        Text("rotations you opted out of"), survives_erasure=True, primary_key=True, sa_type=sa.Integer
     )
     is_opted_out: bool
 
@@ -43,7 +44,7 @@ class RotationOptOut(Model, table=True):
 class TurnHolder(NamedTuple):
     """The holder of a turn, with their stakeholder group and their region."""
 
-    participant_number: int
+    participant_number: ParticipantNumber
     stakeholder_id: int | None
     region: str = ""
 
@@ -51,7 +52,7 @@ class TurnHolder(NamedTuple):
 class PoolMember(NamedTuple):
     """A member who is eligible for a rotation."""
 
-    participant_number: int
+    participant_number: ParticipantNumber
     name: str
     stakeholder_id: int | None
     region: str
@@ -87,8 +88,8 @@ class PoolMember(NamedTuple):
 
 
 def get_pools(
-    session: Session, rotations: Sequence[Rotation], now: datetime, only_number: int | None = None
-) -> list[dict[int, PoolMember]]:
+    session: Session, rotations: Sequence[Rotation], now: datetime, only_number: ParticipantNumber | None = None
+) -> list[dict[ParticipantNumber, PoolMember]]:
     """Return for each rotation everyone who is eligible, including those who opted out, by participant number.
 
     Voting members with an account are eligible. People who were named for a rotation need no stakeholder group,
@@ -119,14 +120,14 @@ def get_pools(
     return pools
 
 
-def get_pool_members(session: Session, rotation: Rotation, now: datetime) -> dict[int, PoolMember]:
+def get_pool_members(session: Session, rotation: Rotation, now: datetime) -> dict[ParticipantNumber, PoolMember]:
     """Return the pool of a single rotation, as `get_pools` does."""
     return get_pools(session, [rotation], now)[0]
 
 
 def _read_members(
-    session: Session, rotations: Sequence[Rotation], now: datetime, only_number: int | None
-) -> tuple[dict[int, PoolMember], defaultdict[int, list[int]]]:
+    session: Session, rotations: Sequence[Rotation], now: datetime, only_number: ParticipantNumber | None
+) -> tuple[dict[ParticipantNumber, PoolMember], defaultdict[int, list[ParticipantNumber]]]:
     """Return the members as a rotation among everybody sees them, and by rotation id those who have opted out."""
     group_id = rotations[0].group_id
     conditions = [col(Membership.group_id) == group_id]
@@ -159,7 +160,7 @@ def _read_members(
         .order_by(col(Membership.number))
     )
     members = {}
-    opt_outs = defaultdict[int, list[int]](list)
+    opt_outs = defaultdict[int, list[ParticipantNumber]](list)
     for row in session.exec(query).all():
         number, name, stakeholder_id, region, left_rotation_id, is_reachable, new_since, has_stakeholders = row
         lacks_stakeholder_group = has_stakeholders and stakeholder_id is None
@@ -189,12 +190,14 @@ def _read_members(
     return members, opt_outs
 
 
-def find_pool_member(session: Session, rotation: Rotation, now: datetime, number: int) -> PoolMember | None:
+def find_pool_member(
+    session: Session, rotation: Rotation, now: datetime, number: ParticipantNumber
+) -> PoolMember | None:
     """Return one participant as `get_pool_members` would, or None if they are not eligible."""
     return get_pools(session, [rotation], now, number)[0].get(number)
 
 
-def was_removed_after(session: Session, group_id: int, number: int, after: datetime) -> bool:
+def was_removed_after(session: Session, group_id: int, number: ParticipantNumber, after: datetime) -> bool:
     """Return whether a coordinator has removed a participant from the group after a given time."""
     query = select(Membership.id).where(
         Membership.group_id == group_id,
@@ -205,7 +208,7 @@ def was_removed_after(session: Session, group_id: int, number: int, after: datet
     return session.exec(query).first() is not None
 
 
-def set_opt_out(session: Session, rotation: Rotation, participant: int, *, is_opted_out: bool) -> None:
+def set_opt_out(session: Session, rotation: Rotation, participant: ParticipantNumber, *, is_opted_out: bool) -> None:
     """Opt a participant out of a rotation, or back in."""
     session.exec(
         upsert(session, RotationOptOut),
@@ -226,7 +229,7 @@ def clear_turn_roles(session: Session, group_id: int) -> None:
         row.temporary_role_until = None
 
 
-def set_turn_role(session: Session, group_id: int, participant: int, until: datetime) -> None:
+def set_turn_role(session: Session, group_id: int, participant: ParticipantNumber, until: datetime) -> None:
     """Make a current member a facilitator until a given time, unless a platform role makes them a coordinator."""
     query = select(Membership).where(
         Membership.group_id == group_id,

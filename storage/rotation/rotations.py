@@ -13,6 +13,7 @@ from sqlmodel import Field, Relationship, col, select
 from bot.addresses import ROLE_CHANNEL_PREFIX, ChannelRef
 from bot.dates.series import Series
 from bot.i18n import Text
+from bot.ids import ParticipantNumber, PersonId
 from storage.db.base import (
     Model,
     RetainedText,
@@ -66,8 +67,8 @@ class RotationParticipant(Model, table=True):
 
     rotation_id: int = Field(default=None, foreign_key="rotation.id", primary_key=True)
     group_id: int
-    participant_number: int = personal_column(
-        Text("rotations you were named for"), survives_erasure=True, primary_key=True
+    participant_number: ParticipantNumber = personal_column(
+        Text("rotations you were named for"), survives_erasure=True, primary_key=True, sa_type=sa.Integer
     )
     position: int
     """Their place in the order of turns, from 0."""
@@ -125,7 +126,7 @@ class Rotation(Model, table=True):
         return f"R-{self.number}"
 
     @property
-    def participant_numbers(self) -> tuple[int, ...]:
+    def participant_numbers(self) -> tuple[ParticipantNumber, ...]:
         """The numbers of the participants who were named for it, in the order of their list."""
         return tuple(link.participant_number for link in self.participants)
 
@@ -152,7 +153,9 @@ class Rotation(Model, table=True):
         self.platform_role_name = role.name if role else None
 
 
-def set_pool(session: Session, rotation: Rotation, stakeholder_ids: Collection[int], numbers: Sequence[int]) -> None:
+def set_pool(
+    session: Session, rotation: Rotation, stakeholder_ids: Collection[int], numbers: Sequence[ParticipantNumber]
+) -> None:
     """Limit a rotation to some stakeholder groups or to some participants. Without either, everybody takes part."""
     stakeholders = [session.get_one(StakeholderGroup, stakeholder_id) for stakeholder_id in stakeholder_ids]
     rotation.stakeholder_groups = sorted(stakeholders, key=lambda stakeholder: stakeholder.position)
@@ -231,7 +234,7 @@ def cancel_replanning(session: Session, oldest: Rotation) -> None:
     session.cancel_deferred_call((REPLAN_JOB, oldest.group_id))
 
 
-def schedule_replanning_for_person(session: Session, person_id: int, now: datetime) -> None:
+def schedule_replanning_for_person(session: Session, person_id: PersonId, now: datetime) -> None:
     """Have a person's groups replanned after a change in how they can be reached, which no audit log records."""
     query = select(Membership.group_id).where(Membership.person_id == person_id, col(Membership.ended_at).is_(None))
     for group_id in session.exec(query).all():

@@ -14,6 +14,7 @@ from sqlmodel import Field, Relationship, col, select
 from sqlmodel.sql.expression import SelectOfScalar
 
 from bot.i18n import Text
+from bot.ids import ParticipantNumber, PersonId
 from storage.db.base import (
     Model,
     RetainedText,
@@ -96,7 +97,7 @@ class TurnAssignment(Model, table=True):
     id: int = Field(default=None, primary_key=True)
     turn_id: int = Field(default=None, foreign_key="turn.id", index=True)
     group_id: int
-    participant_number: int = personal_column(Text("turns"), survives_erasure=True)
+    participant_number: ParticipantNumber = personal_column(Text("turns"), survives_erasure=True, sa_type=sa.Integer)
     stakeholder_id: int | None = Field(default=None, foreign_key="stakeholder.id")
     """The stakeholder group for which the turn counts. It and the region are as they were at the time."""
     region: str = personal_column()
@@ -139,10 +140,11 @@ class Turn(Model, table=True):
     starts_at: datetime = datetime_column()
     ends_at: datetime = datetime_column()
     state: TurnStatus = enum_column(TurnStatus, default=TurnStatus.PLANNED)
-    backup_number: int | None = personal_column(
+    backup_number: ParticipantNumber | None = personal_column(
         Text("rotation turns for which you are the backup or have requested a swap"),
         survives_erasure=True,
         default=None,
+        sa_type=sa.Integer,
     )
     meeting_number: int | None = None
     """The meeting that it follows. A later meeting of a series has no number yet. The module declares the key."""
@@ -152,8 +154,12 @@ class Turn(Model, table=True):
     """When it was last moved, called off or restored, if its holders and backup have to hear of that."""
 
     # While a swap is pending, its requester has asked its partner to take the turn, perhaps in return for another.
-    swap_requester_number: int | None = personal_column(survives_erasure=True, default=None)
-    swap_partner_number: int | None = personal_column(survives_erasure=True, default=None)
+    swap_requester_number: ParticipantNumber | None = personal_column(
+        survives_erasure=True, default=None, sa_type=sa.Integer
+    )
+    swap_partner_number: ParticipantNumber | None = personal_column(
+        survives_erasure=True, default=None, sa_type=sa.Integer
+    )
     swap_turn_id: int | None = Field(default=None, foreign_key="turn.id", index=True)
 
     group: Group = Relationship(sa_relationship_kwargs={"lazy": "joined", "innerjoin": True})
@@ -198,7 +204,7 @@ class Turn(Model, table=True):
         return [assignee for assignee in self.assignments if assignee.holds_turn and not self.is_called_off]
 
     @property
-    def holder_numbers(self) -> list[int]:
+    def holder_numbers(self) -> list[ParticipantNumber]:
         """The participant numbers of the present holders."""
         return [holder.participant_number for holder in self.holders]
 
@@ -212,13 +218,13 @@ class Turn(Model, table=True):
         )
         return max(former_holders, key=lambda assignee: assignee.changed_at, default=None)
 
-    def find_assignment(self, participant: int) -> TurnAssignment | None:
+    def find_assignment(self, participant: ParticipantNumber) -> TurnAssignment | None:
         """Return a participant's latest assignment to this turn, or None."""
         return next(
             (assignee for assignee in reversed(self.assignments) if assignee.participant_number == participant), None
         )
 
-    def find_holder(self, participant: int) -> TurnAssignment | None:
+    def find_holder(self, participant: ParticipantNumber) -> TurnAssignment | None:
         """Return a participant's assignment if they hold the turn now, or None."""
         return next((holder for holder in self.holders if holder.participant_number == participant), None)
 
@@ -306,7 +312,7 @@ _ACTIVE_FOR_PERSON = _TURNS.where(
 )
 
 
-def list_active_for_person(session: Session, person_id: int, now: datetime) -> list[Turn]:
+def list_active_for_person(session: Session, person_id: PersonId, now: datetime) -> list[Turn]:
     """List the turns in a person's groups that end after `now`, and of which somebody may have to hear."""
     return _list_turns(session, _ACTIVE_FOR_PERSON, person_id=person_id, at=now)
 
@@ -357,7 +363,7 @@ def release_assignee(
     cancel_swap_requests(session, turn.id)
 
 
-def set_backup(session: Session, turn: Turn, number: int | None, now: datetime) -> None:
+def set_backup(session: Session, turn: Turn, number: ParticipantNumber | None, now: datetime) -> None:
     """Make a participant the backup of a turn, or nobody."""
     if number != turn.backup_number:
         turn.backup_number = number

@@ -12,6 +12,7 @@ from sqlmodel import col, func, select
 from bot.addresses import GROUP_ID_LINK_PREFIX
 from bot.domain.members import GroupStatus, Role, is_active_member
 from bot.frozen import frozen
+from bot.ids import PersonId
 from storage.action_items import ActionItem
 from storage.db.session import Session
 from storage.groups.tables import (
@@ -114,7 +115,7 @@ _OWN_GROUPS = (
 )
 
 
-def list_group_activity(session: Session, person_id: int, now: datetime) -> list[GroupActivity]:
+def list_group_activity(session: Session, person_id: PersonId, now: datetime) -> list[GroupActivity]:
     """List a person's open groups by name, with the numbers of their open items."""
     rows = session.exec(_OWN_GROUPS, params={"person_id": person_id, "now": now}).all()
     return [GroupActivity(*row) for row in rows]

@@ -14,6 +14,7 @@ from sqlmodel import col, select
 
 from bot.domain import audit_chain
 from bot.frozen import frozen
+from bot.ids import ParticipantNumber
 from storage.audit import MEMBERS_ONLY_FACTS_FIELD, AuditEntry, HashedValue, PersonalValue
 from storage.db.base import get_table
 from storage.db.session import Session
@@ -34,7 +35,7 @@ class ParticipantAuditEntry:
     subject: str
 
 
-def _concerns_participant_condition(group_id: int, number: int) -> sa.ColumnElement[bool]:
+def _concerns_participant_condition(group_id: int, number: ParticipantNumber) -> sa.ColumnElement[bool]:
     """Return the condition that an audit entry is by or about a participant."""
     # Quotes within typed text are escaped, so this matches only the fact itself.
     fact = f'"participant":{number}'
@@ -42,12 +43,12 @@ def _concerns_participant_condition(group_id: int, number: int) -> sa.ColumnElem
     return (col(AuditEntry.group_id) == group_id) & ((col(AuditEntry.actor_number) == number) | is_about)
 
 
-def select_audit_subjects(group_id: int, number: int) -> sa.Select[str]:
+def select_audit_subjects(group_id: int, number: ParticipantNumber) -> sa.Select[str]:
     """Return a query for the subjects, such as short ids, of the audit entries by or about a participant."""
     return select(AuditEntry.subject).where(_concerns_participant_condition(group_id, number))
 
 
-def iter_participant_values(session: Session, group_id: int, number: int) -> Iterator[HashedValue]:
+def iter_participant_values(session: Session, group_id: int, number: ParticipantNumber) -> Iterator[HashedValue]:
     """Yield a participant's personal values that have not been erased."""
     query = (
         sa.select(
@@ -70,7 +71,7 @@ def iter_participant_values(session: Session, group_id: int, number: int) -> Ite
             yield HashedValue(*row)
 
 
-def belongs_to_participant(body: dict[str, Any], field: str, number: int) -> bool:
+def belongs_to_participant(body: dict[str, Any], field: str, number: ParticipantNumber) -> bool:
     """Return whether the personal value `field` of an audit entry belongs to a participant."""
     if field == MEMBERS_ONLY_FACTS_FIELD:
         return False
@@ -80,7 +81,7 @@ def belongs_to_participant(body: dict[str, Any], field: str, number: int) -> boo
     return number == subject_number or body.get("by") == audit_chain.format_actor(number)
 
 
-def list_participant_entries(session: Session, group_id: int, number: int) -> list[ParticipantAuditEntry]:
+def list_participant_entries(session: Session, group_id: int, number: ParticipantNumber) -> list[ParticipantAuditEntry]:
     """List the audit entries by or about a participant, in order."""
     query = select(AuditEntry.seq, AuditEntry.created_at, AuditEntry.kind, AuditEntry.subject).where(
         _concerns_participant_condition(group_id, number)
@@ -88,7 +89,7 @@ def list_participant_entries(session: Session, group_id: int, number: int) -> li
     return [ParticipantAuditEntry(*row) for row in session.exec(query.order_by(col(AuditEntry.seq))).all()]
 
 
-def erase_contributions(session: Session, group_id: int, number: int) -> None:
+def erase_contributions(session: Session, group_id: int, number: ParticipantNumber) -> None:
     """Delete a participant's personal values and their salts, except `ERASURE_EXEMPT_FIELDS`.
 
     The hash chain stays valid.

@@ -13,8 +13,9 @@ from sqlmodel import col, select
 
 from bot.addresses import AccountRef
 from bot.domain.delivery_log import DeliveryState
-from bot.domain.members import GroupStatus, MembershipId
+from bot.domain.members import GroupStatus
 from bot.frozen import frozen
+from bot.ids import MembershipId, PersonId
 from storage.account import linking
 from storage.account.change_notices import ChangeNotice
 from storage.account.delivery_log import DeliveryLogEntry
@@ -53,7 +54,7 @@ class DuplicateMembership:
     membership_id: MembershipId
 
 
-def lock_people(session: Session, first_id: int, second_id: int | None = None) -> None:
+def lock_people(session: Session, first_id: PersonId, second_id: PersonId | None = None) -> None:
     """Lock one or two people and then their groups, in the order of their ids, so that their data cannot change.
 
     SQLite has only one writer and needs no lock.
@@ -68,7 +69,7 @@ def lock_people(session: Session, first_id: int, second_id: int | None = None) -
         people.lock_group(session, group_id)
 
 
-def list_duplicate_memberships(session: Session, first_id: int, second_id: int) -> list[DuplicateMembership]:
+def list_duplicate_memberships(session: Session, first_id: PersonId, second_id: PersonId) -> list[DuplicateMembership]:
     """List the groups of which both people are current members."""
     kept = aliased(Membership, name="kept")
     duplicate = aliased(Membership, name="duplicate")
@@ -83,13 +84,13 @@ def list_duplicate_memberships(session: Session, first_id: int, second_id: int) 
     return [DuplicateMembership(*row) for row in session.exec(query).all()]
 
 
-def list_polls_with_both_on_roll(session: Session, first_id: int, second_id: int) -> list[tuple[str, str]]:
+def list_polls_with_both_on_roll(session: Session, first_id: PersonId, second_id: PersonId) -> list[tuple[str, str]]:
     """List the short id and group name of each unfinished poll that has both people on its roll.
 
     The items of a multipart poll are not listed separately.
     """
 
-    def is_on_roll(person_id: int) -> sa.Exists:
+    def is_on_roll(person_id: PersonId) -> sa.Exists:
         is_own = (col(Membership.id) == RollEntry.membership_id, col(Membership.person_id) == person_id)
         return sa.exists().where(col(RollEntry.poll_id) == Poll.id, *is_own)
 
@@ -107,9 +108,9 @@ def list_polls_with_both_on_roll(session: Session, first_id: int, second_id: int
 
 def link_account(
     session: Session,
-    first_id: int,
+    first_id: PersonId,
     issuer: AccountRef,
-    second_id: int | None,
+    second_id: PersonId | None,
     account: AccountRef,
     name: str,
     now: datetime,
@@ -134,13 +135,13 @@ def link_account(
     linking.set_preferred_account(session, first_id, preferred)
 
 
-def merge_and_delete_person(session: Session, first_id: int, second_id: int) -> None:
+def merge_and_delete_person(session: Session, first_id: PersonId, second_id: PersonId) -> None:
     """Give the second person's memberships to the first, and delete the second person with their accounts."""
     session.exec(sa.delete(Account).where(col(Account.person_id) == second_id))
     _merge_into(session, first_id, second_id)
 
 
-def unlink_account(session: Session, person_id: int, linked: LinkedAccount, now: datetime) -> int:
+def unlink_account(session: Session, person_id: PersonId, linked: LinkedAccount, now: datetime) -> PersonId:
     """Move a linked account and the memberships that it brought to a new person, and return their id.
 
     Its link record and link code are deleted. If it received the private messages, a remaining account does
@@ -166,7 +167,7 @@ def unlink_account(session: Session, person_id: int, linked: LinkedAccount, now:
     return new_person_id
 
 
-def _merge_into(session: Session, first_id: int, second_id: int) -> None:
+def _merge_into(session: Session, first_id: PersonId, second_id: PersonId) -> None:
     """Move the second person's memberships to the first, and delete the second with their settings.
 
     The second person must have no account left.
@@ -178,7 +179,7 @@ def _merge_into(session: Session, first_id: int, second_id: int) -> None:
     session.exec(sa.delete(Person).where(col(Person.id) == second_id))
 
 
-def _move_notices(session: Session, first_id: int, second_id: int) -> None:
+def _move_notices(session: Session, first_id: PersonId, second_id: PersonId) -> None:
     """Keep what the second person has yet to hear, and the record of what they have heard."""
 
     def move(table: sa.Table) -> sa.Update:
@@ -195,7 +196,7 @@ def _move_notices(session: Session, first_id: int, second_id: int) -> None:
     session.send(move(items).where(items.c.entity_key.not_in(queued)).values(position=None))
 
 
-def _move_account(session: Session, ref: AccountRef, person_id: int) -> None:
+def _move_account(session: Session, ref: AccountRef, person_id: PersonId) -> None:
     account = session.exec(select(Account).where(Account.ref == ref)).one()
     account.person_id = person_id
     account.is_preferred = False

@@ -9,6 +9,7 @@ from sqlmodel import col, func, select
 
 from bot.domain.members import GroupStatus
 from bot.i18n import Text
+from bot.ids import PersonId
 from storage.audit import AuditEntry
 from storage.db.base import Model, datetime_column, personal_column
 from storage.db.session import Session
@@ -32,8 +33,8 @@ class RetentionCountdown(Model, table=True):
 
     __tablename__ = "retention_countdown"
 
-    person_id: int = personal_column(
-        Text("notices that your data will be erased"), foreign_key="person.id", primary_key=True
+    person_id: PersonId = personal_column(
+        Text("notices that your data will be erased"), foreign_key="person.id", primary_key=True, sa_type=sa.Integer
     )
     is_keep_requested: bool = False
     """Whether they asked, at the time `started_at`, to keep their data."""
@@ -63,12 +64,12 @@ def save_countdown(session: Session, countdown: RetentionCountdown) -> None:
     session.merge(countdown)
 
 
-def delete_countdown(session: Session, person_id: int) -> None:
+def delete_countdown(session: Session, person_id: PersonId) -> None:
     """Delete a person's countdown or request."""
     session.exec(sa.delete(RetentionCountdown).where(col(RetentionCountdown.person_id) == person_id))
 
 
-def find_countdown(session: Session, person_id: int) -> RetentionCountdown | None:
+def find_countdown(session: Session, person_id: PersonId) -> RetentionCountdown | None:
     """Return a person's countdown or request."""
     return session.get(RetentionCountdown, person_id)
 
@@ -84,7 +85,7 @@ class WarnedMember(NamedTuple):
     group_id: int
     started_at: datetime
     elapsed_days: int
-    person_id: int
+    person_id: PersonId
     name: str
 
 
@@ -112,7 +113,7 @@ def list_warned_former_members(session: Session, coordinator_id: int) -> list[Wa
     return sorted({WarnedMember(*row) for row in session.read_all(_WARNED_MEMBERS, person=coordinator_id)})
 
 
-def has_bounced_since(session: Session, person_id: int, since: datetime) -> bool:
+def has_bounced_since(session: Session, person_id: PersonId, since: datetime) -> bool:
     """Return whether an email to any of a person's addresses has bounced at or after a given time."""
     query = select(Account.id).where(
         Account.person_id == person_id, HAS_EMAIL_ADDRESS_CONDITION, col(Account.refused_at) >= since
@@ -120,7 +121,7 @@ def has_bounced_since(session: Session, person_id: int, since: datetime) -> bool
     return session.exec(query).first() is not None
 
 
-def _select_idle(since: datetime) -> sa.Select[int]:
+def _select_idle(since: datetime) -> sa.Select[PersonId]:
     """Select the people who have neither been in an open group nor acted in one since a given time.
 
     Erased people, who have no name, are left out.
@@ -143,15 +144,15 @@ def _select_idle(since: datetime) -> sa.Select[int]:
         col(RetentionCountdown.started_at) > since,
     )
     is_old = col(Person.name) != "", col(Person.created_at) <= since
-    return select(Person.id).where(*is_old, ~was_in, ~acted, ~kept)
+    return select(col(Person.id)).where(*is_old, ~was_in, ~acted, ~kept)
 
 
-def is_person_inactive_since(session: Session, person_id: int, since: datetime) -> bool:
+def is_person_inactive_since(session: Session, person_id: PersonId, since: datetime) -> bool:
     """Return whether a person has been inactive since a given time, and has not asked to keep their data."""
     return session.scalar(_select_idle(since).where(col(Person.id) == person_id)) is not None
 
 
-def list_person_ids_to_warn(session: Session, since: datetime, limit: int) -> list[int]:
+def list_person_ids_to_warn(session: Session, since: datetime, limit: int) -> list[PersonId]:
     """List the ids of up to `limit` people who have been inactive since a given time and have no countdown yet."""
     has_countdown = sa.exists().where(
         col(RetentionCountdown.person_id) == Person.id, ~col(RetentionCountdown.is_keep_requested)

@@ -3,10 +3,12 @@
 from datetime import UTC, date, datetime, timedelta
 from typing import Final
 
+import sqlalchemy as sa
 from sqlmodel import Field, col, delete, func, select
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.i18n import Text
+from bot.ids import PersonId
 from bot.ports.store import MAX_INVITATIONS_PER_DAY, EmailQuota, TrackedEmail
 from storage.account import delivery_log
 from storage.db.base import (
@@ -74,7 +76,9 @@ class InvitationQuota(Model, table=True):
 
     __tablename__ = "invitation_quota"
 
-    person_id: int = personal_column(Text("number of invitations you sent"), foreign_key="person.id", primary_key=True)
+    person_id: PersonId = personal_column(
+        Text("number of invitations you sent"), foreign_key="person.id", primary_key=True, sa_type=sa.Integer
+    )
     day: date
     sent_count: int
 
@@ -161,7 +165,7 @@ def purge_expired(session: Session, now: datetime) -> None:
 
 
 def spend_email_quota(
-    session: Session, quota: EmailQuota, now: datetime, requested: int, person_id: int | None = None
+    session: Session, quota: EmailQuota, now: datetime, requested: int, person_id: PersonId | None = None
 ) -> int:
     """Take up to `requested` emails from today's (UTC) quotas, and return how many were granted.
 

@@ -10,6 +10,7 @@ from adapters.common import command_paths
 from bot.framework.calls import SELECTED, button_for, by_number, select_for, undo_buttons_for, unparsed
 from bot.framework.payloads import encode_payload
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from commands import FEATURES
 from commands.community.members.commands import SetAbsence
 from commands.polls.commands import CastVote, OpenPoll
@@ -19,7 +20,9 @@ LABEL = Text("Vote")
 
 
 def test_button_carries_group_arguments_and_flags() -> None:
-    button = button_for(LABEL, partial(CastVote, poll=unparsed("k"), for_=by_number(7)), 3, open_form=True)
+    button = button_for(
+        LABEL, partial(CastVote, poll=unparsed("k"), for_=by_number(ParticipantNumber(7))), 3, open_form=True
+    )
 
     assert encode_payload(button.path, button.values) == "1~poll.vote~group=3~poll=k~for=#7~window=yes"
 

@@ -14,6 +14,7 @@ import pytest
 from bot.delivery_failures import DeliveryFailure
 from bot.domain.delivery_log import DeliveryReason, DeliveryState, NotificationKind
 from bot.errors import GatewayError
+from bot.ids import PersonId
 from storage.account import delivery_log
 from storage.services import personal_data
 from storage.session import UnitOfWork
@@ -837,13 +838,18 @@ async def test_delivery_log_is_exported_and_erased_with_the_person(tea: ChatAndE
     await advance_to(tea, 3)
     (entry,) = await tea.read_log("ben")
     assert (entry.kind, entry.state) == (NotificationKind.REQUESTED, DeliveryState.SENT)
-    holdings = await tea.world.read_db(lambda tx: [*personal_data.export_personal_data(tx, entry.person_id or 0)])
+    holdings = await tea.world.read_db(
+        lambda tx: [*personal_data.export_personal_data(tx, PersonId(entry.person_id or 0))]
+    )
     assert [
         DeliveryReason.SCHEDULED in holding.values_json for holding in holdings if holding.table_name == "notification"
     ] == [True]
     await tea.send("ben", "/member leave confirmed:yes")
     await tea.send("ben", "/privacy erase confirmed:yes")
-    assert await tea.world.read_db(lambda tx: delivery_log.list_latest_for_person(tx, entry.person_id or 0, 10)) == []
+    assert (
+        await tea.world.read_db(lambda tx: delivery_log.list_latest_for_person(tx, PersonId(entry.person_id or 0), 10))
+        == []
+    )
 
 
 async def test_each_delivery_step_is_logged_without_names_or_texts(

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from bot.domain.members import Role
+from bot.ids import ParticipantNumber
 from storage.polls import polls, voter_rolls
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, World
@@ -453,7 +454,9 @@ async def test_stakeholder_groups_are_those_of_the_record_date(world: World) -> 
         poll = polls.find_by_number(tx, get_main_group_id(tx), 1)
         assert poll is not None
         return [
-            entry.stakeholder for number in range(1, 5) if (entry := voter_rolls.find_by_number(tx, poll.id, number))
+            entry.stakeholder
+            for number in range(1, 5)
+            if (entry := voter_rolls.find_by_number(tx, poll.id, ParticipantNumber(number)))
         ]
 
     assert await world.read_db(list_groups) == ["users", "users", "vendors", "vendors"]

@@ -8,6 +8,7 @@ from datetime import timedelta
 import pytest
 from sqlmodel import col, func, select
 
+from bot.ids import PersonId
 from commands.common.delivery import forecast, mentions
 from storage.account import delivery_log
 from storage.polls.voter_rolls import RollEntry
@@ -77,7 +78,9 @@ async def test_role_is_alerted_once_although_planning_takes_long(world: World) -
     await world.advance(minutes=1)
 
     def spread_send_times(tx: UnitOfWork) -> None:
-        for index, entry in enumerate(delivery_log.list_immediate_notifications(tx, range(10), world.now)):
+        for index, entry in enumerate(
+            delivery_log.list_immediate_notifications(tx, map(PersonId, range(10)), world.now)
+        ):
             assert entry.person_id is not None
             send_at = world.now + timedelta(seconds=8 + 8 * index)
             delivery_log.save_notification(tx, replace(entry, send_at=send_at), world.now)

@@ -11,6 +11,7 @@ from sqlmodel import col, select
 from bot.delivery_failures import DeliveryFailure
 from bot.domain.notifications import MemberState
 from bot.errors import GatewayError
+from bot.ids import PersonId
 from bot.ports.store import TrackedEmail
 from storage.account import reach
 from storage.groups.tables import Account, Membership
@@ -54,7 +55,7 @@ async def read_notified(tea: ChatAndEmailWorld) -> set[str]:
     return await tea.world.read_db(lambda tx: set(tx.exec(query)))
 
 
-async def read_states(tea: ChatAndEmailWorld) -> dict[int, MemberState]:
+async def read_states(tea: ChatAndEmailWorld) -> dict[PersonId, MemberState]:
     return await tea.world.read_db(lambda tx: reach.get_member_states(tx, 1, tea.now))
 
 

@@ -62,6 +62,12 @@ def pass_participant_number_as_membership_id(ctx: Context) -> None:
     memberships.find_member(ctx.tx, ctx.membership.participant_number)  # type: ignore[arg-type]
 
 
+def confuse_person_id_and_participant_number(ctx: Context) -> None:
+    memberships.find_by_number(ctx.tx, ctx.group.id, ctx.membership.participant_number)
+    memberships.find_by_number(ctx.tx, ctx.group.id, ctx.person_id)  # type: ignore[arg-type]
+    memberships.find_latest_for_person(ctx.tx, ctx.group.id, ctx.membership.participant_number)  # type: ignore[arg-type]
+
+
 def swap_subject_and_address(ctx: Context, poll: Poll, channel: ChannelRef) -> None:
     outbox.enqueue_card(ctx.tx, "poll card", poll.key, channel, ctx.now)
     outbox.enqueue_card(ctx.tx, "poll card", channel, poll.key, ctx.now)  # type: ignore[arg-type]

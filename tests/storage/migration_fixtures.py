@@ -16,6 +16,7 @@ import sqlalchemy as sa
 from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
 from bot.addresses import WEB_PLATFORM, AccountRef
+from bot.ids import ParticipantNumber, PersonId
 from bot.ports.store import EmailQuota, TrackedEmail
 from storage.account import delegations, email_changes, revocations
 from storage.db.database import MIGRATIONS_DIR, Database, get_latest_schema_version
@@ -58,12 +59,16 @@ async def _add_remaining_rows(world: World) -> None:
     await world.get_actor("mia").send_dm("/account link AAAA-BBBB-CCCC", expect="refusal")
     await DatabaseVault(world.app.store, "secret").put("slack", "T1", "token")
     await world.app.store.write(lambda tx: outages.record_outage(tx, "slack:T1/", "no route", world.now, world.now))
-    await world.app.store.write(lambda tx: mailing_lists.save_request(tx, "tea@example.org", "c0de", 1, 1, world.now))
-    hook = webhooks.Webhook(key="h00k", group_id=1, number=1, host="example.org", created_at=world.now, owner_number=1)
+    await world.app.store.write(
+        lambda tx: mailing_lists.save_request(tx, "tea@example.org", "c0de", 1, ParticipantNumber(1), world.now)
+    )
+    hook = webhooks.Webhook(
+        key="h00k", group_id=1, number=1, host="example.org", created_at=world.now, owner_number=ParticipantNumber(1)
+    )
     await world.app.store.write(lambda tx: tx.add(hook))
     await world.app.store.write(lambda tx: webhooks.save_sent_decision(tx, hook.key, "D-1", "d1gest", is_done=False))
     kept = retention.RetentionCountdown(
-        person_id=2, is_keep_requested=True, started_at=world.now, last_counted_at=world.now
+        person_id=PersonId(2), is_keep_requested=True, started_at=world.now, last_counted_at=world.now
     )
     await world.app.store.write(lambda tx: retention.save_countdown(tx, kept))
     reader, until = AccountRef(WEB_PLATFORM, "", "1da"), world.now + timedelta(days=30)
@@ -81,7 +86,7 @@ async def _add_remaining_rows(world: World) -> None:
     answer = sent_emails.EmailResponse(key="k3y", account=reader, in_reply_to="", reply="", created_at=world.now)
     await world.app.store.write(lambda tx: sent_emails.enqueue_response(tx, answer))
     await world.app.store.write(
-        lambda tx: sent_emails.spend_email_quota(tx, EmailQuota.REQUESTED_LINKS, world.now, 1, 1)
+        lambda tx: sent_emails.spend_email_quota(tx, EmailQuota.REQUESTED_LINKS, world.now, 1, PersonId(1))
     )
     await world.app.store.write(lambda tx: delegations.add_delegation(tx, reader))
     await world.app.store.write(lambda tx: email_changes.add_email_change(tx, "ch4nge", reader, world.now))

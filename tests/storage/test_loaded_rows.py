@@ -5,7 +5,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from sqlmodel import col
 
-from bot.domain.members import MembershipId, Role
+from bot.domain.members import Role
+from bot.ids import MembershipId, ParticipantNumber, PersonId
 from storage.db.base import get_table
 from storage.groups.tables import Membership, Person
 from storage.integrations import recipients
@@ -19,12 +20,13 @@ from storage.session import UnitOfWork
 from tests.support.harness import START, World
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 
+BEN_ID = PersonId(2)
+BEN_NUMBER = ParticipantNumber(2)
 BEN = MembershipId(2)
-"""The id of the second person and of their membership, and their participant number."""
 
 
 def start_countdown(tx: UnitOfWork) -> RetentionCountdown:
-    retention.save_countdown(tx, RetentionCountdown(person_id=BEN, started_at=START, last_counted_at=START))
+    retention.save_countdown(tx, RetentionCountdown(person_id=BEN_ID, started_at=START, last_counted_at=START))
     (countdown,) = retention.list_running_countdowns(tx)
     return countdown
 
@@ -37,12 +39,12 @@ async def test_erasure_updates_loaded_rows(world: World) -> None:
             start_countdown(tx),
         )
         membership.affiliation = "Tea Company"
-        erase_person(tx, BEN, {(1, BEN): "participant 2"}, (), world.now, "key")
+        erase_person(tx, BEN_ID, {(1, BEN_NUMBER): "participant 2"}, (), world.now, "key")
         assert (membership.name, membership.affiliation) == ("participant 2", "")
-        assert membership.person_id != BEN
+        assert membership.person_id != BEN_ID
         assert person not in tx
         assert countdown not in tx
-        assert retention.find_countdown(tx, BEN) is None
+        assert retention.find_countdown(tx, BEN_ID) is None
 
     await create_group(world, members={"ana": "", "ben": GOVERNMENT})
     await world.app.store.write(check)
@@ -56,7 +58,7 @@ async def test_merging_updates_loaded_rows(world: World) -> None:
             tx.get_one(Person, BEN),
             start_countdown(tx),
         )
-        merging.merge_and_delete_person(tx, first, BEN)
+        merging.merge_and_delete_person(tx, first, BEN_ID)
         assert membership.person_id == first
         assert person not in tx
         assert countdown not in tx
@@ -97,10 +99,12 @@ async def test_a_membership_is_read_again_without_losing_assignments(world: Worl
 async def test_changing_the_owner_of_a_recipient_updates_its_loaded_row(world: World) -> None:
     def check(tx: UnitOfWork) -> None:
         webhook = tx.save(
-            Webhook(key="key", group_id=1, number=1, host="example.org", created_at=START, owner_number=1)
+            Webhook(
+                key="key", group_id=1, number=1, host="example.org", created_at=START, owner_number=ParticipantNumber(1)
+            )
         )
-        recipients.set_owner(tx, RecipientKind.WEBHOOK, webhook.key, BEN)
-        assert webhook.owner_number == BEN
+        recipients.set_owner(tx, RecipientKind.WEBHOOK, webhook.key, BEN_NUMBER)
+        assert webhook.owner_number == BEN_NUMBER
         recipients.pause_for_all_groups(tx)
         assert webhook.owner_number is None
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from bot.ids import PersonId
 from commands.polls.views.caching import cache_by_poll
 from storage.polls import polls, voters
 from storage.polls.polls import Poll
@@ -15,7 +16,7 @@ from tests.support.database.statements import record_statements
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
-PROPOSER = 1
+PROPOSER = PersonId(1)
 """Ana's person id."""
 
 
@@ -36,7 +37,7 @@ async def test_voter_comes_with_the_poll_and_is_read_again_after_a_write(world: 
             assert poll is not None
             assert has_voted(voters.find_for_person(session, poll, PROPOSER))
         assert len(statements) == 1
-        assert not has_voted(voters.find_for_person(session, poll, PROPOSER + 1))
+        assert not has_voted(voters.find_for_person(session, poll, PersonId(PROPOSER + 1)))
         poll.text_versions = TextVersions(("new",), ("new",))
         assert not has_voted(voters.find_for_person(session, poll, PROPOSER))
 

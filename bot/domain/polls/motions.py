@@ -4,15 +4,16 @@ from datetime import datetime
 
 from bot.domain.members import Role
 from bot.frozen import frozen
+from bot.ids import ParticipantNumber
 
 
 @frozen
 class Recall:
     """A proposal to replace an office holder, or to add a coordinator."""
 
-    holder_number: int | None
+    holder_number: ParticipantNumber | None
     """The participant who would lose the office, or None if a coordinator would be added."""
-    successor_number: int
+    successor_number: ParticipantNumber
     role: Role
     term_ends_at: datetime | None
     """The end of the holder's term."""

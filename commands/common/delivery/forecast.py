@@ -18,6 +18,7 @@ from bot.domain.invitations import InviteeTopic
 from bot.domain.notifications import DAY
 from bot.frozen import frozen
 from bot.i18n import LazyText, Plural, ShortDateTime, ShortDay, Text, TextArg
+from bot.ids import ParticipantNumber, PersonId
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
 from bot.rendering.phrases import join_lines, join_with_overflow_count, mark_essential
 from commands.common.context import Context
@@ -43,17 +44,17 @@ class Forecast:
     """The people of a large audience who may get no private message, and were too many to look up."""
     has_mentions: bool = False
     """Whether anybody can be notified only in the channel."""
-    names: dict[int, str] = field(default_factory=dict)
+    names: dict[PersonId, str] = field(default_factory=dict)
     """The name of each recipient, by person id."""
-    times: dict[int, datetime] = field(default_factory=dict)
+    times: dict[PersonId, datetime] = field(default_factory=dict)
     """The latest time of each notification, by person id."""
-    unreached: list[int] = field(default_factory=list)
+    unreached: list[PersonId] = field(default_factory=list)
     """The ids of those whom no message reaches."""
-    unaccepted: list[int] = field(default_factory=list)
+    unaccepted: list[PersonId] = field(default_factory=list)
     """The ids of the invitees, if the item is not of a kind that they receive."""
-    away: dict[int, datetime] = field(default_factory=dict)
+    away: dict[PersonId, datetime] = field(default_factory=dict)
     """The end of each absence that holds a notification back, by person id."""
-    too_late: list[int] = field(default_factory=list)
+    too_late: list[PersonId] = field(default_factory=list)
     """The ids of those whom an absence or the sender's limit keeps from hearing before the deadline."""
 
     def render(self) -> tuple[Block, ...]:
@@ -139,7 +140,7 @@ class Forecast:
             )
         ]
 
-    def _join_names(self, person_ids: Sequence[int]) -> TextArg:
+    def _join_names(self, person_ids: Sequence[PersonId]) -> TextArg:
         return join_with_overflow_count([self.names[person_id] for person_id in sorted(person_ids)], MAX_LISTED_NAMES)
 
 
@@ -192,7 +193,7 @@ class _Timing:
 
 def make_forecast(
     ctx: Context,
-    person_ids: Iterable[int],
+    person_ids: Iterable[PersonId],
     speed: Speed,
     *,
     deadline: datetime | None = None,
@@ -267,7 +268,7 @@ def make_forecast(
 
 def make_participant_forecast(
     ctx: Context,
-    numbers: Iterable[int],
+    numbers: Iterable[ParticipantNumber],
     *,
     deadline: datetime | None = None,
     ignores_holiday: bool = False,
@@ -282,7 +283,7 @@ def make_participant_forecast(
 
 def render_warnings(
     ctx: Context,
-    person_ids: Iterable[int],
+    person_ids: Iterable[PersonId],
     *,
     invitee_topic: InviteeTopic | None = None,
 ) -> tuple[Block, ...]:

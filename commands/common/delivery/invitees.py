@@ -19,6 +19,7 @@ from bot.domain.members import InvitationStatus
 from bot.domain.notifications import NotificationSchedule
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
+from bot.ids import PersonId
 from bot.ports.store import EmailQuota
 from bot.ports.web import WebServices
 from commands.common.context import Context
@@ -51,7 +52,7 @@ def is_limited_to_invitations(ctx: Context, group_id: int) -> bool:
     return invitations.count_invitations(ctx.tx, group_id, ctx.now).accepted_count < MIN_ACCEPTANCES_FOR_TRUST
 
 
-def spend_quota(ctx: Context, inviter_id: int | None) -> bool:
+def spend_quota(ctx: Context, inviter_id: PersonId | None) -> bool:
     """Take one email from the quotas of a server with open sign-up, and return whether it may be sent."""
     if ctx.web_links is None or not ctx.web_links.has_open_signup:
         return True
@@ -197,7 +198,7 @@ class EmailProspect:
 
 def get_prospects(
     ctx: Context, recipients: Sequence[NotificationSettings], *, has_new_poll: bool
-) -> dict[int, EmailProspect]:
+) -> dict[PersonId, EmailProspect]:
     """Return whether the current group can send another email to the invitees among some people, by person id."""
     group_id = ctx.group.id
     candidates = [settings.person_id for settings in recipients if settings.has_open_invitation]

@@ -36,6 +36,7 @@ from bot.framework.email_updates import EmailUpdate
 from bot.framework.inbox import DueDigest, InboxItem
 from bot.frozen import frozen
 from bot.i18n import LazyText
+from bot.ids import PersonId
 from bot.ports.queues import QueuePriority
 from bot.rendering.phrases import remove_group_name
 from bot.rendering.reply_json import serialize_text
@@ -145,7 +146,7 @@ def apply_delays(
     time: SendTimeWithReason,
     absences: Iterable[tuple[datetime, datetime]],
     others: Iterable[Notification],
-    sender_id: int | None,
+    sender_id: PersonId | None,
     *,
     is_confidential: bool,
 ) -> SendTimeWithReason:

@@ -20,13 +20,13 @@ from bot.domain.members import (
     TERM_RENEWAL_PERIOD,
     GroupProfile,
     GroupStatus,
-    MembershipId,
     Role,
     get_effective_role,
 )
 from bot.errors import CommandError, permission_denied_error
 from bot.framework.calls import button_for, by_number, unparsed
 from bot.i18n import Code, LazyText, Text, join_or
+from bot.ids import MembershipId, ParticipantNumber, PersonId
 from bot.rendering.reply_json import serialize_text
 from bot.rendering.role_labels import format_role, format_term_end
 from commands.common.context import Context
@@ -113,13 +113,13 @@ def is_removable_only_by_vote(ctx: Context, member: Member) -> bool:
     return has_electoral_mandate(member, ctx.now) or (is_established and get_office_role(member) is Role.COORDINATOR)
 
 
-def is_disqualified(ctx: Context, person_id: int, role: Role) -> bool:
+def is_disqualified(ctx: Context, person_id: PersonId, role: Role) -> bool:
     """Return whether only a vote can give a person this role, because of an earlier vote."""
     own = disqualifications.find_end_time(ctx.tx, ctx.group.id, person_id, role, ctx.now)
     return bool(own or _find_end_after_erasure(ctx, person_id, role))
 
 
-def _find_end_after_erasure(ctx: Context, person_id: int, role: Role) -> datetime | None:
+def _find_end_after_erasure(ctx: Context, person_id: PersonId, role: Role) -> datetime | None:
     """Return when erased members' disqualification from a role ends, if this person once erased an account.
 
     Nothing says who an erased member was, so their disqualification applies to every such account.
@@ -456,7 +456,7 @@ def _require_not_protected(ctx: Context, member: Member) -> None:
         raise permission_denied_error(text, make_recall_button(member))
 
 
-def _require_qualified(ctx: Context, person_id: int, role: Role) -> None:
+def _require_qualified(ctx: Context, person_id: PersonId, role: Role) -> None:
     own_end = disqualifications.find_end_time(ctx.tx, ctx.group.id, person_id, role, ctx.now)
     end = own_end or _find_end_after_erasure(ctx, person_id, role)
     if end is None:
@@ -690,7 +690,7 @@ def restore_term(ctx: Context, member: Member, before: Office, term_count: int) 
     memberships.get_membership_row(ctx.tx, member.id).term_count = term_count
 
 
-def require_can_reassign_membership(ctx: Context, member: Member, person_id: int | None = None) -> None:
+def require_can_reassign_membership(ctx: Context, member: Member, person_id: PersonId | None = None) -> None:
     """Check that a coordinator can choose who uses a membership, which counts as a removal and an appointment.
 
     `person_id` is the new holder, if they are known. Their earlier membership is checked for a disqualification.
@@ -871,7 +871,7 @@ def _notify_of_lost_vote(ctx: Context, member: Member, audit_seq: int) -> None:
         _notify_participants(ctx, [arrangement.stand_in.number], text, audit_seq)
 
 
-def _notify_participants(ctx: Context, numbers: Sequence[int], text: Text, audit_seq: int) -> None:
+def _notify_participants(ctx: Context, numbers: Sequence[ParticipantNumber], text: Text, audit_seq: int) -> None:
     person_ids = notifications.list_person_ids_for_participants(ctx.tx, ctx.group.id, numbers)
     change_notices.add_change_notice(ctx, audit_seq, ctx.group.name, person_ids, headline=serialize_text(text))
 

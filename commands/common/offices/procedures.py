@@ -15,6 +15,7 @@ from bot.domain.members import MemberAccess, Role
 from bot.errors import permission_denied_error
 from bot.frozen import frozen
 from bot.i18n import Code, Text
+from bot.ids import ParticipantNumber, PersonId
 from commands.common.context import Context
 from storage import action_items, audit
 from storage.audit import AuditEntry
@@ -65,11 +66,11 @@ class Dispute:
     """The pending challenges, appeals and mediation about one decision."""
 
     decision: Decision
-    party_numbers: frozenset[int]
+    party_numbers: frozenset[ParticipantNumber]
     """The participants who determined, defended or contested the outcome."""
-    mediator_numbers: frozenset[int]
+    mediator_numbers: frozenset[ParticipantNumber]
 
-    def has_participant(self, participant: int) -> bool:
+    def has_participant(self, participant: ParticipantNumber) -> bool:
         """Return whether a participant is a party or a mediator."""
         return participant in self.party_numbers or participant in self.mediator_numbers
 
@@ -110,8 +111,8 @@ def _is_pending(decision: Decision, case: AppealCase, now: datetime) -> bool:
 
 
 def list_parties(
-    decision: Decision, cases: Sequence[AppealCase], supporters: Iterable[tuple[int, int]]
-) -> frozenset[int]:
+    decision: Decision, cases: Sequence[AppealCase], supporters: Iterable[tuple[int, ParticipantNumber]]
+) -> frozenset[ParticipantNumber]:
     """List who determined an outcome, contested it, supported an appeal or responded to a challenge.
 
     `supporters` are pairs of a case id and a participant number, and may include those of other decisions.
@@ -134,7 +135,7 @@ def is_voting_member(membership: MemberAccess | None) -> TypeGuard[MemberAccess]
     return membership is not None and membership.effective_role.rank >= Role.MEMBER.rank
 
 
-def can_contest_any(tx: UnitOfWork, group_id: int, person_id: int | None) -> bool:
+def can_contest_any(tx: UnitOfWork, group_id: int, person_id: PersonId | None) -> bool:
     """Return whether a person has standing in any of a group's decisions without being a voting member."""
     member = standing.find_membership_with_standing(tx, group_id, person_id)
     return member is not None and standing.can_contest(tx, member)
@@ -180,8 +181,8 @@ class StaffingHistory:
         return cls(entries, [turn for turn in running if turn.rotation.role == Role.FACILITATOR.value])
 
     def list_appointees(
-        self, subjects: Collection[str], interested: Collection[int], facilitators: Iterable[Member]
-    ) -> set[int]:
+        self, subjects: Collection[str], interested: Collection[ParticipantNumber], facilitators: Iterable[Member]
+    ) -> set[ParticipantNumber]:
         """List the facilitators who owe their role to an interested participant since a procedure began.
 
         That includes the appointees of such appointees, and whoever got their turn after such a participant changed
@@ -193,7 +194,7 @@ class StaffingHistory:
             interested: The participant numbers of those who have a stake in it.
             facilitators: The members who can facilitate now.
         """
-        appointees: set[int] = set()
+        appointees: set[ParticipantNumber] = set()
         affected_turn_ids: set[str] = set()
         has_begun = False
         is_rotation_affected = False
@@ -228,8 +229,8 @@ class StaffingHistory:
         return {member.participant_number for member in facilitators if is_appointee(member)}
 
     def list_interested(
-        self, decision: Decision, party_numbers: frozenset[int], facilitators: Iterable[Member]
-    ) -> frozenset[int]:
+        self, decision: Decision, party_numbers: frozenset[ParticipantNumber], facilitators: Iterable[Member]
+    ) -> frozenset[ParticipantNumber]:
         """List who has a stake in a dispute: its parties, the poll's proposer, and their appointees."""
         interested = party_numbers | {decision.poll.proposer_number}
         return interested | self.list_appointees(list_decision_subjects(decision), interested, facilitators)
@@ -240,7 +241,7 @@ def list_decision_subjects(decision: Decision) -> tuple[str, ...]:
     return decision.short_id, f"D-{decision.number}"
 
 
-def list_interested_in_dispute(tx: UnitOfWork, dispute: Dispute) -> frozenset[int]:
+def list_interested_in_dispute(tx: UnitOfWork, dispute: Dispute) -> frozenset[ParticipantNumber]:
     """List the participant numbers of those who may neither staff nor end a dispute."""
     decision = dispute.decision
     history = StaffingHistory.load(tx, decision.group_id, list_decision_subjects(decision))

@@ -25,6 +25,7 @@ from bot.framework.inbox import InboxItem
 from bot.framework.member_events import MemberDeactivated
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.i18n import LazyText, Text
+from bot.ids import PersonId
 from bot.rendering.button_limit import fit_buttons
 from bot.rendering.reply_json import deserialize_reply, serialize_text
 from commands.common.context import Context
@@ -65,7 +66,7 @@ def render_daily_message(context: MessageContext[UnitOfWork]) -> MessageContent 
         None if the person is unknown, or if nothing is left and the message has not been sent yet.
     """
     tx = context.tx
-    settings = notifications.find_settings(tx, int(context.subject.partition("/")[0]))
+    settings = notifications.find_settings(tx, PersonId(int(context.subject.partition("/")[0])))
     if settings is None:
         return None
     items = [

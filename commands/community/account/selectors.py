@@ -5,6 +5,7 @@ from __future__ import annotations
 from bot.domain.members import GroupProfile
 from bot.errors import not_found_error
 from bot.i18n import Text
+from bot.ids import PersonId
 from commands.common.context import Context
 from storage.account import notifications
 from storage.account.notifications import NotificationSettings
@@ -17,7 +18,7 @@ def get_locked_notification_settings(ctx: Context, subject: str, *, is_key: bool
     Raises:
         CommandError: There is no such person.
     """
-    settings = notifications.lock_and_find_settings(ctx.tx, int(subject))
+    settings = notifications.lock_and_find_settings(ctx.tx, PersonId(int(subject)))
     if settings is None:
         raise not_found_error(Text("That person was not found."))
     return settings

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from bot.domain.members import MembershipId
 from bot.errors import not_found_error
 from bot.i18n import Text
+from bot.ids import MembershipId
 from commands.common.context import Context
 from storage.members import memberships, role_mappings
 from storage.members.memberships import Member

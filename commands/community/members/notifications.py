@@ -21,6 +21,7 @@ from bot.framework.events import MemberLeft
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, ShortDay, Text, join_and
 from bot.i18n.catalog import fold_case_and_accents, list_languages, translate_text
+from bot.ids import ParticipantNumber
 from bot.rendering.phrases import (
     format_name_or_placeholder,
     join_lines,
@@ -88,7 +89,7 @@ ACCOUNT_LINKED_MESSAGE = "member linked"
 _GUIDE = Text("guide", context="role")
 
 
-def notify_coordinators_of_request(ctx: Context, participant: int) -> list[str]:
+def notify_coordinators_of_request(ctx: Context, participant: ParticipantNumber) -> list[str]:
     """Notify the other coordinators that a participant awaits their review, and return their names."""
     coordinators = [
         other
@@ -107,7 +108,7 @@ def add_request_forecast(ctx: Context, reply: Reply) -> Reply:
     return replace(reply, blocks=(*reply.blocks, *planned.render()))
 
 
-def announce_member_event_in_channels(ctx: Context, kind: str, participant: int, seq: int) -> None:
+def announce_member_event_in_channels(ctx: Context, kind: str, participant: ParticipantNumber, seq: int) -> None:
     """Queue a message about a participant and the audit entry numbered `seq` for each of the group's channels."""
     for channel in groups.list_channel_addresses(ctx.tx, ctx.group.id):
         outbox.enqueue_message(ctx.tx, kind, f"{ctx.group.id}/{seq}/{participant}", channel, ctx.now)
@@ -116,7 +117,7 @@ def announce_member_event_in_channels(ctx: Context, kind: str, participant: int,
 def render_votes_voided(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the announcement that people were removed and that their votes in open polls no longer count."""
     group_id, *numbers = map(int, context.subject.split("/"))
-    members = (memberships.find_latest_by_number(context.tx, group_id, number) for number in numbers)
+    members = (memberships.find_latest_by_number(context.tx, group_id, ParticipantNumber(number)) for number in numbers)
     actor, *names = (member.name for member in members if member is not None)
     group = people.get_group(context.tx, group_id)
     text = Text(
@@ -131,7 +132,7 @@ def render_votes_voided(context: MessageContext[UnitOfWork]) -> MessageContent |
 def render_coordinator_appointment(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the announcement that an administrator appointed a coordinator, unless the names were erased."""
     group_id, seq, number = map(int, context.subject.split("/"))
-    member = memberships.find_latest_by_number(context.tx, group_id, number)
+    member = memberships.find_latest_by_number(context.tx, group_id, ParticipantNumber(number))
     administrator = audit.find_personal_value(context.tx, group_id, seq, "administrator")
     if member is None or administrator is None:
         return None
@@ -440,7 +441,7 @@ def render_invitation_claim_email(context: MessageContext[UnitOfWork]) -> Messag
     """
     group_id, number = map(int, context.subject.split("/"))
     group = people.get_group(context.tx, group_id)
-    member = memberships.find_by_number(context.tx, group_id, number)
+    member = memberships.find_by_number(context.tx, group_id, ParticipantNumber(number))
     if member is None:
         return None
     chat_account = next(
@@ -450,7 +451,7 @@ def render_invitation_claim_email(context: MessageContext[UnitOfWork]) -> Messag
     platform = chat_account.platform.capitalize() if chat_account else ""
     name = member.name.removesuffix(f" {number}")
     return MessageContent(
-        invitation_views.render_invitation_claim_prompt(group, name, platform, number),
+        invitation_views.render_invitation_claim_prompt(group, name, platform, ParticipantNumber(number)),
         group.locale,
         has_sign_in_link=True,
     )

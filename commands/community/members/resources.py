@@ -16,6 +16,7 @@ from bot.framework.calls import button_for, by_number
 from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Mutation, Query, list_after_cursor
 from bot.i18n import Text, verbatim_text
+from bot.ids import MembershipId, ParticipantNumber
 from bot.rendering.role_labels import format_role, format_stakeholder
 from commands.common.context import Context
 from commands.common.offices import offices, seat_limits
@@ -102,7 +103,7 @@ def get_member(ctx: Context, command: commands.ShowMember, key: schemas.MemberKe
     Raises:
         CommandError: The group has no current member with this id.
     """
-    member = memberships.find_by_number(ctx.tx, ctx.group.id, key.member)
+    member = memberships.find_by_number(ctx.tx, ctx.group.id, ParticipantNumber(key.member))
     if member is None:
         raise not_found_error(Text("Page not found."))
     (summary,) = _to_schemas(ctx, [member])
@@ -186,7 +187,7 @@ def _count_states(ctx: Context) -> schemas.ReachCounts:
     )
 
 
-def _describe_notifications(ctx: Context, members: Sequence[Member]) -> dict[int, schemas.MemberNotifications]:
+def _describe_notifications(ctx: Context, members: Sequence[Member]) -> dict[MembershipId, schemas.MemberNotifications]:
     """Return each member's state by membership id."""
     return {
         row.member.id: schemas.MemberNotifications(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.contracts.interactions import Suggestion, SystemActor
-from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES, GroupProfile, MembershipId
+from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES, GroupProfile
 from bot.errors import CommandError, ErrorCode, FieldError, not_found_error
 from bot.framework.buttons import undo_expired_error
 from bot.framework.feature import SuggestionFilter
@@ -13,6 +13,7 @@ from bot.framework.params import PersonRef
 from bot.framework.undo import UNDO_PERIOD, UNDO_PERIOD_PASSED
 from bot.i18n import Code, StakeholderName, Text, join_and, verbatim_text
 from bot.i18n.input_words import extend_input_languages, get_folded_translations, to_english_keywords
+from bot.ids import MembershipId
 from bot.ports.web import WebServices
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
 from commands.common.context import Context

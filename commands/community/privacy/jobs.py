@@ -12,6 +12,7 @@ from typing import Final
 
 from bot.addresses import ChannelRef
 from bot.domain.notifications import DAY
+from bot.ids import PersonId
 from commands.common.context import Context
 from commands.community.privacy.commands import ERASE_IDLE_PERSON_JOB
 from commands.community.privacy.handlers.erasure import erase_person
@@ -79,7 +80,7 @@ def _count_day(ctx: Context, countdown: RetentionCountdown) -> None:
         _send_warning(ctx, countdown.person_id)
 
 
-def _send_warning(ctx: Context, person_id: int) -> None:
+def _send_warning(ctx: Context, person_id: PersonId) -> None:
     """Start a countdown, and warn the person on all their accounts, since some may no longer be in use.
 
     An offline member has no account, and an invitee was promised no further emails. For them, the
@@ -126,7 +127,7 @@ def start_erasure_notice_period(ctx: Context, subject: str) -> None:
 
     Nothing happens if there is no countdown, or the person has asked to keep their data.
     """
-    countdown = retention.find_countdown(ctx.tx, int(subject))
+    countdown = retention.find_countdown(ctx.tx, PersonId(int(subject)))
     if countdown is not None and not countdown.is_keep_requested:
         countdown.is_warned = True
         countdown.elapsed_days = 0
@@ -136,7 +137,7 @@ def start_erasure_notice_period(ctx: Context, subject: str) -> None:
 def erase_idle_person(ctx: Context, subject: str) -> None:
     """Erase a person whose notice period has ended. It runs in its own transaction, so it checks everything again."""
     tx = ctx.tx
-    person_id = int(subject)
+    person_id = PersonId(int(subject))
     retention_period = ctx.registry.retention_period
     merging.lock_people(tx, person_id)
     countdown = retention.find_countdown(tx, person_id)

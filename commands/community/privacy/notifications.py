@@ -13,6 +13,7 @@ from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
 from bot.framework.inbox import InboxItem
 from bot.i18n import LazyText, Plural, Text
+from bot.ids import PersonId
 from bot.rendering.phrases import join_lines, join_with_overflow_count
 from commands.common.context import Context
 from commands.community.privacy.commands import (
@@ -33,7 +34,7 @@ ERASURE_NOTICE_DAYS: Final = 30
 _KEEP_BUTTON: Final = button_for(Text("Keep my data"), PostponeAutomaticErasure, style=ButtonStyle.PRIMARY)
 
 
-def list_ids_without_account(tx: UnitOfWork, person_ids: Iterable[int]) -> list[int]:
+def list_ids_without_account(tx: UnitOfWork, person_ids: Iterable[PersonId]) -> list[PersonId]:
     """List those of some people who have no account to which a warning could be sent."""
     return [settings.person_id for settings in notifications.list_settings(tx, person_ids) if settings.account is None]
 
@@ -77,7 +78,7 @@ def _format_warning(days: int) -> LazyText:
 
 def render_erasure_warning(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the warning that a person's data will be erased, or return None if it is obsolete or undeliverable."""
-    person_id = int(context.subject)
+    person_id = PersonId(int(context.subject))
     countdown = retention.find_countdown(context.tx, person_id)
     settings = notifications.find_settings(context.tx, person_id)
     if countdown is None or countdown.is_keep_requested or settings is None:

@@ -7,6 +7,7 @@ import re
 from bot.domain.members import JoinMethod
 from bot.errors import not_found_error, permission_denied_error
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from storage.account import delegations
 from storage.db.normalize import normalize_name
@@ -23,7 +24,7 @@ def get_member_without_account(ctx: Context, text: str, *, is_key: bool) -> Memb
     tx = ctx.tx
     group_id = ctx.group.id
     if number := re.fullmatch("#([0-9]{1,9})", text):
-        numbers = {int(number[1])}
+        numbers = {ParticipantNumber(int(number[1]))}
     else:
         numbers = {
             member.participant_number

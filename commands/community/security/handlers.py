@@ -14,6 +14,7 @@ from bot.errors import CommandError, NothingChanged, not_found_error
 from bot.framework.calls import button_for
 from bot.framework.router import CommandRouter
 from bot.i18n import LazyText, Plural, Text
+from bot.ids import PersonId
 from commands.common.context import Context
 from commands.community.security.commands import ChangeEmail, RevertEmailChange, SignOutEverywhere
 from commands.community.security.notifications import EMAIL_ADDED_MESSAGE
@@ -164,7 +165,7 @@ def revert_email_change(ctx: Context, command: RevertEmailChange) -> Reply:
     )
 
 
-def _resume_emails(tx: UnitOfWork, person_id: int, now: datetime) -> None:
+def _resume_emails(tx: UnitOfWork, person_id: PersonId, now: datetime) -> None:
     """Send emails again after a bounce, or after someone switched them off."""
     if settings := notifications.find_settings(tx, person_id):
         schedule = settings.schedule

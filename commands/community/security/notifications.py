@@ -13,6 +13,7 @@ from bot.domain.members import resolve_locale
 from bot.framework.calls import button_for, unparsed
 from bot.framework.context import MessageContext
 from bot.i18n import RelativeTime, Text
+from bot.ids import PersonId
 from commands.community.account.commands import ShowInbox
 from commands.community.members.commands import UnlinkAccount
 from storage.account import email_changes
@@ -23,7 +24,7 @@ EMAIL_ADDED_MESSAGE: Final = "email added"
 """The notice to a person's other accounts. Its subject is the browser account that got its first address."""
 
 
-def _get_locale(tx: UnitOfWork, person_id: int | None) -> UserLocale:
+def _get_locale(tx: UnitOfWork, person_id: PersonId | None) -> UserLocale:
     person = people.find_person(tx, person_id) if person_id else None
     return resolve_locale(person) if person else UserLocale()
 

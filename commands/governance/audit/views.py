@@ -13,6 +13,7 @@ from bot.domain.audit_report import AuditLogDamage, VerificationReport
 from bot.domain.members import GroupProfile
 from bot.framework.calls import button_for, page_button_for
 from bot.i18n import Bold, Code, LazyText, Plural, ShortDateTime, ShortDay, Text, verbatim_text
+from bot.ids import ParticipantNumber
 from bot.rendering.phrases import join_lines
 from commands.community.account.commands import ShowInbox
 from commands.governance.audit.commands import ShowAuditLog, VerifyAuditLog
@@ -21,7 +22,7 @@ from storage.audit import AuditEntry
 MAX_DIFFERENCES_IN_CHAT = 15
 
 
-def format_participant(number: int, name: str) -> LazyText:
+def format_participant(number: ParticipantNumber, name: str) -> LazyText:
     """Return a participant's name, or their number if the name is empty because it was erased."""
     return verbatim_text(name) if name else Text("Participant {number}", number=number)
 

@@ -9,6 +9,7 @@ from bot.domain.members import GroupStatus, Role
 from bot.errors import not_found_error
 from bot.frozen import frozen
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.governance.disclosures.permissions import can_answer
 from commands.polls.api.voting import find_own_voter
@@ -45,7 +46,7 @@ def get_interest_statement_author(ctx: Context, raw: str, *, is_key: bool) -> Me
         CommandError: The member has left, or the group is closed.
     """
     group_id, number = map(int, raw.split("/"))
-    membership = memberships.find_by_number(ctx.tx, group_id, number)
+    membership = memberships.find_by_number(ctx.tx, group_id, ParticipantNumber(number))
     if membership is None or people.get_group(ctx.tx, group_id).status is GroupStatus.CLOSED:
         raise not_found_error(Text("That person was not found."))
     return membership

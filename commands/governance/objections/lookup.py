@@ -10,6 +10,7 @@ from bot.errors import invalid_argument_error, not_found_error
 from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
 from commands.common.context import Context
 from commands.governance.objections.commands import UNRESOLVED_STATUSES
@@ -97,7 +98,7 @@ def suggest_objections(ctx: Context, raw: str, accepts: SuggestionFilter) -> Seq
     ]
 
 
-def find_author_participant_number(ctx: Context, objection: Objection) -> int | None:
+def find_author_participant_number(ctx: Context, objection: Objection) -> ParticipantNumber | None:
     """Return the participant number of an objection's real author, even if it is anonymous.
 
     Returns:
@@ -108,10 +109,10 @@ def find_author_participant_number(ctx: Context, objection: Objection) -> int | 
     stored = ctx.web_links.read_secret(ctx.tx, objection.key) if ctx.web_links else ""
     participant, _, account = stored.partition(" ")
     if account:
-        membership = memberships.find_latest_by_number(ctx.tx, objection.group_id, int(participant))
+        membership = memberships.find_latest_by_number(ctx.tx, objection.group_id, ParticipantNumber(int(participant)))
         if membership is None or membership.person_id != people.find_person_id(ctx.tx, AccountRef.parse(account)):
             return None
-    return int(participant) if participant else None
+    return ParticipantNumber(int(participant)) if participant else None
 
 
 def list_amendments(tx: UnitOfWork, item: Poll) -> list[Objection]:

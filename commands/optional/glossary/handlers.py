@@ -25,6 +25,7 @@ from bot.framework.signature import get_signature
 from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Bold, Code, LazyText, Text, verbatim_text
+from bot.ids import ParticipantNumber
 from bot.parse.urls import is_secure_url
 from bot.rendering.phrases import (
     format_name_or_placeholder,
@@ -162,7 +163,7 @@ class EntrySnapshot(BaseModel, frozen=True, from_attributes=True):
     term: str
     definition: str
     link: str
-    author_number: int
+    author_number: ParticipantNumber
     updated_at: datetime
 
 

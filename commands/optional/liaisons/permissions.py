@@ -11,6 +11,7 @@ from bot.framework.permissions import can_use_command
 from bot.framework.quotas import get_quota_day_start
 from bot.framework.signature import get_signature
 from bot.i18n import ShortDay, Text
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.optional.liaisons import views
 from commands.optional.liaisons.commands import ListLiaisonRequests
@@ -236,7 +237,7 @@ def require_can_send(ctx: Context, other: LiaisonTargetGroup) -> None:
         raise CommandError(text)
 
 
-def require_can_offer_to_related_groups(ctx: Context, helper_number: int | None) -> None:
+def require_can_offer_to_related_groups(ctx: Context, helper_number: ParticipantNumber | None) -> None:
     """Check the limits on a group's open requests or, with `helper_number`, on that member's offers of help.
 
     Each posts a card in every channel of the related groups.

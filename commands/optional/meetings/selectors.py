@@ -10,6 +10,7 @@ from bot.errors import not_found_error
 from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Code, Text
+from bot.ids import ParticipantNumber
 from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
 from commands.optional.meetings.views import cards
@@ -68,7 +69,7 @@ def list_facilitator_names(tx: UnitOfWork, meeting: Meeting) -> list[str]:
     return [assignee.participant.name for assignee in turn.holders] if turn else []
 
 
-def list_confirmed_attendees(tx: UnitOfWork, poll: Poll, trusted: set[int]) -> set[int]:
+def list_confirmed_attendees(tx: UnitOfWork, poll: Poll, trusted: set[ParticipantNumber]) -> set[ParticipantNumber]:
     """Return who attended the meeting that agreed on a poll, as recorded by themselves or one of the `trusted`."""
     meeting = meetings.find_by_number(tx, poll.group_id, poll.meeting_number) if poll.meeting_number else None
     assert meeting is not None, "a meeting is never deleted"

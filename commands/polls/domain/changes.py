@@ -12,6 +12,7 @@ from bot.blocks import Block, Button, ListItem
 from bot.dates.series import Series
 from bot.frozen import frozen
 from bot.i18n import LazyText
+from bot.ids import ParticipantNumber
 from commands.common.delivery.forecast import Forecast
 from commands.polls.domain.differences import Passage
 from commands.polls.domain.versions import Wording
@@ -134,7 +135,7 @@ class HiddenOption:
     """The hiding that Undo reverses."""
 
     poll_key: str
-    author_number: int
+    author_number: ParticipantNumber
     seq: int
 
 

@@ -7,10 +7,13 @@ from bot.blocks import Button, ListItem
 from bot.framework.events import Event
 from bot.framework.hooks import ExtensionPoint
 from bot.frozen import frozen
+from bot.ids import ParticipantNumber
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-meeting_attendance_hook: Final = ExtensionPoint[Callable[[UnitOfWork, Poll, set[int]], set[int]]]()
+meeting_attendance_hook: Final = ExtensionPoint[
+    Callable[[UnitOfWork, Poll, set[ParticipantNumber]], set[ParticipantNumber]]
+]()
 """`(tx, poll, trusted)`: who attended the meeting that agreed on a poll, as recorded by themselves or the trusted.
 
 Both sets hold participant numbers.

@@ -8,6 +8,7 @@ from typing import Final
 from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.frozen import frozen
 from bot.i18n import LazyText
+from bot.ids import ParticipantNumber
 from storage.members.memberships import Member
 from storage.polls.polls import Poll
 from storage.polls.states import ReasonPolicy
@@ -36,7 +37,7 @@ class BallotPaper:
     poll: Poll
     voter: Voter
     """The member, with the ballot that they had before this vote."""
-    entered_by_number: int | None = None
+    entered_by_number: ParticipantNumber | None = None
     """The proxy or facilitator who fills it in for them, if any."""
 
     @property

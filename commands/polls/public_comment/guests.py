@@ -5,6 +5,7 @@ from __future__ import annotations
 from bot.domain.members import JoinMethod
 from bot.errors import permission_denied_error
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from bot.rendering.phrases import prevent_url_autolinking
 from commands.common.context import Context
 from storage.account import erased_accounts, linking
@@ -16,7 +17,7 @@ def disable_links_if_guest(ctx: Context, text: str) -> str:
     return text if ctx.membership_or_none is not None else prevent_url_autolinking(text)
 
 
-def find_caller_participant_number(ctx: Context) -> int | None:
+def find_caller_participant_number(ctx: Context) -> ParticipantNumber | None:
     """Return the caller's participant number, even if they have left the group.
 
     It is None for someone who never took part or was removed.
@@ -44,7 +45,7 @@ def require_caller_not_removed(ctx: Context) -> None:
         )
 
 
-def get_or_create_participant_number(ctx: Context) -> int:
+def get_or_create_participant_number(ctx: Context) -> ParticipantNumber:
     """Return the caller's participant number, adding them as a guest if they have none.
 
     A guest who has proved their email address gets the name that they give, because a forged email may have

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 
 from bot.domain.polls.methods import VotingMethod
 from bot.frozen import frozen
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.polls.models import is_informal
 from storage.polls import poll_changes
@@ -21,7 +22,7 @@ class AddedOption:
     key: str
     """Identifies it in a menu, also after further changes to the poll."""
     label: str
-    author_number: int
+    author_number: ParticipantNumber
 
 
 def has_changed_options(changes: Iterable[PollChange]) -> bool:

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 
 from bot.domain.delivery_log import DeliveryReason, DeliveryState, Speed
 from bot.domain.invitations import InviteeTopic
+from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.delivery import forecast
 from commands.polls.domain.changes import AffectedVoters, NotEmailed
@@ -46,7 +47,7 @@ def forecast_opening(ctx: Context, poll: Poll) -> forecast.Forecast | NotEmailed
     return make_opening_forecast(ctx, poll, voter_ids)
 
 
-def make_opening_forecast(ctx: Context, poll: Poll, voter_ids: Iterable[int]) -> forecast.Forecast:
+def make_opening_forecast(ctx: Context, poll: Poll, voter_ids: Iterable[PersonId]) -> forecast.Forecast:
     """Work out when voters hear of a new poll, which need not be stored yet.
 
     A non-binding poll is sent only to those without a chat.
@@ -57,7 +58,7 @@ def make_opening_forecast(ctx: Context, poll: Poll, voter_ids: Iterable[int]) ->
 
 
 def _make_forecast(
-    ctx: Context, poll: Poll, person_ids: Iterable[int], speed: Speed = Speed.DAILY, *, is_repeat: bool = True
+    ctx: Context, poll: Poll, person_ids: Iterable[PersonId], speed: Speed = Speed.DAILY, *, is_repeat: bool = True
 ) -> forecast.Forecast:
     """Work out when people hear of a poll, or of a change to it."""
     start = max(ctx.now, poll.opens_at)

@@ -10,6 +10,7 @@ from bot.domain.notifications import MemberState
 from bot.domain.polls.results import PollResult, ResultRow
 from bot.domain.polls.verdict import ResultReason
 from bot.frozen import frozen
+from bot.ids import PersonId
 from commands.common.context import Context
 from commands.polls.domain.reach import UnnotifiedVoter, add_reach
 from commands.polls.domain.silence import LAST_CALL_PERIOD, list_silent_rows
@@ -28,7 +29,7 @@ class RollReach:
     """The voters of a poll who have yet to be notified, to join or to confirm a vote, and how messages get to them."""
 
     voters: Sequence[RollContact]
-    doubtful: Mapping[int, MemberReach]
+    doubtful: Mapping[PersonId, MemberReach]
     """By person id, the current members among them for whom a private message may not work."""
 
     def can_notify(self, voter: RollContact) -> bool:

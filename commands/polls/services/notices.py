@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bot.domain.delivery_log import Speed
+from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.delivery.forecast import Forecast, make_forecast
 from commands.polls.selectors.forecasts import forecast_for_roll
@@ -14,7 +15,7 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def list_proposer_ids(tx: UnitOfWork, poll: Poll) -> list[int]:
+def list_proposer_ids(tx: UnitOfWork, poll: Poll) -> list[PersonId]:
     """List the person id of a poll's proposer, or nothing if they have left."""
     return notifications.list_person_ids_for_participants(tx, poll.group_id, [poll.proposer_number])
 

@@ -9,6 +9,7 @@ from typing import Final
 from bot.dates.series import Breaks, find_break
 from bot.dates.timezones import local_to_utc, to_local_date
 from bot.domain.notifications import make_default_schedule
+from bot.ids import ParticipantNumber
 from storage.rotation.pools import PoolMember
 from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnStatus
 
@@ -128,7 +129,7 @@ class TurnOfferKind(Enum):
     """The member is the backup, and the turn needs cover."""
 
 
-def find_turn_offer_kind(turn: Turn, participant: int, now: datetime) -> TurnOfferKind | None:
+def find_turn_offer_kind(turn: Turn, participant: ParticipantNumber, now: datetime) -> TurnOfferKind | None:
     """Return what a participant can currently accept or decline about a turn, if anything."""
     if not turn.is_unfinished or now >= turn.ends_at:
         return None

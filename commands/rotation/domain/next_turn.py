@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from itertools import islice
 from typing import Final, NamedTuple
 
+from bot.ids import ParticipantNumber
 from commands.rotation.domain.order import PastTurn, estimate_turns_before
 from commands.rotation.domain.plan import RotationState, plan_rotations
 
@@ -28,7 +29,7 @@ class NextTurn(NamedTuple):
     """Whether the date comes from their place in the queue, because a plan that far ahead would take too long."""
 
 
-def find_next_turns(states: Sequence[RotationState], number: int, now: datetime) -> dict[str, NextTurn]:
+def find_next_turns(states: Sequence[RotationState], number: ParticipantNumber, now: datetime) -> dict[str, NextTurn]:
     """Return a participant's next turn by rotation key, given all of a group's active rotations, oldest first.
 
     Rotations in which they take no part, or which have no turns left, are omitted.
@@ -55,7 +56,9 @@ def find_next_turns(states: Sequence[RotationState], number: int, now: datetime)
     return found
 
 
-def _estimate_next_turn(state: RotationState, number: int, planned_until: datetime, now: datetime) -> NextTurn | None:
+def _estimate_next_turn(
+    state: RotationState, number: ParticipantNumber, planned_until: datetime, now: datetime
+) -> NextTurn | None:
     """Estimate a participant's first turn after those that were planned. Return None if the schedule ends before."""
     upcoming = state.upcoming_turns
     past = state.served_turns
@@ -72,7 +75,11 @@ def _estimate_next_turn(state: RotationState, number: int, planned_until: dateti
 
 
 def _forecast_turns(
-    states: Sequence[RotationState], waiting: Sequence[RotationState], number: int, count: int, now: datetime
+    states: Sequence[RotationState],
+    waiting: Sequence[RotationState],
+    number: ParticipantNumber,
+    count: int,
+    now: datetime,
 ) -> dict[str, NextTurn]:
     """Plan `count` further turns of the `waiting` rotations, and look for the participant in them."""
     periods = {

@@ -22,6 +22,7 @@ from itertools import chain
 from typing import Any, NamedTuple, TypeVar
 
 from bot.frozen import frozen
+from bot.ids import ParticipantNumber
 from storage.rotation.pools import PoolMember, TurnHolder
 from storage.rotation.rotations import TurnSharingRule
 
@@ -31,7 +32,7 @@ TurnStartAndHolder = tuple[datetime, TurnHolder]
 """The start of a turn, and one of its holders."""
 StakeholderKey = int | None
 """The id of a stakeholder group. Members without one are planned as a group of their own."""
-AvailableNumbersByStakeholder = Mapping[StakeholderKey, frozenset[int]]
+AvailableNumbersByStakeholder = Mapping[StakeholderKey, frozenset[ParticipantNumber]]
 """The participants who can serve, by stakeholder group. Groups without any are left out."""
 LOOKAHEAD_TURNS = 5
 """The number of later turns in which a clash with another rotation is foreseen."""
@@ -46,7 +47,7 @@ class OrderOptions:
     holders_per_turn: int = 1
     tiebreak_seed: str = ""
     """The seed that breaks ties."""
-    listed_numbers: tuple[int, ...] = ()
+    listed_numbers: tuple[ParticipantNumber, ...] = ()
     """The participants in the order that a coordinator has chosen. Without any, the order is balanced."""
     reordered_at: datetime | None = None
     """Turns before this time do not count for the rounds of that list."""
@@ -59,9 +60,9 @@ class OrderOptions:
 class HolderChanges(NamedTuple):
     """How a turn has changed hands."""
 
-    original_numbers: tuple[int, ...] = ()
+    original_numbers: tuple[ParticipantNumber, ...] = ()
     """Those whom the order had chosen. It is empty if nobody has lost the turn."""
-    relieved_numbers: frozenset[int] = frozenset()
+    relieved_numbers: frozenset[ParticipantNumber] = frozenset()
     """Those who handed it over or were replaced."""
     is_swapped: bool = False
 
@@ -83,15 +84,15 @@ class FutureTurn:
 
     starts_at: datetime
     holders: tuple[TurnHolder, ...] = ()
-    excluded_participant_numbers: frozenset[int] = frozenset()
+    excluded_participant_numbers: frozenset[ParticipantNumber] = frozenset()
     """Participants who have declined the turn or given it away."""
-    busy_participant_numbers: frozenset[int] = frozenset()
+    busy_participant_numbers: frozenset[ParticipantNumber] = frozenset()
     """Participants who serve only as a last resort, such as those with an overlapping turn in another rotation."""
-    avoided_backup_numbers: frozenset[int] = frozenset()
+    avoided_backup_numbers: frozenset[ParticipantNumber] = frozenset()
     """Further participants with a duty in another rotation, who are the backup only as a last resort."""
     is_assigned: bool = False
     """Whether `holders` are kept, so that only vacancies are filled, first by the backup."""
-    backup_participant_number: int | None = None
+    backup_participant_number: ParticipantNumber | None = None
     """The participant number of the current backup."""
     changes: HolderChanges = _UNCHANGED
     needs_backup: bool = True
@@ -102,7 +103,7 @@ class PlannedAssignment(NamedTuple):
     """The holders and the backup that the order gives a turn."""
 
     holders: tuple[TurnHolder, ...]
-    backup_participant_number: int | None
+    backup_participant_number: ParticipantNumber | None
     """None if nobody can be the backup."""
 
 
@@ -152,7 +153,7 @@ def plan_turns(
 
 def choose_backup(
     members: Iterable[PoolMember], options: OrderOptions, past: Sequence[PastTurn], turn: FutureTurn
-) -> int | None:
+) -> ParticipantNumber | None:
     """Choose the backup for the rest of a running turn, leaving its holders as they are."""
     context = _TurnContext(
         earlier=past,
@@ -215,11 +216,11 @@ class _TurnContext:
     """The stakeholder groups that hold the previous turn."""
     next_groups: frozenset[StakeholderKey]
     """The stakeholder groups that hold the next turn, if it is already assigned."""
-    busy_later: list[frozenset[int]]
+    busy_later: list[frozenset[ParticipantNumber]]
     """For each later turn, the participants who have another role then."""
 
 
-def _get_numbers(members: Iterable[PoolMember | TurnHolder]) -> frozenset[int]:
+def _get_numbers(members: Iterable[PoolMember | TurnHolder]) -> frozenset[ParticipantNumber]:
     return frozenset(member.participant_number for member in members)
 
 
@@ -243,7 +244,7 @@ class _Planner:
             group: {region: _get_numbers(in_region) for region, in_region in regions.items()}
             for group, regions in by_group.items()
         }
-        self._by_lot: dict[frozenset[int], list[int]] = {}
+        self._by_lot: dict[frozenset[ParticipantNumber], list[ParticipantNumber]] = {}
 
     def assign(self, turn: FutureTurn, context: _TurnContext) -> PlannedAssignment:
         """Fill a turn's vacancies, and choose its backup."""
@@ -261,7 +262,9 @@ class _Planner:
         backup = self.choose_backup(turn, context, holders) if holders and turn.needs_backup else None
         return PlannedAssignment(tuple(holders), backup)
 
-    def choose_backup(self, turn: FutureTurn, context: _TurnContext, holders: Sequence[TurnHolder]) -> int | None:
+    def choose_backup(
+        self, turn: FutureTurn, context: _TurnContext, holders: Sequence[TurnHolder]
+    ) -> ParticipantNumber | None:
         """Choose a backup from a stakeholder group other than the holders' if possible, or the next on a list.
 
         An assigned turn keeps its backup for as long as they can serve.
@@ -297,7 +300,7 @@ class _Planner:
         self,
         starts_at: datetime,
         available: AvailableNumbersByStakeholder,
-        busy: frozenset[int],
+        busy: frozenset[ParticipantNumber],
         context: _TurnContext,
         chosen: Sequence[TurnHolder],
     ) -> TurnHolder | None:
@@ -361,7 +364,11 @@ class _Planner:
         )
 
     def _choose_region(
-        self, group: StakeholderKey, available: frozenset[int], context: _TurnContext, served: list[TurnStartAndHolder]
+        self,
+        group: StakeholderKey,
+        available: frozenset[ParticipantNumber],
+        context: _TurnContext,
+        served: list[TurnStartAndHolder],
     ) -> str:
         pools = self._regions[group]
         candidates: Sequence[str] = [region for region, pool in pools.items() if not available.isdisjoint(pool)]
@@ -387,10 +394,10 @@ class _Planner:
         self,
         group: StakeholderKey,
         region: str,
-        available: frozenset[int],
+        available: frozenset[ParticipantNumber],
         context: _TurnContext,
         served: list[TurnStartAndHolder],
-    ) -> int:
+    ) -> ParticipantNumber:
         pool = self._regions[group][region]
         if pool not in self._by_lot:
             self._by_lot[pool] = sorted(pool, key=lambda number: self._options.get_lot(f"participant {number}"))
@@ -420,7 +427,7 @@ def _avoid_relieved(available: AvailableNumbersByStakeholder, context: _TurnCont
 
 def _choose_from_list(
     options: OrderOptions, available: AvailableNumbersByStakeholder, context: _TurnContext, current: PastTurn
-) -> int:
+) -> ParticipantNumber:
     """Return the first available person on the list who is still due in this round, or else begin a new round."""
     numbers = frozenset(chain(*available.values()))
     candidates = [number for number in options.listed_numbers if number in numbers]
@@ -433,13 +440,13 @@ def _choose_from_list(
     return min(due, key=lambda number: (number in reserved, number in previous))
 
 
-def _collect_current_round(turns: Iterable[PastTurn]) -> set[int]:
+def _collect_current_round(turns: Iterable[PastTurn]) -> set[ParticipantNumber]:
     """Return who has had their turn in the latest round of a list.
 
     A turn counts for those whom the list chose, so that a swap moves nobody else. Standing in counts too, but never
     begins a round, which would pass over the end of the list.
     """
-    done = set[int]()
+    done = set[ParticipantNumber]()
     for turn in turns:
         original = _list_original_holders(turn)
         for number in original:
@@ -451,12 +458,12 @@ def _collect_current_round(turns: Iterable[PastTurn]) -> set[int]:
     return done
 
 
-def _list_original_holders(turn: PastTurn | FutureTurn) -> Sequence[int]:
+def _list_original_holders(turn: PastTurn | FutureTurn) -> Sequence[ParticipantNumber]:
     return turn.changes.original_numbers or [holder.participant_number for holder in turn.holders]
 
 
 def _exclude_participants(
-    available: AvailableNumbersByStakeholder, numbers: frozenset[int]
+    available: AvailableNumbersByStakeholder, numbers: frozenset[ParticipantNumber]
 ) -> AvailableNumbersByStakeholder:
     if not numbers:
         return available
@@ -464,7 +471,7 @@ def _exclude_participants(
 
 
 def _restrict_to_participant(
-    available: AvailableNumbersByStakeholder, number: int | None
+    available: AvailableNumbersByStakeholder, number: ParticipantNumber | None
 ) -> AvailableNumbersByStakeholder:
     if number is None:
         return {}
@@ -479,7 +486,9 @@ def _list_unreserved(
     return _list_lowest(candidates, lambda key: -distances.get(key, round_length))
 
 
-def _count_turns_until_busy(available: frozenset[int], busy: Sequence[frozenset[int]]) -> int:
+def _count_turns_until_busy(
+    available: frozenset[ParticipantNumber], busy: Sequence[frozenset[ParticipantNumber]]
+) -> int:
     """Count the later turns before the first one at which all of these members are busy.
 
     The group that becomes busy first serves first. Otherwise the last group of a round could be left with

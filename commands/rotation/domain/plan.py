@@ -10,6 +10,7 @@ from itertools import islice, takewhile
 from typing import Final, NamedTuple
 
 from bot.frozen import frozen
+from bot.ids import ParticipantNumber
 from commands.rotation.domain.confirmation import CONFIRMATION_NOTICE_PERIOD
 from commands.rotation.domain.order import (
     LOOKAHEAD_TURNS,
@@ -38,7 +39,7 @@ class RotationState:
 
     rotation: Rotation
     schedule: TurnSchedule
-    members_by_number: dict[int, PoolMember]
+    members_by_number: dict[ParticipantNumber, PoolMember]
     """Everyone who could take turns, by participant number."""
     turns: list[Turn]
     preview_periods: Sequence[TurnPeriod] = ()
@@ -150,9 +151,9 @@ class _StoredTurn(NamedTuple):
     starts_at: datetime
     ends_at: datetime
     is_offered: bool
-    holder_numbers: list[int]
-    confirmed_numbers: list[int]
-    backup_number: int | None
+    holder_numbers: list[ParticipantNumber]
+    confirmed_numbers: list[ParticipantNumber]
+    backup_number: ParticipantNumber | None
 
     @classmethod
     def from_turn(cls, turn: Turn) -> _StoredTurn:
@@ -258,7 +259,7 @@ def _add_clashes(
     )
 
 
-def choose_backup_for_running_turn(state: RotationState, turn: Turn, now: datetime) -> int | None:
+def choose_backup_for_running_turn(state: RotationState, turn: Turn, now: datetime) -> ParticipantNumber | None:
     """Return the backup for the rest of a running turn, who is the present one if they can serve."""
     past = [served for served in state.served_turns if served.starts_at < turn.starts_at]
     return choose_backup(state.reachable_pool_members, state.order_options, past, state.make_future_turn(turn, now))

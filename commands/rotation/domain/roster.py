@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from bot.frozen import frozen
+from bot.ids import ParticipantNumber
 from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
 from storage.rotation.turns import Turn, TurnStatus
 
@@ -17,9 +18,9 @@ class Duty(NamedTuple):
     rotation_id: int
     role: str
     ends_at: datetime
-    serving_numbers: frozenset[int]
+    serving_numbers: frozenset[ParticipantNumber]
     """Its holders, if it is running."""
-    involved_numbers: frozenset[int]
+    involved_numbers: frozenset[ParticipantNumber]
     """Its backup, whoever is asked to swap, and its holders once it has been offered."""
     revision: Hashable
     """A value that differs after any other change to the turn."""
@@ -30,7 +31,7 @@ class Roster:
     """The duties of a group."""
 
     duties_by_turn_id: Mapping[int, Duty]
-    next_facilitator_numbers: frozenset[int]
+    next_facilitator_numbers: frozenset[ParticipantNumber]
 
     @property
     def rotation_ids(self) -> set[int]:
@@ -38,7 +39,7 @@ class Roster:
         return {duty.rotation_id for duty in self.duties_by_turn_id.values()}
 
     @property
-    def running_roles(self) -> dict[int, tuple[str, frozenset[int], datetime]]:
+    def running_roles(self) -> dict[int, tuple[str, frozenset[ParticipantNumber], datetime]]:
         """By turn id, the role that is held, by whom, and until when."""
         return {
             turn_id: (duty.role, duty.serving_numbers, duty.ends_at)
@@ -50,7 +51,7 @@ class Roster:
 def make_roster(unfinished: Sequence[Turn]) -> Roster:
     """Record the present state of a group's unfinished turns."""
     next_turn = find_next_facilitator_turn(unfinished)
-    next_numbers = frozenset(next_turn.holder_numbers) if next_turn else frozenset[int]()
+    next_numbers = frozenset(next_turn.holder_numbers) if next_turn else frozenset[ParticipantNumber]()
     return Roster({turn.id: make_duty(turn) for turn in unfinished}, next_numbers)
 
 

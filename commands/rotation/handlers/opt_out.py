@@ -8,6 +8,7 @@ from bot.errors import invalid_argument_error, permission_denied_error
 from bot.framework.params import PersonRef
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.common.delivery import forecast
 from commands.rotation import views
@@ -55,7 +56,7 @@ def opt_out_of_rotation(ctx: Context, command: OptOutOfRotation) -> Reply:
     return Reply.from_parts(parts)
 
 
-def _list_named_numbers(ctx: Context, command: OptOutOfRotation) -> list[int]:
+def _list_named_numbers(ctx: Context, command: OptOutOfRotation) -> list[ParticipantNumber]:
     """List the participants whom the command concerns, and check that the caller may act for them."""
     if command.who is None:
         return [ctx.membership.participant_number]

@@ -14,6 +14,7 @@ from bot.framework.buttons import undo_expired_error
 from bot.framework.undo import UNDO_PERIOD, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Code, Text
+from bot.ids import PersonId
 from bot.parse.series import get_next_occurrence, make_series
 from bot.rendering.reply_json import serialize_text
 from commands.common.context import Context
@@ -173,9 +174,9 @@ class RotationEnding:
     """The result of ending a rotation."""
 
     saved: EndedRotation
-    relieved_person_ids: Collection[int]
+    relieved_person_ids: Collection[PersonId]
     """The holders and backups who had been asked to serve."""
-    reminder_author_ids: Collection[int]
+    reminder_author_ids: Collection[PersonId]
     """The people whose reminders for its holders now reach nobody."""
 
 

@@ -8,6 +8,7 @@ from bot.framework.params import PersonRef
 from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.rotation import views
 from commands.rotation.domain.confirmation import list_replaceable_holders
@@ -31,10 +32,10 @@ class TurnOverride:
 
     turn_id: int
     was_planned: bool
-    new_number: int
-    former_states: dict[int, AssigneeStatus]
+    new_number: ParticipantNumber
+    former_states: dict[ParticipantNumber, AssigneeStatus]
     """The statuses that the replaced holders had, by participant number."""
-    backup_number: int | None
+    backup_number: ParticipantNumber | None
 
 
 def override_turn(ctx: Context, turn: Turn, who: PersonRef, replaces: PersonRef | None, reason: str) -> TurnOverride:

@@ -8,6 +8,7 @@ from bot.errors import CommandError, require_change
 from bot.framework.calls import button_for
 from bot.framework.params import PersonRef
 from bot.i18n import ShortDay, Text
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.rotation import views
 from commands.rotation.commands import DeclineTurn
@@ -53,7 +54,9 @@ def request_swap(ctx: Context, turn: Turn, who: PersonRef, return_turn: Turn | N
     return member
 
 
-def _find_return_turn(ctx: Context, turn: Turn, number: int, who: PersonRef, requested: Turn | None) -> Turn | None:
+def _find_return_turn(
+    ctx: Context, turn: Turn, number: ParticipantNumber, who: PersonRef, requested: Turn | None
+) -> Turn | None:
     """Return the turn that the caller gets in exchange: the requested one, or the other member's next."""
     if requested is not None:
         if requested.rotation_id != turn.rotation_id:
@@ -98,7 +101,9 @@ def accept_swap(ctx: Context, turn: Turn) -> AcceptedSwap:
     return AcceptedSwap(their_assignment.participant, other)
 
 
-def _hand_over(ctx: Context, turn: Turn, holder: TurnAssignment, number: int, status: AssigneeStatus) -> None:
+def _hand_over(
+    ctx: Context, turn: Turn, holder: TurnAssignment, number: ParticipantNumber, status: AssigneeStatus
+) -> None:
     member = get_pool_member(ctx, turn.rotation, number)
     require_can_serve(ctx, turn, member)
     require_not_assigned(turn, member)

@@ -7,6 +7,7 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from storage.audit import AuditEntry, make_personal_text_expression
 from storage.db.base import (
     Model,
@@ -41,7 +42,9 @@ class AgendaItem(Model, table=True):
     meeting_id: int = Field(foreign_key="meeting.id", index=True)
     position: int = 0
     """The position on the agenda, from 1. Before the meeting it is 0, or negative if the items were reordered."""
-    author_number: int | None = personal_column(Text("agenda items you added"), survives_erasure=True, default=None)
+    author_number: ParticipantNumber | None = personal_column(
+        Text("agenda items you added"), survives_erasure=True, default=None, sa_type=sa.Integer
+    )
     text_seq: int | None = None
     title: RetainedText = ""
     short_ids: RetainedStrings = json_column(tuple[str, ...], default=())
@@ -121,7 +124,7 @@ class MinuteNote(NamedTuple):
 
     seq: int
     created_at: datetime
-    author_number: int | None
+    author_number: ParticipantNumber | None
     author_name: str
     text: str
     audit_body: str

@@ -6,6 +6,7 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, func, select
 
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from storage.db.base import Model, participant_key, participant_relationship, personal_column
 from storage.db.session import Session
 from storage.groups.tables import Membership, Participant, StakeholderGroup
@@ -22,7 +23,9 @@ class Speech(Model, table=True):
     id: int = Field(default=None, primary_key=True)
     meeting_id: int = Field(foreign_key="meeting.id", index=True)
     group_id: int = Field(foreign_key="group.id")
-    speaker_number: int = personal_column(Text("meetings in which you asked to speak"), survives_erasure=True)
+    speaker_number: ParticipantNumber = personal_column(
+        Text("meetings in which you asked to speak"), survives_erasure=True, sa_type=sa.Integer
+    )
     agenda_position: int
     """The position of the agenda item."""
     is_next_speaker: bool = False

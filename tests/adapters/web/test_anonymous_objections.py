@@ -7,6 +7,7 @@ import re
 import pytest
 
 from bot.contracts.interactions import Form
+from bot.ids import ParticipantNumber
 from storage.members import memberships
 from tests.support.chat.expected_views import assert_matches_view
 from tests.support.scenarios.invitations import KAJA, collect_emails, send_invitations
@@ -135,7 +136,7 @@ async def test_rewording_an_anonymous_objection_to_an_item_does_not_reveal_a_lis
         '/poll "Publish?" items:"1. Tea | 2. Cake" closes:"in 5 days"',
     ):
         await ana.send(line)
-    before = await site.world.read_db(lambda tx: memberships.find_by_number(tx, 1, 2))
+    before = await site.world.read_db(lambda tx: memberships.find_by_number(tx, 1, ParticipantNumber(2)))
     await ben.send('/object P-1 "No" item:1 attribution:member')
     await ben.send('/object P-1 "Not yet" item:1')
-    assert await site.world.read_db(lambda tx: memberships.find_by_number(tx, 1, 2)) == before
+    assert await site.world.read_db(lambda tx: memberships.find_by_number(tx, 1, ParticipantNumber(2))) == before

@@ -6,6 +6,7 @@ import pytest
 from sqlmodel import select
 
 from bot.contracts.interactions import Form
+from bot.ids import ParticipantNumber
 from storage import audit
 from storage.audit_kinds import PollAudit
 from storage.polls.polls import Poll
@@ -133,7 +134,7 @@ async def test_verification_accepts_no_other_reopening(world: World, line: str, 
     def reopen(tx: UnitOfWork) -> None:
         poll = tx.exec(select(Poll)).one()
         kind = PollAudit.TIME_WITHDRAWN if is_logged else PollAudit.REOPENED
-        audit.append_entry(tx, poll.group_id, kind, world.now, actor=1, subject="P-1")
+        audit.append_entry(tx, poll.group_id, kind, world.now, actor=ParticipantNumber(1), subject="P-1")
         poll.state = PollStatus.OPEN
 
     await assert_verified(world)

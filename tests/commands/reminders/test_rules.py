@@ -10,6 +10,7 @@ import pytest
 from bot.dates.recurrence import parse_recurrence
 from bot.dates.series import DayRange, Series
 from bot.domain.members import GroupProfile, GroupStatus, JoinPolicy
+from bot.ids import ParticipantNumber
 from commands.reminders import domain
 from storage.reminders import AudienceKind, Reminder
 
@@ -31,7 +32,14 @@ GROUP = GroupProfile(
 def make_reminder(rule: str = "daily 09:00") -> Reminder:
     series = Series(parse_recurrence(rule), DUE.date())
     return Reminder(
-        key="agenda", group_id=1, number=1, author_number=1, text="Agenda", series=series, timezone="UTC", due_at=DUE
+        key="agenda",
+        group_id=1,
+        number=1,
+        author_number=ParticipantNumber(1),
+        text="Agenda",
+        series=series,
+        timezone="UTC",
+        due_at=DUE,
     )
 
 

@@ -14,6 +14,7 @@ from hypothesis import strategies as st
 
 from bot.dates.recurrence import parse_recurrence
 from bot.dates.series import DayRange, Series
+from bot.ids import ParticipantNumber
 from commands.rotation.domain.confirmation import get_time_to_ask_backup
 from commands.rotation.domain.order import (
     FutureTurn,
@@ -34,13 +35,13 @@ TURN_COUNT, LONG_TURN_COUNT = 75, 260
 
 
 def make_member(number: int, stakeholder: int, region: str = "") -> PoolMember:
-    return PoolMember(number, f"member {number}", stakeholder, region)
+    return PoolMember(ParticipantNumber(number), f"member {number}", stakeholder, region)
 
 
 def make_pool(*sizes: int) -> list[PoolMember]:
     """Build a pool with one stakeholder group of each given size, numbered from 1."""
     groups = [group for group, size in enumerate(sizes, 1) for _ in range(size)]
-    return [make_member(number, group) for number, group in enumerate(groups, 1)]
+    return [make_member(ParticipantNumber(number), group) for number, group in enumerate(groups, 1)]
 
 
 def simulate_turns(people: list[PoolMember], policy: OrderOptions, count: int) -> list[PastTurn]:
@@ -217,7 +218,10 @@ def test_proportional_shares_never_give_a_group_consecutive_turns() -> None:
 
 
 def test_regions_alternate_within_a_stakeholder_group() -> None:
-    people = [make_member(1, 1, region="Africa"), *(make_member(n, 1, region="Europe") for n in (2, 3))]
+    people = [
+        make_member(ParticipantNumber(1), 1, region="Africa"),
+        *(make_member(n, 1, region="Europe") for n in (2, 3)),
+    ]
     count = count_by_member(simulate_turns(people, OrderOptions(tiebreak_seed="x"), 40))
     assert count == {1: 20, 2: 10, 3: 10}
 
@@ -227,7 +231,7 @@ def test_regions_alternate_within_a_stakeholder_group() -> None:
 
 def test_newcomers_do_not_catch_up_on_past_turns() -> None:
     slots = simulate_turns(make_pool(2, 2), OrderOptions(tiebreak_seed="x"), 40)
-    people = [*make_pool(2, 2), make_member(9, 1), make_member(10, 3)]
+    people = [*make_pool(2, 2), make_member(ParticipantNumber(9), 1), make_member(10, 3)]
     later = continue_turns(people, OrderOptions(tiebreak_seed="x"), slots, 30)[40:]
     count = count_by_stakeholder(later)
     assert max(count.values()) - min(count.values()) <= 1, "a new group does not make up for what was before"
@@ -259,14 +263,14 @@ def test_accepting_planned_turns_changes_no_holder(sizes: list[int], seed: str, 
 
 
 def test_absent_member_is_not_chosen() -> None:
-    people = [make_member(1, 1)._replace(absences=((START, START + DAY),)), make_member(2, 1)]
+    people = [make_member(ParticipantNumber(1), 1)._replace(absences=((START, START + DAY),)), make_member(2, 1)]
     assert plan_turns(people, OrderOptions(tiebreak_seed="x"), [], [FutureTurn(starts_at=START)]) == (
-        PlannedAssignment((TurnHolder(2, 1),), None),
+        PlannedAssignment((TurnHolder(ParticipantNumber(2), 1),), None),
     )
 
 
 def test_turn_is_unassigned_if_nobody_is_available() -> None:
-    people = [make_member(1, 1)._replace(absences=((START, START + DAY),))]
+    people = [make_member(ParticipantNumber(1), 1)._replace(absences=((START, START + DAY),))]
     assert plan_turns(people, OrderOptions(), [], [FutureTurn(starts_at=START)]) == (PlannedAssignment((), None),)
 
 
@@ -315,7 +319,7 @@ def test_shares_stay_fair_over_a_year_with_an_absence_a_departure_and_a_newcomer
         starts_at = START + index * WEEK
         if starts_at == since:
             people = [member for member in people if member.participant_number != departed] + [
-                make_member(99, 3 - away)
+                make_member(ParticipantNumber(99), 3 - away)
             ]
         (assigned,) = plan_turns(people, OrderOptions(tiebreak_seed=seed), slots, [FutureTurn(starts_at=starts_at)])
         slots.append(PastTurn(starts_at, assigned.holders))
@@ -388,14 +392,14 @@ def test_seed_breaks_ties() -> None:
 
 def test_plan_keeps_settled_turns_and_works_around_them() -> None:
     people = make_pool(1, 1, 1)
-    fixed = FutureTurn(starts_at=START + WEEK, holders=(TurnHolder(1, 1),), is_assigned=True)
+    fixed = FutureTurn(starts_at=START + WEEK, holders=(TurnHolder(ParticipantNumber(1), 1),), is_assigned=True)
     planned = plan_turns(
         people,
         OrderOptions(tiebreak_seed="x"),
         [],
         [FutureTurn(starts_at=START), fixed, FutureTurn(starts_at=START + 2 * WEEK)],
     )
-    assert planned[1].holders == (TurnHolder(1, 1),)
+    assert planned[1].holders == (TurnHolder(ParticipantNumber(1), 1),)
     assert {planned[0].holders[0].participant_number, planned[2].holders[0].participant_number} == {2, 3}
 
 
@@ -405,7 +409,7 @@ def test_settled_turn_without_a_holder_is_reassigned() -> None:
         people,
         OrderOptions(),
         [],
-        [FutureTurn(starts_at=START, excluded_participant_numbers=frozenset({1}), is_assigned=True)],
+        [FutureTurn(starts_at=START, excluded_participant_numbers=frozenset({ParticipantNumber(1)}), is_assigned=True)],
     )
     assert [holder.participant_number in (2, 3) for holder in assigned.holders] == [True]
 
@@ -428,7 +432,10 @@ def test_named_backup_is_kept() -> None:
     people = make_pool(1, 1, 1)
     for backup in (2, 3):
         turn = FutureTurn(
-            starts_at=START, holders=(TurnHolder(1, 1),), is_assigned=True, backup_participant_number=backup
+            starts_at=START,
+            holders=(TurnHolder(ParticipantNumber(1), 1),),
+            is_assigned=True,
+            backup_participant_number=ParticipantNumber(backup),
         )
         assert plan_turns(people, OrderOptions(tiebreak_seed="x"), [], [turn])[0].backup_participant_number == backup
 
@@ -436,9 +443,9 @@ def test_named_backup_is_kept() -> None:
 def test_backup_has_no_other_role_while_someone_else_is_free() -> None:
     turn = FutureTurn(
         starts_at=START,
-        holders=(TurnHolder(1, 1),),
-        busy_participant_numbers=frozenset({2}),
-        avoided_backup_numbers=frozenset({3}),
+        holders=(TurnHolder(ParticipantNumber(1), 1),),
+        busy_participant_numbers=frozenset({ParticipantNumber(2)}),
+        avoided_backup_numbers=frozenset({ParticipantNumber(3)}),
         is_assigned=True,
     )
     for people, backup in ((make_pool(1, 1, 1, 1), 4), (make_pool(1, 1), 2)):
@@ -449,10 +456,10 @@ def test_holder_is_never_their_own_backup() -> None:
     """The backup has taken over the turn, in a pool with a single stakeholder group."""
     turn = FutureTurn(
         starts_at=START,
-        holders=(TurnHolder(2, 1),),
-        excluded_participant_numbers=frozenset({1}),
+        holders=(TurnHolder(ParticipantNumber(2), 1),),
+        excluded_participant_numbers=frozenset({ParticipantNumber(1)}),
         is_assigned=True,
-        backup_participant_number=2,
+        backup_participant_number=ParticipantNumber(2),
     )
     assert plan_turns(make_pool(3), OrderOptions(), [], [turn])[0].backup_participant_number == 3
 
@@ -467,7 +474,7 @@ def test_group_serves_first_if_its_only_member_is_busy_in_the_next_turn() -> Non
     for busy in (1, 2):
         future = [
             FutureTurn(starts_at=START),
-            FutureTurn(starts_at=START + WEEK, busy_participant_numbers=frozenset({busy})),
+            FutureTurn(starts_at=START + WEEK, busy_participant_numbers=frozenset({ParticipantNumber(busy)})),
         ]
         first, _ = plan_turns(make_pool(1, 1), OrderOptions(tiebreak_seed="seed"), [], future)
         assert first.holders[0].participant_number == busy

@@ -10,6 +10,7 @@ import pytest
 
 from bot.dates.recurrence import parse_recurrence
 from bot.dates.series import DayRange, Series
+from bot.ids import ParticipantNumber
 from commands.rotation.domain import confirmation
 from commands.rotation.domain.confirmation import TurnOfferKind
 from commands.rotation.domain.next_turn import NextTurn, find_next_turns
@@ -67,18 +68,18 @@ def make_turn(state: TurnStatus, *statuses: AssigneeStatus, week: int = 0) -> Tu
         starts_at=START + week * WEEK,
         ends_at=START + (week + 1) * WEEK,
         state=state,
-        backup_number=9,
+        backup_number=ParticipantNumber(9),
     )
     turn.group = Group(key="", name="Tea", normalized_name="tea", created_at=START, last_entry_at=START)
-    turn.rotation = make_rotation(1)
+    turn.rotation = make_rotation(ParticipantNumber(1))
     for number, status in enumerate(statuses, 1):
-        turn.add_assignment(TurnHolder(number, 1), status, START - WEEK)
+        turn.add_assignment(TurnHolder(ParticipantNumber(number), 1), status, START - WEEK)
     return turn
 
 
 def make_state(size: int, *turns: Turn, number: int = 1) -> RotationState:
     """Build a rotation in which the participants serve in the order of their numbers."""
-    members = {member: PoolMember(member, "", 1, "") for member in range(1, size + 1)}
+    members = {member: PoolMember(member, "", 1, "") for member in map(ParticipantNumber, range(1, size + 1))}
     rotation = make_rotation(number)
     rotation.participants = [
         RotationParticipant(group_id=1, participant_number=member, position=member) for member in members
@@ -98,7 +99,7 @@ def make_state(size: int, *turns: Turn, number: int = 1) -> RotationState:
 def test_absence_counts_above_a_day_or_half_of_the_turn(length: int, since: float, until: float, is_away: bool) -> None:
     turn = make_turn(TurnStatus.ASSIGNED)
     turn.ends_at = START + length * DAY
-    member = PoolMember(1, "", 1, "", absences=((START + since * DAY, START + until * DAY),))
+    member = PoolMember(ParticipantNumber(1), "", 1, "", absences=((START + since * DAY, START + until * DAY),))
     assert confirmation.is_away_for_turn(member, turn, START - WEEK) is is_away
     assert not confirmation.is_away_for_turn(member, turn, START + until * DAY)
 
@@ -138,7 +139,7 @@ def test_offers_to_the_first_assignee_and_the_backup(
     state: TurnStatus, statuses: list[AssigneeStatus], expected: list[TurnOfferKind | None]
 ) -> None:
     turn = make_turn(state, *statuses)
-    assert [confirmation.find_turn_offer_kind(turn, number, START) for number in (1, 9)] == expected
+    assert [confirmation.find_turn_offer_kind(turn, ParticipantNumber(number), START) for number in (1, 9)] == expected
 
 
 def test_roster_involves_holders_once_their_turn_is_offered() -> None:
@@ -164,8 +165,8 @@ def test_turn_counts_for_whoever_served_more_than_half(served: timedelta, expect
     ("status", "expected"),
     [
         (CONFIRMED, HolderChanges()),
-        (AssigneeStatus.SWAPPED, HolderChanges((1,), is_swapped=True)),
-        (AssigneeStatus.HANDED_OVER, HolderChanges((1,), frozenset({1}))),
+        (AssigneeStatus.SWAPPED, HolderChanges((ParticipantNumber(1),), is_swapped=True)),
+        (AssigneeStatus.HANDED_OVER, HolderChanges((ParticipantNumber(1),), frozenset({ParticipantNumber(1)}))),
     ],
 )
 def test_order_learns_how_a_turn_changed_hands(status: AssigneeStatus, expected: HolderChanges) -> None:
@@ -239,7 +240,7 @@ def test_turn_follows_its_meeting(meeting: int | None, expected: int | None) -> 
 def test_plan_avoids_whoever_has_another_role_at_the_time(
     week: int, status: AssigneeStatus, notice: timedelta, holder: int
 ) -> None:
-    other = make_state(3, make_turn(TurnStatus.ASSIGNED, status, week=week), number=2)
+    other = make_state(3, make_turn(TurnStatus.ASSIGNED, status, week=week), number=ParticipantNumber(2))
     (planned,) = plan_rotations([make_state(3, make_turn(TurnStatus.PLANNED)), other], START - notice)["R-1"]
     assert planned.holders[0].participant_number == holder
 
@@ -247,9 +248,11 @@ def test_plan_avoids_whoever_has_another_role_at_the_time(
 @pytest.mark.parametrize(
     ("size", "number", "is_estimate"), [(5, 1, False), (5, 4, False), (100, 30, False), (101, 3, True), (101, 90, True)]
 )
-def test_next_turn_is_planned_or_in_a_large_pool_estimated(size: int, number: int, is_estimate: bool) -> None:
+def test_next_turn_is_planned_or_in_a_large_pool_estimated(
+    size: int, number: ParticipantNumber, is_estimate: bool
+) -> None:
     second = make_turn(TurnStatus.ASSIGNED, week=1)
-    second.add_assignment(TurnHolder(2, 1), CONFIRMED, START)
+    second.add_assignment(TurnHolder(ParticipantNumber(2), 1), CONFIRMED, START)
     state = make_state(size, make_turn(TurnStatus.ASSIGNED, CONFIRMED), second)
     expected = NextTurn("facilitator", START + (number - 1) * WEEK, is_estimate=is_estimate)
     assert find_next_turns([state], number, START) == {"R-1": expected}
@@ -261,12 +264,15 @@ def test_rotation_can_end_before_a_members_turn(size: int, last_known_week: int)
     state = replace(
         state, schedule=replace(SCHEDULE, series=replace(SCHEDULE.series, last_day=(START + 4 * WEEK).date()))
     )
-    assert find_next_turns([state], 9, START) == {
+    assert find_next_turns([state], ParticipantNumber(9), START) == {
         "R-1": NextTurn("facilitator", START + last_known_week * WEEK, is_later=True)
     }
-    for member in (PoolMember(9, "", 1, "", is_opted_out=True), PoolMember(9, "", 1, "", is_reachable=False)):
-        state.members_by_number[9] = member
-        assert find_next_turns([state], 9, START) == {}
+    for member in (
+        PoolMember(ParticipantNumber(9), "", 1, "", is_opted_out=True),
+        PoolMember(ParticipantNumber(9), "", 1, "", is_reachable=False),
+    ):
+        state.members_by_number[ParticipantNumber(9)] = member
+        assert find_next_turns([state], ParticipantNumber(9), START) == {}
 
 
 @pytest.mark.parametrize(
@@ -280,7 +286,9 @@ def test_rotation_can_end_before_a_members_turn(size: int, last_known_week: int)
 )
 def test_estimate_follows_the_shares(pool: str, sharing: TurnSharingRule, holders: int, expected: list[int]) -> None:
     """Each word of `pool` is a member's stakeholder group and region."""
-    members = [PoolMember(number, "", int(word[0]), word[1]) for number, word in enumerate(pool.split(), 1)]
+    members = [
+        PoolMember(ParticipantNumber(number), "", int(word[0]), word[1]) for number, word in enumerate(pool.split(), 1)
+    ]
     options = OrderOptions(sharing_rule=sharing, holders_per_turn=holders)
     assert sorted(estimate_turns_before(members, options, [], member) for member in members) == expected
 
@@ -288,8 +296,12 @@ def test_estimate_follows_the_shares(pool: str, sharing: TurnSharingRule, holder
 @pytest.mark.parametrize("pool", ["1a 2a 3a 4a", "1a 1b 1c 1d", "1a 1a 1a 1a", "1a 1b 2a 2b", "1a 1a 2a 2a"])
 @pytest.mark.parametrize("listed", [(), (1, 2, 3, 4)])
 @pytest.mark.parametrize("earlier_rounds", [0, 1])
-def test_accepted_turn_counts_for_its_own_round_only(pool: str, listed: tuple[int, ...], earlier_rounds: int) -> None:
-    members = [PoolMember(number, "", int(word[0]), word[1]) for number, word in enumerate(pool.split(), 1)]
+def test_accepted_turn_counts_for_its_own_round_only(
+    pool: str, listed: tuple[ParticipantNumber, ...], earlier_rounds: int
+) -> None:
+    members = [
+        PoolMember(ParticipantNumber(number), "", int(word[0]), word[1]) for number, word in enumerate(pool.split(), 1)
+    ]
     options = OrderOptions(listed_numbers=listed)
     turns = [FutureTurn(starts_at=START + week * WEEK) for week in range(5)]
     order = [planned.holders for planned in plan_turns(members, options, [], turns[:4])]

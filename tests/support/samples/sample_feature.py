@@ -44,6 +44,7 @@ from bot.framework.params import (
 from bot.framework.registry import Registry
 from bot.frozen import frozen
 from bot.i18n import Code, Text, verbatim_text
+from bot.ids import ParticipantNumber
 from bot.jobs.outbox_dispatcher import OutboxDispatcher
 from bot.jobs.scheduler import Scheduler
 from bot.ports.clock import Clock
@@ -131,8 +132,10 @@ def create_house(ctx: TeaContext, command: CreateHouse) -> Reply:
     person_id = tx.get_or_create_person(ctx.account, ctx.request.platform_info.name, now)
     group_id = groups.create_group(tx, ctx.generate_key(), command.name, "UTC", "en", now)
     groups.add_channel(tx, group_id, ctx.request.channel.without_thread, now)
-    memberships.add_membership(tx, group_id, person_id, 1, ctx.request.platform_info.name, Role.COORDINATOR, now)
-    audit.append_entry(tx, group_id, TeaAudit.FOUNDED, now, actor=1)
+    memberships.add_membership(
+        tx, group_id, person_id, ParticipantNumber(1), ctx.request.platform_info.name, Role.COORDINATOR, now
+    )
+    audit.append_entry(tx, group_id, TeaAudit.FOUNDED, now, actor=ParticipantNumber(1))
     return _make_reply(Text("{name} is open.", name=command.name))
 
 

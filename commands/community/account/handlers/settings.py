@@ -19,6 +19,7 @@ from bot.framework.permissions import make_button_filter
 from bot.framework.router import CommandRouter
 from bot.i18n import Bold, LazyText, Text, TimezoneCity, join_and
 from bot.i18n.catalog import get_native_language_name, negotiate_language
+from bot.ids import PersonId
 from bot.parse.preferences import prefill_locale_field
 from bot.rendering.phrases import join_lines
 from commands.common.context import Context
@@ -163,7 +164,7 @@ def _apply_schedule(
     return replace(settings, schedule=schedule, has_chosen_frequency=True)
 
 
-def _get_stored_settings(ctx: Context, person_id: int) -> NotificationSettings:
+def _get_stored_settings(ctx: Context, person_id: PersonId) -> NotificationSettings:
     settings = notifications.find_settings(ctx.tx, person_id)
     assert settings is not None, "a stored person has settings"
     return settings

@@ -44,6 +44,7 @@ from bot.framework.steps import (
 )
 from bot.i18n import Code, Text, verbatim_text
 from bot.i18n.catalog import negotiate_language, translate_text
+from bot.ids import FOUNDER_NUMBER
 from bot.parse import quorum
 from bot.parse.member_lists import MAX_UNUSED_COLUMNS_LISTED, PastedMemberList, list_invited_stakeholders
 from bot.rendering.phrases import join_with_overflow_count
@@ -237,7 +238,7 @@ def _save_group(ctx: Context, command: CreateGroup) -> tuple[GroupProfile, list[
     offices.appoint_founder(
         tx,
         memberships.add_membership(
-            tx, group_id, person_id, 1, founder_name, Role.MEMBER, ctx.now, join_method=join_method
+            tx, group_id, person_id, FOUNDER_NUMBER, founder_name, Role.MEMBER, ctx.now, join_method=join_method
         ),
     )
     charters.add_first_charter(tx, ctx.generate_key(), group_id, charter, overrides, ctx.now)
@@ -246,7 +247,7 @@ def _save_group(ctx: Context, command: CreateGroup) -> tuple[GroupProfile, list[
         group_id,
         GroupAudit.CREATED,
         ctx.now,
-        actor=1,
+        actor=FOUNDER_NUMBER,
         facts={
             "name": command.name,
             "zone": timezone,
@@ -263,7 +264,7 @@ def _save_group(ctx: Context, command: CreateGroup) -> tuple[GroupProfile, list[
         group_id,
         MemberAudit.JOINED,
         ctx.now,
-        actor=1,
+        actor=FOUNDER_NUMBER,
         subject="participant 1",
         facts={"participant": 1, "stakeholder": "", "role": Role.COORDINATOR.value, "state": "confirmed"},
         personal={"name": (ctx.generate_key(), founder_name)},

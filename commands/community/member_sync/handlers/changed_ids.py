@@ -6,6 +6,7 @@ from bot.addresses import AccountRef
 from bot.contracts.interactions import Reply
 from bot.framework.events import MemberLeft, PlaceholderMembershipClaimed
 from bot.framework.router import CommandRouter
+from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.offices import offices
 from commands.community.member_sync.commands import UpdateAccountIds
@@ -32,7 +33,7 @@ def update_account_ids(ctx: Context, command: UpdateAccountIds) -> Reply:
     return Reply(())
 
 
-def _merge_people(ctx: Context, old_person_id: int, new_person_id: int) -> None:
+def _merge_people(ctx: Context, old_person_id: PersonId, new_person_id: PersonId) -> None:
     """Merge the person with the new id into the original one. Of two memberships in a group, the original stays."""
     tx = ctx.tx
     merging.lock_people(tx, old_person_id, new_person_id)

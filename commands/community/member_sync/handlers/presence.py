@@ -18,6 +18,7 @@ from bot.framework.member_events import (
     ProfileReported,
 )
 from bot.framework.router import CommandRouter
+from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.offices import offices
 from commands.community.member_sync.commands import (
@@ -119,7 +120,7 @@ def _update_activation(ctx: Context, status: MemberStatus) -> None:
             _reactivate_member(group_ctx, member)
 
 
-def _iter_group_contexts(ctx: Context, person_id: int) -> Iterator[Context]:
+def _iter_group_contexts(ctx: Context, person_id: PersonId) -> Iterator[Context]:
     """Yield a context for each group that is not closed and in which a person has or had a membership.
 
     The groups are locked in the order of their ids.

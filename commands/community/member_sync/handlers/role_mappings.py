@@ -36,6 +36,7 @@ from bot.framework.steps import (
     add_role_holders_in_batches,
 )
 from bot.i18n import LazyText, Plural, Text
+from bot.ids import PersonId
 from bot.rendering.role_labels import format_role
 from bot.rendering.user_groups import explain_lookup_failure
 from commands.common.context import Context
@@ -325,7 +326,7 @@ def apply_stakeholder_choice(ctx: Context, event: StakeholderChosen) -> None:
 
 def _add_mapped_member(
     ctx: Context,
-    person_id: int,
+    person_id: PersonId,
     name: str,
     mapping: RoleMapping,
     previous: Member | None,

@@ -19,6 +19,7 @@ from bot.framework.params import PersonRef
 from bot.framework.router import CommandRouter
 from bot.framework.steps import BATCH_SIZE, StepRunner, StepsRequired
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from bot.rendering.role_labels import format_ended_term_count, with_term_end
 from bot.rendering.user_groups import explain_lookup_failure
 from commands.common.context import Context
@@ -44,9 +45,9 @@ router = CommandRouter()
 class _SavedNames:
     """The names of the people whom `/member add` has saved, by participant number."""
 
-    added: dict[int, str] = field(default_factory=dict)
-    changed: dict[int, str] = field(default_factory=dict)
-    existing: dict[int, str] = field(default_factory=dict)
+    added: dict[ParticipantNumber, str] = field(default_factory=dict)
+    changed: dict[ParticipantNumber, str] = field(default_factory=dict)
+    existing: dict[ParticipantNumber, str] = field(default_factory=dict)
 
 
 def customize_add_form(ctx: Context, known: Mapping[str, Any], form: Form) -> Form:
@@ -337,7 +338,7 @@ def add_member(
     planned: PlannedMembership,
     *,
     user_group_name: str = "",
-) -> int:
+) -> ParticipantNumber:
     """Give a person a membership, or give a current member their first stakeholder group.
 
     If a matching membership is listed under the person's name, they get that one.

@@ -20,6 +20,7 @@ from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.common.offices import offices, seat_limits
 from commands.community.members.commands import ApproveMember
@@ -189,7 +190,7 @@ def _can_approve_in_bulk(ctx: Context, member: Member) -> bool:
     return not was_removed and any(not account.is_email_account for account in accounts)
 
 
-def render_same_person_questions(ctx: Context, participants: Iterable[int]) -> tuple[Block, ...]:
+def render_same_person_questions(ctx: Context, participants: Iterable[ParticipantNumber]) -> tuple[Block, ...]:
     """Render questions that ask a coordinator whether newly added members are their listed namesakes."""
     added = (
         memberships.find_by_number(ctx.tx, ctx.group.id, number)

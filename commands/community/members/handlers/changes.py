@@ -12,6 +12,7 @@ from bot.domain.members import TERM_RENEWAL_PERIOD, GroupStatus, InvitationStatu
 from bot.errors import CommandError
 from bot.framework.events import MemberLeft
 from bot.i18n import Text
+from bot.ids import ParticipantNumber, PersonId
 from commands.common.context import Context
 from commands.common.offices import offices, seat_limits
 from commands.common.offices.terms_of_office import Office
@@ -34,7 +35,7 @@ _NO_DELAY: Final = timedelta()
 def log_member_event(
     ctx: Context,
     kind: AuditKind,
-    participant: int,
+    participant: ParticipantNumber,
     facts: Mapping[str, AuditValue] | None = None,
     personal: Mapping[str, str] | None = None,
 ) -> int:
@@ -56,7 +57,7 @@ def log_member_event(
 
 def add_membership(
     ctx: Context,
-    person_id: int,
+    person_id: PersonId,
     name: str,
     planned: PlannedMembership,
     previous: Member | None,
@@ -65,7 +66,7 @@ def add_membership(
     stakeholder_changed_at: datetime | None = None,
     user_group_name: str = "",
     invitation: InvitationStatus | None = None,
-) -> int:
+) -> ParticipantNumber:
     """Create a membership for a person who has no current one, and return their participant number.
 
     `previous` is their earlier membership, whose number they keep. `user_group_name` is the user group
@@ -124,14 +125,14 @@ def add_membership(
     return number
 
 
-def _get_join_method(ctx: Context, person_id: int) -> JoinMethod:
+def _get_join_method(ctx: Context, person_id: PersonId) -> JoinMethod:
     if ctx.membership_or_none is not None:
         return JoinMethod.ADDED if linking.list_accounts(ctx.tx, person_id) else JoinMethod.INVITED
     return JoinMethod.FOUNDER if ctx.group.status is GroupStatus.FORMING else JoinMethod.JOINED
 
 
 def assign_placeholder_membership(
-    ctx: Context, member: Member, person_id: int, former_participant: int | None = None
+    ctx: Context, member: Member, person_id: PersonId, former_participant: ParticipantNumber | None = None
 ) -> None:
     """Give a listed membership to the person who has arrived for it.
 
@@ -168,7 +169,7 @@ def _require_no_open_secret_ballot(ctx: Context, member: Member) -> None:
         )
 
 
-def reassign_membership(ctx: Context, member: Member, person_id: int) -> None:
+def reassign_membership(ctx: Context, member: Member, person_id: PersonId) -> None:
     """Give a membership to another person. This is the only way in which a coordinator changes who holds one.
 
     The previous person is erased if they were in no other group.

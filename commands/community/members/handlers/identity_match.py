@@ -12,6 +12,7 @@ from bot.errors import CommandError, invalid_argument_error
 from bot.framework.events import MemberLeft, MembersChanged, PlaceholderMembershipClaimed
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from bot.ports.store import Draft
 from commands.common.context import Context
 from commands.common.offices import offices
@@ -28,7 +29,7 @@ from storage.services import merging
 router = CommandRouter()
 
 
-def render_invitation_claim_question(ctx: Context, participant: int) -> tuple[Block, ...]:
+def render_invitation_claim_question(ctx: Context, participant: ParticipantNumber) -> tuple[Block, ...]:
     """Render the question whether a new member is the person who was invited by email under their name, if any."""
     listed = _find_invited_namesake(ctx, memberships.find_by_number(ctx.tx, ctx.group.id, participant))
     return () if listed is None else views.render_same_person_prompt(ctx.group, listed.name)
@@ -47,7 +48,7 @@ def _find_invited_namesake(ctx: Context, member: Member | None) -> Member | None
 def claim_invitation(ctx: Context, command: ClaimInvitation) -> Reply:
     """Email a confirmation link to the invited address or, when that link is used, merge the two memberships."""
     return (
-        _merge_memberships(ctx, command.participant)
+        _merge_memberships(ctx, ParticipantNumber(command.participant))
         if command.participant
         else _send_confirmation(ctx, command.address)
     )
@@ -85,12 +86,12 @@ def _send_confirmation(ctx: Context, address: str) -> Reply:
     )
 
 
-def _make_draft_key(group_id: int, participant: int) -> str:
+def _make_draft_key(group_id: int, participant: ParticipantNumber) -> str:
     """Return the key of the draft that records that a confirmation link was requested."""
     return f"same person {group_id}/{participant}"
 
 
-def _merge_memberships(ctx: Context, participant: int) -> Reply:
+def _merge_memberships(ctx: Context, participant: ParticipantNumber) -> Reply:
     """Merge the chat member into the invited caller, who has opened the link in the email.
 
     They keep the invited membership, and everything that they have done since joining.

@@ -29,6 +29,7 @@ from bot.framework.router import CommandRouter
 from bot.framework.steps import INTERRUPTION_DELAY, StepRunner, StepsRequired
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, Text
+from bot.ids import ParticipantNumber, PersonId
 from bot.parse.dates import parse_datetime_argument
 from bot.parse.member_lists import MAX_LIST_LINES, ListedPerson, PastedMemberList, make_column_field
 from bot.parse.values import ArgumentConversionError
@@ -248,8 +249,8 @@ def _classify_entries(ctx: Context, entries: Sequence[ImportEntry]) -> _ImportPl
     return _ImportPlan(new, changed, unchanged)
 
 
-def _get_person_ids_by_name(ctx: Context, among: tuple[str, ...] | None = None) -> dict[str, list[int]]:
-    person_ids_by_name: dict[str, list[int]] = {}
+def _get_person_ids_by_name(ctx: Context, among: tuple[str, ...] | None = None) -> dict[str, list[PersonId]]:
+    person_ids_by_name: dict[str, list[PersonId]] = {}
     for person_id, name in memberships.list_normalized_names(ctx.tx, ctx.group.id, among):
         person_ids_by_name.setdefault(name, []).append(person_id)
     return person_ids_by_name
@@ -323,7 +324,7 @@ def _parse_term_end(ctx: Context, listed: ListedPerson, default: datetime | None
 def _make_entry(
     ctx: Context,
     listed: ListedPerson,
-    person_ids_by_name: Mapping[str, Sequence[int]],
+    person_ids_by_name: Mapping[str, Sequence[PersonId]],
     stakeholders: Sequence[StakeholderGroup],
     term_ends_at: datetime | None,
 ) -> ImportEntry:
@@ -396,7 +397,7 @@ def _require_permitted(ctx: Context, entry: ImportEntry) -> None:
             offices.require_can_change_office(ctx, member, office)
 
 
-def _find_member_by_name(ctx: Context, listed: ListedPerson, person_ids: Sequence[int]) -> Member | None:
+def _find_member_by_name(ctx: Context, listed: ListedPerson, person_ids: Sequence[PersonId]) -> Member | None:
     """Return the established member among the people with the listed name, if any.
 
     New members chose their own names, so a coordinator has to confirm whether one of them is meant.
@@ -478,12 +479,12 @@ def _is_existing_member(ctx: Context, entry: ImportEntry) -> bool:
 
 
 def _save_entries(ctx: Context, plan: _ImportPlan, note: str) -> _ImportResult:
-    updated: dict[int, str] = {}
+    updated: dict[ParticipantNumber, str] = {}
     for entry in plan.changed:
         assert entry.existing_member is not None, "only existing members are updated"
         update_member(ctx, entry.existing_member, entry.planned_membership)
         updated[entry.existing_member.participant_number] = entry.existing_member.name
-    added: dict[int, str] = {}
+    added: dict[ParticipantNumber, str] = {}
     invited: list[str] = []
     for entry in plan.new:
         if entry.email_address and (

@@ -16,7 +16,7 @@ from typing import Any
 from bot.addresses import AccountRef
 from bot.contracts.interactions import Form, Reply
 from bot.domain.invitations import MIN_ACCEPTANCES_FOR_TRUST
-from bot.domain.members import GroupProfile, GroupStatus, InvitationStatus, MembershipId
+from bot.domain.members import GroupProfile, GroupStatus, InvitationStatus
 from bot.domain.notifications import DAY, NotificationFrequency
 from bot.errors import CommandError, invalid_argument_error
 from bot.framework import drafts
@@ -25,6 +25,7 @@ from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.router import CommandRouter
 from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.i18n import LazyText, Text
+from bot.ids import MembershipId, ParticipantNumber, PersonId
 from bot.ports.store import EmailQuota
 from commands.common.context import Context
 from commands.common.delivery import invitees
@@ -112,7 +113,7 @@ def require_can_invite_address(ctx: Context, address: str) -> None:
         )
 
 
-def find_person_id_by_email(ctx: Context, address: str) -> int | None:
+def find_person_id_by_email(ctx: Context, address: str) -> PersonId | None:
     """Return the id of the person with this email address, preferring one who has been in the group.
 
     Raises:
@@ -181,7 +182,7 @@ def _merge_with_current_office(member: Member, planned: PlannedMembership) -> Pl
     return replace(planned, role=office.role, term_ends_at=office.ends_at)
 
 
-def invite_person(ctx: Context, entry: ImportEntry, note: str) -> int:
+def invite_person(ctx: Context, entry: ImportEntry, note: str) -> ParticipantNumber:
     """Create or update a membership with an unsent invitation, and return its participant number."""
     name = entry.person.name
     member = entry.existing_member
@@ -226,7 +227,7 @@ def invite_address_to_existing_membership(ctx: Context, member: Member, address:
     changes.log_member_event(ctx, MemberAudit.INVITED, member.participant_number)
 
 
-def add_person_with_email(ctx: Context, name: str, address: str, language: str = "") -> int:
+def add_person_with_email(ctx: Context, name: str, address: str, language: str = "") -> PersonId:
     """Create a person with an account for an email address, and return their id."""
     account = AccountRef.from_email_account_key(ctx.generate_key())
     person_id = ctx.tx.get_or_create_person(account, name, ctx.now)
@@ -326,7 +327,7 @@ def decline_invitation(ctx: Context, command: DeclineInvitation) -> Reply:
     return replace(reply, is_user_erased=True)
 
 
-def accept_invitation(ctx: Context, participant: int) -> None:
+def accept_invitation(ctx: Context, participant: ParticipantNumber) -> None:
     """Mark a participant's open invitation as accepted, which may release further invitations."""
     member = memberships.find_by_number(ctx.tx, ctx.group.id, participant)
     if member is None or not member.invitation_status:

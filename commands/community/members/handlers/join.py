@@ -20,6 +20,7 @@ from bot.framework.member_events import MemberStatusReported, StakeholderChosen
 from bot.framework.permissions import can_read_pages, platform_role_required_error
 from bot.framework.router import CommandRouter
 from bot.i18n import Bold, Code, LazyText, ShortDay, StakeholderName, Text, verbatim_text
+from bot.ids import ParticipantNumber
 from bot.rendering.phrases import format_participation_policy, join_lines
 from bot.rendering.role_labels import format_role
 from commands.common.context import Context
@@ -161,7 +162,9 @@ def _require_free_seat(ctx: Context, member: Member | None, planned: PlannedMemb
         raise
 
 
-def _welcome_member(ctx: Context, participant: int, stakeholder: str, role: Role, *, pending: bool) -> Reply:
+def _welcome_member(
+    ctx: Context, participant: ParticipantNumber, stakeholder: str, role: Role, *, pending: bool
+) -> Reply:
     ctx.emit_event(MembersChanged((participant,)))
     member = memberships.find_by_number(ctx.tx, ctx.group.id, participant)
     coordinators = (

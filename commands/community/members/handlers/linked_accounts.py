@@ -21,6 +21,7 @@ from bot.framework.params import PersonRef
 from bot.framework.permissions import require_auth_level
 from bot.framework.router import CommandRouter
 from bot.i18n import Code, Text, join_and
+from bot.ids import PersonId
 from bot.ports.store import Draft
 from bot.ports.web import WebServices
 from commands.common.context import Context
@@ -72,7 +73,7 @@ def _issue_code(ctx: Context) -> Reply:
     return views.render_link_code(code, accounts, ctx.web_links.make_sign_in_url() if ctx.web_links else "")
 
 
-def _create_code(ctx: Context, person_id: int, account: AccountRef) -> str:
+def _create_code(ctx: Context, person_id: PersonId, account: AccountRef) -> str:
     code = make_link_code(ctx.generate_key())
     linking.save_code(
         ctx.tx,
@@ -248,7 +249,7 @@ def _redeem_code(ctx: Context, command: LinkAccount) -> Reply:
     return views.render_link_success(account, link_code.account, accounts[0])
 
 
-def _lock_people(ctx: Context, code_hash: str) -> tuple[LinkCode | None, int | None]:
+def _lock_people(ctx: Context, code_hash: str) -> tuple[LinkCode | None, PersonId | None]:
     """Lock the code's owner and the caller, and return the valid code, if any, and the caller's person id, if any."""
     tx = ctx.tx
     link_code = linking.find_code(tx, code_hash, ctx.now)
@@ -259,7 +260,7 @@ def _lock_people(ctx: Context, code_hash: str) -> tuple[LinkCode | None, int | N
     return link_code, people.find_person_id(tx, ctx.account)
 
 
-def _check_can_merge(ctx: Context, owner_id: int, caller_id: int | None) -> list[DuplicateMembership]:
+def _check_can_merge(ctx: Context, owner_id: PersonId, caller_id: PersonId | None) -> list[DuplicateMembership]:
     """Check that two people can be merged, and return their duplicate memberships in closed groups.
 
     Nobody can leave a closed group, so those memberships are ended without asking.
@@ -308,7 +309,7 @@ def _check_can_merge(ctx: Context, owner_id: int, caller_id: int | None) -> list
     return duplicates
 
 
-def _list_group_names(ctx: Context, person_id: int) -> list[str]:
+def _list_group_names(ctx: Context, person_id: PersonId) -> list[str]:
     return [group.group_name for group in groups.list_joined_groups(ctx.tx, person_id)]
 
 

@@ -20,6 +20,7 @@ from bot.framework.events import MembersChanged, PollEndReason
 from bot.framework.params import PersonRef
 from bot.framework.router import CommandRouter
 from bot.i18n import ShortDateTime, ShortDay, Text, verbatim_text
+from bot.ids import ParticipantNumber
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.role_labels import format_role
 from commands.common.context import Context
@@ -266,7 +267,7 @@ def apply_passed_recall(ctx: Context, event: opening.BindingPollEnded) -> None:
     ctx.emit_event(MembersChanged(tuple(member.participant_number for member in (holder, successor) if member)))
 
 
-def _find_latest_by_participant(ctx: Context, participant: int) -> Member | None:
+def _find_latest_by_participant(ctx: Context, participant: ParticipantNumber) -> Member | None:
     """Return the newest membership of the person who was this participant."""
     member = memberships.find_latest_by_number(ctx.tx, ctx.group.id, participant)
     return member and (memberships.find_latest_for_person(ctx.tx, ctx.group.id, member.person_id) or member)

@@ -10,7 +10,7 @@ from typing import Any
 
 from bot.blocks import Paragraph
 from bot.contracts.interactions import Form, FormField, PlatformUserGroup, Reply, Suggestion
-from bot.domain.members import JoinMethod, MembershipId, Role
+from bot.domain.members import JoinMethod, Role
 from bot.errors import CommandError, FormRequired, invalid_argument_error, not_found_error
 from bot.framework.events import MembersChanged, MembersRemoved
 from bot.framework.member_events import RoleHoldersDismissed, RoleMappingRemoved
@@ -22,6 +22,7 @@ from bot.framework.steps import BATCH_SIZE, INTERRUPTION_DELAY, StepRunner, Step
 from bot.framework.undo import UNDO_PERIOD, make_undo_buttons
 from bot.frozen import frozen
 from bot.i18n import Text
+from bot.ids import MembershipId
 from bot.ports.store import Draft
 from commands.common.context import Context
 from commands.common.delivery import forecast

@@ -10,7 +10,7 @@ from functools import partial
 from typing import Any
 
 from bot.contracts.interactions import Form, PlatformUserGroup, Reply
-from bot.domain.members import JoinMethod, MembershipId, Role
+from bot.domain.members import JoinMethod, Role
 from bot.errors import CommandError, invalid_argument_error, not_found_error, permission_denied_error
 from bot.framework.calls import button_for, unparsed
 from bot.framework.error_replies import explain_required_role
@@ -20,6 +20,7 @@ from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import StakeholderName, Text
+from bot.ids import MembershipId
 from bot.rendering.role_labels import format_role
 from commands.common.context import Context
 from commands.common.delivery import forecast

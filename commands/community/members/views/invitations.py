@@ -17,6 +17,7 @@ from bot.framework.buttons import (
 from bot.framework.calls import button_for, format_arguments
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, TextArg, verbatim_text
+from bot.ids import ParticipantNumber
 from bot.parse.member_lists import MAX_UNUSED_COLUMNS_LISTED, ListedPerson
 from bot.ports.store import MAX_INVITATIONS_PER_DAY
 from bot.rendering.phrases import join_commas, join_lines, join_with_overflow_count
@@ -258,7 +259,7 @@ def render_same_person_prompt(group: GroupProfile, name: str) -> tuple[Block, ..
 
 
 def render_invitation_claim_prompt(
-    group: GroupProfile, name: str, platform: str, participant: int
+    group: GroupProfile, name: str, platform: str, participant: ParticipantNumber
 ) -> tuple[Block, ...]:
     """Render the email body that asks the invited person to confirm that a chat account is theirs."""
     title = Text("Are you {name} on {platform}?", name=name, platform=platform)

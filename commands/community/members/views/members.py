@@ -19,7 +19,7 @@ from bot.blocks import (
 )
 from bot.contracts.interactions import Reply
 from bot.domain.disclosures import DisclosureQuestion
-from bot.domain.members import GroupProfile, MembershipId, Role
+from bot.domain.members import GroupProfile, Role
 from bot.framework.buttons import (
     make_cancel_button,
     make_continue_button,
@@ -37,6 +37,7 @@ from bot.i18n import (
     join_and,
     verbatim_text,
 )
+from bot.ids import MembershipId
 from bot.rendering.disclosure_labels import QUESTION_LABELS, format_answer, render_contacts
 from bot.rendering.phrases import join_lines, join_with_overflow_count, with_group_name
 from bot.rendering.role_labels import (

@@ -12,6 +12,7 @@ from bot.framework.events import MemberLeft, ParticipantErasing, PollEnded
 from bot.framework.member_events import MemberDeactivated
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
+from bot.ids import ParticipantNumber, PersonId
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
 from commands.common.offices import offices
@@ -93,7 +94,7 @@ def anonymize_member(ctx: Context, command: AnonymizeMember) -> Reply:
     )
 
 
-def erase_person(ctx: Context, person_id: int, *, is_self_requested: bool) -> list[str]:
+def erase_person(ctx: Context, person_id: PersonId, *, is_self_requested: bool) -> list[str]:
     """End a person's memberships, replace their name by pseudonyms, and return the names of the groups they left.
 
     If `is_self_requested` is false, a coordinator or the retention period caused the erasure, and member
@@ -107,7 +108,7 @@ def erase_person(ctx: Context, person_id: int, *, is_self_requested: bool) -> li
     left_group_names = [
         participation.group_name for participation in participations if _is_current(participation, current)
     ]
-    pseudonyms: dict[tuple[int, int], str] = {}
+    pseudonyms: dict[tuple[int, ParticipantNumber], str] = {}
     for participation in participations:
         group = people.get_group(tx, participation.group_id)
         pseudonym = Text("participant {number}", number=participation.participant_number)
@@ -138,7 +139,9 @@ def _is_current(participation: Participation, current: dict[int, Member]) -> boo
     )
 
 
-def _get_latest_memberships(ctx: Context, person_id: int, participations: Sequence[Participation]) -> dict[int, Member]:
+def _get_latest_memberships(
+    ctx: Context, person_id: PersonId, participations: Sequence[Participation]
+) -> dict[int, Member]:
     """Return the person's current or most recent membership in each group, by group id."""
     latest = {
         participation.group_id: memberships.find_latest_for_person(ctx.tx, participation.group_id, person_id)

@@ -7,6 +7,7 @@ from bot.domain import audit_export
 from bot.errors import invalid_argument_error, not_found_error
 from bot.framework.router import CommandRouter
 from bot.i18n import Code, LazyText, Text, verbatim_text
+from bot.ids import ParticipantNumber
 from bot.rendering.phrases import with_badge
 from commands.common.context import Context
 from commands.governance.audit import views
@@ -38,21 +39,23 @@ def show_audit_log(ctx: Context, command: ShowAuditLog) -> Reply:
     return Reply(views.render_entries(ctx.group, lines, subject, next_before))
 
 
-def _format_line(ctx: Context, entry: audit.AuditEntry, names: dict[int, str]) -> LazyText:
+def _format_line(ctx: Context, entry: audit.AuditEntry, names: dict[ParticipantNumber, str]) -> LazyText:
     actor, action = describe_entry(ctx, entry, names)
     subject = format_subject(entry.subject, names)
     return views.format_entry(entry.seq, actor, action, None if subject == actor else subject, entry.created_at)
 
 
-def format_subject(subject: str, names: dict[int, str]) -> LazyText | None:
+def format_subject(subject: str, names: dict[ParticipantNumber, str]) -> LazyText | None:
     """Format an entry's subject: a short id, or a participant's name in place of their number."""
     if not subject.startswith("#"):
         return verbatim_text(subject) if subject else None
-    number = int(subject[1:])
+    number = ParticipantNumber(int(subject[1:]))
     return views.format_participant(number, names.get(number, ""))
 
 
-def describe_entry(ctx: Context, entry: audit.AuditEntry, names: dict[int, str]) -> tuple[LazyText, LazyText]:
+def describe_entry(
+    ctx: Context, entry: audit.AuditEntry, names: dict[ParticipantNumber, str]
+) -> tuple[LazyText, LazyText]:
     """Return the labels of an entry's actor and action.
 
     A member whose name looks like the bot's is marked as a person.

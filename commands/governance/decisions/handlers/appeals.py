@@ -17,6 +17,7 @@ from bot.domain.delivery_log import Speed
 from bot.framework.events import DecisionSuspensionEnded
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
+from bot.ids import PersonId
 from bot.rendering import phrases
 from commands.common.context import Context
 from commands.common.delivery import forecast
@@ -147,7 +148,7 @@ def respond_to_challenge(ctx: Context, command: RespondToChallenge) -> Reply:
     ).followed_by(*_render_forecast(ctx, person_ids, until))
 
 
-def _render_forecast(ctx: Context, person_ids: list[int], deadline: datetime | None) -> tuple[Block, ...]:
+def _render_forecast(ctx: Context, person_ids: list[PersonId], deadline: datetime | None) -> tuple[Block, ...]:
     """Say when people hear that a dispute needs them."""
     return forecast.make_forecast(
         ctx, person_ids, Speed.AT_ONCE, deadline=deadline, ignores_holiday=True, has_sender=False
@@ -196,7 +197,7 @@ def appeal_outcome(ctx: Context, command: AppealOutcome) -> Reply:
     return Reply.from_text(cards.format_appeal_confirmation(stage, None))
 
 
-def _request_ruling(ctx: Context, decision: Decision) -> tuple[list[int], list[str] | None]:
+def _request_ruling(ctx: Context, decision: Decision) -> tuple[list[PersonId], list[str] | None]:
     """Notify the neutral facilitators or, if there are none, the coordinators.
 
     Returns:

@@ -15,6 +15,7 @@ from bot.errors import CommandError, invalid_argument_error, past_date_error
 from bot.framework.calls import button_for
 from bot.framework.events import PollEndReason
 from bot.i18n import Code, LazyText, Text
+from bot.ids import ParticipantNumber
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
 from commands.governance.objections import lookup
@@ -44,7 +45,7 @@ _RANKING_SEPARATORS = str.maketrans("|>=", "/›＝")
 """Replaces the characters that have a meaning in a typed ranking."""
 
 
-def require_distinct_amendment_wording(ctx: Context, item: Poll, wording: str, participant: int) -> None:
+def require_distinct_amendment_wording(ctx: Context, item: Poll, wording: str, participant: ParticipantNumber) -> None:
     """Check that a wording differs from the item's text and from other authors' amendments."""
     if collapse_whitespace(wording) == collapse_whitespace(item.text or item.question):
         raise invalid_argument_error(

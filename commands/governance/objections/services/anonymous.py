@@ -12,6 +12,7 @@ from bot.contracts.auth import AuthLevel
 from bot.contracts.interactions import Suggestion
 from bot.errors import CommandError
 from bot.i18n import LazyText, Text
+from bot.ids import ParticipantNumber
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
 from commands.governance.objections.commands import (
@@ -82,7 +83,7 @@ def require_attribution_allowed(ctx: Context, poll: Poll, attribution: AuthorAtt
         raise CommandError(Text("You cannot object anonymously in this poll."))
 
 
-def add_pseudonymous_participant(ctx: Context, poll: Poll, attribution: AuthorAttributionChoice) -> int:
+def add_pseudonymous_participant(ctx: Context, poll: Poll, attribution: AuthorAttributionChoice) -> ParticipantNumber:
     """Add a guest participant that cannot be traced to the caller, and return its number."""
     label = (
         _format_regional_name(_get_shared_region(ctx, poll))
@@ -95,7 +96,7 @@ def add_pseudonymous_participant(ctx: Context, poll: Poll, attribution: AuthorAt
     )
 
 
-def store_anonymous_author_in_vault(ctx: Context, key: str, participant: int) -> None:
+def store_anonymous_author_in_vault(ctx: Context, key: str, participant: ParticipantNumber) -> None:
     """Store the real author of the anonymous objection `key` in the vault.
 
     If the author is an invitee, their notifications are enabled so that they can receive the response.
@@ -111,7 +112,7 @@ def store_anonymous_author_in_vault(ctx: Context, key: str, participant: int) ->
         notifications.enable_for_invitee(ctx.tx, ctx.person.id)
 
 
-def find_anonymous_objection(ctx: Context, poll: Poll, participant: int) -> Objection | None:
+def find_anonymous_objection(ctx: Context, poll: Poll, participant: ParticipantNumber) -> Objection | None:
     """Return the objection that a participant raised anonymously against a poll, or None."""
     raised: Iterable[Objection] = (
         objection for objection in objections.list_for_poll(ctx.tx, poll.id) if objection.is_anonymous
@@ -149,14 +150,14 @@ def is_callers_anonymous_objection(
     )
 
 
-def require_no_anonymous_objection(ctx: Context, poll: Poll, participant: int) -> None:
+def require_no_anonymous_objection(ctx: Context, poll: Poll, participant: ParticipantNumber) -> None:
     """Check that a participant has no unresolved anonymous objection, since each may object only once."""
     earlier = find_anonymous_objection(ctx, poll, participant)
     if earlier is not None and earlier.state in UNRESOLVED_STATUSES:
         raise CommandError(Text("You have already objected anonymously. Withdraw that objection first."))
 
 
-def require_no_named_objection(ctx: Context, poll: Poll, participant: int) -> None:
+def require_no_named_objection(ctx: Context, poll: Poll, participant: ParticipantNumber) -> None:
     """Check that a participant has no unresolved objection to the poll under their own name."""
     earlier = objections.find_by_author(ctx.tx, poll.id, participant, ObjectionKind.OBJECTION)
     if earlier is not None and earlier.state in UNRESOLVED_STATUSES:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bot.framework.quotas import DailyQuota, get_quota_day_start, require_remaining_quota
 from bot.i18n import Plural, Text
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from storage.audit_kinds import ObjectionAudit
 from storage.members import memberships
@@ -47,7 +48,9 @@ def require_below_unanswered_comment_limit(ctx: Context, poll: Poll, *, unconfir
     )
 
 
-def require_comment_quota(ctx: Context, poll: Poll, author: int | None, earlier: Objection | None) -> None:
+def require_comment_quota(
+    ctx: Context, poll: Poll, author: ParticipantNumber | None, earlier: Objection | None
+) -> None:
     """Check that somebody may add a comment, or reword their `earlier` one. A new visitor's number is None."""
     since = get_quota_day_start(ctx)
     if earlier is None:

@@ -6,6 +6,7 @@ from functools import partial
 
 from bot.errors import CommandError, require_change
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from bot.rendering.phrases import format_participant
 from commands.common.context import Context
 from commands.common.delivery import forecast
@@ -68,7 +69,7 @@ def submit_objection(ctx: Context, command: RaiseObjection) -> SubmissionReceipt
 
 
 def _object_by_name(
-    ctx: Context, poll: Poll, author: int, command: RaiseObjection, *, has_reclaimed_vote: bool
+    ctx: Context, poll: Poll, author: ParticipantNumber, command: RaiseObjection, *, has_reclaimed_vote: bool
 ) -> ObjectionPosted | ObjectionMaintained:
     """Store an objection, and cast it as its author's vote if the poll's method has such a vote."""
     earlier = find_objection_to_reword(ctx, poll, author)
@@ -93,7 +94,7 @@ def _object_by_name(
 
 
 def _object_anonymously(
-    ctx: Context, poll: Poll, author: int, command: RaiseObjection
+    ctx: Context, poll: Poll, author: ParticipantNumber, command: RaiseObjection
 ) -> AnonymousObjectionPosted | ObjectionMaintained:
     """Store an anonymous objection. It blocks, but is not a vote, because votes carry names."""
     submission = Submission(command.text, command.resolve)
@@ -159,7 +160,7 @@ def _maintain_if_repeated(
     return None
 
 
-def find_objection_to_reword(ctx: Context, poll: Poll, author: int) -> Objection | None:
+def find_objection_to_reword(ctx: Context, poll: Poll, author: ParticipantNumber) -> Objection | None:
     """Return the objection that a participant has raised against a poll under their name, or None.
 
     Raises:
@@ -173,7 +174,7 @@ def find_objection_to_reword(ctx: Context, poll: Poll, author: int) -> Objection
     return earlier
 
 
-def find_comment_to_reword(ctx: Context, poll: Poll, author: int | None) -> Objection | None:
+def find_comment_to_reword(ctx: Context, poll: Poll, author: ParticipantNumber | None) -> Objection | None:
     """Return a participant's confirmed comment on a poll, or None.
 
     Raises:
@@ -187,7 +188,7 @@ def find_comment_to_reword(ctx: Context, poll: Poll, author: int | None) -> Obje
 
 
 def make_objection(
-    ctx: Context, poll: Poll, author: int, kind: ObjectionKind, *, is_anonymous: bool = False
+    ctx: Context, poll: Poll, author: ParticipantNumber, kind: ObjectionKind, *, is_anonymous: bool = False
 ) -> Objection:
     """Build an objection or a comment with the group's next number, for `publish_objection` to fill and store."""
     return Objection(
@@ -203,7 +204,7 @@ def make_objection(
     )
 
 
-def _get_stakeholder(ctx: Context, poll: Poll, author: int) -> str:
+def _get_stakeholder(ctx: Context, poll: Poll, author: ParticipantNumber) -> str:
     """Return the stakeholder group that an author represents in a poll, or ""."""
     voter = voters.find_for_participant(ctx.tx, poll.id, author)  # The caller may be their proxy.
     if voter is not None:
@@ -242,7 +243,7 @@ def publish_objection(ctx: Context, poll: Poll, objection: Objection, submission
     delivery_log.schedule_participant_notification_planning(tx, poll.group_id, numbers, ctx.now)
 
 
-def _list_responders(ctx: Context, poll: Poll, author: int) -> list[Member]:
+def _list_responders(ctx: Context, poll: Poll, author: ParticipantNumber) -> list[Member]:
     """List who should respond: the proposer, or the other facilitators if the proposer is the author or has left."""
     proposer = memberships.find_by_number(ctx.tx, poll.group_id, poll.proposer_number)
     if proposer is not None and proposer.participant_number != author:
@@ -251,7 +252,7 @@ def _list_responders(ctx: Context, poll: Poll, author: int) -> list[Member]:
     return [member for member in facilitators if member.participant_number != author]
 
 
-def describe_response_request(ctx: Context, poll: Poll, author: int) -> ResponseRequest:
+def describe_response_request(ctx: Context, poll: Poll, author: ParticipantNumber) -> ResponseRequest:
     """Return who is asked to respond to a participant. A member also learns when they will hear of it."""
     names = {member.participant_number: member.name for member in _list_responders(ctx, poll, author)}
     proposer_name = names.get(poll.proposer_number)

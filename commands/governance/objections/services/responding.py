@@ -6,6 +6,7 @@ from bot.domain.audit_chain import AuditValue
 from bot.domain.members import Role
 from bot.errors import invalid_argument_error
 from bot.i18n import LazyText, Text
+from bot.ids import ParticipantNumber, PersonId
 from commands.common.context import Context
 from commands.governance.objections import lookup, permissions
 from commands.governance.objections.commands import RespondToObjection
@@ -75,7 +76,7 @@ def respond_to_comments(ctx: Context, command: RespondToObjection) -> CommentsAn
         for comment in (first, *others)
     )
     unanswered = comments.list_unanswered(tx, poll.id, 1)
-    recipients: list[int] = []
+    recipients: list[PersonId] = []
     if not poll.publishes_responses_together:
         recipients = comments.list_answered_author_ids(tx, poll.id, seq)
     elif not comments.count_unanswered(tx, poll.id):
@@ -127,7 +128,9 @@ def withdraw_support(ctx: Context, objection: Objection) -> None:
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
 
 
-def notify_participant(ctx: Context, participant: int | None, *, actor: int | None = None) -> None:
+def notify_participant(
+    ctx: Context, participant: ParticipantNumber | None, *, actor: ParticipantNumber | None = None
+) -> None:
     """Plan the notifications of a participant, unless there is none or they are the actor."""
     if participant is not None and participant != actor:
         delivery_log.schedule_participant_notification_planning(ctx.tx, ctx.group.id, [participant], ctx.now)

@@ -13,6 +13,7 @@ from bot.framework.buttons import make_command_menu
 from bot.framework.calls import SELECTED, button_for, select_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
+from bot.ids import ParticipantNumber
 from bot.rendering.phrases import (
     ensure_full_stop,
     format_participant,
@@ -208,7 +209,9 @@ def render_proposal_menu(proposals: Sequence[Poll]) -> Reply:
 # Inbox items
 
 
-def _make_inbox_item(objection: Objection, text: LazyText, *buttons: Button, sender: int | None = None) -> InboxItem:
+def _make_inbox_item(
+    objection: Objection, text: LazyText, *buttons: Button, sender: ParticipantNumber | None = None
+) -> InboxItem:
     """Build an item that is sent at once. Its sender is the objection's author, unless another is given."""
     list_item = ListItem(objection.short_id, verbatim_text(objection.poll.question), text, objection.poll.closes_at)
     return InboxItem(

@@ -12,6 +12,7 @@ from bot.domain.members import SEAT_OFFER_ACCEPTANCE_PERIOD
 from bot.errors import CommandError
 from bot.framework.events import MemberLeft, MembersChanged, MembersRemoved
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.common.offices import offices, seat_limits
 from commands.common.offices.elections import (
@@ -147,7 +148,9 @@ def refresh_elections_after_membership_change(
     ctx: Context, event: MemberLeft | MembersChanged | MembersRemoved
 ) -> None:
     """Update the cards that name these members, and the offers of vacant seats."""
-    changed: Sequence[int] = (event.participant_number,) if isinstance(event, MemberLeft) else event.participant_numbers
+    changed: Sequence[ParticipantNumber] = (
+        (event.participant_number,) if isinstance(event, MemberLeft) else event.participant_numbers
+    )
     for election in elections.list_with_unexpired_terms(ctx.tx, ctx.group.id, ctx.now):
         poll = get_latest_election_poll(ctx.tx, election.id)
         if poll.ended_at is not None:

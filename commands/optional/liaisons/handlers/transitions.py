@@ -20,6 +20,7 @@ from bot.framework.events import ParticipantErasing
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
+from bot.ids import ParticipantNumber, PersonId
 from bot.rendering.phrases import mark_essential
 from commands.common.context import Context
 from commands.optional.liaisons.domain import get_next_reminder_time
@@ -53,7 +54,7 @@ class LiaisonRequestChanges(TypedDict, total=False):
 
     state: LiaisonStatus
     assigned_group_id: int | None
-    claimant_number: int | None
+    claimant_number: ParticipantNumber | None
     due_at: datetime
 
 
@@ -190,7 +191,7 @@ def _log_for_party(
         pinned_card.refresh_pinned_card(ctx.tx, party.group_id)
 
 
-def _list_responsible_people(tx: UnitOfWork, side: LiaisonSide, group_id: int) -> list[int]:
+def _list_responsible_people(tx: UnitOfWork, side: LiaisonSide, group_id: int) -> list[PersonId]:
     request = side.request
     claimant = (
         notifications.list_person_ids_for_participants(tx, group_id, [request.claimant_number])
@@ -264,7 +265,7 @@ class RequestSnapshot:
     key: str
     state: LiaisonStatus
     assigned_group_id: int | None
-    claimant_number: int | None
+    claimant_number: ParticipantNumber | None
     due_at: datetime
     sides_by_group_id: Mapping[int, SideSnapshot]
 

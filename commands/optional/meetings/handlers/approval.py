@@ -22,6 +22,7 @@ from bot.i18n import (
     TextArg,
     map_text_args,
 )
+from bot.ids import ParticipantNumber
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 from storage import audit
 from storage.optional.meetings import agenda_items
@@ -88,7 +89,7 @@ def load_approved_minutes(tx: UnitOfWork, meeting: Meeting, *, is_member: bool) 
             return arg
         field, _, number = arg.removeprefix(_PLACEHOLDER_PREFIX).partition(" ")
         if field == _NAME_FIELD:
-            return audit.find_participant_name(tx, meeting.group_id, int(number)) or Text("Someone")
+            return audit.find_participant_name(tx, meeting.group_id, ParticipantNumber(int(number))) or Text("Someone")
         return audit.find_personal_value(tx, meeting.group_id, int(number), field) or Text("(text erased)")
 
     blocks = deserialize_reply(minutes.text if is_member else minutes.public_text).blocks

@@ -15,6 +15,7 @@ from bot.framework.permissions import membership_required_error
 from bot.framework.quotas import DailyQuota, require_remaining_quota
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from bot.parse.matchers import SELF_KEYWORDS
 from commands.common.context import Context
 from commands.optional.meetings.commands import MAX_GUEST_NAME_LENGTH, RequestToSpeak, SendApologies, SendRsvp
@@ -89,7 +90,7 @@ def _record_response(ctx: Context, meeting: Meeting, response: RsvpResponse, who
     return Reply(cards.render_marked_present(meeting, participant, name, public=ctx.group.public_from is not None))
 
 
-def _mark_absent(ctx: Context, meeting: Meeting, participant: int, name: str) -> Reply:
+def _mark_absent(ctx: Context, meeting: Meeting, participant: ParticipantNumber, name: str) -> Reply:
     """Record apologies for someone who is not on the attendance list, or remove someone who is.
 
     People can be removed by themselves, by whoever named them, or by the chair.
@@ -117,7 +118,7 @@ def _mark_absent(ctx: Context, meeting: Meeting, participant: int, name: str) ->
     return Reply(cards.render_marked_absent(name))
 
 
-def mark_present(ctx: Context, meeting: Meeting, participant: int) -> bool:
+def mark_present(ctx: Context, meeting: Meeting, participant: ParticipantNumber) -> bool:
     """Record the caller's statement that a participant is present.
 
     Returns:
@@ -140,7 +141,7 @@ def mark_present(ctx: Context, meeting: Meeting, participant: int) -> bool:
     return True
 
 
-def get_or_add_attendee(ctx: Context, meeting: Meeting, who: PersonRef | None) -> tuple[int, str]:
+def get_or_add_attendee(ctx: Context, meeting: Meeting, who: PersonRef | None) -> tuple[ParticipantNumber, str]:
     """Return the participant number of the person named, and their name unless it is the caller.
 
     An unknown person is added as a guest, so that nobody needs an account to be heard.
@@ -179,7 +180,7 @@ def get_or_add_attendee(ctx: Context, meeting: Meeting, who: PersonRef | None) -
     return participant, name
 
 
-def _resolve_caller(ctx: Context) -> int:
+def _resolve_caller(ctx: Context) -> ParticipantNumber:
     """Return the caller's participant number, adding a non-member in the channel as a guest."""
     if ctx.membership_or_none is not None:
         return ctx.membership_or_none.participant_number

@@ -31,6 +31,7 @@ from bot.framework.summaries import GroupSeries
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Code, ShortDateTime, Text
+from bot.ids import ParticipantNumber
 from bot.parse.schedule import ParsedSchedule
 from bot.parse.series import NO_DATE_LEFT_TEXT, edit_series, get_next_occurrence
 from bot.rendering.reply_json import serialize_text
@@ -215,7 +216,7 @@ def _add_meeting(
     link: str,
     duration_minutes: int,
     series: Series | None,
-    created_by: int,
+    created_by: ParticipantNumber,
     event_address: ChannelRef | None,
 ) -> Meeting:
     meeting = Meeting(
@@ -520,7 +521,7 @@ class MeetingChange:
     before: MeetingSnapshot
     after: MeetingSnapshot
     changed_at: datetime
-    cleared_rsvps: Sequence[tuple[int, RsvpResponse | None]] | None
+    cleared_rsvps: Sequence[tuple[ParticipantNumber, RsvpResponse | None]] | None
     next_meeting_key: str
     """The meeting that the change scheduled, or ""."""
     taken_up_times: dict[int, datetime]
@@ -532,7 +533,7 @@ def _make_undo_buttons(
     command: type[Command],
     before: MeetingSnapshot,
     meeting: Meeting,
-    rsvps: Sequence[tuple[int, RsvpResponse | None]] | None,
+    rsvps: Sequence[tuple[ParticipantNumber, RsvpResponse | None]] | None,
     next_meeting: Meeting | None = None,
 ) -> tuple[Button, ...]:
     """Make the Undo button for an edit or cancellation.

@@ -7,6 +7,7 @@ from bot.contracts.interactions import Reply, RequestSource
 from bot.framework.params import PersonRef
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.optional.meetings.commands import (
     MAX_AGENDA_ITEM_LENGTH,
@@ -102,7 +103,9 @@ def _join_queue(
     )
 
 
-def _find_queued(session: RunningMeetingView, participant: int, *, is_point_of_order: bool) -> Speech | None:
+def _find_queued(
+    session: RunningMeetingView, participant: ParticipantNumber, *, is_point_of_order: bool
+) -> Speech | None:
     """Find a participant's queued request of one kind. They can have a point of order as well."""
     matches = (
         speech

@@ -12,6 +12,7 @@ from bot.framework.calls import button_for
 from bot.framework.events import PollEndReason
 from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Text
+from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.delivery.forecast import make_forecast
 from commands.polls.commands import CancelPoll
@@ -159,7 +160,7 @@ def _is_counted_later(tx: UnitOfWork, poll: Poll) -> bool:
     return poll.visibility == VoteVisibility.AFTER_CLOSE and is_single and ballots.has_ballots(tx, poll.id)
 
 
-def _get_voters_to_notify(ctx: Context, poll: Poll) -> set[int]:
+def _get_voters_to_notify(ctx: Context, poll: Poll) -> set[PersonId]:
     """Return the person ids of those who hear of a cancellation: whoever has voted, unless that could expose them."""
     if poll.visibility == VoteVisibility.SECRET:
         voter_ids = set(participation.list_roll_person_ids(ctx.tx, poll.id))

@@ -10,6 +10,7 @@ from bot.domain.polls.methods import VotingMethod
 from bot.domain.polls.results import PollResult
 from bot.framework.events import PollEnded, PollEndReason
 from bot.frozen import frozen
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.polls.domain.changes import CountPending
 from commands.polls.domain.time_slots import select_time_slot
@@ -37,7 +38,9 @@ from storage.polls.states import PollChangeKind, PollStatus, VoteVisibility
 from storage.session import UnitOfWork
 
 
-def close_poll(ctx: Context, poll: Poll, actor: int | None, *, chosen_slot_key: str | None = None) -> None:
+def close_poll(
+    ctx: Context, poll: Poll, actor: ParticipantNumber | None, *, chosen_slot_key: str | None = None
+) -> None:
     """Count a poll, record and announce its result, and end it.
 
     A call to the public is not counted, and neither it nor a check-in is announced. Closing a group's first
@@ -125,7 +128,7 @@ def _count_votes(ctx: Context, poll: Poll, chosen_slot_key: str | None) -> _Fina
     return _FinalCount(result, objection_summary, has_changed_options(changes), chosen_slot_key)
 
 
-def _log_count(ctx: Context, poll: Poll, count: _FinalCount, actor: int | None) -> None:
+def _log_count(ctx: Context, poll: Poll, count: _FinalCount, actor: ParticipantNumber | None) -> None:
     """Record the outcome in the audit log. Only members can read the full result."""
     facts: dict[str, AuditValue] = {}
     if count.has_changed_options:
@@ -147,7 +150,7 @@ def _log_count(ctx: Context, poll: Poll, count: _FinalCount, actor: int | None) 
     log_poll_event(ctx, poll, PollAudit.CLOSED, actor, facts, member_facts=member_facts)
 
 
-def _close_open_call(ctx: Context, poll: Poll, actor: int | None) -> None:
+def _close_open_call(ctx: Context, poll: Poll, actor: ParticipantNumber | None) -> None:
     log_poll_event(ctx, poll, PollAudit.CLOSED, actor)
     if poll.purpose:  # An election follows, in which later members must not vote as founders.
         _end_forming(ctx.tx, poll)

@@ -10,6 +10,7 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from bot.domain.members import NEW_MEMBER_PERIOD
+from bot.ids import ParticipantNumber
 from bot.parse.quorum import DEFAULT_QUORUM
 from commands.common.context import Context
 from commands.polls.domain.events import meeting_attendance_hook
@@ -82,7 +83,7 @@ def _could_be_opposed(tx: UnitOfWork, poll: Poll, closed_at: datetime) -> bool:
     return was_posted and is_unchanged and was_running and not voter_rolls.count_removed_voters(tx, poll.id)
 
 
-def _list_backers(ctx: Context, poll: Poll, trusted: set[int]) -> set[int]:
+def _list_backers(ctx: Context, poll: Poll, trusted: set[ParticipantNumber]) -> set[ParticipantNumber]:
     """Return the established members who attended the meeting and did not vote, or who voted in favour.
 
     Attendance counts if the member recorded it, or one of the `trusted`, who could determine the outcome anyway.

@@ -14,6 +14,7 @@ from bot.errors import invalid_argument_error
 from bot.framework.events import PollEnded, PollEndReason
 from bot.i18n import Text
 from bot.i18n.catalog import translate_text
+from bot.ids import ParticipantNumber
 from bot.parse.draw_sources import are_numbers_of_announced_sources, parse_sources
 from commands.common.context import Context
 from commands.polls.commands import BreakTie
@@ -104,7 +105,9 @@ def _announce_sources(ctx: Context, poll: Poll, tie: PollTie, sources: tuple[str
     tie.previous_draw_sources = previous
 
 
-def _break_tie(ctx: Context, poll: Poll, tie: PollTie, numbers: tuple[str, ...], actor: int | None) -> None:
+def _break_tie(
+    ctx: Context, poll: Poll, tie: PollTie, numbers: tuple[str, ...], actor: ParticipantNumber | None
+) -> None:
     """Break a tie by a draw from the given numbers, log it, store the new result and refresh the draw's message.
 
     `PollEnded` is emitted if the poll now passes, and a result that another feature acts on is carried out.

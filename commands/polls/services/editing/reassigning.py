@@ -6,6 +6,7 @@ from bot.domain.delivery_log import Speed
 from bot.domain.members import Role
 from bot.errors import CommandError, invalid_argument_error, not_found_error
 from bot.i18n import Text
+from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.delivery.forecast import make_forecast
 from commands.polls.commands import ReassignPoll
@@ -41,7 +42,7 @@ def reassign_poll(ctx: Context, command: ReassignPoll) -> PollReassigned:
         )
     )
     delivery_log.schedule_notification_planning(tx, new_manager.person_id, ctx.now)
-    former_ids: list[int] = []
+    former_ids: list[PersonId] = []
     if last and last.to_number != new_manager.participant_number:
         former_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, [last.to_number])
     change_notices.add_change_notice(ctx, seq, poll.question, former_ids)

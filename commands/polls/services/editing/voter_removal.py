@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bot.domain.audit_chain import AuditValue
 from bot.domain.polls.poll_rules import remove_voter_from_sizes
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.polls.models import MIN_TIME_OPEN_AFTER_VOTER_REMOVAL
 from commands.polls.services.audit_log import log_poll_event
@@ -15,7 +16,7 @@ from storage.polls import alternates, poll_items, voter_rolls, voters
 from storage.polls.polls import Poll
 
 
-def remove_voters(ctx: Context, poll: Poll, participants: tuple[int, ...]) -> None:
+def remove_voters(ctx: Context, poll: Poll, participants: tuple[ParticipantNumber, ...]) -> None:
     """Remove participants and their votes from a poll, and give the other voters time to reconsider.
 
     A secret vote is deleted unread, and the audit log does not say whether there was one.

@@ -7,6 +7,7 @@ from datetime import datetime
 
 from bot.domain.polls.poll_rules import MIN_VOTES_FOR_SECRET_RESULT, RollSize, sum_roll_sizes
 from bot.domain.polls.results import PollResult
+from bot.ids import ParticipantNumber
 from bot.rendering.reply_json import serialize_reply
 from commands.common.context import Context
 from commands.polls.models import OPEN_POLL_JOB, POLL_CARD_KIND
@@ -30,7 +31,7 @@ from storage.polls.states import PollChangeKind, PollStatus
 MAX_UNANSWERED_ROUNDS = 3
 
 
-def schedule_opening(ctx: Context, poll: Poll, charter: PollCharter, actor: int | None) -> None:
+def schedule_opening(ctx: Context, poll: Poll, charter: PollCharter, actor: ParticipantNumber | None) -> None:
     """Schedule `jobs.open_scheduled_poll` for a stored poll, and log it. `actor` is None for a further round."""
     OPEN_POLL_JOB.schedule(ctx.tx, poll, poll.opens_at)
     log_poll_event(ctx, poll, PollAudit.SCHEDULED, actor, make_poll_audit_facts(ctx.tx, poll, charter))

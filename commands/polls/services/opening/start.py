@@ -9,6 +9,7 @@ from bot.addresses import ChannelRef
 from bot.domain.members import GroupProfile
 from bot.domain.polls.poll_rules import PollRules, RollSize, sum_roll_sizes
 from bot.frozen import frozen
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.polls.models import POLL_CARD_KIND
 from commands.polls.selectors import charter_limits
@@ -57,7 +58,7 @@ def start_voting(
     ctx: Context,
     poll: Poll,
     plan: OpeningPlan,
-    actor: int | None,
+    actor: ParticipantNumber | None,
     recurrence: PollRecurrence | None = None,
 ) -> None:
     """Open a stored poll: freeze its roll and rules, schedule its jobs, and post its card.
@@ -93,7 +94,9 @@ def start_voting(
     log_poll_event(ctx, poll, PollAudit.OPENED, actor, facts, member_facts=make_voter_facts(tx, poll, alternates))
 
 
-def _freeze_roll(ctx: Context, poll: Poll, plan: OpeningPlan, actor: int | None) -> list[AvailableAlternate]:
+def _freeze_roll(
+    ctx: Context, poll: Poll, plan: OpeningPlan, actor: ParticipantNumber | None
+) -> list[AvailableAlternate]:
     """Record who may vote, and return the alternates who take the place of absent members."""
     if plan.office_roll:
         office_votes.freeze_office_vote_roll(ctx.tx, poll, plan.office_roll, ctx.now, actor)
@@ -132,7 +135,11 @@ def start_scheduled_poll(ctx: Context, poll: Poll) -> None:
 
 
 def start_under_current_charter(
-    ctx: Context, poll: Poll, limits: charter_limits.CharterLimits, roll: tuple[RollSize, ...], actor: int | None
+    ctx: Context,
+    poll: Poll,
+    limits: charter_limits.CharterLimits,
+    roll: tuple[RollSize, ...],
+    actor: ParticipantNumber | None,
 ) -> None:
     """Open a poll that was stored earlier, and for which `find_obstacle_to_opening` has found nothing."""
     tx = ctx.tx

@@ -11,6 +11,7 @@ from bot.contracts.auth import AuthLevel
 from bot.framework.commands import Command
 from bot.framework.permissions import get_min_auth
 from bot.framework.resources import Mutation
+from bot.ids import PersonId
 from commands.community.members.commands import JoinGroup, LeaveGroup
 from storage.account import linking
 from storage.members import memberships
@@ -181,7 +182,7 @@ async def test_token_is_shown_once_and_stored_as_a_hash(site: Site) -> None:
     assert "convenor_" in repr(first)
     assert "convenor_" not in repr(again)
     stored = await site.world.read_db(
-        lambda tx: repr([*personal_data.export_personal_data(tx, 2)]) + str(tx.find_stored_reply("twice"))
+        lambda tx: repr([*personal_data.export_personal_data(tx, PersonId(2))]) + str(tx.find_stored_reply("twice"))
     )
     assert "Script" in stored
     assert "convenor_" not in stored

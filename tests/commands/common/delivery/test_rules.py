@@ -10,6 +10,7 @@ import pytest
 from bot.domain import delivery_log as rules
 from bot.domain.delivery_log import DeliveryReason, DeliveryState, NotificationKind, Speed
 from bot.domain.notifications import NotificationFrequency, NotificationSchedule
+from bot.ids import PersonId
 from commands.common.delivery.invitees import apply_daily_limit, limit_speed
 from commands.common.delivery.planner import apply_delays
 from storage.account.delivery_log import Notification
@@ -21,8 +22,8 @@ MONDAY = datetime(2026, 12, 7, 9, tzinfo=UTC)
 MINUTE = timedelta(minutes=1)
 DAY = timedelta(days=1)
 SENT = Notification(
-    person_id=1,
-    sender_id=2,
+    person_id=PersonId(1),
+    sender_id=PersonId(2),
     group_id=1,
     kind=NotificationKind.NEW,
     entity_key="poll",
@@ -38,7 +39,7 @@ SENT = Notification(
     [
         (SENT, True),
         (replace(SENT, message_subject="first"), False),
-        (replace(SENT, sender_id=3), False),
+        (replace(SENT, sender_id=PersonId(3)), False),
         (replace(SENT, is_confidential=True), False),
         (replace(SENT, send_at=MONDAY - DAY), False),
         (replace(SENT, state=DeliveryState.HELD), False),
@@ -49,7 +50,7 @@ def test_limit_counts_one_senders_other_messages_of_the_day(third: Notification,
     others = [replace(SENT, message_subject="first"), replace(SENT, message_subject="second"), third]
     time = (MONDAY, DeliveryReason.AT_ONCE)
     expected = (MONDAY + DAY, DeliveryReason.SENDER_LIMIT) if is_limited else time
-    assert apply_delays(DAILY, time, (), others, 2, is_confidential=False) == expected
+    assert apply_delays(DAILY, time, (), others, PersonId(2), is_confidential=False) == expected
 
 
 def test_invitee_gets_one_email_a_day_and_nothing_at_once() -> None:

@@ -11,6 +11,7 @@ from adapters.console.simulation import make_console_account
 from bot.addresses import AccountRef, ChannelRef
 from bot.contracts.interactions import PlatformInfo, Request, RequestSource
 from bot.errors import ErrorCode
+from bot.ids import PersonId
 from storage.account import linking as stored
 from storage.account.linking import LinkCode
 from storage.db.base import get_table
@@ -32,7 +33,7 @@ def collapse_spaces(text: str) -> str:
     return " ".join(text.split())
 
 
-async def list_person_ids(world: World, *names: str) -> list[int | None]:
+async def list_person_ids(world: World, *names: str) -> list[PersonId | None]:
     """Return the id of the person behind each account, or None if there is none."""
     return await world.read_db(lambda tx: [find_person_id(tx, make_console_account(name)) for name in names])
 

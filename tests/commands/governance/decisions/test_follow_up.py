@@ -8,6 +8,7 @@ from datetime import UTC, datetime
 import pytest
 
 from bot.contracts.interactions import Form
+from bot.ids import ParticipantNumber
 from storage import audit
 from storage.audit_kinds import DecisionAudit
 from tests.support.harness import World
@@ -141,7 +142,13 @@ async def test_older_audit_entries_for_single_items_are_understood(world: World)
     async def record_status(subject: str, state: str) -> str:
         await world.app.store.write(
             lambda tx: audit.append_entry(
-                tx, 1, DecisionAudit.PROGRESS_REPORTED, world.now, actor=1, subject=subject, facts={"state": state}
+                tx,
+                1,
+                DecisionAudit.PROGRESS_REPORTED,
+                world.now,
+                actor=ParticipantNumber(1),
+                subject=subject,
+                facts={"state": state},
             )
         )
         return (await ben.send("/decision D-1")).text

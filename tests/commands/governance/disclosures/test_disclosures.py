@@ -6,6 +6,7 @@ import pytest
 
 from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
+from bot.ids import PersonId
 from storage.audit import AuditEntry, PersonalValue
 from storage.db.base import get_table
 from storage.disclosures import Disclosure
@@ -36,7 +37,7 @@ async def open_poll_with_all_questions(world: World) -> list[Actor]:
     return [ana, ben, cleo, dan, eve]
 
 
-async def export_data(world: World, person_id: int) -> str:
+async def export_data(world: World, person_id: PersonId) -> str:
     def query(tx: UnitOfWork) -> str:
         return "\n".join(row.values_json for row in personal_data.export_personal_data(tx, person_id))
 
@@ -294,7 +295,7 @@ async def test_answers_are_exported_and_erased_with_their_author(world: World) -
         "instructed": "/disclose capacity instructed",
     }
     await send_batch(world, ((ben, line) for line in (*answers.values(), "/vote P-1 yes")))
-    exported = await export_data(world, 2)
+    exported = await export_data(world, PersonId(2))
     assert [word for word in answers if word not in exported] == []
     assert "AI-generated" not in (await ben.send("/privacy erase confirmed:yes")).get_post()
 

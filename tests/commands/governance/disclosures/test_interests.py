@@ -6,6 +6,7 @@ import pytest
 
 from bot.errors import ErrorCode
 from bot.i18n import Text
+from bot.ids import ParticipantNumber
 from commands.polls.api.results import determination
 from storage import audit
 from storage.polls import interests, polls
@@ -215,7 +216,7 @@ async def test_proposer_and_member_with_an_interest_are_not_neutral(world: World
         poll = polls.find_by_number(tx, 1, 1)
         assert poll is not None
         assert interests.list_conflicted_participant_numbers(tx, poll.id) == [2]
-        reasons = [determination.find_neutrality_conflict(tx, poll, number) for number in (1, 2, 3)]
+        reasons = [determination.find_neutrality_conflict(tx, poll, ParticipantNumber(number)) for number in (1, 2, 3)]
         return [reason.source if isinstance(reason, Text) else "" for reason in reasons]
 
     assert await world.read_db(query) == [

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.errors import ErrorCode
+from bot.ids import PersonId
 from commands.governance.objections.services.discussion import MAX_REPLIES
 from storage.services.personal_data import export_personal_data
 from tests.support.harness import Actor, World
@@ -122,7 +123,7 @@ async def test_thread_has_a_limit(world: World) -> None:
 async def test_export_and_erasure_cover_every_version_of_a_comment(world: World) -> None:
     ana, ben, *_ = await start_discussion(world)
     await ben.send('/comment edit O-1 "Who funds it?"')
-    exported = await world.read_db(lambda tx: str([row.values_json for row in export_personal_data(tx, 2)]))
+    exported = await world.read_db(lambda tx: str([row.values_json for row in export_personal_data(tx, PersonId(2))]))
     assert ["Who pays?" in exported, "Who funds it?" in exported, "The fund does." in exported] == [True, True, False]
     await ben.send_dm("/privacy erase confirmed:yes")
     for view in ("/inbox", "/objection show O-1"):

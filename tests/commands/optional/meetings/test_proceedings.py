@@ -10,6 +10,7 @@ import pytest
 from bot.contracts.interactions import Form
 from bot.domain.members import SpeakerOrder
 from bot.errors import ErrorCode
+from bot.ids import ParticipantNumber
 from commands.optional.meetings.domain.speaking_order import make_speaker_queue
 from storage.groups.tables import Membership, Participant, StakeholderGroup
 from storage.optional.meetings.speakers import Speech
@@ -199,12 +200,13 @@ def test_announced_next_speaker_is_not_overtaken() -> None:
             id=number,
             meeting_id=1,
             group_id=1,
-            speaker_number=number,
+            speaker_number=ParticipantNumber(number),
             agenda_position=1,
             is_next_speaker=is_next,
             speaking_order=turn,
             speaker=Participant(
-                group_id=1, latest_membership=Membership(group_id=1, number=number, stakeholder=stakeholder)
+                group_id=1,
+                latest_membership=Membership(group_id=1, number=ParticipantNumber(number), stakeholder=stakeholder),
             ),
         )
 
