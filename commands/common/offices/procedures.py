@@ -1,6 +1,6 @@
 """The procedures that check somebody's power: which are pending, who is a party, and who staffed them.
 
-These are states, like those of `storage.polls.office_votes`. `commands.common.offices.offices` enforces them, whichever
+These are states, like those of `storage.polls.office_votes`. `office_guards` enforces them, whichever
 command asks for a change. A party keeps their standing unless they leave the group of their own accord.
 """
 

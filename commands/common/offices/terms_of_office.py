@@ -1,4 +1,4 @@
-"""Terms of office. `commands.common.offices.offices` has the rules for changing them.
+"""Terms of office. `office_guards` has the rules for changing them.
 
 A term is one date on a membership. The date alone ends nothing: a successor is elected, or a coordinator
 releases the member.

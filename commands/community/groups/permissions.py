@@ -7,7 +7,7 @@ from bot.errors import CommandError, permission_denied_error
 from bot.framework.calls import button_for
 from bot.i18n import Code, Text, join_and
 from commands.common.context import Context
-from commands.common.offices import offices
+from commands.common.offices import office_guards, office_holders
 from commands.community.groups import commands
 from commands.polls.commands import ListPolls
 from storage.members import memberships
@@ -68,11 +68,11 @@ def require_can_close_group(ctx: Context) -> None:
             ),
             buttons=(button_for(Text("View polls"), ListPolls, group.id),),
         )
-    offices.require_no_pending_vote(ctx)
-    offices.require_no_pending_dispute(ctx)
+    office_guards.require_no_pending_vote(ctx)
+    office_guards.require_no_pending_dispute(ctx)
     member = memberships.find_member(ctx.tx, ctx.membership.id)
-    if offices.has_elected_coordinator(ctx.tx, group.id) and not (
-        member and offices.has_electoral_mandate(member, ctx.now) and member.role is Role.COORDINATOR
+    if office_holders.has_elected_coordinator(ctx.tx, group.id) and not (
+        member and office_holders.has_electoral_mandate(member, ctx.now) and member.role is Role.COORDINATOR
     ):
         raise permission_denied_error(
             Text("This group has an elected coordinator, so only an elected coordinator can close it.")
@@ -84,4 +84,4 @@ def can_remove_channel_as_admin(ctx: Context, path: str) -> bool:
 
     This lets an administrator remove a channel from a group that they do not coordinate.
     """
-    return path == commands.ManageChannels.path and offices.is_workspace_administrator(ctx)
+    return path == commands.ManageChannels.path and office_holders.is_workspace_administrator(ctx)

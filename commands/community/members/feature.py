@@ -10,7 +10,7 @@ from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
 from commands.common.delivery import invitees
-from commands.common.offices import offices
+from commands.common.offices import office_announcements
 from commands.community.members import commands, jobs, notifications, permissions, resources, selectors, summaries
 from commands.community.members.handlers import (
     absence,
@@ -88,8 +88,8 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(invitees.MESSAGE_KIND, notifications.render_invitee_email),
         OutboxMessageType(notifications.INVITATION_CLAIM_MESSAGE, notifications.render_invitation_claim_email),
         OutboxMessageType(notifications.COORDINATOR_APPOINTED_MESSAGE, notifications.render_coordinator_appointment),
-        OutboxMessageType(offices.OFFICE_CHANGE_MESSAGE_KIND, notifications.render_office_changes),
-        OutboxMessageType(offices.PARTY_EXCLUDED_MESSAGE_KIND, notifications.render_party_excluded),
+        OutboxMessageType(office_announcements.OFFICE_CHANGE_MESSAGE_KIND, notifications.render_office_changes),
+        OutboxMessageType(office_announcements.PARTY_EXCLUDED_MESSAGE_KIND, notifications.render_party_excluded),
         OutboxMessageType(notifications.VOTES_VOIDED_MESSAGE, notifications.render_votes_voided),
         OutboxMessageType(notifications.ACCOUNT_LINKED_MESSAGE, notifications.render_account_linked),
     ),

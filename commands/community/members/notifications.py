@@ -31,7 +31,7 @@ from bot.rendering.role_labels import format_role, with_term_end
 from commands.common.context import Context
 from commands.common.delivery import forecast
 from commands.common.delivery.pending import collect_pending_inbox_items
-from commands.common.offices import offices, procedures
+from commands.common.offices import office_holders, procedures
 from commands.community.members.commands import AlternateActionChoice, ListMembers, ManageAlternate, ShowMember
 from commands.community.members.permissions import count_daily_joins_if_limit_reached
 from commands.community.members.reach import list_reach_rows
@@ -186,7 +186,7 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             yield InboxItem(text, web_link_target=None)
         elif member.role_changed_at is not None and member.role_changed_at >= (member.reviewed_at or member.joined_at):
             if member.role_changed_at > since:
-                yield member_views.make_role_changed_item(group, member, offices.get_office_role(member))
+                yield member_views.make_role_changed_item(group, member, office_holders.get_office_role(member))
         elif member.reviewed_at is not None:
             item = replace(member_views.make_membership_reviewed_item(group, member), speed=Speed.AT_ONCE)
             yield (_append_guide(tx, member, item) if member.joined_at > since else item)

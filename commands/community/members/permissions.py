@@ -14,7 +14,7 @@ from bot.framework.calls import button_for
 from bot.i18n import Text, join_and
 from bot.ports.web import WebServices
 from commands.common.context import Context
-from commands.common.offices import offices
+from commands.common.offices import office_guards, office_holders
 from commands.community.members.commands import (
     ApproveMember,
     LeaveGroup,
@@ -45,7 +45,11 @@ def is_command_granted_to_admin(ctx: Context, path: str) -> bool:
 
     An administrator can appoint a coordinator, and can see the members in order to choose one.
     """
-    return path in (ListMembers.path, ShowMember.path, SetMemberRole.path) and offices.is_workspace_administrator(ctx)
+    return path in (
+        ListMembers.path,
+        ShowMember.path,
+        SetMemberRole.path,
+    ) and office_holders.is_workspace_administrator(ctx)
 
 
 def is_command_granted_to_officer(ctx: Context, path: str) -> bool:
@@ -55,7 +59,7 @@ def is_command_granted_to_officer(ctx: Context, path: str) -> bool:
     """
     if path != SetMemberRole.path or ctx.membership_or_none is None:
         return False
-    return offices.holds_office(get_member(ctx, None))
+    return office_holders.holds_office(get_member(ctx, None))
 
 
 def is_recall_command_granted_to_voter(ctx: Context, path: str) -> bool:
@@ -81,11 +85,11 @@ def require_can_resign(ctx: Context) -> Member:
         CommandError: They hold none, hold it by a platform role, or are the only coordinator.
     """
     member = get_member(ctx, None)
-    if member.mapped_role and not offices.holds_office(member):
+    if member.mapped_role and not office_holders.holds_office(member):
         raise CommandError(
             Text("You hold this office through a Slack or Discord role. To resign, give up that role there.")
         )
-    if not offices.holds_office(member):
+    if not office_holders.holds_office(member):
         leave = button_for(Text("Leave group"), LeaveGroup, ctx.group.id)
         raise CommandError(Text("You do not hold an office to resign from."), buttons=(leave,))
     require_other_coordinator(ctx, member)
@@ -117,7 +121,7 @@ def require_other_coordinator(ctx: Context, member: Member) -> None:
         text = Text("You are the only coordinator. Appoint another coordinator first.")
         if member.mandate_poll_id or office_votes.list_pending(ctx.tx, member.group_id):
             text = Text("You are the only coordinator. First propose a successor for the members to vote on.")
-        raise CommandError(text, buttons=(offices.make_recall_button(member),))
+        raise CommandError(text, buttons=(office_guards.make_recall_button(member),))
     raise CommandError(Text("{name} is the only coordinator. Appoint another coordinator first.", name=member.name))
 
 

@@ -19,7 +19,7 @@ from bot.i18n import Text, verbatim_text
 from bot.ids import MembershipId, ParticipantNumber
 from bot.rendering.role_labels import format_role, format_stakeholder
 from commands.common.context import Context
-from commands.common.offices import offices, seat_limits
+from commands.common.offices import office_holders, seat_limits
 from commands.community.members import commands, schemas
 from commands.community.members.handlers.profile import load_profile_disclosures
 from commands.community.members.reach import list_reach_rows
@@ -140,7 +140,7 @@ def _list_own_buttons(ctx: Context, member: Member, disclose_buttons: Sequence[B
     yield make_disclose_button(DisclosureQuestion.INTEREST, group.id)
     yield from disclose_buttons
     yield button_for(Text("Alternate"), commands.ManageAlternate, group.id)
-    if offices.holds_office(member):
+    if office_holders.holds_office(member):
         yield button_for(Text("Resign"), commands.ResignOffice, group.id)
     has_choice = member.can_vote and bool(groups.list_open_stakeholder_groups(ctx.tx, group.id))
     yield from make_change_and_leave_buttons(group, can_change_stakeholder=has_choice)
@@ -159,7 +159,7 @@ def _list_buttons(ctx: Context, member: Member, state: MemberState | None) -> It
     yield button_for(
         Text("Change role"), partial(commands.SetMemberRole, who=by_number(member.participant_number)), member.group_id
     )
-    if offices.is_removable_only_by_vote(ctx, member):
+    if office_holders.is_removable_only_by_vote(ctx, member):
         yield button_for(
             Text("Propose replacement"),
             partial(commands.ProposeRecall, who=by_number(member.participant_number)),

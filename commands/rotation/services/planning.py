@@ -16,7 +16,7 @@ from bot.domain.audit_chain import AuditValue, format_timestamp
 from bot.domain.members import GroupProfile, GroupStatus, Role
 from bot.framework.undo import UNDO_PERIOD
 from commands.common.context import Context
-from commands.common.offices import offices
+from commands.common.offices import office_guards, office_holders
 from commands.rotation.domain.confirmation import (
     CONFIRMATION_NOTICE_PERIOD,
     find_time_to_tell_coordinators,
@@ -237,9 +237,9 @@ def _update_temporary_facilitator_roles(ctx: Context, group_id: int) -> None:
     if ctx.membership_or_none:
         for member in memberships.list_facilitators(ctx.tx, group_id):
             is_on_turn = member.temporary_role_until is not None and ctx.now < member.temporary_role_until
-            has_office = offices.get_office_role(member).rank >= Role.FACILITATOR.rank
+            has_office = office_holders.get_office_role(member).rank >= Role.FACILITATOR.rank
             if is_on_turn and not has_office and member.participant_number not in holder_numbers:
-                offices.require_not_restaffing(ctx, member)
+                office_guards.require_not_restaffing(ctx, member)
     pools.clear_turn_roles(ctx.tx, group_id)
     # If a member has two turns, the later end applies.
     for turn in sorted(running, key=lambda turn: turn.ends_at):

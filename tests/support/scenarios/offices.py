@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 
 from bot.domain.members import Role
-from commands.common.offices import offices
+from commands.common.offices import office_holders
 from storage import audit
 from storage.polls import polls, voter_rolls
 from storage.session import UnitOfWork
@@ -34,7 +34,7 @@ async def list_positions(world: World) -> dict[str, tuple[object, ...]]:
     """Return the office, term and vote of each member."""
     memberships = await read_memberships(world)
     return {
-        name: (offices.get_office_role(membership), membership.term_ends_at, membership.can_vote)
+        name: (office_holders.get_office_role(membership), membership.term_ends_at, membership.can_vote)
         for name, membership in memberships.items()
     }
 
@@ -44,7 +44,7 @@ async def list_holders(world: World, role: Role = Role.COORDINATOR) -> set[str]:
     return {
         name
         for name, membership in (await read_memberships(world)).items()
-        if offices.get_office_role(membership) is role
+        if office_holders.get_office_role(membership) is role
     }
 
 

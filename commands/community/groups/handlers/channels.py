@@ -18,7 +18,7 @@ from bot.framework.events import ChannelAdded
 from bot.framework.router import CommandRouter
 from bot.i18n import Bold, Plural, Text, join_and
 from commands.common.context import Context
-from commands.common.offices import offices, procedures
+from commands.common.offices import office_guards, office_holders, procedures
 from commands.community.groups import views
 from commands.community.groups.commands import ChannelChangeChoice, ManageChannels, ResendFailedMessages
 from commands.community.groups.domain import can_remove_channel
@@ -115,13 +115,13 @@ def _remove_channel(ctx: Context, ref: ChannelRef) -> Reply:
         )
     if ctx.is_coordinator:
         # This may be the only channel where voters see that poll.
-        offices.require_no_pending_vote(ctx)
+        office_guards.require_no_pending_vote(ctx)
         _require_disputes_unaffected(ctx, ref)
     if ctx.is_coordinator:
         for member in memberships.list_current(tx, group.id):
-            is_protected = offices.is_removable_only_by_vote(ctx, member) and not member.started_by_email
+            is_protected = office_holders.is_removable_only_by_vote(ctx, member) and not member.started_by_email
             if is_protected and sync_state.has_left_group(tx, member.person_id, group.id, ignored_address=ref):
-                offices.require_can_remove(ctx, member)  # Removing their only channel would remove the member.
+                office_guards.require_can_remove(ctx, member)  # Removing their only channel would remove the member.
     groups.remove_channel(tx, group.id, ref)
     if ctx.is_coordinator:
         _log_channel_change(ctx, "removed", ref)
@@ -160,7 +160,7 @@ def _require_disputes_unaffected(ctx: Context, ref: ChannelRef) -> None:
             and not member.started_by_email
             and sync_state.has_left_group(ctx.tx, member.person_id, member.group_id, ignored_address=ref)
         ):
-            offices.require_no_pending_dispute(ctx)
+            office_guards.require_no_pending_dispute(ctx)
 
 
 def _add_channel(ctx: Context) -> Reply:

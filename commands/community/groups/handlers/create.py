@@ -52,7 +52,7 @@ from bot.rendering.role_labels import capitalize_first
 from bot.rendering.user_groups import explain_lookup_failure
 from commands.common.context import Context
 from commands.common.delivery.mentions import render_opt_in_offer
-from commands.common.offices import offices
+from commands.common.offices import office_changes
 from commands.community.groups import views
 from commands.community.groups.checklist import find_checklist
 from commands.community.groups.commands import (
@@ -235,7 +235,7 @@ def _save_group(ctx: Context, command: CreateGroup) -> tuple[GroupProfile, list[
         overrides = (CharterOverride("decision_quorum", str(command.quorum)),)
     founder_name = ctx.request.platform_info.name or ctx.person.name
     join_method = JoinMethod.FOUNDER
-    offices.appoint_founder(
+    office_changes.appoint_founder(
         tx,
         memberships.add_membership(
             tx, group_id, person_id, FOUNDER_NUMBER, founder_name, Role.MEMBER, ctx.now, join_method=join_method

@@ -16,7 +16,7 @@ from bot.framework.permissions import list_menu_buttons, make_button_filter
 from bot.framework.router import CommandRouter
 from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
-from commands.common.offices import offices
+from commands.common.offices import office_holders
 from commands.community.groups.commands import ChannelChangeChoice, CreateGroup, ManageChannels, ShowManageMenu
 from storage.groups import groups
 from storage.groups.groups import JoinedGroup
@@ -48,7 +48,7 @@ def show_manage_menu(ctx: Context, command: ShowManageMenu) -> Reply:
     if group is None:
         return _ask_which_group(ctx)
     is_officer = _is_officer(ctx.membership_or_none)
-    if not is_officer and not offices.is_workspace_administrator(ctx):
+    if not is_officer and not office_holders.is_workspace_administrator(ctx):
         raise permission_denied_error(explain_required_role(ctx, Role.FACILITATOR))
     buttons = sorted(filter(make_button_filter(ctx), list_menu_buttons(ctx, Menu.MANAGE)), key=_get_menu_position)
     if not is_officer:

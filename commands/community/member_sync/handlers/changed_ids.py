@@ -8,7 +8,7 @@ from bot.framework.events import MemberLeft, PlaceholderMembershipClaimed
 from bot.framework.router import CommandRouter
 from bot.ids import PersonId
 from commands.common.context import Context
-from commands.common.offices import offices
+from commands.common.offices import office_changes
 from commands.community.member_sync.commands import UpdateAccountIds
 from commands.community.member_sync.handlers.presence import make_context_for_group
 from storage.members import memberships, people
@@ -44,7 +44,7 @@ def _merge_people(ctx: Context, old_person_id: PersonId, new_person_id: PersonId
         assert old_member is not None, "both people have a membership in this group"
         group_ctx = make_context_for_group(ctx, new_member.group_id)
         memberships.end_membership(tx, new_member.id, group_ctx.now)
-        offices.merge_offices(group_ctx, new_member, old_member)
+        office_changes.merge_offices(group_ctx, new_member, old_member)
         group_ctx.emit_event(PlaceholderMembershipClaimed(new_member.participant_number, old_member.participant_number))
         group_ctx.emit_event(MemberLeft(new_member.participant_number))
     merging.merge_and_delete_person(tx, old_person_id, new_person_id)

@@ -20,7 +20,7 @@ from bot.framework.member_events import (
 from bot.framework.router import CommandRouter
 from bot.ids import PersonId
 from commands.common.context import Context
-from commands.common.offices import offices
+from commands.common.offices import office_holders
 from commands.community.member_sync.commands import (
     END_LAPSED_MEMBERSHIP_JOB,
     MarkRolesDeleted,
@@ -102,7 +102,7 @@ def _update_activation(ctx: Context, status: MemberStatus) -> None:
         if member is None or member.ended_at is not None:
             continue
         has_left = not member.started_by_email and sync_state.has_left_group(tx, person_id, member.group_id)
-        is_protected = member.role is Role.COORDINATOR or offices.has_electoral_mandate(member, group_ctx.now)
+        is_protected = member.role is Role.COORDINATOR or office_holders.has_electoral_mandate(member, group_ctx.now)
         # Only the members can remove a protected office holder.
         needs_role = bool(member.platform_role_id) and not is_protected
         lost_role = (

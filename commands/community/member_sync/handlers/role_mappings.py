@@ -40,7 +40,7 @@ from bot.ids import PersonId
 from bot.rendering.role_labels import format_role
 from bot.rendering.user_groups import explain_lookup_failure
 from commands.common.context import Context
-from commands.common.offices import offices
+from commands.common.offices import office_changes, office_guards, office_holders
 from commands.community.member_sync.commands import ReplaceDeletedRole
 from storage.account import erased_accounts
 from storage.audit import AuditSubject, append_entry, log_event
@@ -161,17 +161,17 @@ def dismiss_role_holders(ctx: Context, event: RoleHoldersDismissed) -> None:
 
 
 def _end_dependent_membership(ctx: Context, member: Member) -> None:
-    if offices.is_removable_only_by_vote(ctx, member) or member.role is Role.COORDINATOR:
+    if office_holders.is_removable_only_by_vote(ctx, member) or member.role is Role.COORDINATOR:
         memberships.get_membership_row(ctx.tx, member.id).platform_role_id = None
         return
-    offices.require_not_in_office_vote(ctx, member)
-    offices.require_not_restaffing(ctx, member)
+    office_guards.require_not_in_office_vote(ctx, member)
+    office_guards.require_not_restaffing(ctx, member)
     # They did not leave of their own accord, so they keep their standing.
     memberships.get_membership_row(ctx.tx, member.id).has_lost_platform_role = True
     # Votes that were already cast still count.
     ctx.emit_event(MemberDeactivated(member.participant_number))
     subject = AuditSubject(member.group_id, f"#{member.participant_number}")
-    offices.end_membership(
+    office_changes.end_membership(
         ctx, member, log_event(ctx, MemberAudit.REMOVED, subject, {"participant": member.participant_number})
     )
     ctx.emit_event(MemberLeft(member.participant_number))
@@ -193,23 +193,23 @@ def _end_mapped_office(ctx: Context, mapping: RoleMapping, member: Member) -> bo
     if member.mapped_role is not mapping.role:
         return False
     if mapping.role is Role.COORDINATOR and _must_remain_coordinator(ctx, member):
-        offices.make_mapped_role_permanent(ctx, member)
+        office_changes.make_mapped_role_permanent(ctx, member)
         return True
     if mapping.role is Role.COORDINATOR and member.person_id != ctx.person.id:
-        offices.require_not_frozen(ctx, member)
+        office_guards.require_not_frozen(ctx, member)
     if member.role.rank < Role.FACILITATOR.rank:
-        offices.require_not_restaffing(ctx, member)
-    offices.set_mapped_role(ctx, member, None)
+        office_guards.require_not_restaffing(ctx, member)
+    office_changes.set_mapped_role(ctx, member, None)
     return True
 
 
 def _must_remain_coordinator(ctx: Context, member: Member) -> bool:
     if memberships.is_last_coordinator(ctx.tx, member):
         return True
-    if offices.has_electoral_mandate(member, ctx.now):
+    if office_holders.has_electoral_mandate(member, ctx.now):
         return False  # It would replace the office to which they were elected.
     is_frozen = bool(office_votes.list_pending(ctx.tx, member.group_id))
-    return is_frozen or offices.is_removable_only_by_vote(ctx, member)
+    return is_frozen or office_holders.is_removable_only_by_vote(ctx, member)
 
 
 def _update_sync_mode(ctx: Context) -> None:
@@ -395,7 +395,7 @@ def _set_stakeholder(ctx: Context, member: Member, mapping: RoleMapping, platfor
 def _grant_mapped_role(ctx: Context, member: Member, role: Role | None) -> None:
     """Give a member a higher role for as long as they have the platform role that is mapped to it."""
     granted = role if role is not None and role.rank > member.role.rank else None
-    if not offices.set_mapped_role(ctx, member, granted):
+    if not office_changes.set_mapped_role(ctx, member, granted):
         granted = member.mapped_role
     current = memberships.find_member(ctx.tx, member.id) if granted is not None else None
     if granted is not None and current is not None and granted.rank > current.effective_role.rank:

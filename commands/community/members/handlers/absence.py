@@ -20,7 +20,7 @@ from bot.framework.router import CommandRouter
 from bot.framework.signature import GROUP_PARAM, UNDO_FLAG
 from bot.i18n import ShortDay, Text
 from commands.common.context import Context
-from commands.common.offices import offices
+from commands.common.offices import office_guards
 from commands.community.members.commands import EndAbsence, SetAbsence
 from commands.community.members.domain import TimeSpan, add_span, extend_to_midnight, subtract_span
 from commands.community.members.handlers.changes import log_member_event
@@ -85,9 +85,9 @@ def set_absence(ctx: Context, command: SetAbsence) -> Reply:
         raise permission_denied_error(Text("Only a coordinator can record an absence for someone else."))
     # Ending an absence voids the alternate's secret vote, and starting one stops reminders.
     if not is_own:
-        offices.require_not_in_office_vote(ctx, member)
-        offices.require_not_party(ctx, member)
-        offices.require_not_restaffing(ctx, member)
+        office_guards.require_not_in_office_vote(ctx, member)
+        office_guards.require_not_party(ctx, member)
+        office_guards.require_not_restaffing(ctx, member)
     timezone = ctx.locale.timezone
     since = command.since or start_of_day(ctx.now, timezone)
     span = since, command.until

@@ -23,7 +23,7 @@ from bot.ids import ParticipantNumber
 from bot.rendering.role_labels import format_ended_term_count, with_term_end
 from bot.rendering.user_groups import explain_lookup_failure
 from commands.common.context import Context
-from commands.common.offices import offices, terms_of_office
+from commands.common.offices import office_guards, terms_of_office
 from commands.common.offices.terms_of_office import Office
 from commands.community.members.commands import STAKEHOLDER_ENTITY, AddMembers
 from commands.community.members.handlers import batches, changes
@@ -69,7 +69,7 @@ def add_members(ctx: Context, command: AddMembers) -> Reply:
     platform_role = command.who if isinstance(command.who, PlatformUserGroup) and command.who.platform_role_id else None
     term_ends_at = terms_of_office.validate_term_end(command.until, command.role, ctx.locale.timezone, ctx.now)
     if platform_role is not None:
-        offices.require_can_appoint(ctx, command.role)
+        office_guards.require_can_appoint(ctx, command.role)
     if platform_role is not None and term_ends_at is not None:
         raise invalid_argument_error(
             "until",

@@ -22,7 +22,7 @@ from bot.framework.signature import get_signature
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from commands.common.offices import offices, seat_limits
+from commands.common.offices import office_guards, seat_limits
 from commands.community.members.commands import ApproveMember
 from commands.community.members.domain import BULK_APPROVAL_HOURS
 from commands.community.members.handlers import changes
@@ -147,10 +147,10 @@ def _confirm_namesake(ctx: Context, member: Member) -> Reply:
                 name=member.name,
             )
         )
-    offices.require_can_remove(ctx, member)
+    office_guards.require_can_remove(ctx, member)
     # This applies to the caller too, because a procedure identifies them by this membership.
-    offices.require_not_subject_of_vote(ctx, member)
-    offices.require_not_party(ctx, member)
+    office_guards.require_not_subject_of_vote(ctx, member)
+    office_guards.require_not_party(ctx, member)
     memberships.end_membership(ctx.tx, member.id, ctx.now)
     changes.assign_placeholder_membership(ctx, listed, member.person_id, member.participant_number)
     ctx.emit_event(PlaceholderMembershipClaimed(member.participant_number, listed.participant_number))

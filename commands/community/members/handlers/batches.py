@@ -15,7 +15,7 @@ from bot.framework.member_events import RoleHoldersListed, RoleMappingAdded
 from bot.framework.steps import BATCH_SIZE, INTERRUPTION_DELAY, StepRunner, StepsRequired
 from bot.i18n import LazyText, Text
 from commands.common.context import Context
-from commands.common.offices import offices
+from commands.common.offices import office_announcements
 from storage.session import UnitOfWork
 
 Item = TypeVar("Item")
@@ -64,7 +64,7 @@ async def save_in_batches(
 
     def save_batch(start: int, ctx: Context) -> tuple[Result, tuple[int, ...]]:
         result = save(ctx, items[start : start + BATCH_SIZE], is_first=start == 0)
-        return result, offices.extend_announcement(ctx, office_changes, ctx.now + INTERRUPTION_DELAY)
+        return result, office_announcements.extend_announcement(ctx, office_changes, ctx.now + INTERRUPTION_DELAY)
 
     for start in range(0, len(items) or 1, BATCH_SIZE):
         try:
@@ -76,7 +76,7 @@ async def save_in_batches(
         results.append(result)
 
     def announce_and_finish(ctx: Context) -> Reply:
-        offices.extend_announcement(ctx, office_changes, ctx.now)
+        office_announcements.extend_announcement(ctx, office_changes, ctx.now)
         return finish(ctx, results)
 
     return announce_and_finish

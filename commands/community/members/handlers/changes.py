@@ -14,7 +14,7 @@ from bot.framework.events import MemberLeft
 from bot.i18n import Text
 from bot.ids import ParticipantNumber, PersonId
 from commands.common.context import Context
-from commands.common.offices import offices, seat_limits
+from commands.common.offices import office_changes, office_guards, seat_limits
 from commands.common.offices.terms_of_office import Office
 from commands.community.members.commands import FINALIZE_REMOVAL_JOB
 from commands.community.members.models import PlannedMembership
@@ -75,8 +75,8 @@ def add_membership(
     Raises:
         CommandError: The caller may not appoint anyone to the role.
     """
-    offices.require_no_api_token(ctx)
-    offices.require_can_appoint(ctx, planned.role, previous)
+    office_guards.require_no_api_token(ctx)
+    office_guards.require_can_appoint(ctx, planned.role, previous)
     number = previous.participant_number if previous else memberships.get_next_participant_number(ctx.tx, ctx.group.id)
     stakeholder = planned.stakeholder
     caller = ctx.membership_or_none
@@ -121,7 +121,7 @@ def add_membership(
     log_member_event(ctx, MemberAudit.ADDED if caller else MemberAudit.JOINED, number, facts, {"name": name, **details})
     office = Office(planned.role, planned.term_ends_at, planned.can_vote)
     if office != Office(base_role) and (member := memberships.find_member(ctx.tx, membership_id)):
-        offices.change_office(ctx, member, office)
+        office_changes.change_office(ctx, member, office)
     return number
 
 
@@ -177,9 +177,9 @@ def reassign_membership(ctx: Context, member: Member, person_id: PersonId) -> No
     Raises:
         CommandError: The membership is protected against reassignment.
     """
-    offices.require_no_api_token(ctx)
+    office_guards.require_no_api_token(ctx)
     tx = ctx.tx
-    offices.require_can_reassign_membership(ctx, member, person_id)
+    office_guards.require_can_reassign_membership(ctx, member, person_id)
     _require_no_open_secret_ballot(ctx, member)
     delegations.revoke_delegations(tx, member.person_id, ctx.now)
     secret_ballots.mark_ballots_final(tx, member.group_id, member.id)
@@ -196,7 +196,7 @@ def reassign_membership(ctx: Context, member: Member, person_id: PersonId) -> No
 
 def approve_membership(ctx: Context, member: Member, join_method: JoinMethod) -> None:
     """Mark a membership as approved, and log that."""
-    offices.require_no_api_token(ctx)
+    office_guards.require_no_api_token(ctx)
     memberships.approve_member(ctx.tx, member, join_method, ctx.now)
     log_member_event(
         ctx,
@@ -210,7 +210,7 @@ def request_stakeholder_or_role_change(
     ctx: Context, member: Member, stakeholder: StakeholderGroup | None, role: Role
 ) -> None:
     """Record a member's request for another stakeholder group or role, which takes effect once approved."""
-    offices.require_no_api_token(ctx)
+    office_guards.require_no_api_token(ctx)
     requested_id = stakeholder.id if stakeholder else member.stakeholder_id
     row = memberships.get_membership_row(ctx.tx, member.id)
     row.requested_role = role
@@ -225,9 +225,9 @@ def request_stakeholder_or_role_change(
 
 def approve_or_decline_change_request(ctx: Context, member: Member, *, approved: bool) -> None:
     """Approve or decline a member's request for another stakeholder group or role."""
-    offices.require_no_api_token(ctx)
+    office_guards.require_no_api_token(ctx)
     if approved and member.requested_role and member.requested_role.rank > member.role.rank:
-        offices.change_office(ctx, member, Office(member.requested_role))
+        office_changes.change_office(ctx, member, Office(member.requested_role))
     row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
     row.requested_role = None
     row.requested_stakeholder_id = None
@@ -253,7 +253,7 @@ def set_stakeholder(
     stakeholder_changed_at: datetime | None = None,
 ) -> None:
     """Move a member to a stakeholder group, or give them their first one."""
-    offices.require_no_api_token(ctx)
+    office_guards.require_no_api_token(ctx)
     row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
     row.stakeholder_id = stakeholder.id
     row.is_pending_approval = pending
@@ -274,7 +274,7 @@ def set_office(ctx: Context, member: Member, office: Office) -> None:
     Raises:
         CommandError: The caller may not make this change.
     """
-    offices.change_office(ctx, member, office)
+    office_changes.change_office(ctx, member, office)
     if not office.can_vote:
         row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
         row.stakeholder_id = None
@@ -335,12 +335,12 @@ def require_can_edit_affiliation(ctx: Context, member: Member, details: Mapping[
     A candidate's affiliation counts towards affiliation limits.
     """
     if "affiliation" in details and member.person_id != ctx.person.id:
-        offices.require_not_subject_of_vote(ctx, member)
+        office_guards.require_not_subject_of_vote(ctx, member)
 
 
 def update_region_and_affiliation(ctx: Context, member: Member, details: Mapping[str, str]) -> None:
     """Save and log a member's changed region and affiliation, if there are any."""
-    offices.require_no_api_token(ctx)
+    office_guards.require_no_api_token(ctx)
     if details:
         require_can_edit_affiliation(ctx, member, details)
         row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
@@ -366,12 +366,12 @@ def end_membership(
     Raises:
         CommandError: The caller may not remove this member.
     """
-    offices.require_no_api_token(ctx)
-    offices.require_can_remove(ctx, member)
+    office_guards.require_no_api_token(ctx)
+    office_guards.require_can_remove(ctx, member)
     removed = member.person_id != ctx.person.id
     kind = MemberAudit.REMOVED if removed else MemberAudit.LEFT
     seq = log_member_event(ctx, kind, member.participant_number, personal={"reason": reason})
-    offices.end_membership(ctx, member, seq, removed=removed)
+    office_changes.end_membership(ctx, member, seq, removed=removed)
     if handover_delay:
         FINALIZE_REMOVAL_JOB.schedule(ctx.tx, member, ctx.now + handover_delay)
     else:

@@ -15,7 +15,7 @@ from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from bot.ports.store import Draft
 from commands.common.context import Context
-from commands.common.offices import offices
+from commands.common.offices import office_changes, office_guards
 from commands.community.members.commands import ClaimInvitation
 from commands.community.members.notifications import INVITATION_CLAIM_MESSAGE
 from commands.community.members.selectors import find_unclaimed_membership_with_same_name, get_member
@@ -109,9 +109,9 @@ def _merge_memberships(ctx: Context, participant: ParticipantNumber) -> Reply:
     )
     if joined is None or chat_account is None or joined.ended_at is not None or joined.person_id == invited.person_id:
         raise CommandError(Text("This link has expired. Request a new one from your chat account."))
-    offices.require_not_subject_of_vote(ctx, joined)  # A vote identifies them by this membership.
+    office_guards.require_not_subject_of_vote(ctx, joined)  # A vote identifies them by this membership.
     memberships.end_membership(tx, joined.id, ctx.now)
-    offices.merge_offices(ctx, joined, invited)
+    office_changes.merge_offices(ctx, joined, invited)
     ctx.emit_event(PlaceholderMembershipClaimed(joined.participant_number, invited.participant_number))
     if merging.list_duplicate_memberships(tx, joined.person_id, invited.person_id):
         raise CommandError(

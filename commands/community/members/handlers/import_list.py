@@ -34,7 +34,7 @@ from bot.parse.dates import parse_datetime_argument
 from bot.parse.member_lists import MAX_LIST_LINES, ListedPerson, PastedMemberList, make_column_field
 from bot.parse.values import ArgumentConversionError
 from commands.common.context import Context
-from commands.common.offices import offices, terms_of_office
+from commands.common.offices import office_guards, terms_of_office
 from commands.common.offices.terms_of_office import Office
 from commands.community.members.commands import SEND_INVITATIONS_JOB, ImportMembers
 from commands.community.members.handlers import batches, changes, invitations
@@ -381,12 +381,12 @@ def _require_permitted(ctx: Context, entry: ImportEntry) -> None:
     member = entry.existing_member
     planned = entry.planned_membership
     if member is None or member.ended_at is not None:
-        offices.require_can_appoint(ctx, planned.role, member)
+        office_guards.require_can_appoint(ctx, planned.role, member)
         if entry.email_address:
             invitations.require_can_invite_address(ctx, entry.email_address)
         return
     if entry.email_address and invitations.has_no_email_or_chat_account(ctx.tx, member):
-        offices.require_can_reassign_membership(ctx, member)
+        office_guards.require_can_reassign_membership(ctx, member)
     if needs_membership_update(member, planned):
         changes.require_can_edit_affiliation(
             ctx,
@@ -394,7 +394,7 @@ def _require_permitted(ctx: Context, entry: ImportEntry) -> None:
             changes.get_changed_region_and_affiliation(member, planned.region, planned.affiliation),
         )
         if (office := get_office_after_update(member, planned)) != Office.from_member(member):
-            offices.require_can_change_office(ctx, member, office)
+            office_guards.require_can_change_office(ctx, member, office)
 
 
 def _find_member_by_name(ctx: Context, listed: ListedPerson, person_ids: Sequence[PersonId]) -> Member | None:

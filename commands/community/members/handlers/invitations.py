@@ -29,7 +29,7 @@ from bot.ids import MembershipId, ParticipantNumber, PersonId
 from bot.ports.store import EmailQuota
 from commands.common.context import Context
 from commands.common.delivery import invitees
-from commands.common.offices import offices
+from commands.common.offices import office_guards
 from commands.community.members.commands import (
     SEND_INVITATIONS_JOB,
     AcceptInvitation,
@@ -315,7 +315,7 @@ def decline_invitation(ctx: Context, command: DeclineInvitation) -> Reply:
     """End the caller's invited membership. If they have already accepted, only stop their notification emails."""
     member = get_member(ctx, None)
     if member.invitation_status:
-        offices.require_no_api_token(ctx)
+        office_guards.require_no_api_token(ctx)
         memberships.end_membership(ctx.tx, member.id, ctx.now)
         changes.log_member_event(ctx, MemberAudit.INVITATION_DECLINED, member.participant_number)
         ctx.emit_event(MemberLeft(member.participant_number))
@@ -332,7 +332,7 @@ def accept_invitation(ctx: Context, participant: ParticipantNumber) -> None:
     member = memberships.find_by_number(ctx.tx, ctx.group.id, participant)
     if member is None or not member.invitation_status:
         return
-    offices.require_no_api_token(ctx)
+    office_guards.require_no_api_token(ctx)
     row = memberships.get_membership_row(ctx.tx, member.id)
     row.invitation_status = None
     row.invitation_note = None

@@ -25,7 +25,7 @@ from bot.ids import PersonId
 from bot.ports.store import Draft
 from bot.ports.web import WebServices
 from commands.common.context import Context
-from commands.common.offices import offices
+from commands.common.offices import office_guards
 from commands.community.members.commands import LinkAccount, ReinviteMember, UnlinkAccount
 from commands.community.members.domain import (
     ACCOUNT_LINK_LOCKOUT_PERIOD,
@@ -119,7 +119,7 @@ def _issue_member_link(ctx: Context, person_ref: PersonRef) -> Reply:
             ),
         )
     # With the link, the caller could act in their name.
-    offices.require_can_reassign_membership(ctx, member)
+    office_guards.require_can_reassign_membership(ctx, member)
     delegations.revoke_delegations(tx, member.person_id, ctx.now)
     account = people.add_account(tx, member.person_id, AccountRef.from_email_account_key(ctx.generate_key()))
     delegations.add_delegation(tx, account)

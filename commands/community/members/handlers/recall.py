@@ -24,7 +24,7 @@ from bot.ids import ParticipantNumber
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.role_labels import format_role
 from commands.common.context import Context
-from commands.common.offices import offices
+from commands.common.offices import office_announcements, office_changes, office_holders
 from commands.common.offices.terms_of_office import Office
 from commands.community.members.commands import ProposeRecall
 from commands.community.members.permissions import can_propose_recall
@@ -59,7 +59,9 @@ def removal_needs_recall_poll(ctx: Context, member: Member) -> bool:
 
     It is also false if the caller may not propose a recall.
     """
-    is_appointed = offices.is_removable_only_by_vote(ctx, member) and not offices.has_electoral_mandate(member, ctx.now)
+    is_appointed = office_holders.is_removable_only_by_vote(ctx, member) and not office_holders.has_electoral_mandate(
+        member, ctx.now
+    )
     return is_appointed and not office_votes.list_pending(ctx.tx, member.group_id) and can_propose_recall(ctx)
 
 
@@ -147,9 +149,9 @@ def _make_question(recall: Recall) -> Text:
 
 
 def _get_office(ctx: Context, holder: Member | None) -> Role:
-    if holder is None or offices.get_office_role(holder) is Role.COORDINATOR:
+    if holder is None or office_holders.get_office_role(holder) is Role.COORDINATOR:
         return Role.COORDINATOR
-    if not offices.has_electoral_mandate(holder, ctx.now):
+    if not office_holders.has_electoral_mandate(holder, ctx.now):
         text = Text(
             "{name} is neither a coordinator nor elected, so no recall vote is needed. A coordinator can"
             " change their role.",
@@ -254,15 +256,17 @@ def apply_passed_recall(ctx: Context, event: opening.BindingPollEnded) -> None:
         raise CommandError(text, buttons=(retry_button,))
     if holder is not None:
         elections.forfeit_vacancy_offers(tx, poll.group_id, holder.participant_number, recall.role)
-        if offices.vote_out(ctx, holder, recall.role, recall.term_ends_at):
+        if office_changes.vote_out(ctx, holder, recall.role, recall.term_ends_at):
             _log_change(ctx, poll, holder)
         elections.clear_held_seats(tx, poll.group_id, holder.participant_number)
     if can_succeed and successor.role.rank <= recall.role.rank:
         _reinstate_successor(ctx, successor)
         term_ends_at = recall.term_ends_at if recall.term_ends_at and recall.term_ends_at > ctx.now else None
-        if successor.role is recall.role and offices.holds_office(successor):
+        if successor.role is recall.role and office_holders.holds_office(successor):
             term_ends_at = successor.term_ends_at
-        offices.change_office(ctx, successor, Office(recall.role, term_ends_at, successor.can_vote or is_on_roll), poll)
+        office_changes.change_office(
+            ctx, successor, Office(recall.role, term_ends_at, successor.can_vote or is_on_roll), poll
+        )
         _log_change(ctx, poll, successor)
     ctx.emit_event(MembersChanged(tuple(member.participant_number for member in (holder, successor) if member)))
 
@@ -297,4 +301,4 @@ def _log_change(ctx: Context, poll: Poll, before: Member) -> None:
     }
     subject = audit.AuditSubject(member.group_id, f"#{member.participant_number}")
     seq = audit.log_event(ctx, OfficeAudit.CHANGED_BY_VOTE, subject, facts, actor=None)
-    offices.announce_change(ctx, seq)
+    office_announcements.announce_change(ctx, seq)

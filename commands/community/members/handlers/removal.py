@@ -26,7 +26,7 @@ from bot.ids import MembershipId
 from bot.ports.store import Draft
 from commands.common.context import Context
 from commands.common.delivery import forecast
-from commands.common.offices import offices
+from commands.common.offices import office_changes, office_guards, office_holders
 from commands.community.members.commands import FINALIZE_REMOVAL_JOB, ReinstateMembers, RemoveMembers
 from commands.community.members.handlers import batches, changes, recall
 from commands.community.members.handlers.add import resolve_user_group_members
@@ -142,7 +142,7 @@ def _find_members(ctx: Context, membership_ids: Sequence[MembershipId]) -> list[
 
 def _validate_removal(ctx: Context, command: RemoveMembers, members: Sequence[Member]) -> None:
     for member in members:
-        offices.require_can_remove(ctx, member)
+        office_guards.require_can_remove(ctx, member)
     if not command.reason:
         raise FormRequired(RemoveMembers.path)
     if command.ineligible:
@@ -224,14 +224,14 @@ async def _remove_role_mapping(
         if len(ids) <= BATCH_SIZE:
             return []
         for member in dependents:  # A refusal must come before anyone has been removed.
-            if member.role is not Role.COORDINATOR and not offices.is_removable_only_by_vote(ctx, member):
-                offices.require_not_in_office_vote(ctx, member)
-                offices.require_not_restaffing(ctx, member)
+            if member.role is not Role.COORDINATOR and not office_holders.is_removable_only_by_vote(ctx, member):
+                office_guards.require_not_in_office_vote(ctx, member)
+                office_guards.require_not_restaffing(ctx, member)
         for member in officers:
             if memberships.is_last_coordinator(ctx.tx, member):
-                offices.require_can_make_mapped_role_permanent(ctx, member)
+                office_guards.require_can_make_mapped_role_permanent(ctx, member)
             elif mapped_role is Role.FACILITATOR:
-                offices.require_not_restaffing(ctx, member)
+                office_guards.require_not_restaffing(ctx, member)
         return ids
 
     return await batches.save_in_batches(
@@ -295,7 +295,7 @@ def _restore_memberships(ctx: Context, membership_ids: Sequence[MembershipId]) -
     members = _find_members(ctx, membership_ids)
     _require_can_return(ctx, members)
     for member in members:
-        offices.restore_membership(
+        office_changes.restore_membership(
             ctx, member, changes.log_member_event(ctx, MemberAudit.REINSTATED, member.participant_number)
         )
         FINALIZE_REMOVAL_JOB.cancel(ctx.tx, member)

@@ -24,8 +24,15 @@ from bot.ids import MembershipId
 from bot.rendering.role_labels import format_role
 from commands.common.context import Context
 from commands.common.delivery import forecast
-from commands.common.offices import offices, seat_limits, terms_of_office
-from commands.common.offices.offices import ChangeAuthority
+from commands.common.offices import (
+    office_announcements,
+    office_changes,
+    office_guards,
+    office_holders,
+    seat_limits,
+    terms_of_office,
+)
+from commands.common.offices.office_guards import ChangeAuthority
 from commands.common.offices.terms_of_office import Office
 from commands.community.members.commands import LeaveGroup, ListMembers, ResignOffice, SetMemberRole, ShowMember
 from commands.community.members.handlers import batches, changes, recall
@@ -83,7 +90,7 @@ def set_member_role(ctx: Context, command: SetMemberRole) -> Reply:
         _require_coordinator(ctx)
         if not command.who.platform_role_id:
             raise not_found_error(Text("No role or user group called {name} was found.", name=command.who.name))
-        offices.require_can_appoint(ctx, command.role)
+        office_guards.require_can_appoint(ctx, command.role)
         return batches.map_platform_role(ctx, RoleMappingAdded(command.who, "", command.role))
     member = get_member(ctx, command.who)
     role = command.role
@@ -103,7 +110,7 @@ def set_member_role(ctx: Context, command: SetMemberRole) -> Reply:
         raise CommandError(Text("{name} is awaiting approval. Approve their request to join first.", name=member.name))
     if member.role is Role.COORDINATOR and role is not member.role and recall.removal_needs_recall_poll(ctx, member):
         return recall.open_recall_poll(ctx, member)
-    offices.require_can_change_office(ctx, member, office)
+    office_guards.require_can_change_office(ctx, member, office)
     if role is not Role.COORDINATOR:
         require_other_coordinator(ctx, member)
     if not is_own or role.rank >= member.role.rank:
@@ -113,7 +120,7 @@ def set_member_role(ctx: Context, command: SetMemberRole) -> Reply:
     if can_vote and is_own and office.ends_at is None:
         return views.render_own_role_changed(role)
     return views.render_role_changed(
-        member, office, is_protected=offices.is_removable_only_by_vote(ctx, replace(member, role=role))
+        member, office, is_protected=office_holders.is_removable_only_by_vote(ctx, replace(member, role=role))
     ).followed_by(*forecast.render_warnings(ctx, [member.person_id]))
 
 
@@ -156,7 +163,7 @@ def _find_term_end(ctx: Context, command: SetMemberRole, member: Member) -> date
 
 def _appoint_as_administrator(ctx: Context, member: Member, office: Office) -> Reply:
     """Let a workspace administrator appoint a coordinator, which is announced. They can give no other role."""
-    if not offices.is_workspace_administrator(ctx):
+    if not office_holders.is_workspace_administrator(ctx):
         _require_coordinator(ctx)
     if office.role is not Role.COORDINATOR:
         raise permission_denied_error(
@@ -165,7 +172,7 @@ def _appoint_as_administrator(ctx: Context, member: Member, office: Office) -> R
                 " assign other roles."
             )
         )
-    offices.change_office(ctx, member, office, ChangeAuthority.ADMINISTRATOR)
+    office_changes.change_office(ctx, member, office, ChangeAuthority.ADMINISTRATOR)
     if member.is_pending_approval:
         row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
         row.is_pending_approval = False
@@ -180,14 +187,14 @@ def _appoint_as_administrator(ctx: Context, member: Member, office: Office) -> R
         facts={
             "participant": member.participant_number,
             **office.audit_facts,
-            **offices.make_previous_office_facts(member),
+            **office_announcements.make_previous_office_facts(member),
         },
         personal={"administrator": (ctx.generate_key(), ctx.request.platform_info.name or "?")},
     )
     announce_member_event_in_channels(ctx, COORDINATOR_APPOINTED_MESSAGE, member.participant_number, seq)
     ctx.emit_event(MembersChanged((member.participant_number,)))
     return views.render_role_changed(
-        member, office, is_protected=offices.is_removable_only_by_vote(ctx, replace(member, role=office.role))
+        member, office, is_protected=office_holders.is_removable_only_by_vote(ctx, replace(member, role=office.role))
     )
 
 
@@ -214,7 +221,7 @@ def undo_leaving(ctx: Context, saved: Departure) -> Reply:
     ):
         raise undo_conflict_error()  # That poll may have given their seat to somebody else.
     changes.require_seats_to_return_to(ctx, [member])
-    offices.restore_membership(
+    office_changes.restore_membership(
         ctx, member, changes.log_member_event(ctx, MemberAudit.REINSTATED, member.participant_number)
     )
     ctx.emit_event(MembersChanged((member.participant_number,)))
@@ -298,13 +305,13 @@ def show_member(ctx: Context, command: ShowMember) -> Reply:
     disclosed = load_profile_disclosures(ctx, member)
     if caller is None or member.id != caller.id:
         is_participant = caller is not None and caller.effective_role is not Role.OBSERVER
-        is_administrator = offices.is_workspace_administrator(ctx)
+        is_administrator = office_holders.is_workspace_administrator(ctx)
         return views.render_member_profile(
             member,
             disclosed,
             is_coordinator=ctx.is_coordinator,
             is_administrator=is_administrator,
-            can_propose_recall=is_participant and offices.is_removable_only_by_vote(ctx, member),
+            can_propose_recall=is_participant and office_holders.is_removable_only_by_vote(ctx, member),
         )
     alternate = alternates.find_accepted_for_member(ctx.tx, member.id, ctx.now)
     away_until = memberships.get_current_absence_ends(ctx.tx, ctx.group.id, ctx.now).get(member.id)
@@ -316,5 +323,5 @@ def show_member(ctx: Context, command: ShowMember) -> Reply:
         alternate,
         away_until,
         can_change_stakeholder=has_stakeholder_choice,
-        can_resign=offices.holds_office(member),
+        can_resign=office_holders.holds_office(member),
     )

@@ -15,7 +15,7 @@ from bot.i18n import Text
 from bot.ids import ParticipantNumber, PersonId
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
-from commands.common.offices import offices
+from commands.common.offices import office_changes, office_guards
 from commands.community.privacy import views
 from commands.community.privacy.commands import (
     AnonymizeMember,
@@ -75,8 +75,8 @@ def anonymize_member(ctx: Context, command: AnonymizeMember) -> Reply:
             )
         )
     if member.ended_at is None:
-        offices.require_can_remove(ctx, member)
-    offices.require_not_party(ctx, member)
+        office_guards.require_can_remove(ctx, member)
+    office_guards.require_not_party(ctx, member)
     facts = {"participant": member.participant_number}
     audit.append_entry(
         tx,
@@ -176,7 +176,7 @@ def _leave_group(
         entry_number = audit.append_entry(
             tx, group.id, MemberAudit.LEFT, now, actor=actor, subject=f"#{participant}", facts=facts
         )
-        offices.end_membership(group_ctx, member, entry_number)
+        office_changes.end_membership(group_ctx, member, entry_number)
         group_ctx.emit_event(MemberLeft(participant))
     audit.append_entry(tx, group.id, MemberAudit.ERASED, now, actor=actor, subject=f"#{participant}", facts=facts)
 

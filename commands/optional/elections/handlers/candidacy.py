@@ -19,7 +19,7 @@ from bot.frozen import frozen
 from bot.i18n import ShortDateTime, Text
 from commands.common.context import Context
 from commands.common.delivery import forecast
-from commands.common.offices import offices, terms_of_office
+from commands.common.offices import office_guards, office_holders, terms_of_office
 from commands.common.offices.elections import (
     get_latest_election_poll,
 )
@@ -151,7 +151,8 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
     outgoing = _list_ending_terms(tx, election, result_at)
     is_established = group.status is not GroupStatus.FORMING
     is_guarded = (
-        election.role is Role.COORDINATOR or offices.has_electoral_mandate(member, ctx.now) for member in outgoing
+        election.role is Role.COORDINATOR or office_holders.has_electoral_mandate(member, ctx.now)
+        for member in outgoing
     )
     is_short = is_short_nomination_period(ctx.now, closes_at)
     if is_established and is_short and any(is_guarded):
@@ -169,7 +170,7 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
         if latest.ended_at is None or binding_polls.has_unbroken_tie(tx, latest):
             text = Text("An election for this role is already in progress.")
             raise CommandError(text, buttons=(views.make_details_button(latest),))
-    if is_established and is_short and not passes_guard(offices.require_can_appoint, ctx, election.role):
+    if is_established and is_short and not passes_guard(office_guards.require_can_appoint, ctx, election.role):
         text = Text("This group’s coordinators are elected by its members. Allow at least one week for nominations.")
         raise invalid_argument_error("closes", text)
     poll = opening.open_nominations(ctx, question, closes_at, purpose=elections.NOMINATION_BINDING_POLL_KIND)

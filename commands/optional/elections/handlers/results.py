@@ -14,7 +14,7 @@ from bot.framework.events import MembersChanged, PollEndReason
 from bot.i18n import Text
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
-from commands.common.offices import offices, seat_limits
+from commands.common.offices import office_changes, seat_limits
 from commands.common.offices.elections import list_affiliation_shortages, list_holders_counted_for_affiliation_limit
 from commands.common.offices.seat_limits import SeatShortage
 from commands.common.offices.terms_of_office import Office
@@ -75,7 +75,7 @@ def _disqualify_rejected(ctx: Context, election: Election) -> None:
             and candidate.option_number
             and (member := memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant_number))
         ):
-            offices.disqualify_member(ctx, member, election.role, election.term_ends_at)
+            office_changes.disqualify_member(ctx, member, election.role, election.term_ends_at)
             elections.forfeit_vacancy_offers(ctx.tx, election.group_id, candidate.participant_number, election.role)
 
 
@@ -247,7 +247,7 @@ def award_seat(ctx: Context, poll: Poll, election: Election, candidate: Candidat
         ctx, kind, poll, {"participant": member.participant_number, **office.audit_facts}, actor=None
     )
     if member.role.rank <= election.role.rank:
-        offices.change_office(ctx, member, office, poll)
+        office_changes.change_office(ctx, member, office, poll)
     return entry
 
 
@@ -256,8 +256,8 @@ def _end_term(ctx: Context, poll: Poll, election: Election, candidate: Candidate
     member = memberships.find_latest_by_number(tx, election.group_id, candidate.participant_number)
     assert member is not None, "a membership is never deleted"
     if _is_for_officers(election):
-        offices.disqualify_member(ctx, member, election.role, election.term_ends_at)
-    if offices.end_term(ctx, member, election.role):
+        office_changes.disqualify_member(ctx, member, election.role, election.term_ends_at)
+    if office_changes.end_term(ctx, member, election.role):
         candidate.has_term_ended = True
         facts = {"participant": member.participant_number, **Office.after_term(member).audit_facts}
         audit.log_event(ctx, ElectionAudit.TERM_ENDED, poll, facts, actor=None)

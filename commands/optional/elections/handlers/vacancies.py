@@ -14,7 +14,7 @@ from bot.framework.events import MemberLeft, MembersChanged, MembersRemoved
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from commands.common.offices import offices, seat_limits
+from commands.common.offices import office_announcements, office_changes, office_guards, office_holders, seat_limits
 from commands.common.offices.elections import (
     get_latest_election_poll,
     list_affiliation_shortages,
@@ -60,7 +60,7 @@ def _list_successors(ctx: Context, election: Election, candidates: Iterable[Cand
 
 def _is_eligible(ctx: Context, election: Election, member: Member, others: Sequence[Member]) -> bool:
     """Return whether a runner-up can take a seat, given the `others` who are offered one."""
-    has_seat = member.role is election.role and offices.has_electoral_mandate(member, ctx.now)
+    has_seat = member.role is election.role and office_holders.has_electoral_mandate(member, ctx.now)
     if not member.is_active or has_seat or member.role.rank > election.role.rank:
         return False
     holders = (
@@ -113,7 +113,7 @@ def accept_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> Reply:
     Raises:
         CommandError: A seat limit has been reached since the offer was made, or the caller uses an API token.
     """
-    offices.require_no_api_token(ctx)
+    office_guards.require_no_api_token(ctx)
     tx = ctx.tx
     election = elections.get_for_poll(tx, poll)
     candidates = elections.list_candidates(tx, election.id)
@@ -126,10 +126,10 @@ def accept_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> Reply:
         raise CommandError(text, buttons=(views.make_decline_button(poll),))
     leaver = memberships.find_latest_by_number(tx, election.group_id, leavers[0].participant_number)
     if leaver is not None and leaver.ended_at is not None:
-        offices.end_term(ctx, leaver, election.role)
+        office_changes.end_term(ctx, leaver, election.role)
     leavers[0].has_seat = False
     if entry := results.award_seat(ctx, poll, election, candidate, ElectionAudit.VACANCY_FILLED):
-        offices.announce_change(ctx, entry)
+        office_announcements.announce_change(ctx, entry)
     candidate.status = CandidateStatus.FILLED_VACANCY
     candidate.has_seat = True
     ctx.emit_event(MembersChanged((candidate.participant_number,)))

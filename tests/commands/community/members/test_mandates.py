@@ -480,4 +480,4 @@ def test_write_to_an_office_is_detected(statement: str) -> None:
 def test_only_the_offices_module_writes_a_role_or_a_term() -> None:
     paths = (path for package in ("adapters", "bot", "commands", "storage") for path in (ROOT / package).rglob("*.py"))
     writers = {str(path.relative_to(ROOT)) for path in paths if list_office_writes(path.read_text())}
-    assert writers == {"commands/common/offices/offices.py"}
+    assert writers == {"commands/common/offices/office_changes.py"}

@@ -1,0 +1,145 @@
+"""Logging changes of office, and announcing them to the group's channels and to those affected."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Final
+
+from bot.domain.members import Role
+from bot.i18n import Text
+from bot.ids import ParticipantNumber
+from bot.rendering.reply_json import serialize_text
+from commands.common.context import Context
+from commands.common.offices import office_holders, procedures
+from commands.common.offices.terms_of_office import Office
+from storage import audit
+from storage.account import change_notices, notifications
+from storage.audit_kinds import MemberAudit, OfficeAudit
+from storage.engine import outbox
+from storage.groups import groups
+from storage.members import alternates
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
+
+OFFICE_CHANGE_MESSAGE_KIND: Final = "office changes"
+"""The channel message about changes of office. Its subject is the group, their number, and the first audit entries."""
+PARTY_EXCLUDED_MESSAGE_KIND: Final = "party excluded"
+"""The channel message that a party to a dispute was removed or demoted. Its subject is the group and the entry."""
+MAX_CHANGES_PER_ANNOUNCEMENT: Final = 10
+
+
+def log_change(
+    ctx: Context,
+    kind: OfficeAudit | MemberAudit,
+    member: Member,
+    new: Office,
+    actor: audit.Actor = audit.CALLER_AS_ACTOR,
+) -> None:
+    """Log a change of role, vote or term, announce it if it concerns an office, and tell affected stand-ins."""
+    facts = {"participant": member.participant_number, **new.audit_facts}
+    if kind == OfficeAudit.APPOINTED:
+        facts |= make_previous_office_facts(member)
+    if new.can_vote is not member.can_vote:
+        facts["votes"] = "yes" if new.can_vote else "no"
+    audit_seq = audit.log_event(
+        ctx, kind, audit.AuditSubject(member.group_id, f"#{member.participant_number}"), facts, actor=actor
+    )
+    if kind != MemberAudit.ROLE_CHANGED:
+        announce_change(ctx, audit_seq)
+    if new.role is Role.OBSERVER:
+        announce_if_party(ctx, member, audit_seq)
+    had_vote = member.can_vote and member.role is not Role.OBSERVER
+    has_vote = new.can_vote and new.role is not Role.OBSERVER
+    if has_vote and not had_vote:
+        _notify_of_gained_vote(ctx, member, audit_seq)
+    elif had_vote and not has_vote:
+        _notify_of_lost_vote(ctx, member, audit_seq)
+
+
+def make_previous_office_facts(member: Member) -> dict[str, str]:
+    """Return the fact that an appointee could already facilitate, which keeps them neutral, or else no fact."""
+    role = office_holders.get_office_role(member)
+    return {"from": role.value} if role.rank >= Role.FACILITATOR.rank else {}
+
+
+def _notify_of_gained_vote(ctx: Context, member: Member, audit_seq: int) -> None:
+    """Tell the person whose alternate a member is."""
+    if arrangement := alternates.find_accepted_by_alternate(ctx.tx, member.id):
+        text = Text("Your alternate now has a vote of their own, so they cannot vote for you in new polls.")
+        _notify_participants(ctx, [arrangement.member.number], text, audit_seq)
+
+
+def _notify_of_lost_vote(ctx: Context, member: Member, audit_seq: int) -> None:
+    """Tell those whose proxies a member holds, and the member's own alternate or proxy."""
+    if held := alternates.list_held_proxies(ctx.tx, member.id, ctx.now):
+        text = Text("The holder of your proxy no longer has a vote, so they cannot vote for you in new polls.")
+        _notify_participants(ctx, [proxy.member.number for proxy in held], text, audit_seq)
+    if arrangement := alternates.find_accepted_for_member(ctx.tx, member.id, ctx.now):
+        text = Text("A member whom you represent no longer has a vote, so you cannot vote for them in new polls.")
+        _notify_participants(ctx, [arrangement.stand_in.number], text, audit_seq)
+
+
+def _notify_participants(ctx: Context, numbers: Sequence[ParticipantNumber], text: Text, audit_seq: int) -> None:
+    person_ids = notifications.list_person_ids_for_participants(ctx.tx, ctx.group.id, numbers)
+    change_notices.add_change_notice(ctx, audit_seq, ctx.group.name, person_ids, headline=serialize_text(text))
+
+
+def announce_if_party(ctx: Context, member: Member, audit_seq: int) -> None:
+    """Tell the group's channels if the caller has removed or demoted somebody else who takes part in a dispute."""
+    if ctx.membership_or_none is None or member.person_id == ctx.person.id:
+        return
+    disputes = procedures.list_pending_disputes(ctx.tx, member.group_id, ctx.now)
+    if any(dispute.has_participant(member.participant_number) for dispute in disputes):
+        for address in groups.list_channel_addresses(ctx.tx, member.group_id):
+            subject = f"{member.group_id}/{audit_seq}"
+            outbox.enqueue_message(ctx.tx, PARTY_EXCLUDED_MESSAGE_KIND, subject, address, ctx.now)
+
+
+def announce_change(ctx: Context, audit_seq: int) -> None:
+    """Tell the group's channels of the change of office in an audit entry.
+
+    Changes that are committed together, such as those of an import, share one message.
+    """
+    tx = ctx.tx
+    group_id = ctx.group.id
+    key = announce_change, group_id
+    tx.batch_state.setdefault(key, []).append(audit_seq)
+    tx.defer_call(key, lambda: _enqueue_announcement(tx, group_id, tx.batch_state.pop(key, ()), ctx.now))
+
+
+def extend_announcement(ctx: Context, held: Sequence[int], not_before: datetime) -> tuple[int, ...]:
+    """Add this transaction's changes of office to an announcement that is being held, and set its time.
+
+    This lets a command that runs in several transactions post one message, which a crash delays but does not lose.
+
+    Args:
+        ctx: The context of the current transaction.
+        held: The result of the previous call, or nothing for the first.
+        not_before: When to post the announcement, unless it is extended again.
+
+    Returns:
+        The numbers of all audit entries in the announcement.
+    """
+    tx = ctx.tx
+    group_id = ctx.group.id
+    added = tx.batch_state.pop((announce_change, group_id), ())
+    if held and not outbox.delete_untried_messages(
+        tx, OFFICE_CHANGE_MESSAGE_KIND, _make_announcement_subject(group_id, held)
+    ):
+        held = ()  # It has been posted already.
+    entries = (*held, *added)
+    _enqueue_announcement(tx, group_id, entries, not_before)
+    return entries
+
+
+def _make_announcement_subject(group_id: int, entries: Sequence[int]) -> str:
+    return "/".join(map(str, (group_id, len(entries), *entries[:MAX_CHANGES_PER_ANNOUNCEMENT])))
+
+
+def _enqueue_announcement(tx: UnitOfWork, group_id: int, entries: Sequence[int], not_before: datetime) -> None:
+    if not entries:
+        return
+    subject = _make_announcement_subject(group_id, entries)
+    for address in groups.list_channel_addresses(tx, group_id):
+        outbox.enqueue_message(tx, OFFICE_CHANGE_MESSAGE_KIND, subject, address, not_before)
