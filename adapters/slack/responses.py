@@ -133,8 +133,9 @@ class PrivateResponder:
                 rows are sent as lines of text.
         """
         rendered = rendered or render_message(blocks, locale)
-        fallback = render_message(blocks, locale, max_tables=0) if rendered.has_table else None
+        fallback = None
         if rendered.has_table:
+            fallback = render_message(blocks, locale, max_tables=0)
             modal_title = None
             blocks = (Paragraph(_TABLE_IN_MESSAGES if interaction.channel_ref.is_private else _TABLE_IN_CHANNEL),)
         future = self._pending_acks.pop(interaction.idempotency_key, None)

@@ -287,12 +287,7 @@ class DayResolver:
             case "week":
                 yield from self._resolve_week(_PERIOD_OFFSETS[parts.get("turn")], edge)
             case "weekend":
-                weekend = self._get_week_start(1) - timedelta(
-                    1 if self._is_end or edge == "end" else len(self._weekend)
-                )
-                if "until" in parts and self._is_end:  # "By the weekend" can mean before it or at its end.
-                    yield weekend - timedelta(len(self._weekend))
-                yield from (weekend, weekend + timedelta(7)) if parts.get("turn") == "next" else (weekend,)
+                yield from self._resolve_weekend(edge)
             case _:
                 first, last = self._get_period_bounds()
                 if edge == "mid":
@@ -305,6 +300,12 @@ class DayResolver:
                     yield first
                 if edge == "end" or (edge is None and self._is_end):
                     yield last
+
+    def _resolve_weekend(self, edge: str | None) -> Iterator[date]:
+        weekend = self._get_week_start(1) - timedelta(1 if self._is_end or edge == "end" else len(self._weekend))
+        if "until" in self._parts and self._is_end:  # "By the weekend" can mean before it or at its end.
+            yield weekend - timedelta(len(self._weekend))
+        yield from (weekend, weekend + timedelta(7)) if self._parts.get("turn") == "next" else (weekend,)
 
     def _resolve_week(self, weeks_ahead: int, edge: str | None) -> Iterator[date]:
         first = self._get_week_start(weeks_ahead)

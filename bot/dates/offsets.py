@@ -91,6 +91,11 @@ def parse_offset_terms(text: str) -> tuple[CalendarOffset, ...]:
     if ":" in text:
         hours, minutes = text.removesuffix(" hour").split(":")
         return (CalendarOffset(seconds=int(hours) * 3600 + int(minutes) * 60),) if int(minutes) < 60 else ()
+    return _parse_amounts(text)
+
+
+def _parse_amounts(text: str) -> tuple[CalendarOffset, ...]:
+    """Parse numbers with their units, such as "1 week 2 day", into their possible sums."""
     amounts = [(match[1], bool(match[2] or match[4]), match[3]) for match in _AMOUNT.finditer(text)]
     units = [TIME_UNIT_SIZES[unit] for *_, unit in amounts]
     if any(later >= unit for unit, later in pairwise(units)):

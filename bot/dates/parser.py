@@ -283,12 +283,7 @@ class _PhraseResolver:
             return
         if parts == {"now": "now"}:
             yield "in 0 min", self._now
-        elif (
-            (span := parts.get("span"))
-            and parts.keys() <= {"span", "within", "hence", "whole_days"}
-            and "workday" not in span
-            and ("whole_days" not in parts or parse_offset_terms(span.strip())[0].seconds)
-        ):
+        elif span := _find_plain_offset(parts):
             if parts.get("hence") != "from":
                 yield from self._resolve_offset(span)
         else:
@@ -387,6 +382,10 @@ class _PhraseResolver:
         if "bare" in parts and "weekday" in parts and parts.keys() & TIME_REGEX_GROUP_NAMES:
             # "mardi 16 à 10h"
             parts = {"day" if name == "bare" else name: text for name, text in parts.items()}
+        return self._normalize_edge(parts)
+
+    def _normalize_edge(self, parts: Mapping[str, str]) -> Mapping[str, str]:
+        """Rewrite the beginning or end of a day as a time. That of a longer period is left unchanged."""
         edge = parts.get("edge")
         part = parts.get("part")
         if edge is None or not (parts.keys() & _SINGLE_DAY_GROUPS or (part and not parts.keys() & _PERIOD_GROUPS)):
@@ -435,6 +434,12 @@ class _PhraseResolver:
             return (END_OF_DAY if self._is_end else _END_OF_WORK,)
         if not named:
             return self._resolve_day_part(part, parts) if part else ()
+        return self._resolve_clock_time(named, part, has_day=has_day)
+
+    def _resolve_clock_time(
+        self, named: Mapping[str, str], part: str | None, *, has_day: bool
+    ) -> tuple[timedelta, ...] | None:
+        """Return what a stated time can mean within a part of the day, or None if it is invalid."""
         if "." in named.get("clock", "") and "half" not in named and not has_day:
             day, month = map(int, named["clock"].split(".")[:2])
             if not self._is_expected or (0 < day < 32 and 0 < month < 13):
@@ -498,3 +503,12 @@ def _combine_all(days: tuple[date, ...], hours: tuple[timedelta, ...]) -> tuple[
 
 def _combine_day_and_time(day: date, since_midnight: timedelta) -> datetime:
     return datetime.combine(day, time()) + since_midnight
+
+
+def _find_plain_offset(parts: Mapping[str, str]) -> str | None:
+    """Return the offset if the parts say nothing else, and it counts neither working days nor whole days."""
+    span = parts.get("span")
+    if not span or "workday" in span or parts.keys() - {"span", "within", "hence", "whole_days"}:
+        return None
+    counts_days = "whole_days" in parts and not parse_offset_terms(span.strip())[0].seconds
+    return None if counts_days else span

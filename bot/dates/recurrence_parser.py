@@ -25,6 +25,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
+from enum import Enum, auto
 from itertools import product
 from typing import Final
 
@@ -303,6 +304,13 @@ def _make_unknown_error(text: str) -> UnknownRecurrenceError:
     )
 
 
+class _DaySelector(Enum):
+    """A way in which a phrase names its days."""
+
+    WEEKDAY = auto()
+    DAY_OF_MONTH = auto()
+
+
 @dataclass(slots=True)
 class _RuleParts:
     """The components of a recurrence, collected from anywhere in the phrase."""
@@ -325,9 +333,29 @@ class _RuleParts:
     """Any of "morning", "afternoon" and "evening"."""
     times: list[TimeOfDay] = field(default_factory=list)
 
+    @property
+    def is_daily(self) -> bool:
+        """Whether the phrase says "every day"."""
+        return self.freq is Frequency.DAILY and self.interval * (self.count or 1) == 1
+
+    def list_day_selectors(self) -> list[_DaySelector]:
+        """List the ways in which the phrase names its days. A valid rule has at most one."""
+        selectors = [
+            _DaySelector.DAY_OF_MONTH for days in (self.nth_weekdays, self.month_days, self.nth_workday) if days
+        ]
+        # In "mondays (first monday of the month)", the weekday adds nothing.
+        is_restated = self.freq is Frequency.MONTHLY and self.weekdays == {day for _, day in self.nth_weekdays}
+        if self.weekdays and not is_restated:
+            selectors.append(_DaySelector.WEEKDAY)
+        return selectors
+
 
 def _add_match(parts: _RuleParts, groups: dict[str, str]) -> bool:
     """Add one pattern match to the parts. Return False if it is invalid or contradicts an earlier one."""
+    return _add_frequency(parts, groups) and _add_days(parts, groups) and _add_time(parts, groups)
+
+
+def _add_frequency(parts: _RuleParts, groups: dict[str, str]) -> bool:
     parts.every = parts.every or "every" in groups
     if "one_of" in groups:
         if parts.count not in (None, 1):
@@ -341,6 +369,10 @@ def _add_match(parts: _RuleParts, groups: dict[str, str]) -> bool:
         if parts.freq and (parts.count or "count" in groups or (parts.freq, parts.interval) != _UNITS[groups["unit"]]):
             return False  # Only a plain repetition is harmless: "monthly, first monday of the month".
         parts.freq, parts.interval = _UNITS[groups["unit"]]
+    return True
+
+
+def _add_days(parts: _RuleParts, groups: dict[str, str]) -> bool:
     if "weekday" in groups:
         parts.weekdays.add(WEEKDAYS.index(groups["weekday"]))
         parts.named_weekday_count += 1
@@ -367,6 +399,10 @@ def _add_match(parts: _RuleParts, groups: dict[str, str]) -> bool:
         if parts.month:
             return False
         parts.month = MONTHS.index(groups["month"]) + 1
+    return True
+
+
+def _add_time(parts: _RuleParts, groups: dict[str, str]) -> bool:
     if "part" in groups:
         parts.day_parts.append(groups["part"])
     if groups.keys() & {"clock", "whole", "name"}:
@@ -380,13 +416,13 @@ def _add_match(parts: _RuleParts, groups: dict[str, str]) -> bool:
 def _iter_rules(parts: _RuleParts) -> Iterator[RRule]:
     """Yield every rule that the parts can mean, including its times of day."""
     times = [hour.candidate_times for hour in parts.times]
-    if parts.day_parts and times:
+    if not times:
+        times = [(timedelta(hours=HOURS_BY_DAY_PART[part][1]),) for part in parts.day_parts]
+    elif parts.day_parts:
         day_parts = parts.day_parts if len(parts.day_parts) > 1 else parts.day_parts * len(times)
         if len(day_parts) != len(times):
             return
         times = [hour.list_times_in_part_of_day(part) for hour, part in zip(parts.times, day_parts, strict=True)]
-    elif parts.day_parts:
-        times = [(timedelta(hours=HOURS_BY_DAY_PART[part][1]),) for part in parts.day_parts]
     if len(times) > 1 and parts.named_weekday_count + len(parts.month_days) + len(parts.nth_weekdays) > 1:
         return  # "monday at 9 and thursday at 17:00"
     for rule, hours in product(_iter_day_rules(parts), product(*times)):
@@ -404,38 +440,43 @@ def _iter_rules(parts: _RuleParts) -> Iterator[RRule]:
 def _iter_day_rules(parts: _RuleParts) -> Iterator[RRule]:
     """Yield every rule that the parts can mean, without times of day."""
     interval = parts.interval * (parts.count or 1)
-    is_daily = parts.freq is Frequency.DAILY and interval == 1
     if parts.excluded_weekdays:
-        if not (is_daily or parts.weekdays or parts.day_parts):
-            return
-        parts.weekdays = (parts.weekdays or {*range(7)}) - parts.excluded_weekdays
+        implied = {*range(7)} if parts.is_daily or parts.day_parts else set()
+        parts.weekdays = (parts.weekdays or implied) - parts.excluded_weekdays
         if not parts.weekdays:
             return
-    if parts.freq is Frequency.MONTHLY and parts.weekdays == {day for _, day in parts.nth_weekdays}:
-        parts.weekdays = set()  # "mondays (first monday of the month)"
-    has_month_day = bool(parts.nth_weekdays or parts.month_days or parts.nth_workday)
-    if sum(map(bool, (parts.weekdays, parts.nth_weekdays, parts.month_days, parts.nth_workday))) > 1:
-        return
-    if parts.month:
-        if has_month_day and parts.freq in (None, Frequency.YEARLY):
-            yield _with_month_days(parts, RRule(freq=Frequency.YEARLY, interval=interval, months=(parts.month,)))
-    elif has_month_day:
-        if parts.freq is None and parts.every and len(parts.nth_weekdays) == 1:
-            ((nth, weekday),) = parts.nth_weekdays
-            if nth > 1:  # "every second tuesday"
-                yield RRule(freq=Frequency.WEEKLY, interval=nth, weekdays=((0, weekday),))
-        is_repeated = parts.every or len(parts.nth_weekdays) > 1 or len(parts.month_days) > 1
-        if parts.freq is Frequency.MONTHLY or (parts.freq is None and is_repeated):
-            yield _with_month_days(parts, RRule(freq=Frequency.MONTHLY, interval=interval))
-    elif parts.weekdays:
-        if parts.freq is Frequency.DAILY and interval % 7 == 0:  # "every 14 days on monday"
-            parts.freq = Frequency.WEEKLY
-            interval //= 7
-        if is_daily or parts.freq in (None, Frequency.WEEKLY):
+    match parts.list_day_selectors():
+        case [_DaySelector.DAY_OF_MONTH]:
+            yield from _iter_month_day_rules(parts, interval)
+        case _ if parts.month:
+            return  # A month needs a day.
+        case [_DaySelector.WEEKDAY]:
             weekdays = sort_weekdays({(0, day) for day in parts.weekdays})
-            yield RRule(freq=Frequency.WEEKLY, interval=interval, weekdays=weekdays)
-    elif parts.freq or parts.day_parts or (parts.every and parts.times):
-        yield RRule(freq=parts.freq or Frequency.DAILY, interval=interval)
+            if parts.freq is Frequency.DAILY and interval % 7 == 0:  # "every 14 days on monday"
+                yield RRule(freq=Frequency.WEEKLY, interval=interval // 7, weekdays=weekdays)
+            elif parts.is_daily or parts.freq in (None, Frequency.WEEKLY):
+                yield RRule(freq=Frequency.WEEKLY, interval=interval, weekdays=weekdays)
+        case [] if parts.freq or parts.day_parts or (parts.every and parts.times):
+            yield RRule(freq=parts.freq or Frequency.DAILY, interval=interval)
+        case _:
+            return
+
+
+def _iter_month_day_rules(parts: _RuleParts, interval: int) -> Iterator[RRule]:
+    """Yield every rule that a day of the month can mean, such as "the 15th" or "second tuesday"."""
+    match parts.freq:
+        case None | Frequency.YEARLY if parts.month:
+            yield _with_month_days(parts, RRule(freq=Frequency.YEARLY, interval=interval, months=(parts.month,)))
+        case Frequency.MONTHLY if not parts.month:
+            yield _with_month_days(parts, RRule(freq=Frequency.MONTHLY, interval=interval))
+        case None if parts.every or len(parts.nth_weekdays) > 1 or len(parts.month_days) > 1:
+            if len(parts.nth_weekdays) == 1:
+                ((nth, weekday),) = parts.nth_weekdays
+                if nth > 1:  # "every second tuesday"
+                    yield RRule(freq=Frequency.WEEKLY, interval=nth, weekdays=((0, weekday),))
+            yield _with_month_days(parts, RRule(freq=Frequency.MONTHLY, interval=interval))
+        case _:
+            return
 
 
 def _with_month_days(parts: _RuleParts, rule: RRule) -> RRule:

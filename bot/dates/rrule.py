@@ -155,10 +155,13 @@ def _is_describable(rule: RRule) -> bool:
         case Frequency.DAILY | Frequency.WEEKLY:
             every_few_days = rule.freq is Frequency.DAILY and rule.interval > 1
             return not (has_month_day or rule.months or (every_few_days and rule.weekdays))
-        case Frequency.MONTHLY if rule.months:
-            return False
-        case Frequency.YEARLY if bool(rule.months) != bool(rule.month_days or rule.weekdays):
-            return False
+        case Frequency.MONTHLY:
+            return not rule.months and _has_describable_month_days(rule)
+        case Frequency.YEARLY:
+            return bool(rule.months) == bool(rule.month_days or rule.weekdays) and _has_describable_month_days(rule)
+
+
+def _has_describable_month_days(rule: RRule) -> bool:
     days_per_month = 1 if rule.month_day_clamped_to_month_end else len(rule.month_days or rule.weekdays)
     if len(rule.months) * days_per_month > _MAX_DATES:
         return False

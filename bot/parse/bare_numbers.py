@@ -46,12 +46,19 @@ def convert_numbers_to_ids(
     final = _FINAL_NUMBER.fullmatch(join_tokens_as_typed(tokens[-3:]))
     if final and takes_number and not needs_id and not any(token.name for token in tokens):
         return [*tokens[:-1], make_id_token(letter, final[1])], False
+    return _convert_first_number(signature, tokens, letter, needs_id=needs_id)
+
+
+def _convert_first_number(
+    signature: CommandSignature, tokens: Sequence[Token], letter: str, *, needs_id: bool
+) -> tuple[Sequence[Token], bool]:
     first, *rest = tokens
     number = NUMBER_PATTERN.fullmatch(first.raw)
     if number is None:
         return tokens, True
     converted = [make_id_token(letter, number[1]), *rest]
-    if not needs_id and takes_number:  # `vote 2` is for an option, but `vote 2 yes` is probably in P-2.
+    if not needs_id and _takes_number(signature, tokens):
+        # `vote 2` is for an option, but `vote 2 yes` is probably in P-2.
         return (converted, False) if len(rest) == 1 and rest[0].raw.isalpha() else (tokens, True)
     if not needs_id and first.raw.startswith("#"):  # `nominate #7` names a participant.
         return tokens, True

@@ -84,12 +84,7 @@ def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False
     if isinstance(kind, EntityParam) and param.syntax is not ValueSyntax.PEOPLE:
         return _match_ids(kind, tokens)
     phrase = join_tokens_unquoted(tokens).rstrip(_TRAILING)
-    if isinstance(kind, ChoiceParam):
-        items = parse_list(phrase) if kind.multiple else (phrase,)
-        if items and all(kind.find_choice(item) is not None for item in items):
-            return phrase
-    keywords = kind.keywords if isinstance(kind, EntityParam) else None
-    if keywords is not None and (keywords.find_choice(phrase) or CHANNEL_MENTION_PATTERN.fullmatch(phrase)):
+    if _is_listed_value(param, phrase):
         return phrase
     if param.syntax is ValueSyntax.PEOPLE:
         return match_people(phrase.split())
@@ -98,6 +93,18 @@ def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False
     if param.is_date:
         return phrase if _is_date_value(param, phrase, is_named=is_named) else None
     return phrase if _is_simple_value(param, phrase) else None
+
+
+def _is_listed_value(param: Param, phrase: str) -> bool:
+    """Return whether a phrase consists of the parameter's choices or keywords."""
+    match param.type:
+        case ChoiceParam() as kind:
+            items = parse_list(phrase) if kind.multiple else (phrase,)
+            return bool(items) and all(kind.find_choice(item) is not None for item in items)
+        case EntityParam(keywords=keywords) if keywords is not None:
+            return bool(keywords.find_choice(phrase) or CHANNEL_MENTION_PATTERN.fullmatch(phrase))
+        case _:
+            return False
 
 
 def _is_person(word: str) -> bool:

@@ -63,7 +63,8 @@ class EmailReplyHandler(Generic[T]):
     async def _dispatch(self, email: InboundEmail, *, has_body: bool) -> MailboxAction:
         sent_emails, is_on_list, is_own_email = await self._engine.store.read(lambda tx: self._load_context(tx, email))
         personal = [sent for sent in sent_emails if "@" not in sent.account.user]
-        if email.is_from_mailing_list and is_on_list:
+        is_list_post = email.is_from_mailing_list and is_on_list
+        if is_list_post:
             await self._report_exposed(personal)
             sent_emails = [sent for sent in sent_emails if sent not in personal]
         if is_own_email and email.is_from_mailing_list:
@@ -71,18 +72,16 @@ class EmailReplyHandler(Generic[T]):
         if not has_body and (sent_emails or email.is_delivery_report):
             return MailboxAction.FETCH_BODY
         if not sent_emails:  # Other discussion on a group's list is deleted unread.
-            return MailboxAction.DELETE if email.is_from_mailing_list and is_on_list else MailboxAction.LEAVE
+            return MailboxAction.DELETE if is_list_post else MailboxAction.LEAVE
         sent_email = sent_emails[0]
-        if email.is_hard_bounce and sent_email in personal:
-            await self._engine.store.write(lambda tx: tx.record_bounce(sent_email, self._clock.now()))
-        is_automatic = email.is_automatic_or_relayed if sent_email in personal else email.is_automatic
-        if is_automatic:
-            return MailboxAction.DELETE
         if sent_email in personal:
-            await self._submit_reply(sent_email, email)
-        elif email.is_out_of_office:  # This is only a heuristic, so leave the email for a person to check.
-            return MailboxAction.LEAVE
-        else:
+            if email.is_hard_bounce:
+                await self._engine.store.write(lambda tx: tx.record_bounce(sent_email, self._clock.now()))
+            if not email.is_automatic_or_relayed:
+                await self._submit_reply(sent_email, email)
+        elif not email.is_automatic:
+            if email.is_out_of_office:  # This is only a heuristic, so leave the email for a person to check.
+                return MailboxAction.LEAVE
             await self._submit_comment(sent_email, email)
         return MailboxAction.DELETE
 

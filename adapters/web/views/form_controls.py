@@ -183,10 +183,10 @@ def make_schedule_control(field: FormField, start_value: str, inputs: SubmittedI
         selected = next((key for key, rule in rules.items() if rule == field.value), _TYPED_SCHEDULE)
     if selected == "weekday" and start is None:
         selected = "month"
-    clock = f" at {start:%H:%M}" if start and ":" in start_value else ""
-    labels = {key: parse_recurrence(rule + clock).describe() for key, rule in rules.items()}
-    if not clock:  # A description would name a default time, although one may still be picked.
-        labels |= {key: label for key, label in _PERIOD_LABELS.items() if key in labels}
+    if start and ":" in start_value:
+        labels = {key: parse_recurrence(f"{rule} at {start:%H:%M}").describe() for key, rule in rules.items()}
+    else:  # A description would name a default time, although one may still be picked.
+        labels = {key: _PERIOD_LABELS.get(key) or parse_recurrence(rule).describe() for key, rule in rules.items()}
     return ScheduleControl(start, labels | own_labels, selected)
 
 
