@@ -18,7 +18,7 @@ from bot.app.bootstrap import build_app
 from bot.contracts.interactions import MessageContent
 from bot.jobs.outbox_dispatcher import BATCH_SIZE
 from bot.ports.queues import QueuePriority
-from commands.polls.models import POLL_CARD_KIND, RESULT_MESSAGE_KIND
+from commands.polls.domain.outbox_kinds import POLL_CARD_KIND, RESULT_MESSAGE_KIND
 from storage.engine import outbox
 from storage.polls import polls
 from storage.session import UnitOfWork

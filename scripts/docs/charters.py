@@ -15,7 +15,7 @@ from bot.i18n import LazyText
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.governance.charters.selectors import load_presets
 from commands.governance.charters.views import overview
-from commands.polls.api.opening import group_rules
+from commands.polls.selectors import group_rules
 from tests.support.docs.documents import ROOT
 
 CHARTERS_DIR = ROOT / "docs" / "charters"

@@ -13,7 +13,7 @@ import pytest
 from benchmarks.group_builder import CREATOR, BenchGroup, format_voter_name
 from bot.contracts.interactions import Reply
 from bot.rendering.plain_text import render_plain_reply
-from commands.polls.api.results import determination
+from commands.polls.selectors import determination
 from storage.engine import outbox
 from storage.polls import polls
 from tests.support.database.growth import count_sqlite_steps

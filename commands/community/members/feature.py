@@ -28,7 +28,7 @@ from commands.community.members.handlers import (
     roles,
 )
 from commands.community.members.views.accounts import format_account
-from commands.polls.api.opening import BindingPollEnded
+from commands.polls.domain.events import BindingPollEnded
 from storage.account import notifications as notification_storage
 from storage.audit_kinds import MemberAudit, OfficeAudit
 from storage.members import alternates as alternate_storage

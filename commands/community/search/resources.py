@@ -14,9 +14,10 @@ from commands.common.context import Context
 from commands.community.search import matching
 from commands.community.search.commands import Search
 from commands.community.search.schemas import SearchFilters, SearchPage, SearchResult, SearchSnippet, TextSpan
-from commands.polls.api.results import OutcomeTone, summarize_polls
-from commands.polls.api.timeline import NAMED_VOTE_STATES
-from commands.polls.api.voting import format_objection_author
+from commands.polls.schemas import OutcomeTone
+from commands.polls.selectors.details import NAMED_VOTE_STATES
+from commands.polls.selectors.read_models import summarize_polls
+from commands.polls.views.labels import format_objection_author
 from storage import search
 from storage.action_items import ActionItemStatus
 from storage.objections.objections import Objection

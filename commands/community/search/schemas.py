@@ -5,7 +5,7 @@ from __future__ import annotations
 from pydantic import AwareDatetime
 
 from bot.domain.schemas import CursorPage, FilterText, Schema
-from commands.polls.api.results import OutcomeTone
+from commands.polls.schemas import OutcomeTone
 from storage.search import RecordKind
 
 

@@ -10,7 +10,7 @@ from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.governance.charters import notifications, permissions, resources, selectors, summaries
 from commands.governance.charters.handlers import adoption, show
-from commands.polls.api.opening import BindingPollEnded
+from commands.polls.domain.events import BindingPollEnded
 from storage.audit_kinds import CharterAudit
 from storage.session import UnitOfWork
 

@@ -26,7 +26,7 @@ from commands.governance.charters.permissions import can_adopt_without_vote
 from commands.governance.charters.schemas import PresetCategory
 from commands.governance.charters.selectors import ORGANIZATION_NEUTRAL_PRESET_NAMES, get_preset, load_presets
 from commands.governance.charters.views import labels, overview
-from commands.polls.api.opening import group_rules
+from commands.polls.selectors import group_rules
 from storage.charters import charters
 
 _CATEGORIES_BY_PREFIX = {

@@ -19,7 +19,8 @@ from bot.domain.charter_values import (
     AppealStage,
 )
 from bot.i18n import Text
-from commands.polls.api.results import determination, is_adopting_designation
+from commands.polls.domain.consensus_levels import is_adopting_designation
+from commands.polls.selectors import determination
 
 IMPLEMENTATION_UPDATE_INTERVAL: Final = timedelta(days=91)
 """Time after the last status update at which facilitators are asked for another."""

@@ -32,7 +32,10 @@ from commands.governance.decisions.selectors import (
     search_decisions,
 )
 from commands.governance.decisions.views.implementation import format_brief_progress
-from commands.polls.api import results
+from commands.polls.commands import ShowPoll
+from commands.polls.domain.outcome import PollOutcome
+from commands.polls.selectors.outcome import get_outcome, list_outcomes
+from commands.polls.selectors.read_models import make_outcome
 from storage import disclosures
 from storage.action_items import ActionItem
 from storage.decisions import appeals, decisions
@@ -101,7 +104,7 @@ def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Deci
     if decision.is_declared and decision.is_in_force:
         actions += list_unavailable_actions(ctx, decision, [commands.ChallengeOutcome], actions)
     row = closed.get_ended_poll(tx, decision.poll_id)
-    outcome = results.get_outcome(tx, row, public=ctx.is_outsider)
+    outcome = get_outcome(tx, row, public=ctx.is_outsider)
     return schemas.Decision(
         **dict(make_list_item(ctx, outcome, decision, progress)),
         review_at=decision.review_at,
@@ -116,14 +119,14 @@ def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Deci
     )
 
 
-def get_decision_of_poll(ctx: Context, command: results.ShowPoll) -> schemas.Decision:
+def get_decision_of_poll(ctx: Context, command: ShowPoll) -> schemas.Decision:
     """Get the decision that resulted from a poll."""
     if (decision := decisions.find_for_poll(ctx.tx, command.poll.id)) is None:
         raise not_found_error(Text("That decision was not found in this group."))
     return _make_decision(ctx, decision, command.poll)
 
 
-def list_disputed_items(ctx: Context, command: results.ShowPoll) -> schemas.DisputedItems:
+def list_disputed_items(ctx: Context, command: ShowPoll) -> schemas.DisputedItems:
     """List the challenges, appeals and minority views on the items of a multipart poll."""
     rows = closed.list_poll_items_with_decisions(ctx.tx, command.poll.id) if command.poll.item_count else []
     decided = [row.decision for row in rows if row.decision]
@@ -174,7 +177,7 @@ def _make_list_items(ctx: Context, rows: Sequence[EndedPoll]) -> list[DecisionLi
     listed = [(row, row.decision) for row in rows if row.decision]
     histories = load_implementation_histories(ctx.tx, [entry for _, entry in listed if not entry.item_number])
     progress = {key: history.compute_progress(ctx.now) for key, history in histories.items()}
-    outcomes = results.list_outcomes(ctx.tx, rows, public=ctx.is_outsider)
+    outcomes = list_outcomes(ctx.tx, rows, public=ctx.is_outsider)
     jurisdictions = disclosures.count_jurisdictions(ctx.tx, [row.poll.id for row in rows])
     return [
         make_list_item(ctx, outcomes[row.poll.id], decision, progress.get(decision.id), jurisdictions)
@@ -184,7 +187,7 @@ def _make_list_items(ctx: Context, rows: Sequence[EndedPoll]) -> list[DecisionLi
 
 def make_list_item(
     ctx: Context,
-    outcome: results.PollOutcome,
+    outcome: PollOutcome,
     decision: Decision,
     progress: ImplementationProgress | None,
     jurisdictions: Mapping[int, tuple[int, int]] | None = None,
@@ -200,7 +203,7 @@ def make_list_item(
         question=ctx.localize(verbatim_text(decision.poll.question)),
         state=decision.state,
         state_label=ctx.localize(_STATE_LABELS[decision.state]),
-        outcome=results.make_outcome(ctx, outcome),
+        outcome=make_outcome(ctx, outcome),
         decided_at=decision.decided_at,
         implementation=_summarize_progress(ctx, progress) if progress and decision.is_in_force else None,
         jurisdiction_summary=ctx.localize(conflicts) if conflicts else None,
@@ -287,8 +290,8 @@ RESOURCES = (
     Query("decisions", commands.ListDecisions, list_decisions, DecisionFilters),
     Query("decisions/recent", commands.ListDecisions, list_recent_decisions),
     Query(_DECISION, commands.ShowDecision, get_decision),
-    Query("polls/{poll}/decision", results.ShowPoll, get_decision_of_poll),
-    Query("polls/{poll}/disputed-items", results.ShowPoll, list_disputed_items),
+    Query("polls/{poll}/decision", ShowPoll, get_decision_of_poll),
+    Query("polls/{poll}/disputed-items", ShowPoll, list_disputed_items),
     Mutation("polls/{poll}/decision", commands.DetermineOutcome, returns="polls/{poll}/decision", creates=True),
     Mutation(f"{_DECISION}/challenge", commands.ChallengeOutcome, returns=_DECISION),
     Mutation(f"{_DECISION}/appeal", commands.AppealOutcome, returns=_DECISION),

@@ -24,7 +24,7 @@ from commands.governance.decisions.models import (
     STATUS_UNCHANGED_KEYWORD,
     ImplementationStatus,
 )
-from commands.polls.api.results import Outcome
+from commands.polls.schemas import Outcome
 from storage.decisions.appeals import AppealStatus
 from storage.decisions.decisions import DecisionStatus
 

@@ -23,9 +23,9 @@ from commands.governance.decisions.domain import (
 )
 from commands.governance.decisions.models import WHOLE_DECISION_ITEM_NUMBER, ImplementationHistory
 from commands.governance.decisions.views import cards
-from commands.polls.api import results
-from commands.polls.api.opening import group_rules
-from commands.polls.api.results import determination
+from commands.polls.selectors import determination, group_rules
+from commands.polls.selectors.outcome import list_outcomes
+from commands.polls.views.determinations import format_consensus_level
 from storage.action_items import ActionItem, ActionItemEvent
 from storage.db.normalize import contains_words, filter_matches, normalize_name
 from storage.decisions import appeals, decisions, implementation
@@ -105,7 +105,7 @@ def suggest_decisions(ctx: Context, raw: str, accepts: SuggestionFilter) -> Sequ
     candidates = [row.decision for row in newest if row.decision]
     matches = filter_matches(candidates, raw, accepts, lambda decision: f"{decision.short_id} {decision.poll.question}")
     shown = matches[:MAX_MENU_OPTIONS]
-    outcomes = results.list_outcomes(ctx.tx, [rows[decision.id] for decision in shown], public=ctx.is_outsider)
+    outcomes = list_outcomes(ctx.tx, [rows[decision.id] for decision in shown], public=ctx.is_outsider)
     return [
         Suggestion(decision.short_id, cards.format_decision_line(decision, outcomes[decision.poll_id]))
         for decision in shown
@@ -125,7 +125,7 @@ def suggest_consensus_designations(ctx: Context, raw: str, accepts: SuggestionFi
     )
     query = normalize_name(raw)
     return [
-        Suggestion(outcome, results.format_consensus_level(outcome))
+        Suggestion(outcome, format_consensus_level(outcome))
         for outcome in outcomes
         if query in normalize_name(outcome) and accepts(outcome)
     ]
@@ -139,7 +139,7 @@ def suggest_adoption_meanings_of_designation(ctx: Context, raw: str, accepts: Su
         _list_meanings(ctx, poll) if poll is not None and poll.has_result else (ADOPTED_MEANING, NOT_ADOPTED_MEANING)
     )
     return [
-        Suggestion(meaning, results.format_consensus_level(meaning))
+        Suggestion(meaning, format_consensus_level(meaning))
         for meaning in meanings
         if query in normalize_name(meaning) and accepts(meaning)
     ]

@@ -22,8 +22,9 @@ from commands.governance.decisions.resources import make_list_item
 from commands.governance.decisions.selectors import load_implementation_histories, load_implementation_history
 from commands.governance.decisions.views import cards
 from commands.governance.decisions.views import implementation as views
-from commands.polls.api import results
-from commands.polls.api.results import PollOutcome
+from commands.polls.domain.outcome import PollOutcome
+from commands.polls.selectors.outcome import get_outcome, list_outcomes
+from commands.polls.summaries import minutes
 from storage.decisions import decisions
 from storage.decisions.decisions import Decision
 from storage.polls import closed, pending_outcomes
@@ -73,7 +74,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
 def make_outcome_minutes_line(tx: UnitOfWork, group_id: int, short_id: str, name: str) -> MinutesLine | None:
     """Return the line in the minutes for a determined outcome, or None if there is no such decision."""
     decision = decisions.find_by_number(tx, group_id, *parse_short_id_with_item(short_id, "d"))
-    return None if decision is None else results.make_outcome_minutes_line(tx, decision.poll)
+    return None if decision is None else minutes.make_outcome_minutes_line(tx, decision.poll)
 
 
 def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
@@ -116,7 +117,7 @@ def _iter_decisions_in_period(context: SummaryContext[UnitOfWork]) -> Iterable[_
     tx = context.tx
     rows = closed.list_decided_between(tx, context.group.id, context.since, context.until, context.visible_since)
     histories = load_implementation_histories(tx, [row.decision for row in rows if row.decision])
-    outcomes = results.list_outcomes(tx, rows, public=context.is_for_outsider)
+    outcomes = list_outcomes(tx, rows, public=context.is_for_outsider)
     for row in rows:
         assert row.decision is not None
         history = histories[row.decision.id]
@@ -184,13 +185,13 @@ def find_decision_summary(ctx: Context, short_id: str) -> DecisionSummary | None
     if decision is None:
         return None
     row = closed.get_ended_poll(tx, decision.poll_id)
-    outcome = results.get_outcome(tx, row, public=True)
+    outcome = get_outcome(tx, row, public=True)
     progress = load_implementation_history(tx, decision).compute_progress(ctx.now)
     return DecisionSummary(
         list_item=cards.make_list_item(
             decision, outcome, views.format_brief_progress(progress) if decision.is_in_force else None
         ),
-        model=make_list_item(ctx, results.get_outcome(tx, row, public=ctx.is_outsider), decision, progress),
+        model=make_list_item(ctx, get_outcome(tx, row, public=ctx.is_outsider), decision, progress),
         proposed_at=decision.poll.began_at,
         is_adopted=outcome.is_adopted,
         implementation_status=progress.status.value if progress.progress_by_item else "",

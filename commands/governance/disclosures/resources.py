@@ -10,11 +10,11 @@ from commands.common.context import Context
 from commands.governance.disclosures import commands, schemas, views
 from commands.governance.disclosures.buttons import make_disclose_button
 from commands.governance.disclosures.selectors import load_poll_disclosures
-from commands.polls.api import results
+from commands.polls.commands import ShowPoll
 from storage.members.references import get_person_refs
 
 
-def get_poll_disclosures(ctx: Context, command: results.ShowPoll) -> schemas.PollDisclosures:
+def get_poll_disclosures(ctx: Context, command: ShowPoll) -> schemas.PollDisclosures:
     """Get the disclosures about a poll, as far as the viewer may read them."""
     poll = command.poll
     loaded = load_poll_disclosures(ctx, poll)
@@ -58,6 +58,6 @@ def get_poll_disclosures(ctx: Context, command: results.ShowPoll) -> schemas.Pol
 
 
 RESOURCES = (
-    Query("polls/{poll}/disclosures", results.ShowPoll, get_poll_disclosures),
+    Query("polls/{poll}/disclosures", ShowPoll, get_poll_disclosures),
     Mutation("disclosures", commands.Disclose),
 )

@@ -12,7 +12,7 @@ from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.governance.disclosures.permissions import can_answer
-from commands.polls.api.voting import find_own_voter
+from commands.polls.selectors.own_vote import find_own_voter
 from storage import disclosures
 from storage.charters import policies
 from storage.db.normalize import normalize_name

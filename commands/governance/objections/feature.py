@@ -17,8 +17,7 @@ from commands.governance.objections.models import MAILING_LIST_RESPONSE_MESSAGE_
 from commands.governance.objections.services import mailing_lists
 from commands.governance.objections.services.amendments import apply_amendment_vote_result
 from commands.governance.objections.views import cards
-from commands.polls.api.opening import BindingPollEnded
-from commands.polls.api.voting import MailingListCommentReceived, VoteChanged
+from commands.polls.domain.events import BindingPollEnded, MailingListCommentReceived, VoteChanged
 from storage.audit_kinds import CommentAudit, ObjectionAudit
 from storage.objections import objections
 from storage.polls import polls

@@ -17,8 +17,8 @@ from commands.governance.objections.commands import MAX_ORGANIZATION_LENGTH
 from commands.governance.objections.services import anonymous, raising
 from commands.governance.objections.services.discussion import DISCUSSION_QUOTA
 from commands.governance.objections.views import discussion, public_comments
-from commands.polls.api import voting
-from commands.polls.api.voting import find_own_voter, format_item_label
+from commands.polls.selectors.own_vote import does_objection_replace_vote, find_own_voter
+from commands.polls.views.items import format_item_label
 from storage.objections import comments
 from storage.objections.objections import CommentOpinion, Objection
 from storage.polls import polls
@@ -45,7 +45,7 @@ def customize_objection_form(ctx: Context, arguments: Mapping[str, Any], form: F
     earlier = raising.find_objection_to_reword(ctx, poll, permissions.require_eligible_objector(ctx, poll))
     if earlier is not None:
         form = form.with_initial_values({"text": earlier.text, "resolve": earlier.remedy})
-    if voting.does_objection_replace_vote(poll, find_own_voter(ctx, poll)):
+    if does_objection_replace_vote(poll, find_own_voter(ctx, poll)):
         warning = Text("You have already voted. If you object under your name, your objection replaces your vote.")
         form = replace(form, subtitle=join_lines(form.subtitle, warning))
     attributions = anonymous.list_author_attribution_choices(ctx, poll) if earlier is None else ()

@@ -10,7 +10,7 @@ from commands.governance.objections.commands import UNRESOLVED_STATUSES
 from commands.governance.objections.models import Submission
 from commands.governance.objections.services import anonymous, raising, settling
 from commands.governance.objections.views import confirmations
-from commands.polls.api.voting import VoteChanged
+from commands.polls.domain.events import VoteChanged
 from storage.engine import outbox
 from storage.objections import objections
 from storage.objections.objections import ObjectionKind, ObjectionStatus

@@ -16,7 +16,7 @@ from commands.common.context import Context
 from commands.governance.objections.commands import UNRESOLVED_STATUSES
 from commands.governance.objections.domain import is_new_wording
 from commands.governance.objections.views import cards
-from commands.polls.api.voting import guests
+from commands.polls.services import guests
 from storage.db.normalize import filter_matches
 from storage.members import memberships, people
 from storage.objections import comments, objections

@@ -37,9 +37,11 @@ from commands.governance.objections.commands import (
 )
 from commands.governance.objections.selectors import available_buttons, comment_impact
 from commands.governance.objections.views import public_comments
-from commands.polls.api.results import ShowPoll
-from commands.polls.api.timeline import PollEvent, TimelineEntry, list_timeline, make_vote
-from commands.polls.api.voting import find_own_voter, is_quick_poll
+from commands.polls.commands import ShowPoll
+from commands.polls.domain.details import is_quick_poll
+from commands.polls.selectors.own_vote import find_own_voter
+from commands.polls.selectors.read_models import make_vote
+from commands.polls.selectors.timeline import PollEvent, TimelineEntry, list_timeline
 from storage.groups.tables import Participant
 from storage.members.references import StakeholderGroupIndex
 from storage.objections import comments, objections

@@ -8,7 +8,7 @@ from typing import Literal
 from pydantic import AwareDatetime, Field
 
 from bot.domain.schemas import Action, CursorPage, Schema, StakeholderGroupRef, Tabular
-from commands.polls.api.timeline import Vote
+from commands.polls.schemas import Vote
 
 
 class Statement(Schema):

@@ -9,7 +9,7 @@ from bot.framework.summaries import CountsByStakeholderGroup, MinutesLine, Summa
 from bot.i18n import LazyText, Text
 from bot.parse.tokenizer import parse_short_id_number
 from commands.governance.objections.views import cards, public_comments
-from commands.polls.api.voting import format_objection_author
+from commands.polls.views.labels import format_objection_author
 from storage.objections import comments, objections
 from storage.objections.objections import Objection
 from storage.session import UnitOfWork

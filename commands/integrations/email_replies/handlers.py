@@ -40,9 +40,12 @@ from commands.integrations.email_replies.commands import (
     SubmitEmailReplyFromWeb,
 )
 from commands.integrations.email_replies.notifications import queue_response
-from commands.polls.api import results, voting
-from commands.polls.api.voting import find_own_voter, get_own_voters
 from commands.polls.commands import CastVote
+from commands.polls.domain.events import MailingListCommentReceived
+from commands.polls.selectors.outcome import get_outcome
+from commands.polls.selectors.own_vote import find_own_voter, get_own_voters
+from commands.polls.selectors.voting_facts import render_voting_facts
+from commands.polls.views.email_votes import format_email_choice, list_email_vote_choices, parse_email_reply
 from storage import disclosures
 from storage.account import revocations
 from storage.polls import polls
@@ -85,7 +88,7 @@ def show_poll_text_for_email(ctx: Context, command: ShowPollTextForEmail) -> Rep
     request = None
     if is_asked and (proposer := poll.proposer.name):
         request = Heading(Text("{name} asks for your vote.", name=proposer))
-    return Reply.from_parts(notices, request, text, voting.render_voting_facts(ctx.tx, poll, voter))
+    return Reply.from_parts(notices, request, text, render_voting_facts(ctx.tx, poll, voter))
 
 
 def _list_items(ctx: Context, poll: Poll) -> Sequence[Poll]:
@@ -134,7 +137,7 @@ def _process_reply(ctx: Context, email: TrackedEmail, command: ReceiveReply) -> 
         return views.render_no_single_poll_response(), False
     ctx = _make_account_context(ctx, email.account, poll.group_id)
     with use_input_languages(ctx.locale.language, ctx.group.language):
-        parsed = voting.parse_email_reply(poll, text)
+        parsed = parse_email_reply(poll, text)
         if (obstacle := _find_obstacle(ctx, email, poll)) is not None:
             return obstacle, False
         if command.sender:
@@ -167,11 +170,11 @@ def _find_obstacle(ctx: Context, email: TrackedEmail, poll: Poll) -> Reply | Non
     if poll.state != PollStatus.OPEN or ctx.now >= poll.closes_at:
         return views.render_poll_ended_response(
             poll,
-            results.get_outcome(ctx.tx, poll).label_with_explanation if poll.state == PollStatus.CLOSED else None,
+            get_outcome(ctx.tx, poll).label_with_explanation if poll.state == PollStatus.CLOSED else None,
         )
     if not poll.is_current_text(email.quoted_poll_hash):
         return views.render_question_changed(poll)
-    if not voting.list_email_vote_choices(poll):
+    if not list_email_vote_choices(poll):
         return views.render_web_vote_required(
             poll,
             views.SECRET_BALLOT_NOTICE if poll.visibility == "secret" else views.BALLOT_NEEDS_WEB_PAGE_NOTICE,
@@ -279,16 +282,14 @@ def receive_mailing_list_comment(ctx: Context, command: ReceiveMailingListCommen
     if person_id is None:
         ctx = replace(ctx, person=replace(ctx.person, name=command.sender.partition("@")[0]))
     with use_input_languages(ctx.locale.language, ctx.group.language):
-        parsed = voting.parse_email_reply(poll, command.text)
+        parsed = parse_email_reply(poll, command.text)
     voter = find_own_voter(ctx, poll)
     if parsed is not None and voter is not None:
         # This is not a comment even if they have voted. Otherwise a forged post would reveal who has voted.
         if not voter.has_voted and sent_emails.find_response(tx, key := f"{poll.key} {person_id}") is None:
             queue_response(ctx, key, account, views.render_mailing_list_vote_prompt(poll, parsed[0]))
         return Reply(())
-    ctx.emit_event(
-        voting.MailingListCommentReceived(poll, command.text, MessageRef(ctx.request.channel, email.message_id))
-    )
+    ctx.emit_event(MailingListCommentReceived(poll, command.text, MessageRef(ctx.request.channel, email.message_id)))
     # The response to a comment goes to this address. The quota stops a forger from having the bot write to
     # arbitrary addresses.
     if command.sender and not accounts and tx.spend_email_quota(EmailQuota.MAILING_LIST_COMMENTERS, ctx.now, 1):
@@ -304,9 +305,7 @@ def customize_reply_form(ctx: Context, arguments: Mapping[str, Any], form: Form)
     poll: Poll | None = arguments.get("poll")
     if poll is None:
         return form
-    choices = tuple(
-        Suggestion(choice, voting.format_email_choice(poll, choice)) for choice in voting.list_email_vote_choices(poll)
-    )
+    choices = tuple(Suggestion(choice, format_email_choice(poll, choice)) for choice in list_email_vote_choices(poll))
     hint: LazyText = Text("You replied by email, but your vote has not been counted yet.")
     if ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
         paragraphs = views.list_poll_paragraphs(poll, _list_items(ctx, poll))

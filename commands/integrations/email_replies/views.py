@@ -19,8 +19,12 @@ from bot.rendering.phrases import join_lines, prevent_url_autolinking
 from bot.rendering.truncation import truncate_text
 from commands.community.account.commands import ShowInbox
 from commands.integrations.email_replies.commands import SubmitEmailReplyFromWeb
-from commands.polls.api import voting
 from commands.polls.commands import ShowPoll
+from commands.polls.domain.options import list_custom_options
+from commands.polls.domain.time_slots import is_time_slot
+from commands.polls.views.disclosure import format_inference_warning
+from commands.polls.views.email_votes import format_email_choice, list_email_vote_choices, make_answer_buttons
+from commands.polls.views.labels import format_choice_limit, format_non_binding_notice, format_option
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
@@ -55,8 +59,8 @@ def list_poll_paragraphs(poll: Poll, items: Sequence[Poll]) -> list[PollParagrap
     """
     options = (
         f"{number} {option}"
-        for number, option in enumerate(voting.list_custom_options(poll.options), 1)
-        if not voting.is_time_slot(option)
+        for number, option in enumerate(list_custom_options(poll.options), 1)
+        if not is_time_slot(option)
     )
     paragraphs = [
         PollParagraph(poll.text, is_markdown=True),
@@ -86,18 +90,18 @@ def render_poll_text(poll: Poll, items: Sequence[Poll], max_words: int, *, allow
             break
         remaining_words -= len(_WORD.findall(text))
     if slots := [
-        Text("{number}. {label}", number=number, label=voting.format_option(option))
+        Text("{number}. {label}", number=number, label=format_option(option))
         for number, option in enumerate(poll.options, 1)
-        if voting.is_time_slot(option)
+        if is_time_slot(option)
     ]:
         blocks.append(Paragraph(join_lines(*slots)))
-    blocks += [voting.format_choice_limit(poll), voting.format_non_binding_notice(poll)]
+    blocks += [format_choice_limit(poll), format_non_binding_notice(poll)]
     if not is_complete:
         link = link_title_to_entity_page(Text("Read more"), poll.group_id, poll.short_id)
         blocks.append(Paragraph(link))
-    elif choices := voting.list_email_vote_choices(poll):
+    elif choices := list_email_vote_choices(poll):
         blocks.append(Footnote(_format_voting_hint(poll, choices)))
-    answers = voting.make_answer_buttons(poll)
+    answers = make_answer_buttons(poll)
     if 0 < len(answers) <= _MAX_LISTED_CHOICES:
         blocks.append(ButtonRow(answers))
     return to_blocks(blocks)
@@ -131,7 +135,7 @@ def disable_links(text: str) -> str:
 def _format_voting_hint(poll: Poll, choices: Sequence[str]) -> LazyText:
     if len(choices) > _MAX_LISTED_CHOICES:
         return Text("You can also reply to this email with the number of your chosen option on the first line.")
-    *others, last = (voting.format_email_choice(poll, choice) for choice in choices)
+    *others, last = (format_email_choice(poll, choice) for choice in choices)
     listed = last
     if others:
         before = others[0]
@@ -161,7 +165,7 @@ def _render_form_prompt(
 
 def render_vote_counted(poll: Poll, group: GroupProfile, choice: str, reason: str, coordinator: str) -> Reply:
     """Render the confirmation of a vote. `coordinator` is whom to tell if someone else sent it."""
-    vote = voting.format_email_choice(poll, choice)
+    vote = format_email_choice(poll, choice)
     message = Text("{vote}, {reason}", vote=vote, reason=reason) if reason else vote
     text = Text("Your vote on “{question}” has been recorded: {vote}.", question=poll.question, vote=Bold(message))
     change = Text("You can change your vote until {closes}.", closes=ShortDateTime(poll.closes_at))
@@ -170,7 +174,7 @@ def render_vote_counted(poll: Poll, group: GroupProfile, choice: str, reason: st
         warning = Text("If you did not send this vote, please change it.")
     button = button_for(Text("Change vote"), partial(ShowPoll, poll=poll), poll.group_id)
     subject = Text("Vote recorded: {vote}", vote=vote)
-    lines = join_lines(text, voting.format_inference_warning(poll, group), change, warning)
+    lines = join_lines(text, format_inference_warning(poll, group), change, warning)
     return Reply.from_parts(Heading(subject), lines, ButtonRow((button,)))
 
 
@@ -202,7 +206,7 @@ def render_confirm_other_sender_prompt(poll: Poll, text: str, choice: str, sende
 
 def render_mailing_list_vote_prompt(poll: Poll, choice: str) -> Reply:
     """Render the request to vote on the page, for a member in whose name a vote was posted on a list."""
-    vote = voting.format_email_choice(poll, choice)
+    vote = format_email_choice(poll, choice)
     message = join_lines(
         poll.question,
         Text(
@@ -219,7 +223,7 @@ def render_vote_change_prompt(poll: Poll, choice: str, reason: str) -> Reply:
 
     Anyone who has seen the email could have sent the reply, so it changes nothing by itself.
     """
-    vote = voting.format_email_choice(poll, choice)
+    vote = format_email_choice(poll, choice)
     message = join_lines(
         Text("You have already voted on “{question}”, and that vote still counts.", question=poll.question),
         Text("To change your vote to {vote}, confirm the change on the web page.", vote=Bold(vote)),

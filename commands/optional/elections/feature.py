@@ -18,7 +18,7 @@ from commands.optional.elections.handlers import (
     results,
     vacancies,
 )
-from commands.polls.api.opening import BindingPollEnded, BindingPollExtending
+from commands.polls.domain.events import BindingPollEnded, BindingPollExtending
 from storage.audit_kinds import ElectionAudit
 from storage.offices import elections
 from storage.session import UnitOfWork

@@ -17,7 +17,7 @@ from bot.rendering.phrases import (
 )
 from commands.optional.letters.commands import VerifySignature
 from commands.polls.commands import ShowPoll, SigningCapacityChoice, SignLetter
-from commands.polls.views.open_letter import make_sign_button
+from commands.polls.views.letters import make_sign_button
 from storage.polls.polls import Poll
 
 

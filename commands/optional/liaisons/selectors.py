@@ -16,7 +16,7 @@ from bot.rendering.phrases import ensure_full_stop, prevent_url_autolinking, wit
 from commands.common.context import Context
 from commands.optional.liaisons import views
 from commands.optional.liaisons.views import LiaisonEventView, LiaisonRequestView
-from commands.polls.api.results import get_outcome
+from commands.polls.selectors.outcome import get_outcome
 from storage.db.normalize import filter_matches, normalize_name
 from storage.members import memberships, people
 from storage.members.memberships import Member

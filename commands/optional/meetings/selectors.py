@@ -14,7 +14,7 @@ from bot.ids import ParticipantNumber
 from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
 from commands.optional.meetings.views import cards
-from commands.polls.api import opening
+from commands.polls.selectors.agreed_times import AgreedMeetingTime, find_agreed_time, list_offered_times
 from storage.db.normalize import filter_matches
 from storage.optional.meetings import meetings
 from storage.optional.meetings.meetings import Meeting
@@ -82,15 +82,15 @@ def list_confirmed_attendees(tx: UnitOfWork, poll: Poll, trusted: set[Participan
 
 def find_scheduled_meeting(tx: UnitOfWork, poll: Poll) -> ListItem | None:
     """Return the upcoming meeting that was scheduled at one of a poll's times since it opened."""
-    times = opening.list_offered_times(poll)
+    times = list_offered_times(poll)
     upcoming = meetings.list_upcoming(tx, poll.group_id, _MAX_MEETINGS_READ)
     meeting = next((row for row in upcoming if row.starts_at in times and row.planned_at >= poll.opens_at), None)
     return cards.render_list_item(meeting, tx.get_group(poll.group_id).name) if meeting else None
 
 
-def find_time_to_schedule(tx: UnitOfWork, poll_key: str) -> opening.AgreedMeetingTime | None:
+def find_time_to_schedule(tx: UnitOfWork, poll_key: str) -> AgreedMeetingTime | None:
     """Return the time that a poll selected, unless a meeting has already been scheduled at one of its times."""
-    agreed = opening.find_agreed_time(tx, poll_key)
+    agreed = find_agreed_time(tx, poll_key)
     if agreed is None or find_scheduled_meeting(tx, agreed.poll):
         return None
     return agreed

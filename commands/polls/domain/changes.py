@@ -14,9 +14,10 @@ from bot.frozen import frozen
 from bot.i18n import LazyText
 from bot.ids import ParticipantNumber
 from commands.common.delivery.forecast import Forecast
+from commands.polls.domain.details import PollDetails
 from commands.polls.domain.differences import Passage
+from commands.polls.domain.periods import QuorumReduction
 from commands.polls.domain.versions import Wording
-from commands.polls.models import PollDetails, QuorumReduction
 from storage.objections.comments import PollWithUnansweredComments
 from storage.polls.alternates import AvailableAlternate
 from storage.polls.poll_series import PollRecurrence

@@ -1,10 +1,14 @@
-"""The hooks and the event through which polls and meetings learn of each other."""
+"""The hooks and events through which other features take part in a poll."""
+
+from __future__ import annotations
 
 from collections.abc import Callable
+from datetime import datetime
 from typing import Final
 
+from bot.addresses import MessageRef
 from bot.blocks import Button, ListItem
-from bot.framework.events import Event
+from bot.framework.events import Event, PollEndReason
 from bot.framework.hooks import ExtensionPoint
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
@@ -31,3 +35,53 @@ class TimeChoiceUndone(Event):
     """A scheduling poll has been reopened, so the meeting at its chosen time must be cancelled."""
 
     meeting_short_id: str
+
+
+@frozen
+class MailingListCommentReceived(Event):
+    """A post on a mailing list commented on a poll. The caller is its claimed, unverified sender."""
+
+    poll: Poll
+    text: str
+    parent_message_ref: MessageRef
+    """The reference of the message that the post replies to."""
+
+
+@frozen
+class VoteChanged(Event):
+    """A vote was cast, changed or removed in a way that may raise or withdraw an objection."""
+
+    poll: Poll
+    participant_number: ParticipantNumber
+    old_objection_reason: str | None
+    """The reason of the previous vote if it was an objection, otherwise None."""
+    new_objection_reason: str | None
+    """The reason of the new vote if it is an objection, otherwise None."""
+
+
+@frozen
+class BindingPollExtending(Event):
+    """The deadline of a poll whose result a feature carries out is about to move. That feature can refuse it."""
+
+    poll: Poll
+    until: datetime
+    """The new deadline."""
+
+
+@frozen
+class BindingPollEnded(Event):
+    """A poll whose result a feature carries out has ended, and any tie is broken.
+
+    The feature that `poll.purpose` names acts on it.
+    """
+
+    poll: Poll
+    end_reason: PollEndReason
+    winner_indexes: tuple[int, ...] = ()
+    """For a ranking that passed, the indexes in `poll.options` of the winning options."""
+    is_quorate: bool = False
+    """Whether enough members voted for the result to be a decision, whichever way it went."""
+    seat_limited_option_indexes: tuple[int, ...] = ()
+    """For a ranking that passed, the indexes of the options that would have won but for a seat limit."""
+    runner_up_index_tiers: tuple[tuple[int, ...], ...] = ()
+    """The indexes of the other options, best first. Tied options share a tuple."""

@@ -9,7 +9,7 @@ import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
-from datetime import MAXYEAR, MINYEAR, UTC, date, datetime, time
+from datetime import MAXYEAR, MINYEAR, UTC, date, datetime, time, timedelta
 from fractions import Fraction
 from typing import Final
 
@@ -152,3 +152,29 @@ def _evaluate_slot(
 def _sort_key(candidate: tuple[SlotAvailability, Fraction]) -> tuple[Fraction, int, int, int]:
     slot, worst_share = candidate
     return worst_share, slot.night_time_count, -slot.yes_count, -slot.maybe_count
+
+
+@frozen
+class OfferedTime:
+    """An option of an availability poll."""
+
+    starts_at: datetime
+    is_all_day: bool
+    """Whether it is one or more whole days, in which case `starts_at` is noon UTC of the first."""
+    duration_minutes: int | None
+    """None for whole days, or if no end was given."""
+
+
+def parse_offered_time(option: str) -> OfferedTime:
+    """Parse an option of an availability poll.
+
+    Args:
+        option: The option in stored form.
+
+    Returns:
+        Its start and duration.
+    """
+    start = parse_time_slot_option(option)
+    end = find_time_slot_end(option)
+    is_all_day = is_all_day_slot(option)
+    return OfferedTime(start, is_all_day, (end - start) // timedelta(minutes=1) if end and not is_all_day else None)

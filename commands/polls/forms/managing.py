@@ -16,16 +16,15 @@ from bot.framework.series import add_series_subtitle
 from bot.i18n import ShortDateTime, Text, join_and, to_text
 from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
-from commands.polls.models import is_quick_poll
+from commands.polls.domain.details import is_quick_poll
 from commands.polls.permissions import require_can_edit_series
-from commands.polls.selectors import text_version
 from commands.polls.selectors.added_options import list_hideable_options
 from commands.polls.selectors.determination import Neutrality
 from commands.polls.selectors.forecasts import make_opening_forecast
 from commands.polls.services import vote_invalidation
 from commands.polls.services.opening.drafts import get_default_deadline
 from commands.polls.services.opening.time_options import format_time_option_input
-from commands.polls.views import labels
+from commands.polls.views import labels, versions
 from storage.db.base import copy_row
 from storage.polls import ties, voter_rolls
 from storage.polls.polls import Poll
@@ -83,7 +82,7 @@ def customize_removal_form(ctx: Context, arguments: Mapping[str, Any], form: For
     )
     hint = Text("Anyone who chose this option will be asked to vote again.")
     form = form.update_field("option", field_type=FieldType.SELECT, choices=choices, hint=hint, value="")
-    return text_version.add_text_digest_to_form(form, poll)
+    return versions.add_text_digest_to_form(form, poll)
 
 
 def customize_hiding_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:

@@ -11,7 +11,7 @@ from bot.i18n import Text
 from commands.common.context import Context
 from commands.polls.commands import ListPolls
 from commands.polls.selectors.outcome import get_outcomes_by_poll_id
-from commands.polls.selectors.own_voter import get_own_voters
+from commands.polls.selectors.own_vote import get_own_voters
 from commands.polls.views import lists
 from storage.polls import polls
 from storage.polls.states import PollStatus

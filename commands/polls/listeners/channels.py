@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework.events import ChannelAdded
 from commands.common.context import Context
-from commands.polls.models import POLL_CARD_KIND
+from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
 from commands.polls.selectors.details import MAX_OPEN_POLLS
 from storage.engine import outbox
 from storage.polls import polls

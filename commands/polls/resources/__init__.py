@@ -5,17 +5,17 @@ from __future__ import annotations
 from bot.domain.schemas import Filters
 from bot.framework.resources import Mutation, Query
 from commands.polls import commands
-from commands.polls.resources import chosen_time, detail, results, summaries, votes
+from commands.polls.resources import chosen_time, detail, lists, results, votes
 from commands.polls.resources.vote_request import VoteRequest
 from commands.polls.schemas import PollFilters
 
 RESOURCES = (
-    Query("polls", commands.ListPolls, summaries.list_polls, PollFilters),
-    Query("polls/open", commands.ListPolls, summaries.list_open_polls),
+    Query("polls", commands.ListPolls, lists.list_polls, PollFilters),
+    Query("polls/open", commands.ListPolls, lists.list_open_polls),
     Query("polls/times", commands.ListPolls, chosen_time.list_chosen_times),
-    Query("polls/summary", commands.ListPolls, summaries.count_polls),
+    Query("polls/summary", commands.ListPolls, lists.count_polls),
     Query("polls/{poll}", commands.ShowPoll, detail.get_poll),
-    Query("polls/{poll}/summary", commands.ShowPoll, summaries.get_poll_summary),
+    Query("polls/{poll}/summary", commands.ShowPoll, lists.get_poll_summary),
     Query("polls/{poll}/votes", commands.ShowPoll, votes.list_votes, Filters),
     Query("polls/{poll}/availability", commands.ShowPoll, results.get_availability),
     Query("polls/{poll}/count", commands.ShowPoll, results.get_count),

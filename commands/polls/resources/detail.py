@@ -21,18 +21,17 @@ from commands.common.context import Context
 from commands.polls import permissions, schemas
 from commands.polls.commands import CancelPoll, CastVote, ClosePoll, ExtendPoll, RemindVoters, ShowPoll
 from commands.polls.domain.ballots import list_choices
-from commands.polls.models import CallerVote, PollDetails
-from commands.polls.public_comment import guests
-from commands.polls.resources import items, results, summaries, versions, votes
-from commands.polls.selectors.caller_vote import get_caller_vote
-from commands.polls.selectors.choices import get_caller_choice
+from commands.polls.domain.details import CallerVote, PollDetails
+from commands.polls.resources import items, results, versions, votes
+from commands.polls.selectors import read_models
 from commands.polls.selectors.details import build_poll_details
 from commands.polls.selectors.follow_ups import list_follow_ups
 from commands.polls.selectors.forecasts import count_reminder_deliveries
-from commands.polls.selectors.own_voter import find_own_voter
+from commands.polls.selectors.own_vote import find_own_voter, get_caller_choice, get_caller_vote
 from commands.polls.selectors.reach import get_live_turnout
+from commands.polls.services import guests
 from commands.polls.services.voting.proxies import list_represented_members
-from commands.polls.views import confirmations, conflicts, draws, edits, labels, minutes, open_letter
+from commands.polls.views import confirmations, conflicts, draws, edits, labels, letters, minutes
 from commands.polls.views import details as views
 from commands.polls.views.card import make_vote_again_button
 from commands.polls.views.closing import make_stop_series_button
@@ -62,7 +61,7 @@ def get_poll(ctx: Context, command: ShowPoll) -> schemas.Poll:
     groups = StakeholderGroupIndex(ctx)
     own = get_caller_vote(ctx, poll)
     turnout = get_live_turnout(ctx, poll, details.turnout_rows)
-    summary = summaries.make_summary(ctx, groups, poll, details.outcome, turnout)
+    summary = read_models.make_summary(ctx, groups, poll, details.outcome, turnout)
     manage_buttons = permissions.list_manage_buttons(ctx, poll)
     related = _collect_related_details(ctx, details)
     series = _get_series(ctx, poll)
@@ -95,7 +94,7 @@ def get_poll(ctx: Context, command: ShowPoll) -> schemas.Poll:
         follow_ups=[_make_follow_up(ctx, entry) for entry in list_follow_ups(ctx, poll, turnout, manage_buttons)],
         vote_again=_find_vote_again_action(ctx, details),
         silence_notice=ctx.localize_optional(format_silence_notice(details.rules, details.quorum)),
-        choices=[votes.make_choice(ctx, poll, key) for key in list_choices(details.rules, poll.options)],
+        choices=[read_models.make_choice(ctx, poll, key) for key in list_choices(details.rules, poll.options)],
         items=items.list_items(ctx, groups, details),
         item_scores=items.find_scores(ctx, groups, poll),
         draw=_make_draw(ctx, details),
@@ -241,7 +240,7 @@ def _make_own_vote(ctx: Context, details: PollDetails, own: CallerVote) -> schem
     is_open = poll.state == PollStatus.OPEN
     return schemas.OwnVote(
         to_confirm=versions.find_vote_to_confirm(ctx, poll, voter),
-        ballot=votes.make_ballot(poll, get_caller_choice(ctx, poll, voter)) if is_open else None,
+        ballot=read_models.make_ballot(poll, get_caller_choice(ctx, poll, voter)) if is_open else None,
         reason=ctx.localize_optional(voter.reason) if voter and voter.has_voted else None,
         label=label,
         edit_reason=_find_reason_action(ctx, poll, voter) if label else None,
@@ -253,9 +252,9 @@ def _make_own_vote(ctx: Context, details: PollDetails, own: CallerVote) -> schem
 def _find_vote_label(ctx: Context, poll: Poll, voter: Voter | None, own: CallerVote) -> str | None:
     if poll.state != PollStatus.OPEN or voter is None or not voter.has_voted or not own.choice:
         return None
-    if poll.item_count or poll.method in votes.BALLOT_TYPES:
+    if poll.item_count or poll.method in read_models.BALLOT_TYPES:
         return ctx.localize(confirmations.format_vote(poll, own.choice))
-    return votes.make_choice(ctx, poll, own.choice).label
+    return read_models.make_choice(ctx, poll, own.choice).label
 
 
 def _find_reason_action(ctx: Context, poll: Poll, voter: Voter | None) -> Action | None:
@@ -329,7 +328,7 @@ def _make_signatures(ctx: Context, details: PollDetails) -> schemas.Signatures |
     has_signed = bool(number and signatures.find_signature(tx, poll.id, number))
     actions = []
     if poll.state == PollStatus.OPEN:
-        button = open_letter.make_withdraw_signature_button(poll) if has_signed else open_letter.make_sign_button(poll)
+        button = letters.make_withdraw_signature_button(poll) if has_signed else letters.make_sign_button(poll)
         actions.append(make_action(button, ctx.localize))
     return schemas.Signatures(
         organisations=counts.organization_count,

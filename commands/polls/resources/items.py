@@ -8,15 +8,16 @@ from bot.domain.polls.methods import NO
 from bot.i18n import verbatim_text
 from commands.common.context import Context
 from commands.polls import schemas
+from commands.polls.domain.details import PollDetails
 from commands.polls.domain.disclosure import list_small_groups
 from commands.polls.domain.item_scores import (
     ScoreTotal,
     list_top_items,
     make_score_total,
 )
-from commands.polls.models import PollDetails, PollOutcome
-from commands.polls.resources.summaries import make_outcome
+from commands.polls.domain.outcome import PollOutcome
 from commands.polls.selectors.outcome import get_item_outcomes
+from commands.polls.selectors.read_models import make_outcome
 from storage.members.references import StakeholderGroupIndex
 from storage.polls import ballots, poll_items, polls
 from storage.polls.polls import Poll

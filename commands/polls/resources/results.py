@@ -23,16 +23,16 @@ from bot.i18n import Text
 from commands.common.context import Context
 from commands.polls import schemas
 from commands.polls.commands import ChoosePollTime, ShowPoll
+from commands.polls.domain.details import PollDetails
 from commands.polls.domain.events import scheduled_meeting_hook, time_slot_button_hook
 from commands.polls.domain.time_slots import find_time_slot_end, is_all_day_slot, parse_time_slot_option
-from commands.polls.models import PollDetails
 from commands.polls.permissions import require_can_choose_time
 from commands.polls.resources.chosen_time import make_chosen_time_details
-from commands.polls.resources.votes import make_choice
 from commands.polls.schemas import Condition, ConditionKind, Position
 from commands.polls.selectors.ballot_files import find_ballot_export
 from commands.polls.selectors.details import find_visible_result
 from commands.polls.selectors.outcome import get_outcome
+from commands.polls.selectors.read_models import make_choice
 from commands.polls.selectors.voter_lists import can_see_votes
 from commands.polls.tally.outcomes import PairwiseMatrix, PairwiseResult, RoundAction, TransferRound
 from commands.polls.views import labels

@@ -10,7 +10,7 @@ from bot.i18n import to_text
 from commands.common.context import Context
 from commands.polls import schemas
 from commands.polls.domain.differences import Passage
-from commands.polls.resources.votes import make_ballot
+from commands.polls.selectors.read_models import make_ballot
 from commands.polls.selectors.versions import MAX_VERSIONS_LISTED, find_amendment, iter_versions
 from commands.polls.views.confirmations import format_vote
 from commands.polls.views.labels import format_option

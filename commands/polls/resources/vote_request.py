@@ -14,7 +14,7 @@ from bot.errors import invalid_argument_error
 from bot.i18n import Code, Text
 from commands.polls import schemas
 from commands.polls.domain.votes import WITHDRAW_CHOICE
-from commands.polls.resources.votes import BALLOT_TYPES
+from commands.polls.selectors.read_models import BALLOT_TYPES
 
 
 class VoteRequest(RequestBody):

@@ -6,42 +6,31 @@ from collections.abc import Collection
 from typing import Literal, NamedTuple
 
 from bot.blocks import Button
-from bot.domain.polls.choices import RATING_SCALES, Ranking, Ratings, format_option_key, list_option_keys, split_choice
-from bot.domain.polls.methods import ABSTAIN, NEUTRAL_CHOICES, NO, OBJECT, BallotType, VotingMethod
-from bot.domain.schemas import PAGE_SIZE, Filters, PersonRef
+from bot.domain.polls.choices import format_option_key
+from bot.domain.polls.methods import ABSTAIN, OBJECT, BallotType, VotingMethod
+from bot.domain.schemas import PAGE_SIZE, Filters
 from bot.errors import permission_denied_error
 from bot.framework.resources import list_after_cursor, make_action
 from bot.i18n import LazyText, Plural, Text, verbatim_text
-from bot.rendering.disclosure_labels import format_capacity
 from commands.common.context import Context
 from commands.polls import permissions, schemas
 from commands.polls.commands import ShowPoll
 from commands.polls.domain.ballots import list_choices
+from commands.polls.domain.details import CallerVote, PollDetails
 from commands.polls.domain.item_scores import CONFLICT_OF_INTEREST_CHOICE, parse_item_score
 from commands.polls.domain.scores import list_ratings
-from commands.polls.models import CallerVote, PollDetails
-from commands.polls.schemas import Choice, Side
+from commands.polls.schemas import Choice
 from commands.polls.selectors.ballot_files import MAX_EXPORTED_VOTES
-from commands.polls.selectors.own_voter import find_own_voter
+from commands.polls.selectors.own_vote import find_own_voter
+from commands.polls.selectors.read_models import BALLOT_TYPES, get_vote_reason, make_choice, make_vote
 from commands.polls.selectors.voter_lists import can_see_votes
 from commands.polls.views import labels
 from commands.polls.views.disclosure import explain_ballot_privacy, summarize_ballot_privacy
-from commands.polls.views.elections import NONE_OF_THE_CANDIDATES_LABEL
 from commands.polls.views.items import make_item_vote_buttons
 from storage.members.references import StakeholderGroupIndex
 from storage.polls import ballots, interests, poll_items, polls
-from storage.polls.ballots import NamedVote
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus, VoteVisibility
-
-BALLOT_TYPES: dict[VotingMethod, Literal["approval", "ranking", "scores", "availability"]] = {
-    VotingMethod.APPROVAL: "approval",
-    VotingMethod.RANKED: "ranking",
-    VotingMethod.SCORE: "scores",
-    VotingMethod.HUM: "scores",
-    VotingMethod.AVAILABILITY: "availability",
-}
-"""The ballot of each method that does not take a single choice."""
 
 
 def list_votes(ctx: Context, command: ShowPoll, filters: Filters) -> schemas.Votes:
@@ -51,7 +40,7 @@ def list_votes(ctx: Context, command: ShowPoll, filters: Filters) -> schemas.Vot
         raise permission_denied_error(Text("The individual votes in this poll are not visible to you."))
     groups = StakeholderGroupIndex(ctx)
     rows = ballots.list_named_votes(ctx.tx, poll.id, 0, MAX_EXPORTED_VOTES)
-    rows.sort(key=lambda vote: not _get_reason(vote))
+    rows.sort(key=lambda vote: not get_vote_reason(vote))
     following = list_after_cursor(rows, filters.cursor, lambda vote: vote.participant_number)
 
     return schemas.Votes(
@@ -59,71 +48,6 @@ def list_votes(ctx: Context, command: ShowPoll, filters: Filters) -> schemas.Vot
         next_cursor=str(following[PAGE_SIZE - 1].participant_number) if following[PAGE_SIZE:] else None,
         total=len(rows),
     )
-
-
-def make_vote(ctx: Context, groups: StakeholderGroupIndex, poll: Poll, vote: NamedVote) -> schemas.Vote:
-    """Convert a vote that the viewer may see."""
-    choice = None if poll.item_count else make_choice(ctx, poll, vote.choice)
-    return schemas.Vote(
-        voter=PersonRef(
-            id=vote.participant_number,
-            name=ctx.localize_optional(vote.name),
-            stakeholder_group=groups.find(vote.stakeholder),
-        ),
-        proxy=PersonRef(
-            id=vote.proxy_number,
-            name=ctx.localize_optional(vote.proxy_name),
-            stakeholder_group=groups.find(vote.stakeholder),
-        )
-        if vote.proxy_number
-        else None,
-        capacity=vote.capacity,
-        capacity_label=ctx.localize(format_capacity(vote.capacity)) if vote.capacity else None,
-        ballot=make_ballot(poll, vote.choice),
-        label=choice.label if choice else None,
-        side=choice.side if choice else None,
-        reason=ctx.localize(verbatim_text(_get_reason(vote))) or None,
-    )
-
-
-def _get_reason(vote: NamedVote) -> str:
-    """Return a vote's reason, unless it is an objection, which is listed with its response instead."""
-    return "" if vote.choice == OBJECT else vote.reason
-
-
-def make_choice(ctx: Context, poll: Poll, stored: str) -> Choice:
-    """Convert a stored choice."""
-    traits = poll.method.traits
-    side = None
-    if stored in NEUTRAL_CHOICES:
-        side = Side.NEUTRAL
-    elif stored in traits.fixed_choices:
-        side = Side.IN_FAVOUR if stored in traits.choices_in_favor else Side.AGAINST
-    label: LazyText = labels.format_button_label(poll.options, stored)
-    if stored == NO and poll.options:
-        label = NONE_OF_THE_CANDIDATES_LABEL
-    return Choice(key=stored, label=ctx.localize(label), side=side)
-
-
-def make_ballot(poll: Poll, stored: str) -> schemas.Ballot | None:
-    """Convert a stored choice to the ballot of the poll's method. A multipart poll has none of its own."""
-    method = poll.method
-    if poll.item_count or not stored:
-        return None
-    if stored == ABSTAIN or method not in BALLOT_TYPES:
-        return schemas.ChoiceBallot(choice=stored)
-    if method is VotingMethod.APPROVAL:
-        return schemas.ApprovalBallot(approved=[*split_choice(stored)])
-    if method is VotingMethod.RANKED:
-        return schemas.RankingBallot(
-            ranking=[[format_option_key(index) for index in tier] for tier in Ranking.parse(stored).tiers]
-        )
-    points = Ratings.parse(stored).to_points(method)
-    scores = {key: points.get(index, 0) for index, key in enumerate(list_option_keys(poll.options))}
-    if method is VotingMethod.AVAILABILITY:
-        scale = RATING_SCALES[method]
-        return schemas.AvailabilityBallot(availability={key: scale[score] for key, score in scores.items()})
-    return schemas.ScoresBallot(scores=scores)
 
 
 def make_ballot_paper(ctx: Context, details: PollDetails, own: CallerVote) -> schemas.BallotPaper | None:

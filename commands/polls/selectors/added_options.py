@@ -8,7 +8,7 @@ from bot.domain.polls.methods import VotingMethod
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from commands.polls.models import is_informal
+from commands.polls.domain.details import is_informal
 from storage.polls import poll_changes
 from storage.polls.poll_changes import PollChange
 from storage.polls.polls import Poll

@@ -11,7 +11,8 @@ from bot.framework.calls import button_for
 from bot.i18n import Plural, RelativeTime, ShortDateTime, Text
 from commands.common.context import Context
 from commands.polls.commands import CancelPoll
-from commands.polls.models import MIN_TIME_OPEN_AFTER_LOST_VOTES, MIN_TIME_OPEN_AFTER_VOTER_REMOVAL, is_informal
+from commands.polls.domain.details import is_informal
+from commands.polls.domain.periods import MIN_TIME_OPEN_AFTER_LOST_VOTES, MIN_TIME_OPEN_AFTER_VOTER_REMOVAL
 from commands.polls.selectors.batches import needs_batched_count
 from commands.polls.selectors.charter_limits import format_rule_source, get_min_time_open_after_edit
 from commands.polls.selectors.details import count_people_who_voted, is_poll_result_certain, list_awaited_groups

@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 
+from bot.blocks import Block
 from bot.domain.delivery_log import DeliveryReason, DeliveryState, Speed
 from bot.domain.invitations import InviteeTopic
 from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.delivery import forecast
 from commands.polls.domain.changes import AffectedVoters, NotEmailed
+from commands.polls.views.opening import render_audience
 from storage.account import delivery_log
 from storage.members import people
 from storage.polls import participation, voter_rolls
@@ -87,3 +89,13 @@ def count_reminder_deliveries(ctx: Context, poll: Poll) -> Counter[str]:
         else:
             counts[DeliveryState.FAILED] += count
     return counts
+
+
+def render_opening_forecast(ctx: Context, poll: Poll) -> tuple[Block, ...]:
+    """Tell the proposer who will be notified of a poll and when, and who will not be.
+
+    Args:
+        ctx: The proposer's context.
+        poll: An open or scheduled poll.
+    """
+    return render_audience(forecast_opening(ctx, poll))

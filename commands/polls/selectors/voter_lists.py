@@ -8,8 +8,8 @@ from bot.errors import not_found_error
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from commands.common.context import Context
-from commands.polls.selectors.choices import get_overall_choice
 from commands.polls.selectors.details import can_show_named_votes
+from commands.polls.selectors.own_vote import get_overall_choice
 from commands.polls.views import conflicts
 from storage.objections.objections import has_anonymous_objection
 from storage.polls import alternates, ballots, interests, participation

@@ -6,12 +6,8 @@ from datetime import datetime
 
 from bot.domain.delivery_log import MAX_REMINDER_LEAD_TIME
 from commands.common.context import Context
-from commands.polls.models import (
-    CLOSE_POLL_JOB,
-    MIN_POLL_DURATION_FOR_REMINDER,
-    NOTIFY_OF_LATE_CARD_JOB,
-    PLAN_REMINDERS_JOB,
-)
+from commands.polls.domain.outbox_kinds import CLOSE_POLL_JOB, NOTIFY_OF_LATE_CARD_JOB, PLAN_REMINDERS_JOB
+from commands.polls.domain.periods import MIN_POLL_DURATION_FOR_REMINDER
 from storage.engine import outbox
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork

@@ -6,10 +6,12 @@ from bot.domain.delivery_log import Speed
 from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.delivery.forecast import Forecast, make_forecast
+from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
 from commands.polls.selectors.forecasts import forecast_for_roll
 from commands.polls.services.audit_log import log_poll_event
 from storage.account import change_notices, delivery_log, notifications
 from storage.audit_kinds import PollAudit
+from storage.engine import outbox
 from storage.polls import participation
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
@@ -34,3 +36,13 @@ def remind_voters(ctx: Context, poll: Poll) -> Forecast:
     delivery_log.schedule_bulk_notification_planning(ctx.tx, sorted(person_ids), ctx.now, repeat=poll.key)
     log_poll_event(ctx, poll, PollAudit.REMINDER_SENT, ctx.membership.participant_number)
     return forecast_for_roll(ctx, poll, Speed.DAILY)
+
+
+def refresh_poll_card(tx: UnitOfWork, poll: Poll) -> None:
+    """Queue an update of a poll's card in every channel that has it.
+
+    Args:
+        tx: The unit of work.
+        poll: The poll whose card is out of date.
+    """
+    outbox.refresh_cards(tx, POLL_CARD_KIND, poll.key)

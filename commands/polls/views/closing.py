@@ -21,7 +21,8 @@ from commands.polls.domain.changes import (
     PostingUndone,
     TimeChosen,
 )
-from commands.polls.models import PollDetails, PollOutcome
+from commands.polls.domain.details import PollDetails
+from commands.polls.domain.outcome import PollOutcome
 from commands.polls.views import draws, labels, lists
 from commands.polls.views.confirmations import render_saved_reason_notice
 from storage.polls.polls import Poll

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from bot.blocks import Block, FieldList, Paragraph
 from bot.i18n import LazyText, Plural, Text, join_and, verbatim_text
 from bot.rendering.phrases import format_name_or_placeholder, join_sentences
-from commands.polls.models import CallerVote, PollDetails
+from commands.polls.domain.details import CallerVote, PollDetails
 from storage.polls.alternates import Recusal
 from storage.polls.ballots import NamedVote, RollMember
 from storage.polls.states import ExclusionReason

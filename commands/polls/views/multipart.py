@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from bot.blocks import Tone
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import join_sentences
-from commands.polls.models import PollOutcome
+from commands.polls.domain.outcome import PollOutcome
 from commands.polls.views import labels
 from commands.polls.views.result import is_advisory, is_result_in_favor
 from storage.polls.polls import Poll

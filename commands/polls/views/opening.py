@@ -17,7 +17,8 @@ from bot.rendering.phrases import join_lines, join_sentences
 from commands.common.delivery.forecast import Forecast
 from commands.polls.commands import CancelPoll, EditPoll, ExtendPoll
 from commands.polls.domain.changes import CallPosted, NotEmailed, PollPosted
-from commands.polls.models import QuorumReduction, is_quick_poll
+from commands.polls.domain.details import is_quick_poll
+from commands.polls.domain.periods import QuorumReduction
 from commands.polls.views import card, labels, lists
 from commands.polls.views.card import CHECK_IN_DECIDES_NOTHING_NOTICE, format_slot_before_deadline_warning
 from commands.polls.views.drafts import format_opening, make_start_button

@@ -7,17 +7,19 @@ from dataclasses import replace
 from datetime import datetime
 
 from bot.blocks import Quote, Tone
-from bot.i18n import LazyText, ShortDateTime, ShortDay, Text, join_and
-from bot.rendering import phrases
+from bot.i18n import LazyText, ShortDateTime, Text
 from bot.rendering.phrases import (
     format_name_or_placeholder,
     format_participant,
     format_text_or_erased_placeholder,
     join_sentences,
 )
-from commands.polls.domain.consensus_levels import is_adopting_designation
-from commands.polls.models import PollOutcome
-from commands.polls.views.consensus_levels import format_consensus_level
+from commands.polls.domain.outcome import PollOutcome
+from commands.polls.views.determinations import (
+    format_appeal_status,
+    format_determination,
+    format_determined_by,
+)
 from storage.decisions.appeals import AppealCase, AppealStatus
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.polls.poll_changes import PollChange
@@ -67,32 +69,9 @@ def make_awaiting_determination_outcome(name: str, due_at: datetime, tie: LazyTe
     )
 
 
-def _format_determination(decision: Decision) -> LazyText:
-    """Format a consensus level with its effect: "Rough consensus for CBOR", "Adopted, with dissent"."""
-    assert decision.outcome is not None, "the outcome was declared"
-    label = format_consensus_level(decision.outcome)
-    # A casting vote names the winner, and some levels imply their effect.
-    if decision.outcome in decision.winning_options or (
-        is_adopting_designation(decision.outcome) is decision.is_adopted and not decision.winning_options
-    ):
-        return label
-    if decision.outcome == "dissent" and decision.is_adopted:
-        return Text(
-            "{option}, with dissent",
-            option=join_and(*decision.winning_options) if decision.winning_options else Text("Adopted"),
-        )
-    if decision.winning_options:
-        return Text("{outcome} for {options}", outcome=label, options=join_and(*decision.winning_options))
-    return (
-        Text("Adopted ({outcome})", outcome=label)
-        if decision.is_adopted
-        else Text("Not adopted ({outcome})", outcome=label)
-    )
-
-
 def make_set_aside_outcome(decision: Decision, appeal: AppealCase) -> PollOutcome:
     """Build the outcome of a decision that was set aside on appeal, quoting the ruling."""
-    previous = _format_determination(decision)
+    previous = format_determination(decision)
     ruling = Quote(
         format_text_or_erased_placeholder(appeal.response, standalone=True),
         format_participant(appeal.responder),
@@ -105,12 +84,12 @@ def make_determined_outcome(decision: Decision, appeals: Sequence[AppealCase], s
 
     `supporter_count` belongs to the appeal that is gathering support, and includes the appellant.
     """
-    label = _format_determination(decision)
+    label = format_determination(decision)
     active = [appeal for appeal in appeals if appeal.state != AppealStatus.LAPSED]
     text = (
-        _format_appeal_status(decision, max(active, key=_get_appeal_priority), supporter_count)
+        format_appeal_status(decision, max(active, key=_get_appeal_priority), supporter_count)
         if active
-        else _format_determined_by(decision)
+        else format_determined_by(decision)
     )
     tone = Tone.SUCCESS if decision.is_adopted else Tone.FAILURE
     if decision.state == DecisionStatus.CHALLENGED:
@@ -154,7 +133,7 @@ def add_multipart_determination(
     text = outcome.explanation
     # Otherwise later determinations would be attributed to the wrong person.
     if all(item.rationale == rationale for item in item_outcomes if item.decision_short_id):
-        text = join_sentences(text, _format_determined_by(decision))
+        text = join_sentences(text, format_determined_by(decision))
     return replace(outcome, explanation=text, consensus_level_summary=levels, rationale=rationale)
 
 
@@ -177,54 +156,3 @@ def make_superseded_outcome(previous: PollOutcome, decision: Decision) -> PollOu
 
 def _format_previous_outcome(label: LazyText) -> LazyText:
     return Text("Previous outcome: {before}.", before=label)
-
-
-def format_determiner_name(decision: Decision) -> LazyText:
-    """Format the name of the person who determined a decision, or "A facilitator" if no person did."""
-    return format_participant(decision.declarer) if decision.declarer else Text("A facilitator")
-
-
-def _format_determined_by(decision: Decision) -> LazyText:
-    sentence = Text("Determined by {name}.", name=format_participant(decision.declarer))
-    until = decision.challenge_until
-    if decision.declarer is None:
-        sentence = Text("No objections were raised by {day}.", day=ShortDay(decision.decided_at))
-    if until is None:
-        return sentence
-    return join_sentences(sentence, Text("This outcome can be challenged until {until}.", until=ShortDay(until)))
-
-
-def _format_appeal_status(decision: Decision, appeal: AppealCase, supporter_count: int) -> LazyText:
-    appellant = format_participant(appeal.appellant)
-    date = ShortDateTime(appeal.due_at or decision.changed_at)
-    match AppealStatus(appeal.state):
-        case AppealStatus.OPEN if appeal.is_settled:
-            # Nobody responded in time, and the appeal that followed had too few supporters.
-            return _format_determined_by(decision)
-        case AppealStatus.OPEN if not appeal.level:
-            name = format_determiner_name(decision)
-            return Text(
-                "{actor} has challenged this outcome. {name} is due to respond by {date}.",
-                actor=appellant,
-                name=name,
-                date=date,
-            )
-        case AppealStatus.MAINTAINED:
-            return Text("The outcome was challenged but remains unchanged.")
-        case AppealStatus.OUTCOME_CHANGED:
-            return Text("The outcome was changed after a challenge.")
-        case AppealStatus.GATHERING_SUPPORT:
-            return Text(
-                "{actor} has appealed. {count}",
-                actor=appellant,
-                count=phrases.format_supporter_count(supporter_count, appeal.required_supporter_count),
-            )
-        case AppealStatus.OPEN:
-            return Text(
-                "{actor} has appealed. {body} will decide by {date}.",
-                actor=appellant,
-                body=phrases.format_appeal_deciding_body(appeal.appeal_body),
-                date=date,
-            )
-        case _:
-            return Text("The outcome was upheld on appeal.")

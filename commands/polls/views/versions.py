@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Heading, Quote, to_blocks
+from bot.contracts.interactions import Form
 from bot.framework.calls import button_for
 from bot.i18n import Changed, LazyText, Quoted, Text, to_text
 from bot.rendering.phrases import format_name_or_placeholder, join_lines, join_sentences
@@ -79,3 +80,8 @@ def render_version(poll: Poll, version: Version) -> tuple[Block, ...]:
             ButtonRow(make_version_button(poll, number) for number in neighbours),
         ]
     )
+
+
+def add_text_digest_to_form(form: Form, poll: Poll) -> Form:
+    """Attach the poll's current digest to a form, so that an edit before it is submitted is detected."""
+    return replace(form, hidden_values=(*form.hidden_values, ("hash", poll.current_text_digest)))

@@ -21,7 +21,7 @@ from bot.framework.payloads import encode_payload
 from bot.i18n import Text
 from bot.ports.store import EmailQuota
 from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE
-from commands.polls.public_comment.lookup import list_periods_with_unanswered_comments
+from commands.polls.selectors.public_calls import list_periods_with_unanswered_comments
 from tests.adapters.email.fake_mailing_list import LIST_ADDRESS, FakeMailingList
 from tests.adapters.email.imap_server import ReplyMailbox, open_reply_mailbox
 from tests.support.harness import Actor

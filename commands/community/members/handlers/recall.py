@@ -29,8 +29,12 @@ from commands.common.offices.terms_of_office import Office
 from commands.community.members.commands import ProposeRecall
 from commands.community.members.permissions import can_propose_recall
 from commands.community.members.selectors import find_own_membership, get_member
-from commands.polls.api import opening
 from commands.polls.commands import CancelPoll, ShowPoll
+from commands.polls.domain.events import BindingPollEnded
+from commands.polls.selectors.details import was_poll_posting_undone
+from commands.polls.selectors.forecasts import render_opening_forecast
+from commands.polls.services.opening.binding_polls import open_election_or_recall
+from commands.polls.services.opening.quotas import require_daily_quota
 from storage import audit
 from storage.account import change_notices
 from storage.account.notifications import request_repeat_notification
@@ -102,8 +106,8 @@ def open_recall_poll(ctx: Context, holder: Member | None, nominee: PersonRef | N
     )
     ctx = replace(ctx, membership_or_none=ctx.membership_or_none or proposer)
     _require_not_repeated(ctx, recall)
-    opening.require_daily_quota(ctx)
-    poll = opening.open_election_or_recall(
+    require_daily_quota(ctx)
+    poll = open_election_or_recall(
         ctx,
         format_plain_text(_make_question(recall), group.locale),
         purpose=office_votes.RECALL_BINDING_POLL_KIND,
@@ -123,7 +127,7 @@ def open_recall_poll(ctx: Context, holder: Member | None, nominee: PersonRef | N
             StatusLine(Text("Posted:"), verbatim_text(poll.question)),
             Paragraph(deadline_note),
             ButtonRow(undo_buttons),
-            *opening.render_opening_forecast(ctx, poll),
+            *render_opening_forecast(ctx, poll),
         )
     )
 
@@ -214,7 +218,7 @@ def _require_not_repeated(ctx: Context, recall: Recall) -> None:
     if last is None or last.ended_at is None or ctx.now >= (allowed_at := last.ended_at + REPEAT_RECALL_COOLDOWN):
         return
     if last.state == PollStatus.CLOSED or (
-        last.proposer_number == ctx.membership.participant_number and not opening.was_poll_posting_undone(ctx.tx, last)
+        last.proposer_number == ctx.membership.participant_number and not was_poll_posting_undone(ctx.tx, last)
     ):
         raise CommandError(
             Text(
@@ -224,7 +228,7 @@ def _require_not_repeated(ctx: Context, recall: Recall) -> None:
         )
 
 
-def apply_passed_recall(ctx: Context, event: opening.BindingPollEnded) -> None:
+def apply_passed_recall(ctx: Context, event: BindingPollEnded) -> None:
     """Apply a recall that has passed.
 
     The successor serves the rest of the term, or keeps their own if they hold that office already. If they have left,

@@ -21,7 +21,8 @@ from commands.governance.charters.commands import ProposeCharter, ShowCharter
 from commands.governance.charters.domain import format_overrides
 from commands.governance.charters.selectors import load_presets
 from commands.governance.charters.views import overview
-from commands.polls.api.opening import get_binding_poll_duration, group_rules
+from commands.polls.selectors import group_rules
+from commands.polls.selectors.charter_limits import get_binding_poll_duration
 from storage.charters import charters
 from storage.charters.charters import StoredCharter
 from storage.polls import polls

@@ -14,7 +14,7 @@ from bot.domain.charter_values import (
 )
 from bot.i18n import Code, LazyText, Text, TextArg, join_and
 from bot.rendering.phrases import format_appeal_deciding_body
-from commands.polls.api.opening import group_rules
+from commands.polls.selectors import group_rules
 
 
 def _format_number(value: Any) -> LazyText:

@@ -27,7 +27,7 @@ from bot.rendering.phrases import format_charter_title, with_label
 from commands.governance.charters.commands import ProposeCharter, SetCharterQuorum, ShowCharter
 from commands.governance.charters.selectors import ORGANIZATION_NEUTRAL_PRESET_NAMES
 from commands.governance.charters.views import labels
-from commands.polls.api.opening import group_rules
+from commands.polls.selectors import group_rules
 
 
 def format_value_with_citation(value: LazyText, source: str) -> LazyText:

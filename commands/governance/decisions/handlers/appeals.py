@@ -63,8 +63,9 @@ from commands.governance.decisions.selectors import (
     list_own_challenges_and_appeals,
 )
 from commands.governance.decisions.views import cards
-from commands.polls.api import results
-from commands.polls.api.opening import group_rules
+from commands.polls.selectors import group_rules
+from commands.polls.selectors.outcome import get_outcome
+from commands.polls.services.closing.announcing import announce_changed_outcome
 from storage import audit
 from storage.account import change_notices, delivery_log, notifications
 from storage.audit_kinds import DecisionAudit
@@ -133,14 +134,14 @@ def respond_to_challenge(ctx: Context, command: RespondToChallenge) -> Reply:
         decision.decided_at = ctx.now
     recompute_decision_status(ctx, decision, seq)
     if changed:
-        results.announce_changed_outcome(ctx, decision.poll)
+        announce_changed_outcome(ctx, decision.poll)
     person_ids = []
     for case in challenges:  # A challenger who has been removed is told too.
         challenger = memberships.find_latest_by_number(tx, decision.group_id, case.appellant_number)
         if challenger is not None and challenger.keeps_standing:
             person_ids.append(challenger.person_id)
     delivery_log.schedule_bulk_notification_planning(tx, person_ids, ctx.now)
-    outcome = results.get_outcome(tx, decision.poll).label
+    outcome = get_outcome(tx, decision.poll).label
     return Reply.from_text(
         cards.format_challenge_response_confirmation(
             outcome, [case.appellant.name for case in challenges], changed=changed
@@ -273,7 +274,7 @@ def decide_appeal(ctx: Context, command: DecideAppeal) -> Reply:
     person_ids = [appellant.person_id] if appellant is not None and appellant.keeps_standing else []
     change_notices.add_change_notice(ctx, seq, decision.poll.question, person_ids, speed=Speed.AT_ONCE)
     if not confirmed:
-        results.announce_changed_outcome(ctx, decision.poll)
+        announce_changed_outcome(ctx, decision.poll)
     return Reply.from_parts(
         cards.format_appeal_ruling_confirmation(appeal.appellant.name, confirmed=confirmed),
         *forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, ignores_holiday=True).render(),
@@ -357,7 +358,7 @@ def _restore_superseded(ctx: Context, changed: Decision) -> None:
     tx = ctx.tx
     for later in filter(None, (changed, decisions.find_by_number(tx, changed.group_id, changed.number))):
         earlier = decisions.list_superseded_by(tx, later.id)
-        if not earlier or results.get_outcome(tx, later.poll).is_adopted:
+        if not earlier or get_outcome(tx, later.poll).is_adopted:
             continue
         for _, (first, *item_decisions) in groupby(earlier, lambda decision: decision.changed_seq):
             seq = audit.log_event(ctx, DecisionAudit.RESTORED, first, {"previous": later.short_id}, actor=None)
@@ -376,5 +377,5 @@ def _restore_superseded(ctx: Context, changed: Decision) -> None:
                 decision.state = status
                 decision.replaced_by_id = None
             ctx.emit_event(DecisionSuspensionEnded(first.id))
-            results.announce_changed_outcome(ctx, first.poll)
+            announce_changed_outcome(ctx, first.poll)
             outbox.refresh_cards(tx, "poll card", first.poll.key)

@@ -30,9 +30,13 @@ from commands.governance.decisions.domain import (
 )
 from commands.governance.decisions.selectors import NOT_ADOPTED_MEANING, list_consensus_designations
 from commands.governance.decisions.views import cards
-from commands.polls.api import results
-from commands.polls.api.opening import group_rules
-from commands.polls.api.results import determination, is_adopting_designation
+from commands.polls.domain.consensus_levels import is_adopting_designation
+from commands.polls.selectors import determination, group_rules
+from commands.polls.selectors.meeting_agreements import find_evidence_if_unopposed
+from commands.polls.selectors.outcome import get_outcome, list_outcomes
+from commands.polls.selectors.public_calls import make_respond_buttons
+from commands.polls.services.closing.announcing import announce_changed_outcome
+from commands.polls.views.determinations import format_consensus_level, get_lowercase_level_translations
 from storage import audit
 from storage.account import delivery_log
 from storage.audit_kinds import DecisionAudit
@@ -78,16 +82,14 @@ def record_decision_or_request_determination(ctx: Context, event: PollEnded) -> 
             delivery_log.schedule_notification_planning(tx, membership.person_id, due_at)
     elif poll.is_binding and poll.purpose != binding_polls.AMENDMENT_BINDING_POLL_KIND:
         has_passed = event.end_reason is PollEndReason.PASSED
-        if not has_passed and results.get_outcome(tx, poll).is_adopted is not False:
+        if not has_passed and get_outcome(tx, poll).is_adopted is not False:
             return  # A tie or a missed quorum decides nothing.
         number = short_ids.allocate_number(tx, poll.group_id, "decision")
         facts: dict[str, AuditValue] = {"poll": poll.short_id}
         if winners := determination.list_winning_options(poll):
             facts["options"] = list(winners)
         adopted = [
-            row.poll
-            for row in closed.list_poll_items_with_decisions(tx, poll.id)
-            if results.get_outcome(tx, row).is_adopted
+            row.poll for row in closed.list_poll_items_with_decisions(tx, poll.id) if get_outcome(tx, row).is_adopted
         ]
         if adopted:
             facts["items"] = [item.item_number for item in adopted]
@@ -104,7 +106,7 @@ def _determine_if_unopposed(ctx: Context, poll: Poll) -> bool:
         False if a person has to determine the outcome.
     """
     tx = ctx.tx
-    evidence = results.find_evidence_if_unopposed(ctx, poll)
+    evidence = find_evidence_if_unopposed(ctx, poll)
     if evidence is None:
         return False
     designations = list_consensus_designations(tx, poll)
@@ -204,11 +206,11 @@ def parse_outcome(ctx: Context, poll: Poll, raw: str, raw_meaning: str) -> Deter
     by_label = {
         normalize_name(label): choice
         for choice in choices
-        for label in (choice, *results.get_lowercase_level_translations(choice))
+        for label in (choice, *get_lowercase_level_translations(choice))
     }
     chosen = by_label.get(normalize_name(raw_meaning))
     if chosen is None:
-        offered = ((results.format_consensus_level(choice), choice) for choice in choices)
+        offered = ((format_consensus_level(choice), choice) for choice in choices)
         raise invalid_argument_error("effect", Text("Effect of the outcome"), *offered)
     winners = (chosen,) if chosen in poll.options else ()
     return DeterminedOutcome(designation, is_adopted=chosen != NOT_ADOPTED_MEANING, winning_options=winners)
@@ -218,15 +220,11 @@ def _parse_designation(ctx: Context, poll: Poll, raw: str) -> str:
     designations = list_consensus_designations(ctx.tx, poll)
     normalized = normalize_name(raw)
     chosen = find_designation_by_name(raw, designations) or next(
-        (
-            designation
-            for designation in designations
-            if normalized in results.get_lowercase_level_translations(designation)
-        ),
+        (designation for designation in designations if normalized in get_lowercase_level_translations(designation)),
         None,
     )
     if chosen is None:
-        names = join_and(*map(results.format_consensus_level, designations))
+        names = join_and(*map(format_consensus_level, designations))
         text = Text(
             "“{input}” is not a valid outcome for this poll. The possible outcomes are {outcomes}.",
             input=raw,
@@ -234,10 +232,10 @@ def _parse_designation(ctx: Context, poll: Poll, raw: str) -> str:
         )
         raise invalid_argument_error("designation", text)
     if reason := find_designation_exclusion_reason(chosen, designations, determination.collect_evidence(ctx.tx, poll)):
-        outcome = results.format_consensus_level(chosen)
+        outcome = format_consensus_level(chosen)
         text = Text("The outcome cannot be recorded as “{outcome}”. {reason}", outcome=outcome, reason=reason)
         if reason is DesignationRuledOutMessages.UNANSWERED_COMMENT:
-            raise CommandError(text, buttons=results.make_respond_buttons(ctx.tx, poll.group_id, poll.id))
+            raise CommandError(text, buttons=make_respond_buttons(ctx.tx, poll.group_id, poll.id))
         raise invalid_argument_error("designation", text)
     return chosen
 
@@ -279,13 +277,11 @@ def determine_single_outcome(ctx: Context, command: DetermineOutcome) -> Reply:
     store_determination(ctx, [poll], number, seq, outcome, challenge_until, before)
     pending_outcomes.clear_pending(tx, poll.id)
     if poll.parent_id is None or before is not None:
-        results.announce_changed_outcome(ctx, poll)
+        announce_changed_outcome(ctx, poll)
     else:
         add_multipart_decision_if_complete(ctx, polls.get_parent_poll(tx, poll), seq, None, has_rationale=False)
     outbox.refresh_cards(tx, "poll card", poll.key)
-    return Reply.from_text(
-        cards.format_determination_confirmation(poll, results.get_outcome(tx, poll).label, challenge_until)
-    )
+    return Reply.from_text(cards.format_determination_confirmation(poll, get_outcome(tx, poll).label, challenge_until))
 
 
 def get_or_allocate_decision_number(tx: UnitOfWork, poll: Poll) -> int:
@@ -353,7 +349,7 @@ def add_multipart_decision_if_complete(
     row.rationale_seq = seq if has_rationale else None
     row.challenge_until = challenge_until
     pending_outcomes.clear_pending(ctx.tx, parent.id)
-    results.announce_changed_outcome(ctx, parent)
+    announce_changed_outcome(ctx, parent)
 
 
 def show_outcome_overview(ctx: Context) -> Reply | None:
@@ -362,7 +358,7 @@ def show_outcome_overview(ctx: Context) -> Reply | None:
         return None
     latest = closed.list_decided_polls(ctx.tx, ctx.group.id, "", MAX_RECENT_OUTCOMES * 4)
     determined = [row for row in latest if row.decision and row.decision.is_declared][:MAX_RECENT_OUTCOMES]
-    outcomes = results.list_outcomes(ctx.tx, determined, public=False)
+    outcomes = list_outcomes(ctx.tx, determined, public=False)
     recent = [(row.decision, outcomes[row.poll.id]) for row in determined if row.decision]
     return Reply(cards.render_outcome_overview([*_render_pending_outcomes(ctx)], recent))
 

@@ -14,7 +14,7 @@ from commands.common.context import Context
 from commands.governance.decisions.domain import APPEAL_RULING_LABELS
 from commands.governance.decisions.handlers import item_determination
 from commands.governance.decisions.selectors import list_designations_consistent_with_votes
-from commands.polls.api.results import determination
+from commands.polls.selectors import determination
 from storage.decisions.decisions import Decision
 from storage.polls.polls import Poll
 

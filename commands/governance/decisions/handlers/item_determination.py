@@ -29,9 +29,10 @@ from commands.governance.decisions.handlers.determination import (
 )
 from commands.governance.decisions.selectors import list_consensus_designations
 from commands.governance.decisions.views import cards
-from commands.polls.api import results
-from commands.polls.api.opening import group_rules
-from commands.polls.api.results import item_lists
+from commands.polls.domain import item_lists
+from commands.polls.selectors import group_rules
+from commands.polls.selectors.outcome import get_outcome
+from commands.polls.views.determinations import format_consensus_level
 from storage import audit
 from storage.audit_kinds import DecisionAudit
 from storage.decisions import decisions
@@ -83,7 +84,7 @@ def determine_item_outcomes(ctx: Context, command: DetermineOutcome) -> Reply:
         determination.store_determination(ctx, assignment.items, number, seq, assignment.outcome, until)
     determination.add_multipart_decision_if_complete(ctx, parent, seq, until, has_rationale=True)
     outbox.refresh_cards(tx, "poll card", parent.key)
-    outcome = results.get_outcome(tx, parent)
+    outcome = get_outcome(tx, parent)
     saved = cards.format_determination_confirmation(parent, outcome.label, until)
     return Reply.from_text(
         join_lines(saved, outcome.consensus_level_summary) if outcome.consensus_level_summary else saved
@@ -115,7 +116,7 @@ def _parse_assignments(
         name, _, raw_numbers = (text.strip() for text in clause.partition("="))
         outcome = find_designation_by_name(name, designations)
         if outcome is None:
-            choices = join_and(*map(results.format_consensus_level, designations))
+            choices = join_and(*map(format_consensus_level, designations))
             raise invalid_argument_error(
                 "designation",
                 Text(
@@ -182,7 +183,7 @@ def make_multipart_determination_form(ctx: Context, parent: Poll, form: Form) ->
     fields = [
         FormField(
             f"designation {outcome}=",
-            results.format_consensus_level(outcome),
+            format_consensus_level(outcome),
             FieldType.TEXT,
             value=entered.get(
                 outcome,

@@ -24,7 +24,8 @@ from commands.governance.decisions.permissions import (
     require_undisputed,
 )
 from commands.governance.decisions.selectors import get_decision
-from commands.polls.api import results
+from commands.polls.selectors.outcome import get_outcome
+from commands.polls.services.closing.announcing import announce_changed_outcome
 from storage import audit
 from storage.account import delivery_log
 from storage.audit_kinds import DecisionAudit
@@ -116,7 +117,7 @@ def supersede_decision(ctx: Context, command: SupersedeDecision) -> Reply:
     later = command.by
     if later.number <= decision.number:
         raise invalid_argument_error("by", Text("A decision can only be superseded by a later one."))
-    if not results.get_outcome(ctx.tx, later.poll).is_adopted:
+    if not get_outcome(ctx.tx, later.poll).is_adopted:
         raise invalid_argument_error(
             "by",
             Text(
@@ -134,7 +135,7 @@ def supersede_decision(ctx: Context, command: SupersedeDecision) -> Reply:
         affected.state = DecisionStatus.SUPERSEDED
         affected.replaced_by_id = later.id
     decision.status_requested_at = None
-    results.announce_changed_outcome(ctx, decision.poll)
+    announce_changed_outcome(ctx, decision.poll)
     outbox.refresh_cards(ctx.tx, "poll card", decision.poll.key)
     return Reply.from_text(
         Text("“{earlier}” has been superseded by “{later}”.", later=later.poll.question, earlier=decision.poll.question)

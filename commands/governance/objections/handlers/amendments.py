@@ -18,7 +18,7 @@ from commands.governance.objections.permissions import (
 )
 from commands.governance.objections.services import amendments
 from commands.governance.objections.views import confirmations
-from commands.polls.api import opening
+from commands.polls.selectors.forecasts import render_opening_forecast
 from storage.objections.objections import Objection
 from storage.polls.polls import Poll
 
@@ -50,4 +50,4 @@ def open_amendment_vote(ctx: Context, command: VoteOnAmendments) -> Reply:
     """Open a ranked vote between an item's amendments and its current text."""
     vote = amendments.open_vote(ctx, command)
     reply = confirmations.render_amendment_vote_opened(vote)
-    return reply.followed_by(opening.render_opening_forecast(ctx, vote.ranking))
+    return reply.followed_by(render_opening_forecast(ctx, vote.ranking))

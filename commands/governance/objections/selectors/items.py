@@ -15,7 +15,7 @@ from bot.i18n.input_words import fold_and_expand_contractions
 from bot.rendering.phrases import join_lines
 from commands.common.context import Context
 from commands.governance.objections.commands import ObjectionKindChoice, RaiseObjection
-from commands.polls.api.voting import format_item_label
+from commands.polls.views.items import format_item_label
 from storage.polls import polls
 from storage.polls.polls import Poll
 

@@ -28,8 +28,12 @@ from commands.governance.objections.domain import collapse_whitespace
 from commands.governance.objections.lookup import list_amendments
 from commands.governance.objections.models import AmendmentVote
 from commands.governance.objections.services import responding
-from commands.polls.api import opening, results
 from commands.polls.commands import ShowPoll
+from commands.polls.domain import item_lists
+from commands.polls.domain.events import BindingPollEnded
+from commands.polls.services.editing.deadlines import extend_deadline_for_edit, require_time_to_read_edit
+from commands.polls.services.editing.rewording import reword_item
+from commands.polls.services.opening.binding_polls import MAX_RANKED_OPTIONS, open_binding_poll
 from storage import audit
 from storage.objections import objections
 from storage.objections.objections import Objection, ResponseDisposition
@@ -80,7 +84,7 @@ def _record_response(ctx: Context, objection: Objection, text: LazyText, resolut
 def accept_amendment(ctx: Context, objection: Objection) -> Reply:
     """Replace an item's text with an objection's wording, and record that as the response."""
     item = objection.poll
-    opening.require_time_to_read_edit(ctx.tx, ctx.now, item)
+    require_time_to_read_edit(ctx.tx, ctx.now, item)
     _record_response(
         ctx,
         objection,
@@ -92,7 +96,7 @@ def accept_amendment(ctx: Context, objection: Objection) -> Reply:
 
 def _reword_item(ctx: Context, item: Poll, wording: str, objection_short_id: str) -> Reply:
     reason = _format_for_group(ctx, Text("Amendment proposed in {objection}", objection=objection_short_id))
-    return opening.reword_item(ctx, item, wording, reason, {"objection": objection_short_id})
+    return reword_item(ctx, item, wording, reason, {"objection": objection_short_id})
 
 
 def _hash_item_text(item: Poll) -> str:
@@ -123,7 +127,7 @@ def open_vote(ctx: Context, command: VoteOnAmendments) -> AmendmentVote:
         "\n".join(f"{name}: {line}" for line in text.splitlines() if line.strip())
         for name, text in zip(names, texts, strict=False)
     )
-    if len(texts) > opening.MAX_RANKED_OPTIONS or len(ballot_text) > results.item_lists.MAX_ITEM_TEXT_LENGTH:
+    if len(texts) > MAX_RANKED_OPTIONS or len(ballot_text) > item_lists.MAX_ITEM_TEXT_LENGTH:
         line = Code(
             f'/amendment vote {item.short_id} only:"{", ".join(amendment.short_id for amendment in proposed[:2])}"'
         )
@@ -139,7 +143,7 @@ def open_vote(ctx: Context, command: VoteOnAmendments) -> AmendmentVote:
         "Which wording should be used for item {item} of {poll}?", item=item.item_number, poll=parent.short_id
     )
     options = tuple(AmendmentOption(amendment.number, amendment.text_seq) for amendment in proposed)
-    ranking = opening.open_binding_poll(
+    ranking = open_binding_poll(
         ctx,
         _format_for_group(ctx, question),
         purpose=binding_polls.AMENDMENT_BINDING_POLL_KIND,
@@ -161,10 +165,10 @@ def _extend_parent_poll(ctx: Context, item: Poll, ranking: Poll) -> datetime | N
         ctx,
         Text("Vote on amendments to item {item}: {poll}", item=item.item_number, poll=ranking.short_id),
     )
-    return opening.extend_deadline_for_edit(ctx, item, max(ranking.closes_at, ctx.now), reason)
+    return extend_deadline_for_edit(ctx, item, max(ranking.closes_at, ctx.now), reason)
 
 
-def apply_amendment_vote_result(ctx: Context, event: opening.BindingPollEnded) -> None:
+def apply_amendment_vote_result(ctx: Context, event: BindingPollEnded) -> None:
     """Apply the winning wording exactly as voters saw it, and respond to each amendment in the vote.
 
     If the current text won, the item is left unchanged. Other polls, and votes that did not pass, are ignored.

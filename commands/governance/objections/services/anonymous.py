@@ -26,8 +26,8 @@ from commands.governance.objections.commands import (
 )
 from commands.governance.objections.lookup import find_author_participant_number
 from commands.governance.objections.selectors.items import get_poll_item_by_number_or_title
-from commands.polls.api.results import determination
-from commands.polls.api.voting import find_own_voter
+from commands.polls.selectors import determination
+from commands.polls.selectors.own_vote import find_own_voter
 from storage.account import notifications
 from storage.members import memberships, people
 from storage.objections import objections

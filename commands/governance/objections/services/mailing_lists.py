@@ -13,7 +13,8 @@ from commands.common.context import Context
 from commands.governance.objections import domain, permissions
 from commands.governance.objections.commands import MAX_OBJECTION_LENGTH, ObjectionKindChoice
 from commands.governance.objections.services import quotas
-from commands.polls.api.voting import MailingListCommentReceived, guests
+from commands.polls.domain.events import MailingListCommentReceived
+from commands.polls.services import guests
 from storage import audit
 from storage.account import delivery_log
 from storage.audit_kinds import ObjectionAudit

@@ -6,7 +6,7 @@ from commands.common import moderation
 from commands.common.context import Context
 from commands.governance.objections.models import Hiding
 from commands.governance.objections.services import responding
-from commands.polls.api import voting
+from commands.polls.services.editing.deadlines import postpone_deadline_for_objection
 from storage import audit
 from storage.audit_kinds import ObjectionAudit
 from storage.engine import outbox
@@ -53,5 +53,5 @@ def escalate_comment(ctx: Context, comment: Objection) -> None:
     comment.kind = ObjectionKind.OBJECTION
     outbox.refresh_cards(ctx.tx, "poll card", comment.poll.key)
     if comment.poll.state == PollStatus.OPEN:
-        voting.postpone_deadline_for_objection(ctx, comment.poll)
+        postpone_deadline_for_objection(ctx, comment.poll)
     responding.notify_author(ctx, comment)

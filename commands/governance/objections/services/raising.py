@@ -25,9 +25,18 @@ from commands.governance.objections.models import (
 from commands.governance.objections.selectors import items
 from commands.governance.objections.services import amendments, anonymous, discussion, quotas, responding
 from commands.governance.objections.views import cards, confirmations
-from commands.polls.api import voting
-from commands.polls.api.results import determination
-from commands.polls.api.voting import find_own_voter, guests
+from commands.polls.selectors import determination
+from commands.polls.selectors.own_vote import (
+    does_objection_replace_vote,
+    find_own_voter,
+    has_caller_voted_object,
+    is_objection_a_vote,
+)
+from commands.polls.services import guests
+from commands.polls.services.editing.deadlines import postpone_deadline_for_objection
+from commands.polls.services.roll.eligibility import reclaim_vote_from_alternate
+from commands.polls.services.voting.objections import cast_objection_vote
+from commands.polls.views.confirmations import format_objector_vote
 from storage import audit
 from storage.account import delivery_log, notifications
 from storage.audit_kinds import ObjectionAudit
@@ -58,7 +67,7 @@ def submit_objection(ctx: Context, command: RaiseObjection) -> SubmissionReceipt
         anonymous.require_attribution_allowed(ctx, poll, command.attribution)
     reclaims_vote = alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person.id)
     if reclaims_vote:
-        voting.reclaim_vote_from_alternate(ctx, poll)
+        reclaim_vote_from_alternate(ctx, poll)
     author = permissions.require_eligible_objector(ctx, poll)
     if poll.item_number and command.resolve:
         amendments.require_distinct_amendment_wording(ctx, poll, command.resolve, author)
@@ -74,22 +83,22 @@ def _object_by_name(
     """Store an objection, and cast it as its author's vote if the poll's method has such a vote."""
     earlier = find_objection_to_reword(ctx, poll, author)
     submission = _read_submission(ctx, command)
-    is_vote = voting.is_objection_a_vote(poll)
+    is_vote = is_objection_a_vote(poll)
     voter = find_own_voter(ctx, poll)
-    vote_notice = None if is_vote else voting.format_objector_vote(poll, voter)
-    if is_vote and voting.does_objection_replace_vote(poll, voter):
+    vote_notice = None if is_vote else format_objector_vote(poll, voter)
+    if is_vote and does_objection_replace_vote(poll, voter):
         # The form has already said so, and objecting to an item is the usual exception to "Agree to all".
         if ctx.is_typed_command and not command.confirmed and not poll.item_number:
             raise confirmations.replace_vote_error()
         vote_notice = Text("Your objection has replaced your earlier vote.")
-    changes_vote = has_reclaimed_vote or (is_vote and not voting.has_caller_voted_object(voter))
+    changes_vote = has_reclaimed_vote or (is_vote and not has_caller_voted_object(voter))
     if not changes_vote and (maintained := _maintain_if_repeated(ctx, earlier, submission)):
         return maintained
 
     objection = earlier or make_objection(ctx, poll, author, ObjectionKind.OBJECTION)
     publish_objection(ctx, poll, objection, submission)
     if is_vote:
-        voting.cast_objection_vote(ctx, poll, command.text)
+        cast_objection_vote(ctx, poll, command.text)
     return ObjectionPosted(objection, describe_response_request(ctx, poll, author), vote_notice)
 
 
@@ -238,7 +247,7 @@ def publish_objection(ctx: Context, poll: Poll, objection: Objection, submission
     else:
         outbox.enqueue_card_edits(tx, "poll card", poll.key, ctx.now)
     if not objection.is_comment:
-        voting.postpone_deadline_for_objection(ctx, poll)
+        postpone_deadline_for_objection(ctx, poll)
     numbers = [member.participant_number for member in _list_responders(ctx, poll, objection.author_number)]
     delivery_log.schedule_participant_notification_planning(tx, poll.group_id, numbers, ctx.now)
 

@@ -16,8 +16,10 @@ from commands.governance.objections.models import (
     ObjectionMaintained,
 )
 from commands.governance.objections.views import confirmations
-from commands.polls.api import voting
-from commands.polls.api.voting import find_own_voter, guests
+from commands.polls.selectors.own_vote import does_objection_replace_vote, find_own_voter
+from commands.polls.services import guests
+from commands.polls.services.voting.objections import remove_caller_vote
+from commands.polls.views.confirmations import format_objector_vote
 from storage import audit
 from storage.account import delivery_log
 from storage.audit_kinds import ObjectionAudit
@@ -108,15 +110,15 @@ def add_support(ctx: Context, objection: Objection, *, may_replace_vote: bool) -
     """
     poll = objection.poll
     voter = find_own_voter(ctx, poll)
-    if not objection.is_comment and ctx.now < poll.closes_at and voting.does_objection_replace_vote(poll, voter):
+    if not objection.is_comment and ctx.now < poll.closes_at and does_objection_replace_vote(poll, voter):
         if not may_replace_vote:
             raise confirmations.replace_vote_error()
-        voting.remove_caller_vote(ctx, poll)
+        remove_caller_vote(ctx, poll)
         voter = find_own_voter(ctx, poll)
     audit.log_event(ctx, ObjectionAudit.SUPPORTED, objection)
     objections.set_support(ctx.tx, objection, ctx.membership.participant_number)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
-    return None if objection.is_comment else voting.format_objector_vote(poll, voter)
+    return None if objection.is_comment else format_objector_vote(poll, voter)
 
 
 def withdraw_support(ctx: Context, objection: Objection) -> None:

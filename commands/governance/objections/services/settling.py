@@ -8,7 +8,10 @@ from commands.common.context import Context
 from commands.governance.objections import permissions
 from commands.governance.objections.models import Settlement
 from commands.governance.objections.services import anonymous, responding
-from commands.polls.api import voting
+from commands.polls.selectors.own_vote import is_objection_a_vote
+from commands.polls.services.editing.deadlines import postpone_deadline_for_objection
+from commands.polls.services.roll.eligibility import reclaim_vote_from_alternate
+from commands.polls.services.voting.objections import cast_objection_vote, withdraw_objection_vote
 from storage import audit
 from storage.account import change_notices, delivery_log, notifications
 from storage.audit_kinds import ObjectionAudit
@@ -68,7 +71,7 @@ def _notify_objectors(ctx: Context, objection: Objection) -> None:
 
 def release_vote(ctx: Context, objection: Objection) -> tuple[Button, ...]:
     """Withdraw the caller's objecting vote and return vote buttons. A comment leaves the vote unchanged."""
-    return voting.withdraw_objection_vote(ctx, objection.poll.key) if not objection.is_comment else ()
+    return withdraw_objection_vote(ctx, objection.poll.key) if not objection.is_comment else ()
 
 
 def reinstate_own(ctx: Context, saved: Settlement) -> Objection:
@@ -77,10 +80,10 @@ def reinstate_own(ctx: Context, saved: Settlement) -> Objection:
     poll = objection.poll
     if not objection.is_comment and poll.state == PollStatus.OPEN:
         if alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person.id):
-            voting.reclaim_vote_from_alternate(ctx, poll)
+            reclaim_vote_from_alternate(ctx, poll)
         anonymous.require_no_anonymous_objection(ctx, poll, permissions.require_eligible_objector(ctx, poll))
-        if voting.is_objection_a_vote(poll):
-            voting.cast_objection_vote(ctx, poll, objection.text)
+        if is_objection_a_vote(poll):
+            cast_objection_vote(ctx, poll, objection.text)
     audit.log_event(ctx, ObjectionAudit.RESTORED, objection, actor=objection.author_number)
     _reinstate_objection(ctx, objection, saved.old_state)
     return objection
@@ -91,7 +94,7 @@ def reinstate_overruled(ctx: Context, saved: Settlement) -> Objection:
     objection = _require_reinstatable(ctx, saved, ObjectionStatus.OVERRULED)
     poll = objection.poll
     author = objection.author_number
-    if voting.is_objection_a_vote(poll):
+    if is_objection_a_vote(poll):
         voter = voters.find_for_participant(ctx.tx, poll.id, author)
         if voter is not None and voter.choice not in (None, "", "object"):
             raise undo_conflict_error()  # The author has since cast a different vote.
@@ -120,5 +123,5 @@ def _reinstate_objection(ctx: Context, objection: Objection, state: ObjectionSta
     poll = objection.poll
     objection.restore_status(state)
     if not objection.is_comment and poll.state == PollStatus.OPEN:
-        voting.postpone_deadline_for_objection(ctx, poll)
+        postpone_deadline_for_objection(ctx, poll)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)

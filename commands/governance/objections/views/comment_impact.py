@@ -6,7 +6,7 @@ from bot.blocks import Block, Heading, Paragraph
 from bot.i18n import Bold, LazyText, Text, TextArg
 from bot.rendering.phrases import format_text_or_erased_placeholder, join_lines
 from commands.governance.objections.models import ChangesSinceComments, ItemChange
-from commands.polls.api.voting import format_objection_author
+from commands.polls.views.labels import format_objection_author
 from storage.objections.objections import Objection
 
 MAX_CHANGED_ITEMS_SHOWN_IN_CHAT = 3

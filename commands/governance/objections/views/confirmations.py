@@ -25,8 +25,8 @@ from commands.governance.objections.models import (
     SubmissionReceipt,
 )
 from commands.governance.objections.views import cards, discussion
-from commands.polls.api.voting import format_objection_author
 from commands.polls.commands import CancelPoll, CastVote
+from commands.polls.views.labels import format_objection_author
 from storage.objections.objections import Objection, ResponseDisposition
 
 

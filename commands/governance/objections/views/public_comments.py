@@ -31,7 +31,7 @@ from commands.governance.objections.commands import (
 )
 from commands.governance.objections.models import CommentsAnswered
 from commands.governance.objections.views.cards import make_resolve_or_maintain_buttons
-from commands.polls.api.voting import format_objection_author, make_consensus_call_button
+from commands.polls.views.labels import format_objection_author, make_consensus_call_button
 from storage.objections.comments import CommentCounts, HiddenComments, PollWithUnansweredComments
 from storage.objections.objections import CommentOpinion, Objection, ObjectionStatus, ResponseDisposition
 from storage.polls.polls import Poll

@@ -34,7 +34,12 @@ from commands.optional.elections.permissions import (
     require_room_for_candidate_on_ballot,
 )
 from commands.optional.elections.selectors import find_own_candidacy
-from commands.polls.api import opening
+from commands.polls.domain.events import BindingPollExtending
+from commands.polls.permissions import require_poll_open
+from commands.polls.selectors.charter_limits import get_min_poll_duration
+from commands.polls.services.notices import refresh_poll_card
+from commands.polls.services.opening.binding_polls import open_nominations
+from commands.polls.services.opening.quotas import require_daily_quota
 from storage import audit
 from storage.account import delivery_log
 from storage.audit_kinds import ElectionAudit
@@ -107,7 +112,7 @@ def _inherit_settings(ctx: Context, command: OpenElection, original: Election) -
     return command
 
 
-def require_valid_extension(ctx: Context, event: opening.BindingPollExtending) -> None:
+def require_valid_extension(ctx: Context, event: BindingPollExtending) -> None:
     """Check that extended nominations keep to the limits that applied when they opened. Other polls are ignored.
 
     Raises:
@@ -117,7 +122,7 @@ def require_valid_extension(ctx: Context, event: opening.BindingPollExtending) -
     if call.purpose != elections.NOMINATION_BINDING_POLL_KIND:
         return
     _require_max_nomination_period(event.until - call.opens_at, "until")
-    shortest = opening.get_min_poll_duration(ctx.tx, call.group_id, call)
+    shortest = get_min_poll_duration(ctx.tx, call.group_id, call)
     result_at = compute_vote_deadline(ctx.group, call.opens_at, event.until, shortest)
     if get_election(ctx, call).term_ends_at <= result_at:
         text = Text(
@@ -139,9 +144,9 @@ def _require_max_nomination_period(period: timedelta, param_name: str) -> None:
 def _open_nominations(ctx: Context, election: Election, question: str, closes_at: datetime) -> Reply:
     tx = ctx.tx
     group = ctx.group
-    opening.require_daily_quota(ctx)
+    require_daily_quota(ctx)
     _require_max_nomination_period(closes_at - ctx.now, "closes")
-    result_at = compute_vote_deadline(group, ctx.now, closes_at, opening.get_min_poll_duration(tx, group.id))
+    result_at = compute_vote_deadline(group, ctx.now, closes_at, get_min_poll_duration(tx, group.id))
     if election.term_ends_at <= result_at:
         text = Text(
             "Voting closes {closes}. The term of office must end after voting closes, so choose a later end date.",
@@ -173,7 +178,7 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
     if is_established and is_short and not passes_guard(office_guards.require_can_appoint, ctx, election.role):
         text = Text("This group’s coordinators are elected by its members. Allow at least one week for nominations.")
         raise invalid_argument_error("closes", text)
-    poll = opening.open_nominations(ctx, question, closes_at, purpose=elections.NOMINATION_BINDING_POLL_KIND)
+    poll = open_nominations(ctx, question, closes_at, purpose=elections.NOMINATION_BINDING_POLL_KIND)
     tx.save(election)
     poll.get_motion().election_id = election.id
     for latest in earlier_polls:
@@ -239,7 +244,7 @@ def add_candidacy(ctx: Context, poll: Poll, statement: str) -> Reply:
     audit.log_event(
         ctx, ElectionAudit.CANDIDATE_ADDED, poll, {"participant": member.participant_number}, statement=statement
     )
-    opening.refresh_poll_card(tx, poll)
+    refresh_poll_card(tx, poll)
     return views.render_candidacy_saved(poll, statement)
 
 
@@ -261,7 +266,7 @@ def withdraw_candidate(ctx: Context, named_poll: Poll, candidate: Candidate) -> 
     poll = get_latest_election_poll(tx, named_poll.get_motion().get_election_id())
     candidate.status = CandidateStatus.WITHDRAWN
     audit.log_event(ctx, ElectionAudit.CANDIDATE_WITHDRAWN, poll, {"participant": candidate.participant_number})
-    opening.refresh_poll_card(tx, poll)
+    refresh_poll_card(tx, poll)
     return views.render_candidacy_withdrawn(
         poll, make_undo_buttons(ctx, WithdrawCandidacy, Withdrawal(poll_key=poll.key))
     )
@@ -278,9 +283,9 @@ def undo_withdrawal(ctx: Context, saved: Withdrawal) -> Reply:
     candidate = find_own_candidacy(ctx, candidates)
     if candidate is None or candidate.status != CandidateStatus.WITHDRAWN:
         raise undo_conflict_error()
-    opening.require_poll_open(poll, ctx.now)
+    require_poll_open(poll, ctx.now)
     require_room_for_candidate_on_ballot(candidates, candidate)
     candidate.status = CandidateStatus.STANDING
     audit.log_event(ctx, ElectionAudit.CANDIDATE_ADDED, poll, {"participant": candidate.participant_number})
-    opening.refresh_poll_card(tx, poll)
+    refresh_poll_card(tx, poll)
     return Reply.from_text(Text("Your candidacy has been reinstated."))

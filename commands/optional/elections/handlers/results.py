@@ -21,7 +21,9 @@ from commands.common.offices.terms_of_office import Office
 from commands.optional.elections import domain, selectors, views
 from commands.optional.elections.domain import get_time_for_counting_free_seats
 from commands.optional.elections.handlers import candidacy
-from commands.polls.api import opening
+from commands.polls.domain.events import BindingPollEnded
+from commands.polls.selectors.charter_limits import get_min_poll_duration
+from commands.polls.services.opening.binding_polls import open_election_or_recall
 from storage import audit
 from storage.audit_kinds import ElectionAudit
 from storage.members import memberships
@@ -33,7 +35,7 @@ from storage.polls import office_votes, personnel, voter_rolls
 from storage.polls.polls import Poll, PollMotion
 
 
-def open_vote_or_seat_winners(ctx: Context, event: opening.BindingPollEnded) -> None:
+def open_vote_or_seat_winners(ctx: Context, event: BindingPollEnded) -> None:
     """Open the vote after a call for nominations has ended, or seat the winners after the vote.
 
     Cancelled polls and polls outside elections are ignored. If a vote with a quorum elects nobody, the
@@ -97,7 +99,7 @@ def _open_vote(ctx: Context, call: Poll, election: Election) -> None:
         for candidate in standing
         if (member := memberships.find_by_number(tx, election.group_id, candidate.participant_number))
     ]
-    shortest = opening.get_min_poll_duration(tx, election.group_id, call)
+    shortest = get_min_poll_duration(tx, election.group_id, call)
     closes_at = domain.compute_vote_deadline(ctx.group, call.opens_at, call.closes_at, shortest, ctx.now)
     continuing = list_holders_counted_for_affiliation_limit(
         tx, election, excluding=selectors.list_outgoing_office_holders(tx, election)
@@ -116,7 +118,7 @@ def _open_vote(ctx: Context, call: Poll, election: Election) -> None:
         [personnel.format_name_placeholder(members[0].participant_number)], election
     )
     try:
-        opening.open_election_or_recall(
+        open_election_or_recall(
             ctx,
             format_plain_text(question, ctx.group.locale) if is_single else call.question,
             purpose=elections.ELECTION_BINDING_POLL_KIND,
@@ -188,7 +190,7 @@ def _mark_passed_over(ctx: Context, election: Election, candidate: Candidate) ->
         candidate.blocking_seat_count = shortages[0].max_seats
 
 
-def _seat_winners(ctx: Context, event: opening.BindingPollEnded, election: Election) -> None:
+def _seat_winners(ctx: Context, event: BindingPollEnded, election: Election) -> None:
     """Seat the winners, rank the runners-up and end the outgoing holders' terms.
 
     A winner who left before a tiebreak leaves a vacancy, like anyone who leaves early.

@@ -24,7 +24,7 @@ from commands.optional.elections import domain, views
 from commands.optional.elections.commands import EXPIRE_SEAT_OFFERS_JOB
 from commands.optional.elections.handlers import results
 from commands.optional.elections.selectors import list_winners_who_vacated_seat
-from commands.polls.api import opening
+from commands.polls.services.notices import refresh_poll_card
 from storage import audit
 from storage.account import delivery_log
 from storage.audit_kinds import ElectionAudit
@@ -158,4 +158,4 @@ def refresh_elections_after_membership_change(
         elif any(
             candidate.participant_number in changed for candidate in elections.list_candidates(ctx.tx, election.id)
         ):
-            opening.refresh_poll_card(ctx.tx, poll)
+            refresh_poll_card(ctx.tx, poll)

@@ -18,7 +18,7 @@ from commands.optional.meetings.handlers.in_session import (
 )
 from commands.optional.meetings.permissions import is_in_session, require_can_change_planned_meeting, require_in_session
 from commands.optional.meetings.views.cards import format_title_and_time
-from commands.polls.api import opening
+from commands.polls.services.opening.meeting_polls import open_call_on_meeting_agreement
 from storage import audit
 from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import meetings
@@ -38,9 +38,7 @@ def open_consensus_call_from_meeting(ctx: Context, command: OpenConsensusCallFro
     except CommandError as error:  # The meeting may have been adjourned while the caller was typing.
         hint = Text("To open a consensus call anyway, use {line}", line=Code(f"/call {command.text}"))
         raise CommandError(Text("{reason} {hint}", reason=error.text, hint=hint), buttons=error.buttons) from error
-    reply = opening.open_call_on_meeting_agreement(
-        ctx, command.text, meeting.number, allow_duplicate=command.allow_duplicate
-    )
+    reply = open_call_on_meeting_agreement(ctx, command.text, meeting.number, allow_duplicate=command.allow_duplicate)
     mark_present(ctx, meeting, ctx.membership.participant_number)
     # A browser goes to the new poll's page, so the reply needs the buttons there too.
     controls = load_running_meeting_view(ctx.tx, ctx.group, meeting).render_chair_controls(has_buttons=True)

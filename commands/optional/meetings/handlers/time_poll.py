@@ -23,7 +23,8 @@ from bot.parse.urls import format_invalid_url, is_http_url
 from commands.common.context import Context
 from commands.optional.meetings.commands import DEFAULT_DURATION_MINUTES, ScheduleMeeting
 from commands.optional.meetings.views import cards
-from commands.polls.api import opening
+from commands.polls.domain.time_slots import OfferedTime, parse_offered_time
+from commands.polls.services.opening.meeting_polls import open_availability_poll
 from storage.optional.meetings.meetings import SchedulingPoll
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
@@ -128,7 +129,7 @@ def open_scheduling_poll(
 ) -> Reply:
     """Open a poll to choose the time, and store the meeting's other details until it ends."""
     question = command.about_ or translate_text(DEFAULT_SCHEDULING_QUESTION.source, ctx.group.language)
-    poll, reply = opening.open_availability_poll(ctx, question, times)
+    poll, reply = open_availability_poll(ctx, question, times)
     scheduling_poll = SchedulingPoll(
         poll_id=poll.id,
         title=command.about_,
@@ -149,7 +150,7 @@ class MeetingDetails:
     duration_minutes: int
 
 
-def get_meeting_details(tx: UnitOfWork, poll: Poll, time: opening.OfferedTime) -> MeetingDetails:
+def get_meeting_details(tx: UnitOfWork, poll: Poll, time: OfferedTime) -> MeetingDetails:
     """Return the details of a meeting at one of a poll's times. The option's own length takes precedence."""
     if stored := tx.get(SchedulingPoll, poll.id):
         return MeetingDetails(stored.title, poll.link or stored.link, time.duration_minutes or stored.duration_minutes)
@@ -158,10 +159,10 @@ def get_meeting_details(tx: UnitOfWork, poll: Poll, time: opening.OfferedTime) -
 
 def make_schedule_time_button(tx: UnitOfWork, poll: Poll, option: str) -> Button:
     """Make the button that opens the form for a meeting at one of a closed poll's times."""
-    return make_prefilled_schedule_button(tx, Text("Schedule this time"), poll, opening.parse_offered_time(option))
+    return make_prefilled_schedule_button(tx, Text("Schedule this time"), poll, parse_offered_time(option))
 
 
-def make_prefilled_schedule_button(tx: UnitOfWork, label: Text, poll: Poll, time: opening.OfferedTime) -> Button:
+def make_prefilled_schedule_button(tx: UnitOfWork, label: Text, poll: Poll, time: OfferedTime) -> Button:
     """Make a button that opens the scheduling form with a time, and the poll's title, link and length."""
     details = get_meeting_details(tx, poll, time)
     when = f"{time.starts_at:%Y-%m-%d}" if time.is_all_day else f"{time.starts_at:%Y-%m-%d %H:%M} UTC"

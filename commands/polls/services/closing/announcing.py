@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 
 from bot.addresses import ChannelRef
 from commands.common.context import Context
-from commands.polls.models import POLL_CARD_KIND, RESULT_MESSAGE_KIND
+from commands.polls.domain.outbox_kinds import POLL_CARD_KIND, RESULT_MESSAGE_KIND
 from storage.account import delivery_log
 from storage.engine import outbox
 from storage.groups import groups

@@ -17,7 +17,7 @@ from commands.common.context import Context
 from commands.common.delivery.forecast import make_forecast
 from commands.polls.commands import CancelPoll
 from commands.polls.domain.changes import Cancellation, ItemCanceled, PollCanceled, PostingUndone
-from commands.polls.models import FINALIZE_CANCELLATION_JOB, OPEN_POLL_JOB
+from commands.polls.domain.outbox_kinds import FINALIZE_CANCELLATION_JOB, OPEN_POLL_JOB
 from commands.polls.selectors import result_facts
 from commands.polls.selectors.batches import needs_batched_count
 from commands.polls.selectors.details import compute_result

@@ -13,8 +13,8 @@ from bot.frozen import frozen
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.polls.domain.changes import CountPending
+from commands.polls.domain.details import PollDetails
 from commands.polls.domain.time_slots import select_time_slot
-from commands.polls.models import PollDetails
 from commands.polls.selectors import result_facts
 from commands.polls.selectors.added_options import has_changed_options
 from commands.polls.selectors.batches import needs_batched_count

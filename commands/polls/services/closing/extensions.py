@@ -5,8 +5,8 @@ from __future__ import annotations
 from bot.domain.audit_chain import AuditValue
 from bot.domain.polls.poll_rules import LastCall
 from commands.common.context import Context
+from commands.polls.domain.outbox_kinds import CLOSE_POLL_JOB, NEW_DEADLINE_MESSAGE_KIND
 from commands.polls.domain.silence import LAST_CALL_PERIOD
-from commands.polls.models import CLOSE_POLL_JOB, NEW_DEADLINE_MESSAGE_KIND
 from commands.polls.selectors.details import list_awaited_groups
 from commands.polls.selectors.overdue import find_end_of_wait
 from commands.polls.selectors.working_days import get_poll_calendar

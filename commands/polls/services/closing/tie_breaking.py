@@ -19,9 +19,10 @@ from bot.parse.draw_sources import are_numbers_of_announced_sources, parse_sourc
 from commands.common.context import Context
 from commands.polls.commands import BreakTie
 from commands.polls.domain.changes import DrawAnnounced
+from commands.polls.domain.details import PollDetails, is_quick_poll
 from commands.polls.domain.draws import apply_draw, list_draw_option_keys
+from commands.polls.domain.outbox_kinds import BREAK_TIE_JOB, DRAW_MESSAGE_KIND
 from commands.polls.domain.totals import count_rankings
-from commands.polls.models import BREAK_TIE_JOB, DRAW_MESSAGE_KIND, PollDetails, is_quick_poll
 from commands.polls.permissions import get_unbroken_tie
 from commands.polls.selectors import result_facts
 from commands.polls.selectors.details import build_poll_details, iter_ballot_counts

@@ -13,7 +13,7 @@ from bot.i18n import RelativeTime, Text
 from commands.common.context import Context
 from commands.polls.commands import ExtendPoll
 from commands.polls.domain.changes import Extension, PollExtended
-from commands.polls.models import BindingPollExtending
+from commands.polls.domain.events import BindingPollExtending
 from commands.polls.selectors.quorum import apply_decision_quorum, get_question_opened_or_edited_at
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import LATE_OBJECTION_PERIOD, move_deadline

@@ -9,7 +9,7 @@ from bot.i18n import Bold, ShortDateTime, Text
 from bot.rendering.phrases import ensure_full_stop, join_sentences
 from bot.rendering.reply_json import serialize_text
 from commands.common.context import Context
-from commands.polls.models import MIN_TIME_OPEN_AFTER_LOST_VOTES
+from commands.polls.domain.periods import MIN_TIME_OPEN_AFTER_LOST_VOTES
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import keep_open_for
 from commands.polls.views.edits import format_restore_notice

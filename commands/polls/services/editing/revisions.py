@@ -17,8 +17,8 @@ from bot.i18n import Code, Text
 from bot.parse.urls import format_invalid_url, is_http_url
 from commands.common.context import Context
 from commands.polls.commands import EditPoll
+from commands.polls.domain.details import is_quick_poll
 from commands.polls.domain.spelling import find_option_corrections, find_spelling_corrections
-from commands.polls.models import is_quick_poll
 from commands.polls.services import vote_invalidation
 from commands.polls.services.editing.option_changes import check_options
 from commands.polls.services.opening.method_options import check_choice_limit

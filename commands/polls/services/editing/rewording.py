@@ -6,12 +6,14 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from bot.blocks import Block
+from bot.contracts.interactions import Reply
 from bot.domain.audit_chain import AuditValue
 from bot.domain.polls.edits import PollEdit
 from bot.framework import hooks
 from commands.common.context import Context
 from commands.polls.commands import EditPoll
 from commands.polls.domain.changes import OptionsAdded, OptionsRemoved, PollEdited
+from commands.polls.domain.item_lists import ItemText, make_item_text
 from commands.polls.selectors.forecasts import forecast_edit
 from commands.polls.selectors.quorum import apply_decision_quorum
 from commands.polls.services import vote_invalidation
@@ -21,10 +23,10 @@ from commands.polls.services.editing.deadlines import (
     require_time_to_read_edit,
 )
 from commands.polls.services.editing.option_changes import can_keep_votes, change_options
-from commands.polls.services.editing.revisions import Revision, list_corrected_words, parse_revision
+from commands.polls.services.editing.revisions import CLEAR_FIELD_INPUT, Revision, list_corrected_words, parse_revision
 from commands.polls.services.opening.recurring import find_next_round
 from commands.polls.services.vote_invalidation import EditEffect
-from commands.polls.views.editing import make_confirm_options_error
+from commands.polls.views.editing import make_confirm_options_error, render_edit
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus
@@ -115,3 +117,28 @@ def _withdraw_statements(ctx: Context, poll: Poll, revision: Revision) -> list[B
     if not revision.changes_meaning:
         return []
     return [block for withdraw in ctx.registry.get_hooks(hooks.proposal_reworded_hook) for block in withdraw(ctx, poll)]
+
+
+def reword_item(ctx: Context, item: Poll, wording: str, reason: str, facts: Mapping[str, AuditValue]) -> Reply:
+    """Replace the wording of an item, as an edit that the calling feature has already authorised.
+
+    Args:
+        ctx: The editor's context.
+        item: The item.
+        wording: Replaces the text below the heading, or the whole item if it has no heading.
+        reason: The reason for the audit log.
+        facts: Additional facts for the audit entry.
+
+    Returns:
+        The confirmation for the editor.
+
+    Raises:
+        CommandError: Nothing changes, or the deadline is too close for an edit.
+    """
+    is_truncated = item.question.endswith("…") and item.text.startswith(item.question[:-1])
+    has_heading = bool(item.text) and not is_truncated
+    item_text = (
+        ItemText(item.item_number, item.question, wording) if has_heading else make_item_text(item.item_number, wording)
+    )
+    command = EditPoll(poll=item, question=item_text.title, text=item_text.text or CLEAR_FIELD_INPUT, reason=reason)
+    return render_edit(edit_poll(ctx, command, facts), command)

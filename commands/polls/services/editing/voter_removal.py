@@ -6,7 +6,7 @@ from bot.domain.audit_chain import AuditValue
 from bot.domain.polls.poll_rules import remove_voter_from_sizes
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from commands.polls.models import MIN_TIME_OPEN_AFTER_VOTER_REMOVAL
+from commands.polls.domain.periods import MIN_TIME_OPEN_AFTER_VOTER_REMOVAL
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import keep_open_for
 from commands.polls.services.voting.ballot_box import remove_vote

@@ -9,7 +9,7 @@ from bot.i18n import Plural, ShortDateTime, Text
 from commands.common.context import Context
 from commands.polls.commands import NewPollCommand
 from commands.polls.domain.changes import UnansweredComments
-from commands.polls.public_comment.lookup import list_periods_with_unanswered_comments, make_respond_buttons
+from commands.polls.selectors.public_calls import list_periods_with_unanswered_comments, make_respond_buttons
 from commands.polls.services.opening.duplicates import normalize_for_comparison
 from commands.polls.views.opening import format_unanswered
 from storage.polls import polls

@@ -9,9 +9,10 @@ from bot.i18n import Text
 from commands.common.context import Context
 from commands.polls.commands import StartPoll
 from commands.polls.domain.changes import PollPosted
-from commands.polls.models import POLL_CARD_KIND, VOTING_STARTED_MESSAGE_KIND
+from commands.polls.domain.outbox_kinds import POLL_CARD_KIND, VOTING_STARTED_MESSAGE_KIND
 from commands.polls.selectors import charter_limits
 from commands.polls.selectors.forecasts import forecast_opening
+from commands.polls.selectors.roll_sizes import compute_current_roll_sizes
 from commands.polls.selectors.working_days import make_group_calendar
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.opening.audit_facts import make_poll_audit_facts
@@ -19,7 +20,6 @@ from commands.polls.services.opening.quotas import require_open_poll_quota
 from commands.polls.services.opening.scheduled import find_obstacle_to_opening
 from commands.polls.services.opening.start import OpeningPlan, start_under_current_charter
 from commands.polls.services.opening.validation import check_schedule
-from commands.polls.services.roll.eligibility import compute_current_roll_sizes
 from commands.polls.views.drafts import make_reader_buttons
 from storage.account import delivery_log
 from storage.audit_kinds import PollAudit

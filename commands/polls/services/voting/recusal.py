@@ -8,7 +8,7 @@ from bot.domain.polls.poll_rules import remove_voter_from_sizes, substitute_alte
 from bot.errors import CommandError
 from commands.common.context import Context
 from commands.polls.domain.changes import VoterRecused
-from commands.polls.selectors.own_voter import find_own_voter, get_own_voters
+from commands.polls.selectors.own_vote import find_own_voter, get_own_voters
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.roll.eligibility import reclaim_vote_from_alternate
 from commands.polls.services.voting.ballot_box import remove_vote, update_objection, update_parent_ballot

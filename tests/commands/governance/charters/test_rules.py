@@ -24,7 +24,7 @@ from bot.errors import CommandError
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.governance.charters.domain import apply_overrides, parse_overrides
 from commands.governance.charters.selectors import PRESETS_DIR, load_preset, load_presets
-from commands.polls.api.opening import group_rules
+from commands.polls.selectors import group_rules
 
 PRESET_NAMES = (
     "ietf-rough-consensus", "gnso-working-group", "gnso-council", "w3c-consensus", "w3c-vote", "ripe-pdp",

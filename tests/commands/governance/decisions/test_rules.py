@@ -16,7 +16,7 @@ from commands.governance.decisions.domain import (
     get_challenge_response_period,
     list_appeal_stages,
 )
-from commands.polls.api.results import determination
+from commands.polls.selectors import determination
 
 GNSO = (
     "full consensus",

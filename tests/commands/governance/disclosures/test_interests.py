@@ -7,7 +7,7 @@ import pytest
 from bot.errors import ErrorCode
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
-from commands.polls.api.results import determination
+from commands.polls.selectors import determination
 from storage import audit
 from storage.polls import interests, polls
 from storage.session import UnitOfWork

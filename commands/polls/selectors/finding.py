@@ -15,8 +15,8 @@ from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.polls.commands import ListPolls
-from commands.polls.models import AwaitingPoll
-from commands.polls.selectors.own_voter import get_own_voters
+from commands.polls.domain.details import AwaitingPoll
+from commands.polls.selectors.own_vote import get_own_voters
 from commands.polls.views import lists
 from storage.db.normalize import normalize_name
 from storage.members import people

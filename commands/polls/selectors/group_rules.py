@@ -1,7 +1,4 @@
-"""Poll rules as other features see them: a mapping of names to strings and integers (`PollRuleValues`).
-
-Other features import this module from `commands.polls.api.opening`.
-"""
+"""Poll rules as other features see them: a mapping of names to strings and integers (`PollRuleValues`)."""
 
 from __future__ import annotations
 
@@ -31,7 +28,7 @@ from commands.polls.selectors.charter_limits import (
     list_unsupported_rules,
 )
 from commands.polls.selectors.quorum import count_quorum_base
-from commands.polls.services.roll.eligibility import compute_current_roll_sizes
+from commands.polls.selectors.roll_sizes import compute_current_roll_sizes
 from commands.polls.views import labels
 from commands.polls.views.decision_rule import (
     describe_decision_rule,

@@ -1,38 +1,41 @@
-"""The list of polls."""
+"""The read models of a poll's summary, outcome and votes, which the pages of other features show too."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Literal
 
-from bot.blocks import ButtonStyle, Tone
-from bot.domain.polls.methods import VotingMethod
+from bot.blocks import Tone
+from bot.domain.polls.choices import RATING_SCALES, Ranking, Ratings, format_option_key, list_option_keys, split_choice
+from bot.domain.polls.methods import ABSTAIN, NEUTRAL_CHOICES, NO, OBJECT, VotingMethod
 from bot.domain.polls.results import Reach, ResultRow
-from bot.domain.schemas import PAGE_SIZE, CursorPage
-from bot.framework.calls import button_for
-from bot.framework.permissions import can_use_command
-from bot.framework.resources import make_action
-from bot.framework.signature import get_signature
-from bot.i18n import Text, verbatim_text
+from bot.domain.schemas import PersonRef
+from bot.i18n import LazyText, Text, verbatim_text
+from bot.rendering.disclosure_labels import format_capacity
 from bot.rendering.role_labels import format_stakeholder
 from commands.common.context import Context
-from commands.polls import commands, schemas
+from commands.polls import schemas
+from commands.polls.domain.details import has_ended
+from commands.polls.domain.outcome import PollOutcome, Silence
 from commands.polls.domain.silence import list_silent_rows
-from commands.polls.models import PollOutcome, Silence, has_ended
 from commands.polls.permissions import can_vote
-from commands.polls.schemas import OutcomeTone, PollState, PollSummary
+from commands.polls.schemas import Choice, OutcomeTone, PollState, PollSummary, Side
 from commands.polls.selectors.details import count_votes_by_poll, make_turnout_rows
 from commands.polls.selectors.outcome import list_outcomes
-from commands.polls.selectors.own_voter import find_own_voter, get_own_voters
+from commands.polls.selectors.own_vote import find_own_voter, get_own_voters
 from commands.polls.selectors.reach import LiveTurnout
+from commands.polls.views import labels
+from commands.polls.views.elections import NONE_OF_THE_CANDIDATES_LABEL
 from commands.polls.views.heard import format_last_call
 from commands.polls.views.labels import METHOD_LABELS, format_non_binding_notice
 from storage.members.references import StakeholderGroupIndex
-from storage.polls import closed, polls
+from storage.polls import closed
+from storage.polls.ballots import NamedVote
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 from storage.polls.voters import has_voted
 
-_STATES = {
+STATES = {
     PollStatus.SCHEDULED: (PollState.SCHEDULED, Text("Scheduled")),
     PollStatus.OPEN: (PollState.OPEN, Text("Open")),
     PollStatus.CLOSED: (PollState.CLOSED, Text("Closed")),
@@ -49,48 +52,14 @@ _TONES = {
     Tone.WARNING: OutcomeTone.PENDING,
 }
 
-
-def list_polls(ctx: Context, command: commands.ListPolls, filters: schemas.PollFilters) -> CursorPage[PollSummary]:
-    """List polls, newest first."""
-    status = next((status for status, (state, _) in _STATES.items() if state is filters.state), None)
-    rows = polls.list_polls(
-        ctx.tx,
-        ctx.group.id,
-        status,
-        PAGE_SIZE + 1,
-        search=filters.search,
-        since=ctx.visible_since,
-        before_number=filters.cursor,
-    )
-    return CursorPage[PollSummary].from_items(summarize_polls(ctx, rows), lambda poll: poll.id.removeprefix("P-"))
-
-
-def list_open_polls(ctx: Context, command: commands.ListPolls) -> CursorPage[PollSummary]:
-    """List the newest open polls on a single page, earliest deadline first."""
-    rows = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, PAGE_SIZE, since=ctx.visible_since)
-    rows.sort(key=lambda poll: (poll.closes_at, poll.number))
-    return CursorPage[PollSummary](items=summarize_polls(ctx, rows), next_cursor=None)
-
-
-def count_polls(ctx: Context, command: commands.ListPolls) -> schemas.PollCounts:
-    """Count polls by status."""
-    counts = polls.count_by_state(ctx.tx, ctx.group.id, ctx.visible_since)
-    actions = []
-    if ctx.membership_or_none is not None and can_use_command(ctx, get_signature(commands.OpenPoll)):
-        add = button_for(Text("New poll"), commands.OpenPoll, ctx.group.id)
-        actions.append(make_action(add, ctx.localize, ButtonStyle.PRIMARY))
-    return schemas.PollCounts(
-        scheduled=counts.get(PollStatus.SCHEDULED, 0),
-        open=counts.get(PollStatus.OPEN, 0),
-        closed=counts.get(PollStatus.CLOSED, 0),
-        cancelled=counts.get(PollStatus.CANCELLED, 0),
-        actions=actions,
-    )
-
-
-def get_poll_summary(ctx: Context, command: commands.ShowPoll) -> PollSummary:
-    """Get only a poll's status and turnout, which is quick enough to repeat while it is open."""
-    return summarize_polls(ctx, [command.poll])[0]
+BALLOT_TYPES: dict[VotingMethod, Literal["approval", "ranking", "scores", "availability"]] = {
+    VotingMethod.APPROVAL: "approval",
+    VotingMethod.RANKED: "ranking",
+    VotingMethod.SCORE: "scores",
+    VotingMethod.HUM: "scores",
+    VotingMethod.AVAILABILITY: "availability",
+}
+"""The ballot of each method that does not take a single choice."""
 
 
 def summarize_polls(ctx: Context, rows: list[Poll]) -> list[PollSummary]:
@@ -121,7 +90,7 @@ def make_summary(
     live: LiveTurnout,
 ) -> PollSummary:
     """Convert a poll, with the turnout as the viewer may see it."""
-    state, state_label = _STATES[poll.state]
+    state, state_label = STATES[poll.state]
     if poll.is_draft and state is PollState.SCHEDULED:
         state_label = Text("Draft")
     silent_rows = list_silent_rows(live.rows)
@@ -199,3 +168,68 @@ def make_outcome(ctx: Context, outcome: PollOutcome) -> schemas.Outcome:
         decision_id=outcome.decision_short_id or None,
         rationale=rationale,
     )
+
+
+def make_vote(ctx: Context, groups: StakeholderGroupIndex, poll: Poll, vote: NamedVote) -> schemas.Vote:
+    """Convert a vote that the viewer may see."""
+    choice = None if poll.item_count else make_choice(ctx, poll, vote.choice)
+    return schemas.Vote(
+        voter=PersonRef(
+            id=vote.participant_number,
+            name=ctx.localize_optional(vote.name),
+            stakeholder_group=groups.find(vote.stakeholder),
+        ),
+        proxy=PersonRef(
+            id=vote.proxy_number,
+            name=ctx.localize_optional(vote.proxy_name),
+            stakeholder_group=groups.find(vote.stakeholder),
+        )
+        if vote.proxy_number
+        else None,
+        capacity=vote.capacity,
+        capacity_label=ctx.localize(format_capacity(vote.capacity)) if vote.capacity else None,
+        ballot=make_ballot(poll, vote.choice),
+        label=choice.label if choice else None,
+        side=choice.side if choice else None,
+        reason=ctx.localize(verbatim_text(get_vote_reason(vote))) or None,
+    )
+
+
+def get_vote_reason(vote: NamedVote) -> str:
+    """Return a vote's reason, unless it is an objection, which is listed with its response instead."""
+    return "" if vote.choice == OBJECT else vote.reason
+
+
+def make_choice(ctx: Context, poll: Poll, stored: str) -> Choice:
+    """Convert a stored choice."""
+    traits = poll.method.traits
+    side = None
+    if stored in NEUTRAL_CHOICES:
+        side = Side.NEUTRAL
+    elif stored in traits.fixed_choices:
+        side = Side.IN_FAVOUR if stored in traits.choices_in_favor else Side.AGAINST
+    label: LazyText = labels.format_button_label(poll.options, stored)
+    if stored == NO and poll.options:
+        label = NONE_OF_THE_CANDIDATES_LABEL
+    return Choice(key=stored, label=ctx.localize(label), side=side)
+
+
+def make_ballot(poll: Poll, stored: str) -> schemas.Ballot | None:
+    """Convert a stored choice to the ballot of the poll's method. A multipart poll has none of its own."""
+    method = poll.method
+    if poll.item_count or not stored:
+        return None
+    if stored == ABSTAIN or method not in BALLOT_TYPES:
+        return schemas.ChoiceBallot(choice=stored)
+    if method is VotingMethod.APPROVAL:
+        return schemas.ApprovalBallot(approved=[*split_choice(stored)])
+    if method is VotingMethod.RANKED:
+        return schemas.RankingBallot(
+            ranking=[[format_option_key(index) for index in tier] for tier in Ranking.parse(stored).tiers]
+        )
+    points = Ratings.parse(stored).to_points(method)
+    scores = {key: points.get(index, 0) for index, key in enumerate(list_option_keys(poll.options))}
+    if method is VotingMethod.AVAILABILITY:
+        scale = RATING_SCALES[method]
+        return schemas.AvailabilityBallot(availability={key: scale[score] for key, score in scores.items()})
+    return schemas.ScoresBallot(scores=scores)

@@ -35,8 +35,8 @@ from bot.rendering.phrases import (
     with_badge,
 )
 from commands.governance.objections.commands import ListComments, ObjectionKindChoice, RaiseObjection
-from commands.polls.models import PollDetails
-from commands.polls.views import elections, labels, open_letter
+from commands.polls.domain.details import PollDetails
+from commands.polls.views import elections, labels, letters
 from commands.polls.views.details import list_background_fields
 from commands.polls.views.edits import format_restore_notice
 from commands.polls.views.labels import make_details_button
@@ -85,7 +85,7 @@ def _make_response_button(poll: Poll) -> Button | None:
     if poll.method == VotingMethod.NOMINATIONS:
         return elections.make_nominate_button(poll)
     if _is_letter(poll):
-        return open_letter.make_sign_button(poll)
+        return letters.make_sign_button(poll)
     return button_for(
         Text("Comment"), partial(RaiseObjection, poll=poll, kind=ObjectionKindChoice.COMMENT), poll.group_id
     )
@@ -124,7 +124,7 @@ def _format_response_count(details: PollDetails) -> LazyText | None:
     if details.poll.method == VotingMethod.NOMINATIONS:
         return elections.VOTE_FOLLOWS_NOMINATIONS_NOTICE
     if details.signature_counts is not None:
-        return open_letter.format_signature_count(details.signature_counts)
+        return letters.format_signature_count(details.signature_counts)
     if comment_counts is None or not comment_counts.comment_count:
         return None
     return Plural(

@@ -1,0 +1,146 @@
+"""What views know about a poll: its kind, its current state and the caller's part in it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.domain.disclosures import DisclosureChoice
+from bot.domain.members import GroupProfile
+from bot.domain.polls.poll_rules import PollRules, RollSize
+from bot.domain.polls.results import PollResult, ResultRow
+from bot.frozen import frozen
+from bot.i18n import LazyText
+from commands.polls.domain.outcome import PollOutcome
+from storage.groups.tables import Participant
+from storage.objections.comments import CommentCounts
+from storage.objections.objections import PollObjections
+from storage.offices.elections import Candidate
+from storage.polls.poll_changes import PollChange
+from storage.polls.polls import Poll
+from storage.polls.signatures import SignatureCounts
+from storage.polls.states import PollChangeKind, PollStatus
+from storage.polls.ties import PollTie
+from storage.polls.voters import Voter
+
+
+def is_informal(poll: Poll) -> bool:
+    """Return whether a poll is non-binding and cannot lead to a decision, so that it needs fewer safeguards."""
+    return not (poll.is_binding or poll.purpose or poll.meeting_short_id) and poll.rules.can_be_informal
+
+
+def is_quick_poll(poll: Poll) -> bool:
+    """Return whether a poll only asks what members prefer. It then has no quorum, objections or tie-break."""
+    if not is_informal(poll) or poll.is_check_in or poll.item_count or poll.item_number:
+        return False
+    traits = poll.method.traits
+    return traits.is_decided_by_count and not (traits.blocking_choices or poll.rules.has_any_quorum)
+
+
+def has_ended(poll: Poll) -> bool:
+    """Return whether a poll is closed or cancelled."""
+    return poll.state in (PollStatus.CLOSED, PollStatus.CANCELLED)
+
+
+@frozen
+class AwaitingPoll:
+    """A poll that awaits a person's vote, in any of their groups."""
+
+    poll: Poll
+    voter: Voter
+    other_group_name: str
+    """The group's name, or "" if it is the current group."""
+
+
+@frozen(kw_only=True)
+class PollDetails:
+    """Everything that views may show about a poll in its current state."""
+
+    poll: Poll
+    group: GroupProfile
+    rules: PollRules
+    proposer_name: str
+    roll_sizes: tuple[RollSize, ...]
+    """The size of each stakeholder group on the roll. Empty until the poll opens."""
+    turnout_rows: tuple[ResultRow, ...]
+    """The turnout of each stakeholder group. For the public, small groups share a row."""
+    quorum: int
+    """The number of votes that the poll needs, or needed when it was counted. 0 if it has no roll or no quorum."""
+    result: PollResult | None
+    """The interim or final result, or None while it is hidden."""
+    objection_summary: PollObjections
+    admits_new_members: bool
+    """Whether someone who joins the group now can still vote in the poll."""
+    is_binding_by_default: bool
+    """Whether polls are normally binding in this group. Cards mention only the exception."""
+    outcome: PollOutcome | None
+    """The outcome, or None until the poll has ended."""
+    previous_round_outcome: PollOutcome | None
+    """For an open check-in, the outcome of the previous round, if anyone voted in it."""
+    changes: tuple[PollChange, ...]
+    charter_version: int
+    """The version of the charter that governs the poll, or 0 for a non-binding poll with its own rules."""
+    runoff_source: LazyText | None
+    """The source of the charter's rule on further ballots, or None if the poll has no such rule."""
+    tie: PollTie | None
+    """The tie in which the poll ended, if a draw can break it or has done so."""
+    declared_interest_count: int
+    """The number of members who declared an interest in the poll."""
+    ai_use: DisclosureChoice | None = None
+    """None unless the proposer has stated that AI was used."""
+    recusal_count: int
+    departed_voter_count: int
+    """The number of voters who left the channel during the vote."""
+    comment_counts: CommentCounts | None
+    """For a public comment period, the comments so far."""
+    signature_counts: SignatureCounts | None
+    """For an open letter, the signatures so far."""
+    candidates: tuple[Candidate, ...] = ()
+    """The candidates, if the poll is an election."""
+    time_chooser: Participant | None = None
+    """Who chose the time of the poll's event, unless Convenor did."""
+    reassigned_from_to_names: tuple[tuple[str, str], ...]
+    """The names of the previous and the new manager, for each reassignment."""
+
+    @property
+    def has_ended(self) -> bool:
+        """Whether the poll is closed or cancelled."""
+        return has_ended(self.poll)
+
+    @property
+    def is_posting_undone(self) -> bool:
+        """Whether posting the poll was undone, so that its card is deleted."""
+        return any(change.kind == PollChangeKind.UNDONE for change in self.changes)
+
+    @property
+    def eligible_count(self) -> int:
+        """The number of people who can vote."""
+        return sum(size.eligible_count for size in self.roll_sizes)
+
+    @property
+    def vote_count(self) -> int:
+        """The number of people who have voted."""
+        return sum(row.voted_count for row in self.turnout_rows)
+
+    @property
+    def proxy_count(self) -> int:
+        """How many of those votes were cast by proxy."""
+        if self.result is not None:
+            return self.result.overall_row.proxy_count
+        return sum(row.proxy_count for row in self.turnout_rows)
+
+
+@frozen
+class CallerVote:
+    """The caller's own vote in a poll, with any recusal or alternate."""
+
+    choice: str | None
+    """The stored choice. None if they have not voted, and "" for a secret vote that is not shown."""
+    is_recused: bool = False
+    has_left: bool = False
+    """Whether the caller lost their vote by leaving the group while the poll was open."""
+    alternate_name: str = ""
+    """The name of the alternate who votes for the caller, if any."""
+    represented_member_name: str = ""
+    """The name of the member for whom the caller votes as an alternate, if any."""
+    edit_notices: Sequence[LazyText] = ()
+    """Descriptions of the edits made since the caller voted."""

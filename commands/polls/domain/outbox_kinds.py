@@ -1,0 +1,25 @@
+"""The kinds of messages and jobs that polls queue."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from storage.engine.outbox import JobType
+from storage.polls.polls import Poll
+
+# The kinds of messages. The subject of a result is in its `PollPosting`; that of the others is the poll's key.
+POLL_CARD_KIND: Final = "poll card"
+RESULT_MESSAGE_KIND: Final = "poll result"
+DRAW_MESSAGE_KIND: Final = "poll tiebreak"
+VOTING_STARTED_MESSAGE_KIND: Final = "poll started"
+NEW_DEADLINE_MESSAGE_KIND: Final = "poll new_deadline"
+RESULT_EMAIL_KEY_PREFIX: Final = "result "
+"""Followed by a poll's key, it identifies the email about its result."""
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+OPEN_POLL_JOB: Final = JobType[Poll]("poll opening", "poll")
+CLOSE_POLL_JOB: Final = JobType[Poll]("poll deadline", "poll")
+BREAK_TIE_JOB: Final = JobType[Poll]("poll break_tie", "poll")
+MARK_FINISHED_VOTERS_JOB: Final = JobType[Poll]("poll check_voters", "poll")
+PLAN_REMINDERS_JOB: Final = JobType[Poll]("poll plan_reminders", "poll")
+NOTIFY_OF_LATE_CARD_JOB: Final = JobType[Poll]("poll report_late_card", "poll")
+FINALIZE_CANCELLATION_JOB: Final = JobType[Poll]("poll finalize_cancellation", "poll")

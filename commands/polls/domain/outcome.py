@@ -1,0 +1,106 @@
+"""What became of a poll. `selectors.outcome` is the only source of these values."""
+
+from __future__ import annotations
+
+from bot.blocks import Block, Quote, StatusLine, Tone, to_blocks
+from bot.domain.polls.results import PollResult
+from bot.frozen import frozen
+from bot.i18n import Bold, LazyText, Text, TextArg
+from bot.rendering.phrases import join_sentences
+
+
+@frozen
+class Silence:
+    """The stakeholder groups in which nobody voted, as far as the viewer may know them."""
+
+    stakeholder_names: tuple[str, ...]
+    title: LazyText
+    """A sentence without its full stop: "Private sector did not vote"."""
+    explanation: LazyText | None
+
+
+@frozen
+class PollOutcome:
+    """What became of a poll. Every card, list, page and email uses this wording."""
+
+    label: LazyText
+    """A short label without a full stop: "Passed", "Nairobi", "Set aside on appeal"."""
+    explanation: LazyText
+    """The reason for the outcome, in complete sentences written by the bot."""
+    tone: Tone = Tone.NEUTRAL
+    is_adopted: bool | None = None
+    """Whether the group adopted the proposal. None if it gave no answer: a tie, a non-binding result, or a
+    decision that was set aside.
+    """
+    rationale: Quote | None = None
+    """The words of the person who determined, set aside or cancelled it. They may lack a full stop."""
+    consensus_level_summary: LazyText | None = None
+    """The items at each level of consensus, if the levels differ: "Full consensus: 1 to 25. Consensus: 26"."""
+    decision_short_id: str = ""
+    """The short id of the resulting decision, such as D-1, or "" if there is none."""
+    result: PollResult | None = None
+    """The counted votes, as far as the viewer may see them."""
+    runoff_candidates: tuple[str, ...] = ()
+    """The options of the further ballot that the rules prescribe, if they prescribe one."""
+    is_label_clear_without_question: bool = False
+    """Whether the label makes sense without the question, as when it says who was elected to what."""
+    is_non_binding: bool = False
+    """Whether the votes gave a result that is not a decision. The explanation says so too."""
+    silence: Silence | None = None
+    qualified_label: LazyText | None = None
+    """The label with a reservation: "Passed, with 3 of 4 stakeholder groups voting"."""
+
+    @property
+    def heading(self) -> LazyText:
+        """The label for places that have room for its reservation."""
+        return self.qualified_label or self.label
+
+    @property
+    def silence_note(self) -> LazyText | None:
+        """The sentences on the silent stakeholder groups, if there are any."""
+        if self.silence is None:
+            return None
+        return join_sentences(Bold(Text("{word}.", word=self.silence.title)), self.silence.explanation)
+
+    @property
+    def full_explanation(self) -> LazyText:
+        """The explanation, followed by any silent stakeholder groups."""
+        return join_sentences(self.explanation, self.silence_note)
+
+    @property
+    def standalone_label(self) -> LazyText:
+        """The label for places that omit the explanation: "Passed", "In favour (non-binding)"."""
+        return Text("{outcome} (non-binding)", outcome=self.label) if self.is_non_binding else self.label
+
+    def format_headline(self, question: TextArg) -> LazyText:
+        """Format a push notification or an email subject: "Passed: Adopt the draft"."""
+        if self.is_label_clear_without_question:
+            return self.label
+        if self.result and self.result.method.has_custom_options:  # The label may be an option, in a user's words.
+            return Text("“{question}” – {outcome}", question=question, outcome=self.standalone_label)
+        return Text("{word}: {question}", word=self.standalone_label, question=question)
+
+    @property
+    def status_line(self) -> StatusLine:
+        """The label and the explanation as a status line."""
+        return StatusLine(Text("{word}.", word=self.heading), self.explanation, self.tone)
+
+    @property
+    def blocks(self) -> tuple[Block, ...]:
+        """The status line, followed by any silent stakeholder groups and any rationale."""
+        return to_blocks([self.status_line, self.silence_note, self.rationale])
+
+    @property
+    def label_as_sentence(self) -> LazyText:
+        """The label as a sentence, for lists: "Passed." Differing levels of consensus follow it."""
+        label = Text("{word}.", word=self.standalone_label)
+        return (
+            Text("{word} {text}", word=label, text=self.consensus_level_summary)
+            if self.consensus_level_summary
+            else label
+        )
+
+    @property
+    def label_with_explanation(self) -> LazyText:
+        """The label and the explanation as running text: "Passed. Yes: 5. No: 2"."""
+        return Text("{word} {text}", word=Text("{word}.", word=self.heading), text=self.full_explanation)

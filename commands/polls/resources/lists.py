@@ -1,0 +1,60 @@
+"""The list of polls."""
+
+from __future__ import annotations
+
+from bot.blocks import ButtonStyle
+from bot.domain.schemas import PAGE_SIZE, CursorPage
+from bot.framework.calls import button_for
+from bot.framework.permissions import can_use_command
+from bot.framework.resources import make_action
+from bot.framework.signature import get_signature
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.polls import commands, schemas
+from commands.polls.schemas import PollSummary
+from commands.polls.selectors.read_models import STATES, summarize_polls
+from storage.polls import polls
+from storage.polls.states import PollStatus
+
+
+def list_polls(ctx: Context, command: commands.ListPolls, filters: schemas.PollFilters) -> CursorPage[PollSummary]:
+    """List polls, newest first."""
+    status = next((status for status, (state, _) in STATES.items() if state is filters.state), None)
+    rows = polls.list_polls(
+        ctx.tx,
+        ctx.group.id,
+        status,
+        PAGE_SIZE + 1,
+        search=filters.search,
+        since=ctx.visible_since,
+        before_number=filters.cursor,
+    )
+    return CursorPage[PollSummary].from_items(summarize_polls(ctx, rows), lambda poll: poll.id.removeprefix("P-"))
+
+
+def list_open_polls(ctx: Context, command: commands.ListPolls) -> CursorPage[PollSummary]:
+    """List the newest open polls on a single page, earliest deadline first."""
+    rows = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, PAGE_SIZE, since=ctx.visible_since)
+    rows.sort(key=lambda poll: (poll.closes_at, poll.number))
+    return CursorPage[PollSummary](items=summarize_polls(ctx, rows), next_cursor=None)
+
+
+def count_polls(ctx: Context, command: commands.ListPolls) -> schemas.PollCounts:
+    """Count polls by status."""
+    counts = polls.count_by_state(ctx.tx, ctx.group.id, ctx.visible_since)
+    actions = []
+    if ctx.membership_or_none is not None and can_use_command(ctx, get_signature(commands.OpenPoll)):
+        add = button_for(Text("New poll"), commands.OpenPoll, ctx.group.id)
+        actions.append(make_action(add, ctx.localize, ButtonStyle.PRIMARY))
+    return schemas.PollCounts(
+        scheduled=counts.get(PollStatus.SCHEDULED, 0),
+        open=counts.get(PollStatus.OPEN, 0),
+        closed=counts.get(PollStatus.CLOSED, 0),
+        cancelled=counts.get(PollStatus.CANCELLED, 0),
+        actions=actions,
+    )
+
+
+def get_poll_summary(ctx: Context, command: commands.ShowPoll) -> PollSummary:
+    """Get only a poll's status and turnout, which is quick enough to repeat while it is open."""
+    return summarize_polls(ctx, [command.poll])[0]

@@ -1,0 +1,159 @@
+"""The caller's own part in a poll: their entry on the roll, their vote, and the edits since they cast it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from bot.domain.delivery_log import NEWS_PERIOD
+from bot.domain.members import GroupStatus
+from bot.domain.polls.choices import VOTED_ITEM_BY_ITEM_CHOICE
+from bot.domain.polls.methods import OBJECT
+from bot.i18n import LazyText
+from bot.ids import ParticipantNumber
+from commands.common.context import Context
+from commands.polls.domain.details import CallerVote
+from commands.polls.views import edits
+from storage.members import memberships
+from storage.polls import alternates, poll_changes, poll_items, secret_ballots, voters
+from storage.polls.polls import Poll
+from storage.polls.states import ExclusionReason, PollChangeKind, PollStatus, VoteVisibility
+from storage.polls.voters import Voter
+from storage.session import UnitOfWork
+
+
+def find_own_voter(ctx: Context, poll: Poll) -> Voter | None:
+    """Return the caller's part in a poll as it is now, or None if they cannot vote in it.
+
+    For the poll that a command names, this sends no statement until the command has written.
+    """
+    return voters.find_for_person(ctx.tx, poll, ctx.person.id)
+
+
+def get_own_voters(ctx: Context, polls: Iterable[Poll]) -> dict[int, Voter | None]:
+    """Return the caller's part in each poll, by poll id. `find_own_voter` then needs no statement for them."""
+    return voters.get_by_poll_id(ctx.tx, polls, ctx.person.id)
+
+
+def get_caller_vote(ctx: Context, poll: Poll) -> CallerVote:
+    """Return the caller's vote in a poll, with any recusal, alternate and edits since they voted."""
+    voter = find_own_voter(ctx, poll)
+    tx = ctx.tx
+    if voter is None:
+        non_voter = None if ctx.person.id is None else alternates.find_excluded_voter(tx, poll.id, ctx.person.id)
+        if non_voter is None:
+            return CallerVote(None, has_left=has_left_during_poll(ctx, poll))
+        return CallerVote(
+            None,
+            is_recused=non_voter.exclusion == ExclusionReason.RECUSED,
+            alternate_name=non_voter.alternate_name,
+        )
+    choice = voter.choice
+    if voter.has_voted_secretly:
+        choice = secret_ballots.read_own_choice(tx, poll.id, voter.membership_id, ctx.auth_level)
+    if choice and poll.item_count:
+        choice = get_overall_choice(tx, poll, voter.participant_number, choice)
+    roll_alternates = alternates.list_roll_alternates(tx, poll.id) if voter.represented_participant_number else ()
+    alternate_for = next(
+        (
+            alternate.represented_name
+            for alternate in roll_alternates
+            if alternate.participant_number == voter.participant_number
+        ),
+        "",
+    )
+    return CallerVote(
+        choice,
+        represented_member_name=alternate_for,
+        edit_notices=describe_edits_since_vote(ctx, poll, voter),
+    )
+
+
+def has_left_during_poll(ctx: Context, poll: Poll) -> bool:
+    """Return whether the caller, who has no vote in a poll, lost it by leaving the group."""
+    return (
+        ctx.person.id is not None
+        and ctx.group.status is not GroupStatus.FORMING  # Until then, anyone who joins can vote.
+        and memberships.has_left_since(ctx.tx, poll.group_id, ctx.person.id, poll.opens_at)
+    )
+
+
+def get_caller_choice(ctx: Context, poll: Poll, voter: Voter | None) -> str:
+    """Return the caller's choice, or "" if they have not voted on the current text or it cannot be shown."""
+    if voter is None or voter.has_outdated_vote:
+        return ""
+    if voter.has_voted_secretly:
+        return secret_ballots.read_own_choice(ctx.tx, poll.id, voter.membership_id, ctx.auth_level)
+    return voter.choice or ""
+
+
+def get_overall_choice(tx: UnitOfWork, parent: Poll, participant: ParticipantNumber, choice: str) -> str:
+    """Return a participant's choice on a multipart poll for display.
+
+    It is `VOTED_ITEM_BY_ITEM_CHOICE` if any item differs: someone who voted yes on all items and then no on
+    one did not vote yes.
+    """
+    return (
+        VOTED_ITEM_BY_ITEM_CHOICE
+        if poll_items.find_item_id_with_differing_vote(tx, parent.id, participant) is not None
+        else choice
+    )
+
+
+def describe_edits(ctx: Context, poll: Poll, seq: int, *, is_counted: bool) -> list[LazyText]:
+    """Describe the edits from audit entry `seq` on to the caller.
+
+    `is_counted` says whether their vote still counts.
+    """
+    return edits.format_edits_since(poll, poll_changes.list_changes(ctx.tx, poll.id), seq, vote_counts=is_counted)
+
+
+def describe_edits_since_vote(ctx: Context, poll: Poll, voter: Voter | None) -> list[LazyText]:
+    """Describe the edits that the caller should know about since they voted."""
+    if voter is None:
+        return []
+    if poll.visibility == VoteVisibility.SECRET:
+        return _describe_edits_to_secret_ballot(ctx, poll, has_voted=voter.has_voted)
+    if voter.changed_seq is None:
+        return []
+    return describe_edits(ctx, poll, voter.changed_seq, is_counted=voter.has_voted)
+
+
+def _describe_edits_to_secret_ballot(ctx: Context, poll: Poll, *, has_voted: bool) -> list[LazyText]:
+    """Describe the edits to everyone, because it is not known who voted before them."""
+    if not has_voted and poll.edited_at:
+        return describe_edits(ctx, poll, 0, is_counted=False)
+    if has_voted and poll.corrected_at and ctx.now - poll.corrected_at <= NEWS_PERIOD:
+        changes = poll_changes.list_changes(ctx.tx, poll.id)
+        corrections = [change for change in changes if change.kind == PollChangeKind.CORRECTED]
+        return edits.format_edits_since(poll, corrections, 0, vote_counts=True)
+    return []
+
+
+def is_objection_a_vote(poll: Poll) -> bool:
+    """Return whether a poll's method offers "object" as a choice, so that an objection is also a vote.
+
+    Args:
+        poll: The poll.
+    """
+    return OBJECT in poll.method.traits.fixed_choices
+
+
+def has_caller_voted_object(voter: Voter | None) -> bool:
+    """Return whether the caller personally voted "object" on the current text.
+
+    Args:
+        voter: The caller's part in the poll, or None if they cannot vote.
+    """
+    return voter is not None and voter.has_voted and voter.choice == OBJECT and not voter.entered_by_number
+
+
+def does_objection_replace_vote(poll: Poll, voter: Voter | None) -> bool:
+    """Return whether the caller has a vote that cannot stand beside an objection, because "object" is another choice.
+
+    Args:
+        poll: The poll or item.
+        voter: The caller's part in the poll, or None if they cannot vote.
+    """
+    if poll.state != PollStatus.OPEN or voter is None or not is_objection_a_vote(poll):
+        return False
+    return voter.has_voted and voter.choice != OBJECT

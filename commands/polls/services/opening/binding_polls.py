@@ -1,0 +1,218 @@
+"""Opening a poll whose result another feature carries out, such as an election or a change of rules."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from datetime import datetime, timedelta
+from fractions import Fraction
+from string import ascii_uppercase
+from typing import Final
+
+from bot.domain.charters import PollPolicy
+from bot.domain.members import OFFICE_VOTE_ELIGIBILITY_LEAD_TIME
+from bot.domain.polls.methods import BallotType, VotingMethod
+from bot.domain.polls.poll_rules import OptionSeatLimit, TallyMethod
+from bot.errors import CommandError
+from bot.i18n import Text
+from bot.ids import ParticipantNumber
+from commands.common.context import Context
+from commands.polls.commands import OpenPoll, VoteVisibilityChoice
+from commands.polls.domain.options import InvalidOptionsError, validate_options
+from commands.polls.selectors.charter_limits import (
+    get_charter_limits,
+    list_overrepresented_affiliations,
+)
+from commands.polls.services.opening.create import store_and_open_poll
+from commands.polls.services.opening.validation import prepare_poll
+from storage.charters import charters
+from storage.polls import office_votes, personnel, polls
+from storage.polls.polls import Poll, PollMotion
+
+MAX_RANKED_OPTIONS: Final = 25
+"""The maximum number of options in a ranking, which is the size of a Discord menu."""
+
+
+def open_binding_poll(
+    ctx: Context,
+    question: str,
+    *,
+    purpose: str,
+    motion: PollMotion,
+    text: str = "",
+    kind: str = "",
+    ranking: Sequence[str] = (),
+    duration: timedelta | None = None,
+) -> Poll:
+    """Open a poll whose result a feature carries out, with the caller as its proposer.
+
+    `BindingPollEnded` is emitted when it ends. Nobody can edit it or close it early. A vote on the rules has
+    the same roll as a vote on an office.
+
+    Args:
+        ctx: The proposer's context, in the group.
+        question: The question, which should say what will be done.
+        purpose: Identifies the feature that listens for the result.
+        motion: What the feature needs in order to carry out the result.
+        text: The background.
+        kind: The kind of poll, as the charter names it, or "" for the default rules.
+        ranking: The options to rank. Empty for a yes or no question.
+        duration: How long it is open, never less than the charter's minimum. None means a week, or the
+            charter's usual duration if that is longer.
+
+    Returns:
+        The open poll.
+
+    Raises:
+        CommandError: The charter or the roll does not allow the poll. Nothing has been written.
+    """
+    policy = get_charter_limits(ctx.tx, ctx.group.id, kind, []).policy
+    command = OpenPoll(question=question, text=text, kind=kind, closes=_find_deadline(ctx, policy, duration))
+    prepared = prepare_poll(
+        ctx,
+        _make_ranked(command, policy, ranking, 1) if ranking else command,
+        has_purpose=True,
+        has_record_date=purpose == polls.CHARTER_BINDING_POLL_KIND,
+    )
+    rules = prepared.poll.rules
+    if motion.requires_half_turnout:
+        rules = replace(rules, quorum_share=max(rules.quorum_share, Fraction(1, 2)))
+    prepared.poll.rules = rules
+    prepared.poll.purpose = purpose
+    prepared.poll.motion = motion
+    return store_and_open_poll(ctx, prepared)
+
+
+def open_election_or_recall(
+    ctx: Context,
+    question: str,
+    *,
+    purpose: str,
+    motion: PollMotion,
+    participants: Sequence[ParticipantNumber],
+    names: Sequence[str] = (),
+    seats: int = 1,
+    seat_limits: Iterable[tuple[Sequence[int], int]] = (),
+    nominations: Poll | None = None,
+    duration: timedelta | None = None,
+) -> Poll:
+    """Open an election or a recall, as a binding poll with the roll of `make_office_vote_roll`.
+
+    It is always a vote, so that no single objection blocks it, and secret where the charter and the roll allow.
+
+    Args:
+        ctx: The proposer's context, in the group.
+        question: The question. Without `names`, it has a `format_name_placeholder` in place of each name.
+        purpose: Identifies the feature that listens for `BindingPollEnded`.
+        motion: What the feature needs in order to carry out the result.
+        participants: The participants whom it is about, in the order of `names`.
+        names: The candidates. Voters rank them, or approve them one by one if there is a seat for each.
+            Empty for a yes or no question.
+        seats: How many are elected.
+        seat_limits: Sets of candidates, by index, with the most seats that each set can win.
+        nominations: The call for nominations, whose charter applies even if the group has adopted another
+            since. Without one, the charter of the record date applies.
+        duration: How long it is open, never less than the charter's minimum. None means at least a week.
+
+    Returns:
+        The open poll.
+
+    Raises:
+        CommandError: The charter does not allow the vote on this roll. Nothing has been written.
+    """
+    charter = (
+        charters.get_charter_at_poll_creation(ctx.tx, nominations.id)
+        if nominations
+        else charters.find_in_force_at(ctx.tx, ctx.group.id, ctx.now - OFFICE_VOTE_ELIGIBILITY_LEAD_TIME)
+    )
+    policy = get_charter_limits(ctx.tx, ctx.group.id, "", [], charter).policy
+    is_ranked = len(names) > seats
+    audit_question = None if names else question
+    is_secret = (
+        policy.visibility in ("", "secret")
+        and _is_office_roll_within_cap(ctx, policy)
+        and (is_ranked or not policy.group_threshold)
+    )
+    command = OpenPoll(
+        question=personnel.replace_name_placeholders(ctx.tx, ctx.group.id, audit_question)
+        if audit_question
+        else question,
+        method=VotingMethod.VOTE,
+        votes=VoteVisibilityChoice.SECRET if is_secret else None,
+        closes=_find_deadline(ctx, policy, duration),
+    )
+    if is_ranked:
+        command = _make_ranked(command, policy, _make_candidate_options(names), seats)
+    prepared = prepare_poll(ctx, command, has_purpose=True, charter=charter, has_record_date=True)
+    limits = (OptionSeatLimit(tuple(index + 1 for index in indexes), max_seats) for indexes, max_seats in seat_limits)
+    poll = prepared.poll
+    poll.purpose = purpose
+    motion.audit_question = audit_question
+    poll.motion = motion
+    poll.participant_numbers = tuple(participants)
+    poll.rules = replace(poll.rules, seat_limits=tuple(limits), passes_if_nobody_votes=False)
+    if names and not is_ranked:
+        poll.method = VotingMethod.APPROVAL
+        poll.rules = replace(poll.rules, method=poll.method, is_uncontested_election=True)
+        poll.options = tuple(_make_candidate_options(names))
+    return store_and_open_poll(ctx, prepared)
+
+
+def _is_office_roll_within_cap(ctx: Context, policy: PollPolicy) -> bool:
+    if not policy.affiliation_cap:
+        return True
+    roll = office_votes.make_office_vote_roll(ctx.tx, ctx.group.id, ctx.now, ctx.now)
+    return not list_overrepresented_affiliations(ctx.tx, ctx.group.id, policy.affiliation_cap, roll)
+
+
+def _find_deadline(ctx: Context, policy: PollPolicy, duration: timedelta | None) -> datetime | None:
+    return None if duration is None else ctx.now + max(duration, policy.min_duration or duration)
+
+
+def _make_ranked(command: OpenPoll, policy: PollPolicy, options: Sequence[str], seats: int) -> OpenPoll:
+    if len(options) > MAX_RANKED_OPTIONS:
+        raise CommandError(Text("A ranked ballot can have at most {maximum} options.", maximum=MAX_RANKED_OPTIONS))
+    uses_charter_method = policy.tally_method == TallyMethod.SCOTTISH_STV or (
+        seats == 1 and policy.tally_method == TallyMethod.IRV
+    )
+    tally_method = TallyMethod(policy.tally_method) if uses_charter_method else TallyMethod.SCHULZE
+    return replace(command, options=tuple(options), method=VotingMethod.RANKED, rule=tally_method, seats=seats)
+
+
+def open_nominations(ctx: Context, question: str, closes_at: datetime, *, purpose: str) -> Poll:
+    """Open a call for nominations, in which nobody votes. `BindingPollEnded` is emitted when it ends.
+
+    Args:
+        ctx: The proposer's context, in the group.
+        question: The title of the call.
+        closes_at: When nominations close, timezone-aware.
+        purpose: Identifies the feature that listens for the end.
+
+    Returns:
+        The open call, which is non-binding. The caller stores the election, and sets it on the motion.
+
+    Raises:
+        CommandError: The deadline is invalid, or the charter does not allow the call.
+    """
+    prepared = prepare_poll(
+        ctx, OpenPoll(question=question, method=VotingMethod.NOMINATIONS, closes=closes_at), has_purpose=True
+    )
+    prepared.poll.purpose = purpose
+    prepared.poll.motion = PollMotion()
+    prepared.poll.is_binding = False
+    return store_and_open_poll(ctx, prepared)
+
+
+def _make_candidate_options(names: Sequence[str]) -> list[str]:
+    """Turn candidates' names into options.
+
+    People choose their own names. If one could be mistaken for a number, a ranking or another name, every
+    name gets a letter.
+    """
+    try:
+        validate_options(names, BallotType.RANKING)
+    except InvalidOptionsError:
+        plain = (re.sub("[|>=]", " ", name).strip() for name in names)
+        return [f"{name} ({letter})" for name, letter in zip(plain, ascii_uppercase, strict=False)]
+    return [*names]

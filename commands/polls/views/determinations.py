@@ -1,0 +1,117 @@
+"""The wording of an outcome that a person determined: its consensus level, its author and any appeal."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from bot.i18n import LazyText, ShortDateTime, ShortDay, Text, join_and, verbatim_text
+from bot.i18n.input_words import get_folded_translations
+from bot.rendering import phrases
+from bot.rendering.phrases import format_participant, join_sentences
+from bot.rendering.role_labels import capitalize_first
+from commands.polls.domain.consensus_levels import is_adopting_designation
+from storage.decisions.appeals import AppealCase, AppealStatus
+from storage.decisions.decisions import Decision
+
+_LEVEL_NAMES: Mapping[str, Text] = {
+    "consensus": Text("Consensus"),
+    "rough consensus": Text("Rough consensus"),
+    "no rough consensus": Text("No rough consensus"),
+    "strong support": Text("Strong support"),
+    "no consensus": Text("No consensus"),
+    "full consensus": Text("Full consensus"),
+    "strong support but significant opposition": Text("Strong support but significant opposition"),
+    "divergence": Text("Divergence"),
+    "minority view": Text("Minority view"),
+    "unanimity": Text("Unanimity"),
+    "dissent": Text("Dissent"),
+    "adopted": Text("Adopted"),
+    "not adopted": Text("Not adopted"),
+}
+
+
+def format_consensus_level(outcome: str) -> LazyText:
+    """Return the localisable name of a consensus level, or a custom level as the charter spells it."""
+    return _LEVEL_NAMES.get(outcome) or verbatim_text(capitalize_first(outcome))
+
+
+def get_lowercase_level_translations(outcome: str) -> frozenset[str]:
+    """Return a level's lower-case names in all supported languages. The set is empty for a custom level."""
+    name = _LEVEL_NAMES.get(outcome)
+    return get_folded_translations(name.source) if name else frozenset()
+
+
+def format_determination(decision: Decision) -> LazyText:
+    """Format a consensus level with its effect: "Rough consensus for CBOR", "Adopted, with dissent"."""
+    assert decision.outcome is not None, "the outcome was declared"
+    label = format_consensus_level(decision.outcome)
+    # A casting vote names the winner, and some levels imply their effect.
+    if decision.outcome in decision.winning_options or (
+        is_adopting_designation(decision.outcome) is decision.is_adopted and not decision.winning_options
+    ):
+        return label
+    if decision.outcome == "dissent" and decision.is_adopted:
+        return Text(
+            "{option}, with dissent",
+            option=join_and(*decision.winning_options) if decision.winning_options else Text("Adopted"),
+        )
+    if decision.winning_options:
+        return Text("{outcome} for {options}", outcome=label, options=join_and(*decision.winning_options))
+    return (
+        Text("Adopted ({outcome})", outcome=label)
+        if decision.is_adopted
+        else Text("Not adopted ({outcome})", outcome=label)
+    )
+
+
+def format_determiner_name(decision: Decision) -> LazyText:
+    """Format the name of the person who determined a decision, or "A facilitator" if no person did."""
+    return format_participant(decision.declarer) if decision.declarer else Text("A facilitator")
+
+
+def format_determined_by(decision: Decision) -> LazyText:
+    """Say who determined an outcome, and until when it can be challenged."""
+    sentence = Text("Determined by {name}.", name=format_participant(decision.declarer))
+    until = decision.challenge_until
+    if decision.declarer is None:
+        sentence = Text("No objections were raised by {day}.", day=ShortDay(decision.decided_at))
+    if until is None:
+        return sentence
+    return join_sentences(sentence, Text("This outcome can be challenged until {until}.", until=ShortDay(until)))
+
+
+def format_appeal_status(decision: Decision, appeal: AppealCase, supporter_count: int) -> LazyText:
+    """Say how far a challenge or an appeal has come, and who acts next."""
+    appellant = format_participant(appeal.appellant)
+    date = ShortDateTime(appeal.due_at or decision.changed_at)
+    match AppealStatus(appeal.state):
+        case AppealStatus.OPEN if appeal.is_settled:
+            # Nobody responded in time, and the appeal that followed had too few supporters.
+            return format_determined_by(decision)
+        case AppealStatus.OPEN if not appeal.level:
+            name = format_determiner_name(decision)
+            return Text(
+                "{actor} has challenged this outcome. {name} is due to respond by {date}.",
+                actor=appellant,
+                name=name,
+                date=date,
+            )
+        case AppealStatus.MAINTAINED:
+            return Text("The outcome was challenged but remains unchanged.")
+        case AppealStatus.OUTCOME_CHANGED:
+            return Text("The outcome was changed after a challenge.")
+        case AppealStatus.GATHERING_SUPPORT:
+            return Text(
+                "{actor} has appealed. {count}",
+                actor=appellant,
+                count=phrases.format_supporter_count(supporter_count, appeal.required_supporter_count),
+            )
+        case AppealStatus.OPEN:
+            return Text(
+                "{actor} has appealed. {body} will decide by {date}.",
+                actor=appellant,
+                body=phrases.format_appeal_deciding_body(appeal.appeal_body),
+                date=date,
+            )
+        case _:
+            return Text("The outcome was upheld on appeal.")

@@ -1,0 +1,76 @@
+"""The choices and buttons that an email offers to a voter."""
+
+from __future__ import annotations
+
+from bot.blocks import Button
+from bot.domain.polls.choices import names_option, parse_option_key
+from bot.i18n import LazyText, Text
+from commands.polls.domain.ballots import list_choices
+from commands.polls.domain.email_votes import list_email_choices, parse_email_vote
+from commands.polls.views import labels
+from commands.polls.views.vote_controls import BALLOT_FORM_PROMPTS
+from storage.polls.polls import Poll
+from storage.polls.states import VoteVisibility
+
+
+def list_email_vote_choices(poll: Poll) -> tuple[str, ...]:
+    """List the choices that can be cast by replying to an email.
+
+    Args:
+        poll: The poll.
+
+    Returns:
+        The choices in stored form. Empty if the ballot needs the web page, as a secret one does.
+    """
+    return () if poll.visibility == VoteVisibility.SECRET else list_email_choices(poll.rules, poll.options)
+
+
+def make_answer_buttons(poll: Poll) -> tuple[Button, ...]:
+    """Build a button for each answer that a link in an email can preselect.
+
+    Args:
+        poll: The poll.
+
+    Returns:
+        Nothing unless the ballot is a single choice. A secret ballot has none either, because mail filters and
+        proxies log the links that people open.
+    """
+    rules = poll.rules
+    if poll.visibility == VoteVisibility.SECRET or poll.item_count or rules.method in BALLOT_FORM_PROMPTS:
+        return ()
+    return tuple(
+        labels.make_vote_button(poll, labels.format_button_label(poll.options, choice), choice=choice)
+        for choice in list_choices(rules, poll.options)
+    )
+
+
+def parse_email_reply(poll: Poll, text: str) -> tuple[str, str] | None:
+    """Parse a vote from the text of an email.
+
+    Args:
+        poll: The poll that the email replies to.
+        text: What the sender wrote. The choice must be in the first line.
+
+    Returns:
+        The choice in stored form and the reason, or None unless the text is unmistakably a vote.
+    """
+    return parse_email_vote(poll.rules, poll.options, text)
+
+
+def format_email_choice(poll: Poll, choice: str) -> LazyText:
+    """Format a choice as a voter would write it in an email.
+
+    Args:
+        poll: The poll.
+        choice: The choice in stored form, such as "yes" or "#2".
+
+    Returns:
+        The label, with the number of an option: "yes", "2 (Nairobi)".
+    """
+    if names_option(choice):
+        return Text(
+            "{number} ({option})",
+            number=parse_option_key(choice) + 1,
+            option=labels.format_choice(poll.options, choice),
+        )
+    return labels.format_choice(poll.options, choice)
