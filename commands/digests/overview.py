@@ -15,7 +15,7 @@ from commands.action_items.commands import ListActionItems
 from commands.common.context import Context
 from commands.digests.commands import ShowDigest
 from commands.governance.decisions.commands import ListDecisions
-from commands.polls.commands import ListPolls
+from commands.polls.commands.viewing import ListPolls
 from commands.rotation.commands import ShowRotation
 
 

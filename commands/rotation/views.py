@@ -52,7 +52,7 @@ from bot.i18n import (
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import join_lines, split_lines, with_label
 from commands.community.account.commands import ShowHelp
-from commands.polls.commands import OpenPoll
+from commands.polls.commands.opening import OpenPoll
 from commands.rotation.commands import (
     ConfirmTurn,
     CreateRotation,

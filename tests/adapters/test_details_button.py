@@ -12,7 +12,7 @@ from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph
 from bot.contracts.interactions import MessageContent, UserLocale
 from bot.framework.calls import SELECTED, select_for
 from bot.i18n import Text
-from commands.polls.commands import CastVote
+from commands.polls.commands.voting import CastVote
 from tests.adapters.discord.limit_checks import serialize_components
 
 DETAILS = Button(Text("Details"), "poll show")

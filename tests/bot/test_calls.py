@@ -13,7 +13,8 @@ from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from commands import FEATURES
 from commands.community.members.commands import SetAbsence
-from commands.polls.commands import CastVote, OpenPoll
+from commands.polls.commands.opening import OpenPoll
+from commands.polls.commands.voting import CastVote
 from scripts.typed_buttons import list_untyped_lines
 
 LABEL = Text("Vote")

@@ -24,7 +24,7 @@ from commands.common.offices.procedures import Dispute
 from commands.common.offices.terms_of_office import Office
 from commands.community.members.commands import ProposeRecall
 from commands.governance.decisions.commands import ShowDecision
-from commands.polls.commands import ShowPoll
+from commands.polls.commands.viewing import ShowPoll
 from storage.account import delegations
 from storage.members import disqualifications, memberships
 from storage.members.memberships import Member

@@ -14,7 +14,7 @@ from commands.community.groups.models import Checklist, ChecklistItem
 from commands.community.members.commands import AddMembers, ImportMembers
 from commands.digests.commands import DEFAULT_RECURRENCE
 from commands.governance.charters.commands import ShowCharter
-from commands.polls.commands import OpenPoll
+from commands.polls.commands.opening import OpenPoll
 from commands.rotation.commands import CreateRotation
 from storage.charters import charters
 from storage.groups import groups

@@ -9,7 +9,7 @@ from bot.i18n import Code, Text, join_and
 from commands.common.context import Context
 from commands.common.offices import office_guards, office_holders
 from commands.community.groups import commands
-from commands.polls.commands import ListPolls
+from commands.polls.commands.viewing import ListPolls
 from storage.members import memberships
 from storage.polls import polls
 from storage.polls.states import PollStatus

@@ -40,7 +40,7 @@ from commands.community.groups.models import Checklist
 from commands.community.members.commands import JoinGroup, ListMembers
 from commands.governance.charters.commands import ShowCharter
 from commands.governance.decisions.commands import ListDecisions
-from commands.polls.commands import ListPolls
+from commands.polls.commands.viewing import ListPolls
 from commands.rotation.commands import ShowRotation
 from storage.groups.groups import JoinedGroup
 

@@ -42,7 +42,7 @@ from commands.community.members.views import invitations as invitation_views
 from commands.community.members.views import invitee_emails
 from commands.community.members.views import members as member_views
 from commands.community.members.views import reach as reach_views
-from commands.polls.commands import ReassignPoll
+from commands.polls.commands.managing import ReassignPoll
 from storage import audit
 from storage.account import delivery_log, linking, notifications, reach
 from storage.audit_kinds import ElectionAudit, MemberAudit, OfficeAudit

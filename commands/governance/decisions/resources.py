@@ -32,7 +32,7 @@ from commands.governance.decisions.selectors import (
     search_decisions,
 )
 from commands.governance.decisions.views.implementation import format_brief_progress
-from commands.polls.commands import ShowPoll
+from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.outcome import PollOutcome
 from commands.polls.selectors.outcome import get_outcome, list_outcomes
 from commands.polls.selectors.read_models import make_outcome

@@ -10,7 +10,7 @@ from commands.common.context import Context
 from commands.governance.disclosures import commands, schemas, views
 from commands.governance.disclosures.buttons import make_disclose_button
 from commands.governance.disclosures.selectors import load_poll_disclosures
-from commands.polls.commands import ShowPoll
+from commands.polls.commands.viewing import ShowPoll
 from storage.members.references import get_person_refs
 
 

@@ -37,7 +37,7 @@ from commands.governance.objections.commands import (
 )
 from commands.governance.objections.selectors import available_buttons, comment_impact
 from commands.governance.objections.views import public_comments
-from commands.polls.commands import ShowPoll
+from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.details import is_quick_poll
 from commands.polls.selectors.own_vote import find_own_voter
 from commands.polls.selectors.read_models import make_vote

@@ -40,7 +40,7 @@ from commands.integrations.email_replies.commands import (
     SubmitEmailReplyFromWeb,
 )
 from commands.integrations.email_replies.notifications import queue_response
-from commands.polls.commands import CastVote
+from commands.polls.commands.voting import CastVote
 from commands.polls.domain.events import MailingListCommentReceived
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.selectors.own_vote import find_own_voter, get_own_voters

@@ -19,7 +19,7 @@ from bot.rendering.phrases import join_lines, prevent_url_autolinking
 from bot.rendering.truncation import truncate_text
 from commands.community.account.commands import ShowInbox
 from commands.integrations.email_replies.commands import SubmitEmailReplyFromWeb
-from commands.polls.commands import ShowPoll
+from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.options import list_custom_options
 from commands.polls.domain.time_slots import is_time_slot
 from commands.polls.views.disclosure import format_inference_warning

@@ -11,7 +11,8 @@ from commands.common.context import Context
 from commands.common.offices.elections import get_latest_election_poll
 from commands.optional.elections import commands, schemas, selectors, views
 from commands.optional.elections.handlers.details import list_election_buttons
-from commands.polls.commands import NominateCandidate, ShowPoll
+from commands.polls.commands.viewing import ShowPoll
+from commands.polls.commands.voting import NominateCandidate
 from storage.members.references import get_person_refs
 from storage.offices import elections
 from storage.offices.elections import CandidateStatus

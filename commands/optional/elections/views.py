@@ -34,7 +34,9 @@ from bot.rendering.phrases import (
 from bot.rendering.role_labels import format_role, format_term_end, format_term_number, with_term_end
 from commands.common.offices.labels import format_member_names
 from commands.optional.elections.commands import OpenElection, WithdrawCandidacy
-from commands.polls.commands import CancelPoll, NominateCandidate, ShowPoll
+from commands.polls.commands.closing import CancelPoll
+from commands.polls.commands.viewing import ShowPoll
+from commands.polls.commands.voting import NominateCandidate
 from storage.members.memberships import Member
 from storage.offices.elections import Candidate, CandidateStatus, Election
 from storage.polls.polls import Poll

@@ -5,7 +5,7 @@ from typing import Annotated
 from bot.framework.commands import Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Permission
 from bot.framework.params import TextParam
 from bot.i18n import Text
-from commands.polls.commands import PollCommand
+from commands.polls.commands.params import PollCommand
 
 
 class VerifySignature(PollCommand):

@@ -11,7 +11,7 @@ from bot.framework.router import collect_handlers
 from bot.i18n import Plural, Text
 from commands.optional.letters import commands, handlers
 from commands.optional.letters.notifications import list_edited_letter_inbox_items
-from commands.polls.commands import SignLetter
+from commands.polls.commands.voting import SignLetter
 from storage.audit_kinds import PollAudit
 from storage.polls import polls, signatures
 from storage.session import UnitOfWork

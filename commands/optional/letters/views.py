@@ -16,7 +16,8 @@ from bot.rendering.phrases import (
     join_sentences,
 )
 from commands.optional.letters.commands import VerifySignature
-from commands.polls.commands import ShowPoll, SigningCapacityChoice, SignLetter
+from commands.polls.commands.viewing import ShowPoll
+from commands.polls.commands.voting import SigningCapacityChoice, SignLetter
 from commands.polls.views.letters import make_sign_button
 from storage.polls.polls import Poll
 

@@ -10,7 +10,7 @@ from bot.domain.polls.methods import VotingMethod
 from bot.domain.polls.poll_rules import TallyMethod
 from bot.domain.polls.thresholds import Threshold
 from bot.frozen import frozen
-from commands.polls.commands import OpenPoll, VoteVisibilityChoice
+from commands.polls.commands.opening import OpenPoll, VoteVisibilityChoice
 from commands.polls.domain.options import is_yes_no_options
 from commands.polls.domain.scores import DEFAULT_DOT_BUDGET
 

@@ -14,7 +14,7 @@ from bot.i18n import LazyText, Plural, ShortDateTime, ShortDay, Text, join_and, 
 from bot.rendering.phrases import format_name_or_placeholder
 from commands.common.context import Context
 from commands.polls import schemas
-from commands.polls.commands import ListPolls
+from commands.polls.commands.viewing import ListPolls
 from commands.polls.domain.outbox_kinds import RESULT_EMAIL_KEY_PREFIX
 from commands.polls.selectors.chosen_times import find_calendar_url, find_time_chooser
 from commands.polls.selectors.voter_lists import can_see_votes

@@ -19,7 +19,11 @@ from bot.i18n import LazyText, Text, verbatim_text
 from bot.rendering.phrases import format_name_or_placeholder, format_text_or_erased_placeholder
 from commands.common.context import Context
 from commands.polls import permissions, schemas
-from commands.polls.commands import CancelPoll, CastVote, ClosePoll, ExtendPoll, RemindVoters, ShowPoll
+from commands.polls.commands.closing import CancelPoll, ClosePoll
+from commands.polls.commands.editing import ExtendPoll
+from commands.polls.commands.managing import RemindVoters
+from commands.polls.commands.viewing import ShowPoll
+from commands.polls.commands.voting import CastVote
 from commands.polls.domain.ballots import list_choices
 from commands.polls.domain.details import CallerVote, PollDetails
 from commands.polls.resources import items, results, versions, votes

@@ -10,14 +10,16 @@ from bot.framework.resources import make_action
 from bot.framework.signature import get_signature
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.polls import commands, schemas
+from commands.polls import schemas
+from commands.polls.commands.opening import OpenPoll
+from commands.polls.commands.viewing import ListPolls, ShowPoll
 from commands.polls.schemas import PollSummary
 from commands.polls.selectors.read_models import STATES, summarize_polls
 from storage.polls import polls
 from storage.polls.states import PollStatus
 
 
-def list_polls(ctx: Context, command: commands.ListPolls, filters: schemas.PollFilters) -> CursorPage[PollSummary]:
+def list_polls(ctx: Context, command: ListPolls, filters: schemas.PollFilters) -> CursorPage[PollSummary]:
     """List polls, newest first."""
     status = next((status for status, (state, _) in STATES.items() if state is filters.state), None)
     rows = polls.list_polls(
@@ -32,19 +34,19 @@ def list_polls(ctx: Context, command: commands.ListPolls, filters: schemas.PollF
     return CursorPage[PollSummary].from_items(summarize_polls(ctx, rows), lambda poll: poll.id.removeprefix("P-"))
 
 
-def list_open_polls(ctx: Context, command: commands.ListPolls) -> CursorPage[PollSummary]:
+def list_open_polls(ctx: Context, command: ListPolls) -> CursorPage[PollSummary]:
     """List the newest open polls on a single page, earliest deadline first."""
     rows = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, PAGE_SIZE, since=ctx.visible_since)
     rows.sort(key=lambda poll: (poll.closes_at, poll.number))
     return CursorPage[PollSummary](items=summarize_polls(ctx, rows), next_cursor=None)
 
 
-def count_polls(ctx: Context, command: commands.ListPolls) -> schemas.PollCounts:
+def count_polls(ctx: Context, command: ListPolls) -> schemas.PollCounts:
     """Count polls by status."""
     counts = polls.count_by_state(ctx.tx, ctx.group.id, ctx.visible_since)
     actions = []
-    if ctx.membership_or_none is not None and can_use_command(ctx, get_signature(commands.OpenPoll)):
-        add = button_for(Text("New poll"), commands.OpenPoll, ctx.group.id)
+    if ctx.membership_or_none is not None and can_use_command(ctx, get_signature(OpenPoll)):
+        add = button_for(Text("New poll"), OpenPoll, ctx.group.id)
         actions.append(make_action(add, ctx.localize, ButtonStyle.PRIMARY))
     return schemas.PollCounts(
         scheduled=counts.get(PollStatus.SCHEDULED, 0),
@@ -55,6 +57,6 @@ def count_polls(ctx: Context, command: commands.ListPolls) -> schemas.PollCounts
     )
 
 
-def get_poll_summary(ctx: Context, command: commands.ShowPoll) -> PollSummary:
+def get_poll_summary(ctx: Context, command: ShowPoll) -> PollSummary:
     """Get only a poll's status and turnout, which is quick enough to repeat while it is open."""
     return summarize_polls(ctx, [command.poll])[0]

@@ -22,7 +22,8 @@ from bot.framework.permissions import list_allowed_actions
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.polls import schemas
-from commands.polls.commands import ChoosePollTime, ShowPoll
+from commands.polls.commands.closing import ChoosePollTime
+from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.details import PollDetails
 from commands.polls.domain.events import scheduled_meeting_hook, time_slot_button_hook
 from commands.polls.domain.time_slots import find_time_slot_end, is_all_day_slot, parse_time_slot_option

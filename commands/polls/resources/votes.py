@@ -14,7 +14,7 @@ from bot.framework.resources import list_after_cursor, make_action
 from bot.i18n import LazyText, Plural, Text, verbatim_text
 from commands.common.context import Context
 from commands.polls import permissions, schemas
-from commands.polls.commands import ShowPoll
+from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.ballots import list_choices
 from commands.polls.domain.details import CallerVote, PollDetails
 from commands.polls.domain.item_scores import CONFLICT_OF_INTEREST_CHOICE, parse_item_score

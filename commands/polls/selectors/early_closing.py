@@ -10,7 +10,7 @@ from bot.errors import CommandError
 from bot.framework.calls import button_for
 from bot.i18n import Plural, RelativeTime, ShortDateTime, Text
 from commands.common.context import Context
-from commands.polls.commands import CancelPoll
+from commands.polls.commands.closing import CancelPoll
 from commands.polls.domain.details import is_informal
 from commands.polls.domain.periods import MIN_TIME_OPEN_AFTER_LOST_VOTES, MIN_TIME_OPEN_AFTER_VOTER_REMOVAL
 from commands.polls.selectors.batches import needs_batched_count

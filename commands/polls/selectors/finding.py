@@ -14,7 +14,7 @@ from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.polls.commands import ListPolls
+from commands.polls.commands.viewing import ListPolls
 from commands.polls.domain.details import AwaitingPoll
 from commands.polls.selectors.own_vote import get_own_voters
 from commands.polls.views import lists

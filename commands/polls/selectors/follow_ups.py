@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from bot.blocks import Button
 from bot.domain.notifications import MemberState
 from commands.common.context import Context
-from commands.polls.commands import RemindVoters
+from commands.polls.commands.managing import RemindVoters
 from commands.polls.selectors.reach import LiveTurnout, RollReach
 from commands.polls.selectors.voter_lists import can_name_non_voters
 from commands.polls.views import heard

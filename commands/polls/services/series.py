@@ -10,7 +10,7 @@ from bot.framework.undo import undo_conflict_error
 from bot.i18n import Text
 from bot.parse.series import NO_DATE_LEFT_TEXT, edit_series
 from commands.common.context import Context
-from commands.polls.commands import EditPollSeries
+from commands.polls.commands.editing import EditPollSeries
 from commands.polls.domain.changes import SeriesChange, SeriesEdited, SeriesSchedule
 from commands.polls.permissions import require_can_edit_series
 from commands.polls.selectors.charter_limits import DEFAULT_POLL_DURATION, get_poll_policy

@@ -28,7 +28,7 @@ from bot.domain.polls.results import PollResult
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Link, Text, TextArg, to_text, verbatim_text
 from bot.rendering.phrases import format_participant, join_lines, join_sentences, with_group_name
-from commands.polls.commands import PollSectionChoice
+from commands.polls.commands.viewing import PollSectionChoice
 from commands.polls.domain.outbox_kinds import RESULT_EMAIL_KEY_PREFIX
 from commands.polls.domain.time_slots import find_time_slot_end, is_all_day_slot
 from commands.polls.views import labels

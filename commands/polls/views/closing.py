@@ -11,7 +11,7 @@ from bot.errors import CommandError
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.i18n import Code, Plural, RelativeTime, ShortDateTime, Text
 from bot.rendering.phrases import join_sentences
-from commands.polls.commands import CancelPoll, ReopenPoll
+from commands.polls.commands.closing import CancelPoll, ReopenPoll
 from commands.polls.domain.changes import (
     Cancellation,
     CountPending,

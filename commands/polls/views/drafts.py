@@ -8,7 +8,8 @@ from bot.blocks import Button, ButtonStyle
 from bot.framework.calls import button_for
 from bot.i18n import LazyText, RelativeTime, Text
 from commands.governance.objections.commands import ObjectionKindChoice, RaiseObjection
-from commands.polls.commands import ShowPoll, StartPoll
+from commands.polls.commands.editing import StartPoll
+from commands.polls.commands.viewing import ShowPoll
 from storage.polls.polls import Poll
 
 DRAFT_NOTICE = Text("Draft. Voting has not started.")

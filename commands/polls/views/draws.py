@@ -9,7 +9,7 @@ from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Text, join_and, to_text
 from bot.rendering import phrases
-from commands.polls.commands import BreakTie
+from commands.polls.commands.managing import BreakTie
 from commands.polls.domain.details import PollDetails
 from commands.polls.views import labels
 from storage.polls.ties import PollTie

@@ -16,7 +16,7 @@ from bot.framework.calls import button_for, unparsed
 from bot.framework.undo import render_undoable_change
 from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text, verbatim_text
 from bot.rendering.phrases import join_sentences, mark_essential
-from commands.polls.commands import EditPoll, ExtendPoll
+from commands.polls.commands.editing import EditPoll, ExtendPoll
 from commands.polls.domain.changes import (
     AffectedVoters,
     EditConflict,

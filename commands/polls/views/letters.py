@@ -10,7 +10,7 @@ from bot.i18n import LazyText, Plural, Text
 from bot.rendering.phrases import (
     with_badge,
 )
-from commands.polls.commands import SigningCapacityChoice, SignLetter
+from commands.polls.commands.voting import SigningCapacityChoice, SignLetter
 from storage.polls.polls import Poll
 from storage.polls.signatures import SignatureCounts
 

@@ -11,7 +11,7 @@ from bot.contracts.interactions import Reply
 from bot.domain.delivery_log import DeliveryReason, DeliveryState
 from bot.i18n import LazyText, Plural, RelativeTime, ShortDateTime, Text, join_and
 from commands.common.delivery.forecast import Forecast
-from commands.polls.commands import ExtendPoll
+from commands.polls.commands.editing import ExtendPoll
 from commands.polls.domain.changes import (
     PollExtended,
     PollReassigned,

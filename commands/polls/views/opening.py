@@ -15,7 +15,8 @@ from bot.i18n import LazyText, Plural, ShortDateTime, ShortDay, Text, join_and
 from bot.i18n.catalog import translate_text
 from bot.rendering.phrases import join_lines, join_sentences
 from commands.common.delivery.forecast import Forecast
-from commands.polls.commands import CancelPoll, EditPoll, ExtendPoll
+from commands.polls.commands.closing import CancelPoll
+from commands.polls.commands.editing import EditPoll, ExtendPoll
 from commands.polls.domain.changes import CallPosted, NotEmailed, PollPosted
 from commands.polls.domain.details import is_quick_poll
 from commands.polls.domain.periods import QuorumReduction

@@ -16,7 +16,8 @@ from bot.framework.calls import SELECTED, button_for, select_for, unparsed
 from bot.i18n import LazyText, Text
 from bot.i18n.input_words import matches_any_translation
 from commands.governance.objections.commands import RaiseObjection
-from commands.polls.commands import AddPollOption, CastVote
+from commands.polls.commands.editing import AddPollOption
+from commands.polls.commands.voting import CastVote
 from commands.polls.domain.ballots import list_choices
 from commands.polls.views import items, labels
 from storage.polls.polls import Poll

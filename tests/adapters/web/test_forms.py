@@ -20,7 +20,7 @@ from tests.support.scenarios.email_group import submit_web_form
 from tests.support.scenarios.poll_group import list_audit_facts
 from tests.support.web.site import Site, WebClient, WebPage
 
-CORE_MODULES = {f"commands.{name}.commands" for name in ("polls", "rotation", "action_items", "reminders", "digests")}
+CORE_FEATURES = {"polls", "rotation", "action_items", "reminders", "digests"}
 REACHED_OTHERWISE = {
     "poll open: like": "Repeat poll sets it.",
     "call: like": "The button for the next step after public comments sets it.",
@@ -43,7 +43,7 @@ async def test_every_parameter_of_the_core_features_has_a_field(world: World) ->
     missing = {
         f"{path}: {param.name}"
         for path, signature in world.app.engine.signatures.items()
-        if signature.command.__module__ in CORE_MODULES and not signature.command.read_only
+        if signature.command.__module__.split(".")[1] in CORE_FEATURES and not signature.command.read_only
         for param in signature.declared_params
         if not (param.type.hidden or param in signature.full_form_params) and param.name != SKIP_CONFIRMATION_PARAM
     }

@@ -16,7 +16,7 @@ from commands.community.account.views import inbox
 from commands.community.groups.commands import CreateGroup, ShowManageMenu
 from commands.community.members.commands import JoinGroup
 from commands.community.privacy.commands import ShowPrivacySummary
-from commands.polls.commands import OpenPoll
+from commands.polls.commands.opening import OpenPoll
 from commands.reminders.commands import AddReminder
 from storage.members import people
 from storage.services import activity

@@ -14,7 +14,7 @@ from bot.i18n import Bold, LazyText, Text, verbatim_text
 from bot.rendering.phrases import format_inbox_title, split_lines
 from commands.community.account.commands import UpdatePersonalSettings
 from commands.community.account.views.inbox import render_chat_item
-from commands.polls.commands import CastVote
+from commands.polls.commands.voting import CastVote
 
 _NOTICES_TITLE = Text("For your information")
 _NOTICES_LABEL = Footnote(Text("{label}", label=Bold(_NOTICES_TITLE)))

@@ -32,7 +32,7 @@ from bot.rendering.role_labels import format_deactivation_notice
 from commands.action_items.commands import ListActionItems
 from commands.community.account.commands import ShowHelp, ShowInbox, UpdatePersonalSettings
 from commands.community.groups.commands import ShowGroup
-from commands.polls.commands import ListPolls
+from commands.polls.commands.viewing import ListPolls
 from storage.account.change_notices import ChangeNotice
 from storage.audit_kinds import ActionItemAudit, PollAudit
 from storage.services.activity import GroupActivity

@@ -31,7 +31,7 @@ from commands.community.groups.commands import (
 )
 from commands.community.groups.domain import is_valid_page_slug, make_page_slug
 from commands.community.members.commands import ImportMembers, JoinGroup
-from commands.polls.commands import OpenPoll
+from commands.polls.commands.opening import OpenPoll
 from storage.groups import groups
 
 NO_STAKEHOLDER_GROUP = "-"

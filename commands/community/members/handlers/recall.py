@@ -29,7 +29,8 @@ from commands.common.offices.terms_of_office import Office
 from commands.community.members.commands import ProposeRecall
 from commands.community.members.permissions import can_propose_recall
 from commands.community.members.selectors import find_own_membership, get_member
-from commands.polls.commands import CancelPoll, ShowPoll
+from commands.polls.commands.closing import CancelPoll
+from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.events import BindingPollEnded
 from commands.polls.selectors.details import was_poll_posting_undone
 from commands.polls.selectors.forecasts import render_opening_forecast

@@ -33,7 +33,8 @@ from bot.rendering.truncation import truncate_text
 from commands.community.account.commands import ShowInbox
 from commands.community.groups.commands import ShowGroup
 from commands.community.members.commands import DeclineInvitation
-from commands.polls.commands import CastVote, ShowPoll
+from commands.polls.commands.viewing import ShowPoll
+from commands.polls.commands.voting import CastVote
 from storage.members.memberships import Member
 from storage.polls.polls import Poll
 

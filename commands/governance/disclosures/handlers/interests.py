@@ -21,7 +21,7 @@ from commands.governance.disclosures.domain import ANSWER_CHOICES, Answer
 from commands.governance.disclosures.handlers.saving import save_answer
 from commands.governance.disclosures.jobs import schedule_yearly_request
 from commands.governance.disclosures.selectors import find_previous_answer
-from commands.polls.commands import RecuseFromPoll
+from commands.polls.commands.managing import RecuseFromPoll
 from commands.polls.selectors.own_vote import find_own_voter
 from storage import audit, disclosures
 from storage.account import delivery_log

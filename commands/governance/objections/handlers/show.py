@@ -19,7 +19,7 @@ from commands.governance.objections.permissions import require_public_comment_po
 from commands.governance.objections.selectors import available_buttons, comment_impact
 from commands.governance.objections.views import cards, discussion, public_comments
 from commands.governance.objections.views.comment_impact import render_changes_since_comments
-from commands.polls.commands import PollSectionChoice, ShowPoll
+from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
 from commands.polls.selectors.timeline import PollEvent, list_timeline
 from commands.polls.views.details import render_reason
 from storage.objections import comments, objections

@@ -28,7 +28,7 @@ from commands.governance.objections.domain import collapse_whitespace
 from commands.governance.objections.lookup import list_amendments
 from commands.governance.objections.models import AmendmentVote
 from commands.governance.objections.services import responding
-from commands.polls.commands import ShowPoll
+from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain import item_lists
 from commands.polls.domain.events import BindingPollEnded
 from commands.polls.services.editing.deadlines import extend_deadline_for_edit, require_time_to_read_edit

@@ -33,7 +33,8 @@ from commands.governance.objections.commands import (
     ShowObjection,
     WithdrawObjection,
 )
-from commands.polls.commands import EditPoll, PollSectionChoice, ShowPoll
+from commands.polls.commands.editing import EditPoll
+from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
 from commands.polls.views.labels import format_objection_author
 from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
 from storage.polls.polls import Poll

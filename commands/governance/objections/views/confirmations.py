@@ -25,7 +25,8 @@ from commands.governance.objections.models import (
     SubmissionReceipt,
 )
 from commands.governance.objections.views import cards, discussion
-from commands.polls.commands import CancelPoll, CastVote
+from commands.polls.commands.closing import CancelPoll
+from commands.polls.commands.voting import CastVote
 from commands.polls.views.labels import format_objection_author
 from storage.objections.objections import Objection, ResponseDisposition
 

@@ -20,7 +20,7 @@ from commands.common.delivery import forecast
 from commands.optional.elections import permissions, selectors, views
 from commands.optional.elections.commands import WithdrawCandidacy
 from commands.optional.elections.handlers import candidacy, vacancies
-from commands.polls.commands import NominateCandidate
+from commands.polls.commands.voting import NominateCandidate
 from storage import audit
 from storage.account import change_notices, delivery_log, notifications
 from storage.audit_kinds import ElectionAudit

@@ -15,7 +15,7 @@ from bot.i18n import Text
 from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.delivery.forecast import make_forecast
-from commands.polls.commands import CancelPoll
+from commands.polls.commands.closing import CancelPoll
 from commands.polls.domain.changes import Cancellation, ItemCanceled, PollCanceled, PostingUndone
 from commands.polls.domain.outbox_kinds import FINALIZE_CANCELLATION_JOB, OPEN_POLL_JOB
 from commands.polls.selectors import result_facts

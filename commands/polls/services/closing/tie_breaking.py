@@ -17,7 +17,7 @@ from bot.i18n.catalog import translate_text
 from bot.ids import ParticipantNumber
 from bot.parse.draw_sources import are_numbers_of_announced_sources, parse_sources
 from commands.common.context import Context
-from commands.polls.commands import BreakTie
+from commands.polls.commands.managing import BreakTie
 from commands.polls.domain.changes import DrawAnnounced
 from commands.polls.domain.details import PollDetails, is_quick_poll
 from commands.polls.domain.draws import apply_draw, list_draw_option_keys

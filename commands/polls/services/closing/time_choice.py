@@ -7,7 +7,7 @@ from bot.errors import invalid_argument_error
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.polls.commands import ChoosePollTime
+from commands.polls.commands.closing import ChoosePollTime
 from commands.polls.domain.changes import ChosenTime, TimeChosen
 from commands.polls.domain.events import TimeChoiceUndone, scheduled_meeting_hook
 from commands.polls.domain.time_slots import parse_time_slot_option, select_time_slot

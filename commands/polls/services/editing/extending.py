@@ -11,7 +11,7 @@ from bot.framework.buttons import undo_expired_error
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import RelativeTime, Text
 from commands.common.context import Context
-from commands.polls.commands import ExtendPoll
+from commands.polls.commands.editing import ExtendPoll
 from commands.polls.domain.changes import Extension, PollExtended
 from commands.polls.domain.events import BindingPollExtending
 from commands.polls.selectors.quorum import apply_decision_quorum, get_question_opened_or_edited_at

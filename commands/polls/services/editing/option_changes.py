@@ -15,7 +15,7 @@ from bot.framework.feature import passes_guard
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.polls import permissions
-from commands.polls.commands import AddPollOption, RemovePollOption
+from commands.polls.commands.editing import AddPollOption, RemovePollOption
 from commands.polls.domain.changes import OptionsAdded, OptionsRemoved
 from commands.polls.domain.options import InvalidChoiceError, is_reserved_label, list_matching_option_keys, parse_option
 from commands.polls.selectors.forecasts import forecast_edit

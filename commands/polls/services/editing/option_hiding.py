@@ -6,7 +6,7 @@ from bot.domain.polls.edits import PollEdit
 from bot.errors import invalid_argument_error, permission_denied_error
 from commands.common import moderation
 from commands.common.context import Context
-from commands.polls.commands import HidePollOption
+from commands.polls.commands.editing import HidePollOption
 from commands.polls.domain.changes import HiddenOption, OptionHidden
 from commands.polls.domain.options import list_matching_option_keys
 from commands.polls.selectors.added_options import AddedOption, list_hideable_options

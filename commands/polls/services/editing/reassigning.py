@@ -9,7 +9,7 @@ from bot.i18n import Text
 from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.delivery.forecast import make_forecast
-from commands.polls.commands import ReassignPoll
+from commands.polls.commands.managing import ReassignPoll
 from commands.polls.domain.changes import PollReassigned
 from commands.polls.selectors.determination import find_neutrality_conflict
 from commands.polls.services.audit_log import log_poll_event

@@ -12,7 +12,7 @@ from bot.framework.buttons import undo_expired_error
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.polls.commands import ReschedulePoll
+from commands.polls.commands.editing import ReschedulePoll
 from commands.polls.domain.changes import PollRescheduled, ScheduleChange
 from commands.polls.domain.outbox_kinds import OPEN_POLL_JOB
 from commands.polls.domain.time_slots import parse_time_slot_option

@@ -10,7 +10,7 @@ from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import GROUP_PARAM
 from bot.ports.store import Draft
 from commands.common.context import Context
-from commands.polls.commands import EditPoll
+from commands.polls.commands.editing import EditPoll
 from commands.polls.domain.changes import EditConflict, EditPreview
 from commands.polls.domain.versions import Wording, compare_since, list_rewordings
 from commands.polls.selectors.forecasts import forecast_for_roll

@@ -16,7 +16,7 @@ from bot.frozen import frozen
 from bot.i18n import Code, Text
 from bot.parse.urls import format_invalid_url, is_http_url
 from commands.common.context import Context
-from commands.polls.commands import EditPoll
+from commands.polls.commands.editing import EditPoll
 from commands.polls.domain.details import is_quick_poll
 from commands.polls.domain.spelling import find_option_corrections, find_spelling_corrections
 from commands.polls.services import vote_invalidation

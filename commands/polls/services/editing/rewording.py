@@ -11,7 +11,7 @@ from bot.domain.audit_chain import AuditValue
 from bot.domain.polls.edits import PollEdit
 from bot.framework import hooks
 from commands.common.context import Context
-from commands.polls.commands import EditPoll
+from commands.polls.commands.editing import EditPoll
 from commands.polls.domain.changes import OptionsAdded, OptionsRemoved, PollEdited
 from commands.polls.domain.item_lists import ItemText, make_item_text
 from commands.polls.selectors.forecasts import forecast_edit

@@ -18,7 +18,7 @@ from bot.errors import CommandError
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from commands.polls.commands import OpenPoll, VoteVisibilityChoice
+from commands.polls.commands.opening import OpenPoll, VoteVisibilityChoice
 from commands.polls.domain.options import InvalidOptionsError, validate_options
 from commands.polls.selectors.charter_limits import (
     get_charter_limits,

@@ -7,7 +7,12 @@ from dataclasses import fields
 from bot.domain.polls.methods import VotingMethod
 from bot.domain.polls.poll_rules import PollRules
 from commands.common.context import Context
-from commands.polls.commands import CallTypeChoice, CommentResponsePublication, OpenConsensusOrPublicCall, OpenPoll
+from commands.polls.commands.opening import (
+    CallTypeChoice,
+    CommentResponsePublication,
+    OpenConsensusOrPublicCall,
+    OpenPoll,
+)
 from commands.polls.domain.changes import CallPosted
 from commands.polls.selectors import charter_limits
 from commands.polls.services.opening.comment_periods import find_unanswered_comments

@@ -7,7 +7,7 @@ import re
 from bot.errors import CommandError, FieldError
 from bot.i18n import Plural, ShortDateTime, Text
 from commands.common.context import Context
-from commands.polls.commands import NewPollCommand
+from commands.polls.commands.opening import NewPollCommand
 from commands.polls.domain.changes import UnansweredComments
 from commands.polls.selectors.public_calls import list_periods_with_unanswered_comments, make_respond_buttons
 from commands.polls.services.opening.duplicates import normalize_for_comparison

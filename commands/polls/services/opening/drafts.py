@@ -7,7 +7,7 @@ from datetime import datetime
 from bot.errors import CommandError, require_valid_fields
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.polls.commands import StartPoll
+from commands.polls.commands.editing import StartPoll
 from commands.polls.domain.changes import PollPosted
 from commands.polls.domain.outbox_kinds import POLL_CARD_KIND, VOTING_STARTED_MESSAGE_KIND
 from commands.polls.selectors import charter_limits

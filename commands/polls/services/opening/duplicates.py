@@ -7,7 +7,7 @@ from functools import partial
 from bot.errors import CommandError, FieldError
 from bot.framework.calls import button_for
 from bot.i18n import Text
-from commands.polls import commands
+from commands.polls.commands.viewing import ShowPoll
 from storage.db.normalize import normalize_name
 from storage.polls import polls
 from storage.polls.polls import Poll
@@ -29,7 +29,7 @@ def require_not_duplicate(tx: UnitOfWork, new_poll: Poll, *, can_override: bool)
             and [*map(normalize_for_comparison, poll.options)] == options
         ):
             text = Text("A poll on this question is already open.")
-            show = button_for(Text("View poll"), partial(commands.ShowPoll, poll=poll), poll.group_id)
+            show = button_for(Text("View poll"), partial(ShowPoll, poll=poll), poll.group_id)
             if not can_override:
                 raise CommandError(text, buttons=(show,))
             override = FieldError("allow_duplicate", text, ((Text("Post anyway"), "yes"),))

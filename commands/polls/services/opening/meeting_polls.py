@@ -11,7 +11,7 @@ from bot.contracts.interactions import Reply
 from bot.domain.polls.methods import VotingMethod
 from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
-from commands.polls.commands import OpenConsensusOrPublicCall, OpenPoll
+from commands.polls.commands.opening import OpenConsensusOrPublicCall, OpenPoll
 from commands.polls.domain.changes import PollPosted
 from commands.polls.domain.time_slots import format_time_slot_option
 from commands.polls.selectors.forecasts import forecast_opening

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from commands.polls.commands import MAX_OPTION_LENGTH, MAX_OPTIONS, MAX_QUESTION_LENGTH
+from commands.polls.commands.params import MAX_OPTION_LENGTH, MAX_OPTIONS, MAX_QUESTION_LENGTH
 from tests.adapters.discord.simulation import Member, SimulatedResponse, Simulation
 from tests.adapters.discord.users import BotResponse, get_buttons, get_text
 from tests.support.scenarios.repeated_polls import SETTINGS, assert_copies_are_faithful

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
 from commands.common.context import Context
-from commands.polls.commands import OpenConsensusOrPublicCall, OpenPoll
+from commands.polls.commands.opening import OpenConsensusOrPublicCall, OpenPoll
 from commands.polls.forms.new_poll import customize_call_form, customize_poll_form
 from commands.polls.permissions import can_repeat_poll
 from commands.polls.services.opening import calls, create

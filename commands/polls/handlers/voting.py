@@ -7,7 +7,8 @@ from bot.framework.calls import button_for
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.polls.commands import JOIN_TO_VOTE_PROMPT, CastVote, ListPolls
+from commands.polls.commands.viewing import ListPolls
+from commands.polls.commands.voting import JOIN_TO_VOTE_PROMPT, CastVote
 from commands.polls.domain.votes import QuestionChangedError
 from commands.polls.forms.ballot_forms import suggest_choices
 from commands.polls.forms.vote import can_cast_typed_choice, customize_vote_form

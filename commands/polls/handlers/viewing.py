@@ -1,20 +1,23 @@
-"""The command `/poll show`. It only reads, so it calls selectors instead of a service."""
+"""The commands `/poll show` and `/poll list`. They only read, so they call selectors instead of a service."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import partial
 
 from bot.addresses import MessageRef
 from bot.blocks import Block, Button, ButtonRow, Paragraph, Part, Quote, Tone
 from bot.contracts.interactions import UNSET_LOCALE, Reply
 from bot.errors import CommandError, not_found_error, permission_denied_error
+from bot.framework.calls import page_button_for, unparsed
 from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
 from bot.i18n import RelativeTime, Text, verbatim_text
 from commands.common.context import Context
 from commands.polls import permissions
-from commands.polls.commands import OpenPoll, PollSectionChoice, ShowPoll
+from commands.polls.commands.opening import OpenPoll
+from commands.polls.commands.viewing import ListPolls, PollSectionChoice, ShowPoll
 from commands.polls.domain.details import PollDetails
 from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
 from commands.polls.selectors import item_report, voter_lists
@@ -23,7 +26,8 @@ from commands.polls.selectors.chosen_times import find_calendar_url
 from commands.polls.selectors.details import build_poll_details, can_show_named_votes
 from commands.polls.selectors.follow_ups import list_follow_ups
 from commands.polls.selectors.forecasts import count_reminder_deliveries
-from commands.polls.selectors.own_vote import find_own_voter, get_caller_vote
+from commands.polls.selectors.outcome import get_outcomes_by_poll_id
+from commands.polls.selectors.own_vote import find_own_voter, get_caller_vote, get_own_voters
 from commands.polls.selectors.reach import get_live_turnout
 from commands.polls.selectors.versions import find_amendment, iter_versions
 from commands.polls.services import guests
@@ -289,3 +293,33 @@ def _render_signatories(ctx: Context, details: PollDetails) -> Iterable[Block]:
         signatures.list_signature_removals(tx, poll.group_id, poll.short_id)
     )
     return blocks
+
+
+POLLS_PER_MESSAGE = 10
+
+
+@router.command()
+def list_polls(ctx: Context, command: ListPolls) -> Reply:
+    """Show a page of the group's polls, optionally filtered by status or by words of the question."""
+    state = command.state.value if command.state else ""
+    group = ctx.group
+    limit = POLLS_PER_MESSAGE
+    offset = (command.page - 1) * limit
+    matches = polls.list_polls(
+        ctx.tx,
+        group.id,
+        PollStatus[command.state.name] if command.state else None,
+        limit + 1,
+        offset,
+        command.search,
+        ctx.visible_since,
+    )
+    next_button = page_button_for(
+        Text("Next", context="page"),
+        partial(ListPolls, state=unparsed(state), search=command.search, page=command.page + 1),
+        group.id,
+    )
+    more_button = next_button if len(matches) > limit else None
+    listed_polls = matches[:limit]
+    outcomes = get_outcomes_by_poll_id(ctx.tx, listed_polls, public=ctx.is_outsider)
+    return Reply(lists.render_poll_list(listed_polls, get_own_voters(ctx, listed_polls), outcomes, group, more_button))

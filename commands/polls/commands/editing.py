@@ -1,0 +1,176 @@
+"""The commands that change a poll's texts, options or dates, or start the vote on a draft."""
+
+from datetime import datetime
+from typing import Annotated
+
+from bot.dates import DayBoundary
+from bot.framework.commands import FormSpec, Permission
+from bot.framework.params import BoolParam, DateTimeParam, HideReasonParam, ListParam, TextParam
+from bot.framework.series import SERIES_FIELDS, SeriesEdit
+from bot.i18n import Text
+from commands.polls.commands.params import (
+    CLOSES_PARAM,
+    MAX_OPTION_LENGTH,
+    MAX_OPTIONS,
+    MAX_QUESTION_LENGTH,
+    MaxChoicesParam,
+    PollCommand,
+    PollTextCommand,
+    QuorumParam,
+    ReasonParam,
+    TextDigestParam,
+    VersionParam,
+)
+
+
+class EditPoll(PollTextCommand, PollCommand):
+    path = "poll edit"
+    description = Text("Edit a poll and ask members to vote again")
+    title = Text("Edit question")
+    long_running = True
+    example = Text('/poll P-1 edit "Meet on 3 May?"')
+    allows_api_tokens = True
+    form = FormSpec(Text("Save"), ("question", "options", "text", "reason", "spelling"), more=("link", "quorum", "max"))
+
+    question: Annotated[
+        str,
+        TextParam(description=Text("the new question"), label=Text("Question"), max_length=MAX_QUESTION_LENGTH),
+    ] = ""
+    reason: ReasonParam = ""
+    options: Annotated[
+        tuple[str, ...],
+        ListParam(
+            description=Text("the new options"),
+            label=Text("Options"),
+            max_items=MAX_OPTIONS,
+            max_length=MAX_OPTION_LENGTH,
+        ),
+    ] = ()
+    quorum: QuorumParam = None
+    max_: MaxChoicesParam = None
+    spelling: Annotated[
+        bool,
+        BoolParam(
+            description=Text("whether this is only a spelling correction, which keeps existing votes"),
+            label=Text("Settings"),
+            checkbox_label=Text("Spelling correction only"),
+            hint=Text("Existing votes are kept, and everyone can see what you changed."),
+        ),
+    ] = False
+    version: VersionParam = None
+    confirmed: Annotated[bool, BoolParam(description=Text("yes to publish the edit without a preview"))] = False
+
+
+class StartPoll(PollCommand):
+    path = "poll start"
+    description = Text("Start voting on a draft")
+    title = Text("Start voting")
+    long_running = True
+    example = "/poll start P-1"
+    allows_api_tokens = True
+    form = FormSpec(title, ("closes",))
+
+    closes: Annotated[datetime | None, CLOSES_PARAM] = None
+    version: VersionParam = None
+
+
+OptionParam = Annotated[
+    str, TextParam(description=Text("the option"), label=Text("Option"), max_length=MAX_OPTION_LENGTH, bare=True)
+]
+
+
+class AddPollOption(PollCommand):
+    path = "poll add"
+    aliases = ("poll add option",)
+    description = Text("Add an option to a non-binding poll and keep its votes")
+    title = Text("Add option")
+    long_running = True
+    example = "/poll add P-1 Lima"
+    allows_api_tokens = True
+    form = FormSpec(title)
+
+    option: OptionParam
+
+
+class RemovePollOption(PollCommand):
+    path = "poll remove"
+    aliases = ("poll remove option", "poll remove {option}", "poll delete {option}")
+    description = Text("Remove an option from a non-binding poll")
+    title = Text("Remove option")
+    long_running = True
+    example = "/poll remove P-1 Lima"
+    allows_api_tokens = True
+    form = FormSpec(title)
+
+    option: OptionParam
+    hash: TextDigestParam = ""
+
+
+class HidePollOption(PollCommand):
+    path = "poll hide"
+    description = Text("Hide the wording of an option that was added and then removed")
+    title = Text("Hide removed option")
+    permission = Permission.OBSERVER
+    example = Text('/poll hide P-1 Lima reason:"Contains a personal attack"')
+    allows_api_tokens = True
+    form = FormSpec(Text("Hide"))
+
+    option: OptionParam
+    reason: HideReasonParam
+
+
+class EditPollSeries(SeriesEdit, PollCommand):
+    path = "poll series"
+    description = Text("Change, skip or pause the rounds of a recurring poll")
+    title = Text("Edit series")
+    example = Text('/poll series P-1 until:"in 3 months"')
+    allows_api_tokens = True
+    form = FormSpec(Text("Save"), SERIES_FIELDS)
+
+
+class ExtendPoll(PollCommand):
+    path = "poll extend"
+    aliases = ("poll until",)
+    description = Text("Extend a poll’s deadline (once only)")
+    title = Text("Extend deadline")
+    example = Text('/poll P-1 until friday "The draft was circulated late"')
+    allows_api_tokens = True
+    form = FormSpec(Text("Save"))
+
+    until: Annotated[
+        datetime,
+        DateTimeParam(
+            description=Text("the new closing date"),
+            label=Text("New closing date"),
+            rescheduled_attribute="closes_at",
+        ),
+    ]
+    reason: ReasonParam
+
+
+class ReschedulePoll(PollCommand):
+    path = "poll reschedule"
+    description = Text("Move a poll that has not opened yet")
+    title = Text("Change opening date")
+    example = Text("/poll reschedule P-1 friday")
+    allows_api_tokens = True
+    form = FormSpec(Text("Save"), ("opens", "closes"))
+
+    opens: Annotated[
+        datetime,
+        DateTimeParam(
+            description=Text("the new opening date"),
+            label=Text("New opening date"),
+            boundary=DayBoundary.START,
+            rescheduled_attribute="opens_at",
+        ),
+    ]
+    closes: Annotated[
+        datetime | None,
+        DateTimeParam(
+            description=Text("the new closing date"),
+            label=Text("New closing date"),
+            hint=Text("Leave this empty to keep the poll’s duration."),
+            is_keyword_only=True,
+        ),
+    ] = None

@@ -1,0 +1,538 @@
+"""The commands that open a poll or a call."""
+
+from dataclasses import replace
+from datetime import datetime
+from enum import StrEnum
+from fractions import Fraction
+from typing import Annotated, ClassVar, Final
+
+from bot.dates import DayBoundary
+from bot.dates.series_phrase import SeriesPhrase, parse_series_phrase
+from bot.domain.polls.methods import VotingMethod
+from bot.domain.polls.poll_rules import TallyMethod
+from bot.domain.polls.thresholds import parse_share
+from bot.framework.commands import FormSpec, NewMenuItem, Permission, Shortcut, SlashCommand
+from bot.framework.params import (
+    BoolParam,
+    ChoiceParam,
+    CustomParam,
+    DateTimeParam,
+    EntityParam,
+    IntParam,
+    ListParam,
+    LongTextParam,
+    TextParam,
+    ValueSyntax,
+)
+from bot.i18n import Code, Text, join_or
+from commands.polls.commands.params import (
+    CLOSES_PARAM,
+    MAX_ITEM_LIST_LENGTH,
+    MAX_OPTION_LENGTH,
+    MAX_OPTIONS,
+    MAX_QUESTION_LENGTH,
+    SHARE_PATTERN,
+    MaxChoicesParam,
+    PollTextCommand,
+    QuorumParam,
+)
+from commands.polls.domain.scores import MAX_DOT_BUDGET
+from commands.polls.domain.threshold_input import validate_threshold_text
+from storage.polls.polls import Poll
+
+_THRESHOLD_PATTERN = f"(?:majority|unanimity|(?:>=?)?{SHARE_PATTERN})(?: .+)?|[0-9]{{1,3}}:[1-9][0-9]{{0,2}}"
+_SHARE_HINT = Text(
+    "Enter a fraction or percentage of the members, such as {examples}.",
+    examples=join_or(Code("1/3"), Code("50%"), Code("0.5")),
+)
+_THRESHOLD_HINT = Text(
+    "Enter the threshold for passing, such as {examples}.",
+    examples=join_or(Code("2/3"), Code("60%"), Code(">1/2"), Code(">=2/3 of roll")),
+)
+
+
+class CallTypeChoice(StrEnum):
+    """What a call asks for: consensus from members, or comments or signatures from the public."""
+
+    CONSENSUS = "consensus"
+    COMMENTS = "comments"
+    SIGNATURES = "signatures"
+
+
+CALL_MODULES: Final = {CallTypeChoice.COMMENTS: "comments", CallTypeChoice.SIGNATURES: "letters"}
+"""The module that each call to the public needs. Its type has the same value as its voting method."""
+
+
+class CommentResponsePublication(StrEnum):
+    """When the responses to public comments are published."""
+
+    PUBLISH_IMMEDIATELY = "each"
+    """Each as soon as it is written."""
+    PUBLISH_TOGETHER = "together"
+    """All at once, when the last one is written."""
+
+
+class NewPollCommand(PollTextCommand):
+    """Base class of the commands that put a new question to the group."""
+
+    permission = Permission.FACILITATOR
+    long_running = True
+
+    items: Annotated[
+        str,
+        LongTextParam(
+            description=Text("the items to vote on, one per line"),
+            label=Text("Items"),
+            hint=Text("One item per line. If an item has several lines, end it with a blank line."),
+            max_length=MAX_ITEM_LIST_LENGTH,
+            syntax=ValueSyntax.LIST,
+            is_keyword_only=True,
+        ),
+    ] = ""
+
+    closes: Annotated[datetime | None, CLOSES_PARAM] = None
+    kind: Annotated[
+        str,
+        TextParam(
+            description=Text("the type of poll, as named in the decision rules"),
+            label=Text("Type of poll"),
+            max_length=30,
+            is_keyword_only=True,
+        ),
+    ] = ""
+    like: Annotated[
+        Poll | None,
+        EntityParam(
+            "poll",
+            description=Text("an earlier poll to repeat"),
+            label=Text("Repeats the poll"),
+            is_keyword_only=True,
+        ),
+    ] = None
+    allow_duplicate: Annotated[
+        bool,
+        BoolParam(description=Text("yes to post even if an identical poll is already open"), hidden=True),
+    ] = False
+
+
+class VoteVisibilityChoice(StrEnum):
+    """When votes are shown, as users type it. Each member has the name of a `VoteVisibility`."""
+
+    AFTER_CLOSE = "after"
+    OPEN = "live"
+    SECRET = "never"  # noqa: S105
+
+
+class PassRule(StrEnum):
+    """The form's choices for `threshold` and `group_threshold` in a yes/no vote."""
+
+    USUAL = "usual"
+    EACH_GROUP = "each-group"
+    TWO_THIRDS = "two-thirds"
+    THREE_QUARTERS = "three-quarters"
+    OTHER = "other"
+
+
+PASS_RULE_THRESHOLDS: Final = {PassRule.TWO_THIRDS: "2/3", PassRule.THREE_QUARTERS: "3/4"}
+
+
+_METHODS_WITH_OPTIONS: Final = frozenset(method for method in VotingMethod if method.has_custom_options)
+_METHODS_WITH_THRESHOLD: Final = frozenset(method for method in VotingMethod if method.supports_threshold)
+_METHODS_EXCEPT_TIMES: Final = frozenset(VotingMethod) - {VotingMethod.AVAILABILITY}
+
+
+_FORM_PARTS: Final = (
+    (
+        Text("Rules"),
+        (
+            "method",
+            "options",
+            "passes",
+            "max",
+            "budget",
+            "seats",
+            "votes",
+            "binding",
+            "threshold",
+            "kind",
+            "quorum",
+            "group_threshold",
+            "group_quorum",
+            "groups",
+            "rule",
+            "asks",
+            "responses",
+        ),
+    ),
+    (Text("Schedule"), ("opens", "closes", "every", "draft")),
+    (Text("Background"), ("question", "text", "link", "items", "add_options", "publish")),
+)
+
+
+class OpenPoll(NewPollCommand):
+    path = "poll open"
+    aliases: ClassVar[tuple[str, ...]] = ("poll create", "strawpoll", "survey")
+    description = Text("Put a question to the group")
+    title = Text("New poll")
+    example = Text('/poll open "Where should we meet?" Nairobi, Geneva, Lima closes:friday')
+    allows_api_tokens = True
+    form = FormSpec(
+        Text("Post poll"),
+        (
+            "question",
+            "options",
+            "method",
+            "closes",
+            "votes",
+            "binding",
+            "add_options",
+            "max",
+        ),
+        sections=(
+            ("question", "text"),
+            ("method", "options", "passes", "threshold", "group_threshold"),
+            ("closes", "votes"),
+        ),
+        more=(
+            "link",
+            "items",
+            "max",
+            "budget",
+            "seats",
+            "rule",
+            "opens",
+            "every",
+            "draft",
+            "binding",
+            "kind",
+            "quorum",
+            "group_quorum",
+            "groups",
+            "add_options",
+            "publish",
+        ),
+        conditions={
+            "method": {
+                "options": _METHODS_WITH_OPTIONS | {VotingMethod.GRADIENTS},
+                "add_options": _METHODS_WITH_OPTIONS,
+                "items": (frozenset(VotingMethod) - _METHODS_WITH_OPTIONS) | {VotingMethod.SCORE},
+                "passes": {VotingMethod.VOTE},
+                "threshold": _METHODS_WITH_THRESHOLD | {VotingMethod.RANKED, VotingMethod.HOUSES},
+                "group_threshold": _METHODS_WITH_THRESHOLD,
+                "groups": {method for method in VotingMethod if method.traits.is_decided_by_count},
+                "max": {VotingMethod.APPROVAL},
+                "budget": {VotingMethod.DOTS},
+                "seats": {VotingMethod.RANKED},
+                "rule": {VotingMethod.RANKED},
+                "publish": {VotingMethod.RANKED},
+                "votes": _METHODS_EXCEPT_TIMES - {VotingMethod.HUM},
+                "every": _METHODS_EXCEPT_TIMES,
+                "binding": _METHODS_EXCEPT_TIMES,
+            },
+            "passes": {"threshold": {PassRule.OTHER}, "group_threshold": {PassRule.OTHER}},
+            "votes": {"publish": {VoteVisibilityChoice.SECRET}},
+        },
+        is_full_in_chat=True,
+        parts=_FORM_PARTS,
+    )
+    entry_points = (
+        SlashCommand("poll"),
+        NewMenuItem(
+            Text("Quick poll"),
+            Text("Ask which option members prefer."),
+            (("method", VotingMethod.CHOICE.value),),
+            order=-1,
+        ),
+        NewMenuItem(Text("Proposal"), Text("Make a decision under the group’s rules."), order=0),
+        NewMenuItem(
+            Text("Find a time"),
+            Text("Ask when members can meet."),
+            (("method", VotingMethod.AVAILABILITY.value),),
+            order=1,
+        ),
+        Shortcut(name=Text("New poll"), description=Text("Put a question to the group")),
+    )
+
+    options: Annotated[
+        tuple[str, ...],
+        ListParam(
+            description=Text("the options (leave blank for a yes/no vote)"),
+            label=Text("Options"),
+            hint=Text("One option per line. Leave blank for a yes/no vote."),
+            max_items=MAX_OPTIONS,
+            max_length=MAX_OPTION_LENGTH,
+            follows_question=True,
+            other_names=("choices", "answers"),
+        ),
+    ] = ()
+    method: Annotated[
+        VotingMethod | None,
+        ChoiceParam(
+            description=Text("the voting method"),
+            label=Text("Voting method"),
+            choices=VotingMethod,
+            labels=(
+                (VotingMethod.AVAILABILITY, Text("Find a time")),
+                (VotingMethod.APPROVAL, Text("Multiple choice")),
+                (VotingMethod.RANKED, Text("Ranked choice")),
+                (VotingMethod.SCORE, Text("Scores")),
+                (VotingMethod.DOTS, Text("Dot voting")),
+            ),
+            aliases=(
+                (VotingMethod.CHOICE, "single choice, one answer, plurality"),
+                (
+                    VotingMethod.APPROVAL,
+                    "multiple, multiple choice, multi, checkbox, checkboxes",
+                ),
+                (VotingMethod.RANKED, "ranked choice, ranking, rank, preferential, irv, rcv, stv"),
+                (VotingMethod.SCORE, "scoring, rating"),
+                (VotingMethod.DOTS, "dot, dot voting"),
+                (VotingMethod.AVAILABILITY, "meeting time, doodle"),
+                (VotingMethod.FIST_TO_FIVE, "fist to five, fist of five"),
+            ),
+            default_label=Text("Group default"),
+        ),
+    ] = None
+    opens: Annotated[
+        datetime | None,
+        DateTimeParam(
+            description=Text("the opening date (default: now)"),
+            label=Text("Opens"),
+            boundary=DayBoundary.START,
+            is_keyword_only=True,
+        ),
+    ] = None
+    closes: Annotated[
+        datetime | None,
+        replace(CLOSES_PARAM, range_start_param="opens", other_names=("ends", "expires")),
+    ] = None
+    every: Annotated[
+        SeriesPhrase | None,
+        CustomParam(
+            description=Text("how often the poll repeats, such as every monday"),
+            label=Text("Repeats"),
+            parse=parse_series_phrase,
+            hint=Text(
+                "Try {examples}.",
+                examples=join_or(Code(Text("every monday")), Code(Text("every month"))),
+            ),
+            syntax=ValueSyntax.RECURRENCE,
+        ),
+    ] = None
+    votes: Annotated[
+        VoteVisibilityChoice | None,
+        ChoiceParam(
+            description=Text("when votes are shown: after the close, live or never"),
+            label=Text("Votes are shown"),
+            choices=VoteVisibilityChoice,
+            labels=(
+                (VoteVisibilityChoice.AFTER_CLOSE, Text("After the close")),
+                (VoteVisibilityChoice.OPEN, Text("Live")),
+                (VoteVisibilityChoice.SECRET, Text("Never (secret ballot)")),
+            ),
+            aliases=((VoteVisibilityChoice.OPEN, "open"), (VoteVisibilityChoice.SECRET, "secret, anonymous")),
+            syntax=ValueSyntax.FLAG,
+            flags=(
+                ("secret", VoteVisibilityChoice.SECRET),
+                ("anonymous", VoteVisibilityChoice.SECRET),
+                ("live", VoteVisibilityChoice.OPEN),
+            ),
+        ),
+    ] = None
+    draft: Annotated[
+        bool,
+        BoolParam(
+            description=Text("yes to share it for comments, and start voting later"),
+            label=Text("Draft"),
+            checkbox_label=Text("Share as draft"),
+        ),
+    ] = False
+    add_options: Annotated[
+        bool,
+        BoolParam(
+            description=Text("whether voters can add options to a non-binding poll"),
+            label=Text("Settings"),
+            checkbox_label=Text("Voters can add options"),
+        ),
+    ] = False
+    max_: MaxChoicesParam = None
+    binding: Annotated[
+        bool | None,
+        BoolParam(
+            description=Text("whether the result is binding on the group"),
+            label=Text("Binding result"),
+            flags=(("advisory", "no"),),
+        ),
+    ] = None
+    quorum: QuorumParam = None
+    threshold: Annotated[
+        str,
+        CustomParam(
+            description=Text("the share of votes needed to pass"),
+            label=Text("Threshold"),
+            parse=validate_threshold_text,
+            api_pattern=_THRESHOLD_PATTERN,
+            list_examples=lambda: (">1/2", "60%", "2/3", "3/4"),
+            hint=_THRESHOLD_HINT,
+        ),
+    ] = ""
+    group_quorum: Annotated[
+        Fraction | None,
+        CustomParam(
+            description=Text("the quorum in each stakeholder group"),
+            label=Text("Quorum in each stakeholder group"),
+            parse=parse_share,
+            api_pattern=SHARE_PATTERN,
+            hint=_SHARE_HINT,
+        ),
+    ] = None
+    group_threshold: Annotated[
+        str,
+        CustomParam(
+            description=Text("the share of votes needed in each stakeholder group"),
+            label=Text("Threshold in each stakeholder group"),
+            parse=validate_threshold_text,
+            api_pattern=_THRESHOLD_PATTERN,
+            hint=_THRESHOLD_HINT,
+        ),
+    ] = ""
+    groups: Annotated[
+        int,
+        IntParam(
+            description=Text("the minimum number of stakeholder groups that must vote"),
+            label=Text("Stakeholder groups that must vote"),
+            max_value=100,
+        ),
+    ] = 0
+    rule: Annotated[
+        TallyMethod | None,
+        ChoiceParam(
+            description=Text("the counting method for a ranked vote"),
+            label=Text("Counting method"),
+            choices=TallyMethod,
+            labels=(
+                (TallyMethod.IRV, Text("irv: instant run-off")),
+                (TallyMethod.SCHULZE, Text("schulze: options are compared in pairs")),
+                (
+                    TallyMethod.DEBIAN,
+                    Text("debian: pairwise comparison, with the last option as the fallback"),
+                ),
+                (TallyMethod.SCOTTISH_STV, Text("scottish-stv: single transferable vote for several seats")),
+            ),
+        ),
+    ] = None
+    seats: Annotated[
+        int, IntParam(description=Text("the number of winners in a ranked vote"), label=Text("Winners"), max_value=24)
+    ] = 0
+    budget: Annotated[
+        int | None,
+        IntParam(
+            description=Text("the number of dots that each voter has (default: 5)"),
+            label=Text("Dots per voter"),
+            min_value=1,
+            max_value=MAX_DOT_BUDGET,
+        ),
+    ] = None
+    publish: Annotated[
+        bool,
+        BoolParam(
+            description=Text("whether to publish the anonymous ballots of a secret ranked vote after it closes"),
+            label=Text("Settings"),
+            checkbox_label=Text("Publish the anonymous ballots after the close"),
+        ),
+    ] = False
+    quick: Annotated[
+        bool,
+        BoolParam(
+            description=Text("whether a single-choice poll is a quick poll unless it is made binding"), hidden=True
+        ),
+    ] = False
+    passes: Annotated[
+        PassRule | None,
+        ChoiceParam(
+            description=Text("the share of votes needed to pass"),
+            label=Text("Passes with"),
+            choices=PassRule,
+            hidden=True,
+        ),
+    ] = None
+
+
+class OpenConsensusOrPublicCall(NewPollCommand):
+    path = "call"
+    description = Text("Open a consensus call, which asks whether anyone objects")
+    title = Text("Consensus call")
+    example = Text('/call "Adopt the draft?" closes:friday')
+    allows_api_tokens = True
+    form = FormSpec(
+        Text("Open consensus call"),
+        ("question", "items", "asks", "closes"),
+        sections=(("asks", "question", "text", "closes"),),
+        more=("items", "link", "kind", "responses"),
+        conditions={
+            "asks": {
+                "items": {CallTypeChoice.CONSENSUS, CallTypeChoice.COMMENTS},
+                "responses": {CallTypeChoice.COMMENTS},
+            }
+        },
+        is_full_in_chat=True,
+        parts=_FORM_PARTS,
+    )
+    entry_points = (
+        SlashCommand("call"),
+        NewMenuItem(
+            Text("Public comment"),
+            Text("Anyone can comment. No account is needed."),
+            (("asks", CallTypeChoice.COMMENTS.value),),
+            order=12,
+            module=CALL_MODULES[CallTypeChoice.COMMENTS],
+            needs_public_group=True,
+        ),
+        NewMenuItem(
+            Text("Sign-on letter"),
+            Text("Anyone can sign the letter."),
+            (("asks", CallTypeChoice.SIGNATURES.value),),
+            order=16,
+            module=CALL_MODULES[CallTypeChoice.SIGNATURES],
+            needs_public_group=True,
+        ),
+    )
+
+    question: Annotated[
+        str,
+        TextParam(
+            description=Text("the text of the proposal"),
+            label=Text("Proposal"),
+            max_length=MAX_QUESTION_LENGTH,
+        ),
+    ]
+    asks_: Annotated[
+        CallTypeChoice,
+        ChoiceParam(
+            description=Text("the type of call: consensus, comments or signatures"),
+            label=Text("Type of call"),
+            choices=CallTypeChoice,
+            modules=tuple(CALL_MODULES.items()),
+            labels=(
+                (CallTypeChoice.CONSENSUS, Text("Consensus call")),
+                (CallTypeChoice.COMMENTS, Text("Public comment")),
+                (CallTypeChoice.SIGNATURES, Text("Sign-on letter")),
+            ),
+            aliases=(
+                (CallTypeChoice.COMMENTS, "comment, public comment, public comments"),
+                (CallTypeChoice.SIGNATURES, "signature, sign, to sign, signatories"),
+            ),
+        ),
+    ] = CallTypeChoice.CONSENSUS
+    responses: Annotated[
+        CommentResponsePublication,
+        ChoiceParam(
+            description=Text("when to publish responses to comments: “each” (one at a time) or “together”"),
+            label=Text("Responses are published"),
+            choices=CommentResponsePublication,
+            labels=(
+                (CommentResponsePublication.PUBLISH_IMMEDIATELY, Text("One at a time")),
+                (CommentResponsePublication.PUBLISH_TOGETHER, Text("All together")),
+            ),
+        ),
+    ] = CommentResponsePublication.PUBLISH_IMMEDIATELY

@@ -1,0 +1,161 @@
+"""The commands with which people take part: voting, signing a letter and nominating a candidate."""
+
+from enum import StrEnum
+from typing import Annotated
+
+from bot.framework.commands import Command, FormSpec, Permission, SlashCommand
+from bot.framework.feature import JoinPrompt
+from bot.framework.params import (
+    BoolParam,
+    ChoiceParam,
+    EntityParam,
+    IntParam,
+    LongTextParam,
+    PersonParam,
+    PersonRef,
+    TextParam,
+)
+from bot.i18n import Text
+from commands.polls.commands.params import MAX_CHOICE_LENGTH, LongReasonParam, PollCommand, TextDigestParam
+from storage.polls.polls import Poll
+
+JOIN_TO_VOTE_PROMPT = JoinPrompt(
+    Text("Only members can vote."), Text("Your vote will be counted once your membership is approved.")
+)
+
+
+class CastVote(Command):
+    path = "poll vote"
+    aliases = ("unvote choice:none",)
+    survives_role_loss = True
+    description = Text("Vote in an open poll")
+    title = Text("Vote")
+    permission = Permission.ANYONE
+    allows_api_tokens = True
+    example = Text("/vote P-1 yes")
+    form = FormSpec(Text("Vote"), ("reason",), more=("for",))
+    entry_points = (SlashCommand("vote"),)
+
+    poll: Annotated[Poll, EntityParam("poll", description=Text("the poll, such as P-1"), label=Text("Poll"))]
+    choice: Annotated[
+        str,
+        TextParam(
+            description=Text("your choice, or several choices separated by commas"),
+            label=Text("Your vote"),
+            max_length=MAX_CHOICE_LENGTH,
+            save_in_draft=False,
+            has_suggestions=True,
+            bare=True,
+            allow_colons=True,
+        ),
+    ]
+    reason: LongReasonParam = ""
+    for_: Annotated[
+        PersonRef | None,
+        PersonParam(
+            description=Text("the member whose proxy you hold, or who voted by phone or email"),
+            label=Text("On behalf of"),
+            is_keyword_only=True,
+        ),
+    ] = None
+    hash: TextDigestParam = ""
+    position: Annotated[
+        int,
+        IntParam(
+            description=Text("the number of the option from which to continue a partly completed voting form"),
+            hidden=True,
+        ),
+    ] = 0
+
+
+# Cards show buttons for the following commands. Their handlers are in `commands/optional`.
+
+
+class SigningCapacityChoice(StrEnum):
+    """On whose behalf someone signs, or that they withdraw their signature."""
+
+    ORGANIZATION = "organisation"
+    MYSELF = "myself"
+    WITHDRAW = "nobody"
+    """Withdraws the signature."""
+
+
+class SignLetter(PollCommand):
+    path = "signature add"
+    description = Text("Sign a letter as an individual or on behalf of your organisation")
+    title = Text("Sign")
+    permission = Permission.ANYONE
+    allows_api_tokens = True
+    example = Text('/signature add P-1 organisation "Harbour Co-op"')
+    form = FormSpec(Text("Sign"), ("capacity", "organisation"))
+
+    capacity: Annotated[
+        SigningCapacityChoice | None,
+        ChoiceParam(
+            description=Text("who you are signing for: “organisation” or “myself” (or “nobody” to withdraw)"),
+            label=Text("On behalf of"),
+            choices=SigningCapacityChoice,
+            labels=(
+                (SigningCapacityChoice.ORGANIZATION, Text("My organisation")),
+                (SigningCapacityChoice.MYSELF, Text("Myself")),
+            ),
+            aliases=(
+                (SigningCapacityChoice.ORGANIZATION, "organization, org, my organization"),
+                (
+                    SigningCapacityChoice.MYSELF,
+                    (
+                        "me, just me, for me, moi, personally, personal, personal capacity, my personal capacity,"
+                        " individual, individually"
+                    ),
+                ),
+                (SigningCapacityChoice.WITHDRAW, "none, take back, personne"),
+            ),
+        ),
+    ] = None
+    organisation: Annotated[
+        str,
+        TextParam(
+            description=Text("the name of the organisation"),
+            label=Text("Organisation name"),
+            hint=Text(
+                "The organisation’s name (or yours, if you sign as an individual) will be published immediately."
+            ),
+            max_length=100,
+        ),
+    ] = ""
+    hash: TextDigestParam = ""
+
+
+MAX_CANDIDATE_STATEMENT_LENGTH = 600
+"""Maximum length of a candidate's statement, in characters."""
+
+
+class NominateCandidate(Command):
+    """Without `who`, the caller stands for election, or accepts a nomination or a vacant seat."""
+
+    path = "election nominate"
+    title = Text("Nominate yourself")
+    description = Text("Nominate yourself or someone else")
+    permission = Permission.OBSERVER
+    allows_api_tokens = True
+    example = Text('/election nominate P-1 @ben "You know our procedures well."')
+    form = FormSpec(title, ("who", "statement"))
+    entry_points = (SlashCommand("nominate"),)
+
+    poll: Annotated[Poll, EntityParam("poll", description=Text("the election, such as P-1"))]
+    statement: Annotated[
+        str,
+        LongTextParam(
+            description=Text("your candidate statement, or a message to the nominee"),
+            label=Text("Candidate statement"),
+            hint=Text("Members will be able to read your statement."),
+            max_length=MAX_CANDIDATE_STATEMENT_LENGTH,
+        ),
+    ] = ""
+    who: Annotated[
+        PersonRef | None,
+        PersonParam(description=Text("the nominee, if you are nominating someone else"), label=Text("Who?")),
+    ] = None
+    other: Annotated[
+        bool, BoolParam(description=Text("whether to open the form for nominating someone else"), hidden=True)
+    ] = False

@@ -1,0 +1,72 @@
+"""The commands `/poll close`, `choose`, `cancel` and `reopen`. At its deadline, `jobs.close_due_poll` closes a poll."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from bot.blocks import ButtonRow
+from bot.contracts.interactions import Reply
+from bot.framework.calls import undo_buttons_for
+from bot.framework.feature import passes_guard
+from bot.framework.router import CommandRouter
+from bot.framework.undo import make_undo_buttons
+from commands.common.context import Context
+from commands.polls.commands.closing import CancelPoll, ChoosePollTime, ClosePoll, ReopenPoll
+from commands.polls.domain.changes import ChosenTime
+from commands.polls.forms.managing import customize_time_form
+from commands.polls.permissions import (
+    require_can_cancel,
+    require_can_choose_time,
+    require_can_close,
+    require_can_close_sole_open_poll,
+    require_can_reopen,
+)
+from commands.polls.services.closing import cancelling, close, reopening, time_choice
+from commands.polls.views import closing
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+
+router = CommandRouter(Poll)
+
+
+@router.command(guards={"poll": require_can_close}, render_overview_without_arguments=require_can_close_sole_open_poll)
+def close_poll(ctx: Context, command: ClosePoll) -> Reply:
+    """Close a poll at a manager's request."""
+    closed = close.close_on_request(ctx, command.poll)
+    reply = closing.render_outcome(closed)
+    if not passes_guard(require_can_reopen, ctx, command.poll):
+        return reply
+    return reply.followed_by(ButtonRow(undo_buttons_for(partial(ReopenPoll, poll=command.poll), ctx.group.id)))
+
+
+def undo_time_choice(ctx: Context, saved: ChosenTime) -> Reply:
+    """Reopen a scheduling poll."""
+    poll = time_choice.undo_time_choice(ctx, saved)
+    return closing.render_time_withdrawn(poll)
+
+
+@router.command(guards={"poll": require_can_choose_time}, undo=undo_time_choice, customize_form=customize_time_form)
+def choose_time(ctx: Context, command: ChoosePollTime) -> Reply:
+    """Close a scheduling poll with one of its times as the result."""
+    chosen = time_choice.choose_time(ctx, command)
+    reply = closing.render_time_chosen(chosen)
+    if chosen.undo_state is None:
+        return reply
+    return reply.followed_by(ButtonRow(make_undo_buttons(ctx, ChoosePollTime, chosen.undo_state)))
+
+
+@router.command(guards={"poll": require_can_cancel})
+def cancel_poll(ctx: Context, command: CancelPoll) -> Reply:
+    """Cancel a poll or one of its items. This is also the undo of posting it."""
+    cancellation = cancelling.cancel_poll(ctx, command.poll, command.reason)
+    return closing.render_cancellation(cancellation, command.reason)
+
+
+@router.command(guards={"poll": require_can_reopen})
+def reopen_poll(ctx: Context, command: ReopenPoll) -> Reply:
+    """Reopen a closed informal poll, or undo the cancellation of a poll or item."""
+    if command.poll.state == PollStatus.CLOSED:
+        reopening.reopen_closed_poll(ctx, command.poll)
+        return closing.render_voting_resumed(command.poll)
+    cancelling.reopen_poll(ctx, command.poll)
+    return closing.render_poll_reopened(command.poll)
