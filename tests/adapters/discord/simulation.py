@@ -191,12 +191,16 @@ async def open_simulation(
     database_url: str,
     dispatcher_class: type[InteractionDispatcher[Any]] = InteractionDispatcher,
     defer_after_seconds: float = TIMEOUT_SECONDS,
+    *,
+    all_modules: bool = True,
 ) -> AsyncIterator[Simulation]:
     """Run the bot on SimCord. Afterwards, check its requests against Discord's published schema and limits."""
     clock = VirtualClock(START)
     mentions = replace(get_command_mentions())
     gateway = DiscordGateway(clock, mentions)
-    app = build_app(database_url, {"discord": gateway}, clock=clock, card_edit_interval=timedelta(0), all_modules=True)
+    app = build_app(
+        database_url, {"discord": gateway}, clock=clock, card_edit_interval=timedelta(0), all_modules=all_modules
+    )
     member_events = DiscordMemberEvents(app.engine)
     dispatcher = dispatcher_class(app.engine, member_events, mentions, defer_after_seconds)
     client = EventListeningClient(dispatcher, member_events, get_manifest())

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
+from datetime import timedelta
 from typing import Any
 
 import httpx
@@ -25,8 +26,8 @@ from bot.app.http import create_http_app
 from bot.framework.commands import Shortcut
 from bot.i18n import Text
 from bot.system import SystemClock, VirtualClock
-from tests.adapters.slack.fake_server import BOT_TOKEN, TIMEOUT_SECONDS, FakeSlack
-from tests.adapters.slack.users import SIGNING_SECRET, encode_body, make_signature_headers
+from tests.adapters.slack.fake_server import BOT_TOKEN, TIMEOUT_SECONDS, FakeMessage, FakeSlack
+from tests.adapters.slack.users import CHANNEL, SIGNING_SECRET, SlackUser, encode_body, make_signature_headers
 from tests.support.harness import START
 
 SHORTCUT = Shortcut(name=Text("Ask about it"), description=Text("Ask"), message_param="question")
@@ -50,6 +51,25 @@ class SlackRig:
         """Run all due jobs and deliver the pending messages."""
         await self.app.scheduler.run_until_idle()
 
+    async def advance(self, **duration: float) -> None:
+        """Deliver what is pending, move the clock by the arguments of a `timedelta`, and run what is then due."""
+        assert isinstance(self.app.clock, VirtualClock)
+        await self.run_pending()
+        self.app.clock.advance(timedelta(**duration))
+        await self.run_pending()
+
+    def list_messages(self, text: str, *, to: SlackUser | None = None) -> list[FakeMessage]:
+        """List the posts in #tea, or a user's direct messages, that contain `text`, oldest first."""
+        channel = f"D{to.id}" if to else CHANNEL
+        posts = [message for message in self.slack.messages if message.channel == channel and not message.visible_to]
+        return [message for message in posts if text in message.block_text]
+
+    def get_message(self, text: str, *, to: SlackUser | None = None) -> FakeMessage:
+        """Return the newest post in #tea, or direct message to a user, that contains `text`."""
+        messages = self.list_messages(text, to=to)
+        assert messages, "\n\n".join(message.block_text for message in self.slack.messages)
+        return messages[-1]
+
     async def deliver(self, kind: str, payload: dict[str, Any]) -> dict[str, Any]:
         response = await self.post_payload(kind, payload)
         assert response.status_code == 200, response
@@ -62,12 +82,15 @@ class SlackRig:
 
 
 @asynccontextmanager
-async def open_rig(slack: FakeSlack, database_url: str) -> AsyncIterator[SlackRig]:
+async def open_rig(slack: FakeSlack, database_url: str, *, all_modules: bool = True) -> AsyncIterator[SlackRig]:
     workspaces = WorkspaceRegistry(f"{slack.address}/api", BOT_TOKEN)
     await workspaces.open()
     # Every test starts on the same day, because "friday" means something else on a Friday.
     app = build_app(
-        database_url, {"slack": SlackGateway(workspaces, RateLimiter(0.0))}, clock=VirtualClock(START), all_modules=True
+        database_url,
+        {"slack": SlackGateway(workspaces, RateLimiter(0.0))},
+        clock=VirtualClock(START),
+        all_modules=all_modules,
     )
     async with attach_rig(slack, workspaces, app) as rig:
         yield rig

@@ -1,0 +1,181 @@
+"""The five core features from start to finish, through Slack's Bolt and through discord.py.
+
+Convenor runs as in production, with real threads and without modules. Only the clock and the platforms' servers are
+simulated. Each journey begins on Tuesday 1 December at 09:00 UTC, when Ana creates a group and Ben joins it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator
+
+import pytest
+
+from tests.adapters.discord.simulation import Member, Simulation, open_simulation
+from tests.adapters.discord.users import get_text
+from tests.adapters.slack.fake_server import FakeSlack
+from tests.adapters.slack.harness import SlackRig, open_rig
+from tests.adapters.slack.users import SlackUser, add_slack_user
+
+pytestmark = pytest.mark.threads
+
+# Slack
+
+
+@pytest.fixture
+async def slack(pooled_database_url: str) -> AsyncIterator[SlackRig]:
+    server = FakeSlack()
+    await server.start()
+    async with open_rig(server, pooled_database_url, all_modules=False) as rig:
+        yield rig
+    await server.stop()
+    assert server.violations == []
+
+
+async def create_slack_group(slack: SlackRig) -> tuple[SlackUser, SlackUser]:
+    ana = add_slack_user(slack.slack, slack.deliver, "ana")
+    ben = add_slack_user(slack.slack, slack.deliver, "ben")
+    form = await ana.click_for_modal("Create a group", await ana.run_command(""))
+    await ana.submit_modal(form, {"name": "Tea"})
+    await slack.run_pending()
+    await ben.click_button("Join", slack.get_message("Tea"))
+    return ana, ben
+
+
+async def test_slack_poll_becomes_a_decision(slack: SlackRig) -> None:
+    ana, ben = await create_slack_group(slack)
+    await ana.run_command('poll "Publish the report?" friday')
+    await slack.run_pending()
+
+    card = slack.get_message("Publish the report?")
+    await ana.click_button("Yes", card)
+    await ben.click_button("Yes", card)
+    await slack.advance(days=4)
+
+    assert "Passed" in card.block_text
+    assert "Publish the report?" in (await ben.run_command("decision list")).block_text
+
+
+async def test_slack_action_item_is_assigned_and_completed(slack: SlackRig) -> None:
+    ana, ben = await create_slack_group(slack)
+    await ana.run_command(f'action "Draft the summary" <@{ben.id}> friday')
+    assert "Draft the summary" in (await ana.run_command("action list")).block_text
+
+    await slack.advance(days=1)
+    await ben.click_button("Mark as done", slack.get_message("Draft the summary", to=ben))
+
+    assert "Draft the summary" not in (await ana.run_command("action list")).block_text
+    assert "Draft the summary" in (await ana.run_command("action list state:done")).block_text
+
+
+async def test_slack_rotation_gives_everyone_a_turn(slack: SlackRig) -> None:
+    ana, _ = await create_slack_group(slack)
+    await ana.run_command('rotation create "scribe" "every monday"')
+
+    holders = []
+    for _ in range(2):
+        await slack.advance(weeks=1)
+        overview = slack.get_message("Scribe").block_text
+        holders += [name for name in ("Ana", "Ben") if name in overview]
+
+    assert sorted(holders) == ["Ana", "Ben"]
+
+
+async def test_slack_reminder_arrives_on_time(slack: SlackRig) -> None:
+    _, ben = await create_slack_group(slack)
+    await ben.run_command('remind "Send the agenda" "in 2 hours"')
+
+    await slack.advance(minutes=119)
+    assert not slack.list_messages("Send the agenda", to=ben)
+    await slack.advance(minutes=1)
+    assert len(slack.list_messages("Send the agenda", to=ben)) == 1
+
+
+async def test_slack_digest_gathers_open_work(slack: SlackRig) -> None:
+    ana, _ = await create_slack_group(slack)
+    await ana.run_command('digest schedule "every friday 9:00" to:channel')
+    await ana.run_command('poll "Publish the report?" closes:"in 2 weeks"')
+    await ana.run_command('action "Draft the summary" tomorrow')
+
+    await slack.advance(days=3, hours=1)
+
+    digest = slack.get_message("Draft the summary")
+    assert "Publish the report?" in digest.block_text
+
+
+# Discord
+
+
+@pytest.fixture
+async def discord(pooled_database_url: str) -> AsyncIterator[Simulation]:
+    async with open_simulation(pooled_database_url, all_modules=False) as simulation:
+        yield simulation
+    simulation.env.raise_errors()
+
+
+async def create_discord_group(discord: Simulation) -> tuple[Member, Member]:
+    ana = discord.add_user("ana", can_manage_channels=True)
+    ben = discord.add_user("ben")
+    form = await ana.run_command("manage")
+    await ana.submit_modal(form, name="Tea", zone="UTC")
+    await ben.click("Join", discord.get_message("Tea"))
+    return ana, ben
+
+
+async def test_discord_poll_becomes_a_decision(discord: Simulation) -> None:
+    ana, ben = await create_discord_group(discord)
+    await ana.run_command("poll open", question="Publish the report?", closes="friday")
+
+    card = discord.get_message("Publish the report?")
+    await ana.click("Yes", card)
+    await ben.click("Yes", card)
+    await discord.advance(days=4)
+
+    assert discord.has_message("Passed")
+    assert "Publish the report?" in (await ben.run_command("decision list")).text
+
+
+async def test_discord_action_item_is_assigned_and_completed(discord: Simulation) -> None:
+    ana, ben = await create_discord_group(discord)
+    await ana.run_command("action add", text="Draft the summary", who=ben, due="friday")
+    assert "Draft the summary" in (await ana.run_command("action list")).text
+
+    inbox = await ben.run_command("inbox")
+    await ben.click("Mark as done", inbox.data)
+
+    assert "Draft the summary" not in (await ana.run_command("action list")).text
+    assert "Draft the summary" in (await ana.run_command("action list", state="done")).text
+
+
+async def test_discord_rotation_gives_everyone_a_turn(discord: Simulation) -> None:
+    ana, _ = await create_discord_group(discord)
+    await ana.run_command("rotation create", role="scribe", every="every monday")
+
+    holders = []
+    for _ in range(2):
+        await discord.advance(weeks=1)
+        overview = get_text(discord.get_message("Scribe"))
+        holders += [name for name in ("Ana", "Ben") if name in overview]
+
+    assert sorted(holders) == ["Ana", "Ben"]
+
+
+async def test_discord_reminder_arrives_on_time(discord: Simulation) -> None:
+    _, ben = await create_discord_group(discord)
+    await ben.run_command("remind", text="Send the agenda", when="in 2 hours")
+
+    await discord.advance(minutes=119)
+    assert not discord.has_message("Send the agenda", ben.actor.user.dm_channel)
+    await discord.advance(minutes=1)
+    assert discord.has_message("Send the agenda", ben.actor.user.dm_channel)
+
+
+async def test_discord_digest_gathers_open_work(discord: Simulation) -> None:
+    ana, _ = await create_discord_group(discord)
+    await ana.run_command("digest schedule", every="every friday 9:00", to="channel")
+    await ana.run_command("poll open", question="Publish the report?", closes="in 2 weeks")
+    await ana.run_command("action add", text="Draft the summary", due="tomorrow")
+
+    await discord.advance(days=3, hours=1)
+
+    digest = discord.get_message("Draft the summary")
+    assert "Publish the report?" in get_text(digest)
