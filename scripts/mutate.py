@@ -48,13 +48,13 @@ AREAS = {
     },
     "scheduling": {
         "bot": "dates/recurrence dates/series jobs/scheduler",
-        "commands/action_items": "due_dates jobs rules",
-        "commands/digests": "jobs rules",
+        "commands/action_items": "domain jobs services/due_dates",
+        "commands/digests": "domain jobs",
         "commands/polls": "jobs rules/working_time selectors/forecasts",
-        "commands/reminders": "jobs rules",
+        "commands/reminders": "domain jobs",
     },
     "rotation": {
-        "commands/rotation": "jobs handlers/opt_out handlers/turns",
+        "commands/rotation": "jobs handlers/manage handlers/turns",
         "commands/rotation/domain": "confirmation next_turn order plan roster schedule",
         "commands/rotation/services": "answers participation planning swaps",
     },

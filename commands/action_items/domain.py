@@ -1,4 +1,4 @@
-"""Timing rules for action items and their reminders."""
+"""The values, timing rules and events of action items. An event's listener may refuse the change."""
 
 from __future__ import annotations
 
@@ -7,6 +7,12 @@ from typing import Final
 
 from bot.dates.series import Breaks, Series
 from bot.dates.timezones import to_local_date
+from bot.framework.events import Event
+from bot.frozen import frozen
+from bot.ids import ParticipantNumber
+from commands.action_items.commands import AddActionItem
+from storage.action_items import ActionItem, ActionItemStatus
+from storage.members.memberships import Member
 
 DAY: Final = timedelta(days=1)
 WEEK: Final = timedelta(days=7)
@@ -36,3 +42,119 @@ def get_next_overdue_reminder_time(due_at: datetime, after: datetime) -> datetim
 def count_days_overdue(due_at: datetime, now: datetime, timezone: str) -> int:
     """Count the calendar days since a due date in the reader's zone, as relative dates do."""
     return (to_local_date(now, timezone) - to_local_date(due_at, timezone)).days
+
+
+@frozen(kw_only=True)
+class Access:
+    """A viewer's relation to an action item, which determines its buttons."""
+
+    is_assignee: bool = False
+    has_done_part: bool = False
+    can_decline: bool = False
+    can_add_note: bool = False
+    can_manage: bool = False
+    can_remind: bool = False
+    can_take: bool = False
+
+    @property
+    def can_edit(self) -> bool:
+        """Whether they may complete, reschedule, reassign, edit or reopen it."""
+        return self.is_assignee or self.can_manage
+
+
+@frozen(kw_only=True)
+class DueDates:
+    """When an action item is due, and how it repeats. The attributes are those of `ActionItem`."""
+
+    due_at: datetime | None = None
+    series: Series | None = None
+    occurrence_at: datetime | None = None
+
+
+@frozen(kw_only=True)
+class ItemSnapshot:
+    """Everything about an action item that a member can change."""
+
+    text: str
+    label: str
+    poll_id: int | None
+    dates: DueDates
+    assignees: list[ParticipantNumber]
+    is_for_each: bool
+    done_times: dict[ParticipantNumber, datetime]
+    state: ActionItemStatus
+    result: str
+    ended_at: datetime | None
+
+    @classmethod
+    def from_item(cls, item: ActionItem) -> ItemSnapshot:
+        """Copy the current values of an action item."""
+        return cls(
+            text=item.text,
+            label=item.label,
+            poll_id=item.poll_id,
+            dates=DueDates(due_at=item.due_at, series=item.series, occurrence_at=item.occurrence_at),
+            assignees=item.assignee_numbers,
+            is_for_each=item.is_for_each,
+            done_times=item.done_times,
+            state=item.state,
+            result=item.result,
+            ended_at=item.ended_at,
+        )
+
+
+@frozen
+class ItemChange:
+    """What Undo needs to reverse a change."""
+
+    item_key: str
+    before: ItemSnapshot
+    after: ItemSnapshot
+
+
+@frozen
+class PastedItem:
+    """A valid line of a pasted list."""
+
+    command: AddActionItem
+    dates: DueDates
+
+
+@frozen
+class ActionItemAssigning(Event):
+    """The event that an action item is about to get new assignees."""
+
+    item: ActionItem
+    assignees: tuple[Member, ...]
+
+
+@frozen
+class ActionItemEnding(Event):
+    """The event that an open action item is about to be completed or cancelled."""
+
+    item: ActionItem
+
+
+@frozen
+class ActionItemReopening(Event):
+    """The event that an action item is about to be reopened."""
+
+    item: ActionItem
+
+
+@frozen
+class EditedNote:
+    """What Undo needs to reverse an edit of a note."""
+
+    action_key: str
+    number: int
+    old_text: str
+    new_text: str
+
+
+@frozen
+class RemovedNote:
+    """The deleted or hidden note that Undo restores."""
+
+    action_key: str
+    note_id: int

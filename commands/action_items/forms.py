@@ -11,11 +11,11 @@ from bot.contracts.interactions import FieldType, Form, FormField, RequestSource
 from bot.domain.invitations import InviteeTopic
 from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.i18n import Text
+from commands.action_items import selectors
 from commands.action_items.commands import AddActionItem
 from commands.action_items.domain import WEEK
-from commands.action_items.due_dates import format_due_field
-from commands.action_items.selectors import find_decision
-from commands.action_items.views import format_recurrence
+from commands.action_items.services import due_dates
+from commands.action_items.views.cards import format_recurrence
 from commands.common.context import Context
 from commands.common.delivery.forecast import warn_of_unreached_members
 from storage.action_items import ActionItem
@@ -84,7 +84,7 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
         values["who"] = names
     else:
         form = form.update_field("who", hint=Text("Leave blank to keep the assignees."))
-    if decision := find_decision(ctx, item):
+    if decision := selectors.find_decision(ctx, item):
         values["decision"] = decision.short_id
         form = form.update_field("decision", field_type=FieldType.TEXT)  # A menu may not reach back to it.
         form = form.remove_fields("poll")
@@ -92,7 +92,7 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
         values["poll"] = item.poll_short_id
         form = form.update_field("poll", field_type=FieldType.TEXT)
     if not form.get_value("due"):
-        form = form.update_field("due", value=format_due_field(ctx, item), initial_datetime=item.due_at)
+        form = form.update_field("due", value=due_dates.format_due_field(ctx, item), initial_datetime=item.due_at)
     form = form.update_field("text", required=True).update_field("each", required=True).with_initial_values(values)
     return replace(form, subtitle=format_recurrence(item.series, ctx.now) or form.subtitle)
 
@@ -104,3 +104,10 @@ def _add_follow_up_fields(form: Form, poll: Poll) -> Form:
     if len(fields) < MAX_FORM_FIELDS:
         fields.setdefault(_LABEL_FIELD.name, _LABEL_FIELD)
     return replace(form, fields=tuple(fields.values()))
+
+
+def customize_note_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Prefill the form with the note's text."""
+    if not (arguments.get("action") and arguments.get("note")):
+        return form
+    return form.with_initial_values({"text": selectors.get_own_note(ctx, arguments["action"], arguments["note"]).text})

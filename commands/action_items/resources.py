@@ -16,10 +16,9 @@ from bot.framework.signature import get_signature
 from bot.framework.visibility import is_short_id_visible
 from bot.i18n import Text, verbatim_text
 from bot.ids import ParticipantNumber
-from commands.action_items import commands, schemas, views
-from commands.action_items.domain import DAY, WEEK, count_days_overdue
-from commands.action_items.permissions import get_access, list_visible_notes
-from commands.action_items.selectors import find_decision
+from commands.action_items import commands, domain, permissions, schemas, selectors
+from commands.action_items.domain import DAY, WEEK
+from commands.action_items.views import cards
 from commands.common.context import Context
 from storage import action_items, audit
 from storage.account import delivery_log
@@ -62,24 +61,24 @@ def list_action_items(
 def get_action_item(ctx: Context, command: commands.ShowActionItem) -> schemas.ActionItemDetails:
     """Get an action item with its progress notes."""
     (item,) = _to_schemas(ctx, [command.action])
-    rows = list_visible_notes(ctx, command.action)
+    rows = permissions.list_visible_notes(ctx, command.action)
     authors = get_person_refs(ctx, {row.author_number for row in rows})
     notes = [
         schemas.ProgressNote(
             number=row.number,
             author=authors[row.author_number],
             text=None if row.is_hidden else row.text,
-            hiding_notice=ctx.localize(views.format_note(row)) if row.is_hidden else None,
+            hiding_notice=ctx.localize(cards.format_note(row)) if row.is_hidden else None,
             created_at=row.created_at,
             edited_at=row.edited_at,
-            actions=list_allowed_actions(ctx, views.make_note_buttons(command.action, row, ctx.membership_or_none)),
+            actions=list_allowed_actions(ctx, cards.make_note_buttons(command.action, row, ctx.membership_or_none)),
         )
         for row in rows
     ]
     if item.ended_at is None:
         expected = (commands.CompleteActionItem, commands.EditActionItem, commands.CancelActionItem)
         item.actions.extend(list_unavailable_actions(ctx, command.action, expected, item.actions))
-    decision = find_decision(ctx, command.action) if item.poll_id else None
+    decision = selectors.find_decision(ctx, command.action) if item.poll_id else None
     following = action_items.find_next_occurrence(ctx.tx, command.action.id) if command.action.occurrence_at else None
     return schemas.ActionItemDetails(
         **dict(item),
@@ -94,7 +93,9 @@ def get_action_item(ctx: Context, command: commands.ShowActionItem) -> schemas.A
 
 
 def _list_assignments(ctx: Context, item: ActionItem, people: Sequence[PersonRef]) -> list[schemas.Assignment]:
-    can_remind = get_access(ctx, item).can_remind and can_use_command(ctx, get_signature(commands.RemindAssignees))
+    can_remind = permissions.get_access(ctx, item).can_remind and can_use_command(
+        ctx, get_signature(commands.RemindAssignees)
+    )
     assignments = []
     for row, person in zip(item.assignments, people, strict=True):
         actions = []
@@ -129,7 +130,7 @@ def _list_due_date_changes(ctx: Context, item: ActionItem) -> list[schemas.DueDa
 
 
 def _find_next_reminder_time(ctx: Context, item: ActionItem) -> datetime | None:
-    access = get_access(ctx, item)
+    access = permissions.get_access(ctx, item)
     if item.due_at is None or item.ended_at is not None or access.has_done_part or not access.is_assignee:
         return None
     planned = delivery_log.list_planned_notifications(ctx.tx, ctx.person_id)
@@ -143,7 +144,7 @@ def summarize_action_items(ctx: Context, command: commands.ListActionItems) -> s
     counts = action_items.count_by_state(*scope)
     open_by_assignee = action_items.count_open_by_assignee(*scope)
     add = button_for(Text("New action item"), commands.AddActionItem, ctx.group.id)
-    paste = views.make_paste_button(ctx.group.id)
+    paste = cards.make_paste_button(ctx.group.id)
     can_add = membership is not None and can_use_command(ctx, get_signature(commands.AddActionItem))
     return schemas.ActionItemSummary(
         open=counts.get(ActionItemStatus.OPEN, 0),
@@ -168,7 +169,7 @@ def _to_schemas(ctx: Context, rows: Sequence[ActionItem]) -> list[schemas.Action
     can_write = membership is not None and can_use_command(ctx, get_signature(commands.CompleteActionItem))
 
     def convert(row: ActionItem) -> schemas.ActionItem:
-        buttons = views.make_item_buttons(row, get_access(ctx, row)) if can_write else ()
+        buttons = cards.make_item_buttons(row, permissions.get_access(ctx, row)) if can_write else ()
         missed_at = row.due_at if row.is_overdue(ctx.now) else None
         series = None if row.ended_at else row.series
         return schemas.ActionItem(
@@ -180,10 +181,10 @@ def _to_schemas(ctx: Context, rows: Sequence[ActionItem]) -> list[schemas.Action
             assignees=[people[number] for number in row.assignee_numbers],
             is_for_each=row.is_for_each,
             done_count=len(row.done_times),
-            days_overdue=count_days_overdue(missed_at, ctx.now, ctx.locale.timezone) if missed_at else None,
+            days_overdue=domain.count_days_overdue(missed_at, ctx.now, ctx.locale.timezone) if missed_at else None,
             recurrence=series.recurrence.rule if series else None,
             breaks=make_breaks(series.breaks if series else ()),
-            recurrence_label=ctx.localize_optional(views.format_recurrence(series, ctx.now)),
+            recurrence_label=ctx.localize_optional(cards.format_recurrence(series, ctx.now)),
             created_by=people[row.creator_number],
             label=row.label or None,
             result=row.result or None,

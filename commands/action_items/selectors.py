@@ -1,4 +1,4 @@
-"""Finding and suggesting action items and their assignees."""
+"""Finding and suggesting action items, their assignees and their notes."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from itertools import chain
 
 from bot.contracts.arguments import split_list
 from bot.contracts.interactions import Suggestion
-from bot.errors import CommandError, invalid_argument_error, not_found_error
+from bot.errors import CommandError, invalid_argument_error, not_found_error, permission_denied_error
 from bot.framework.feature import SuggestionFilter, accept_all_entities
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Code, Text, verbatim_text
@@ -16,14 +16,17 @@ from bot.ids import ParticipantNumber
 from bot.parse.member_names import format_ambiguous_name, format_unknown_name
 from bot.parse.resolver import NOBODY_KEYWORDS
 from bot.parse.tokenizer import parse_short_id_number
-from commands.action_items import views
-from commands.action_items.commands import NOBODY, AssignedMembers
+from commands.action_items import permissions
+from commands.action_items.commands import NOBODY, AddActionItem, AssignedMembers
+from commands.action_items.views import cards
 from commands.common.context import Context
 from storage import action_items
-from storage.action_items import ActionItem, ActionItemStatus
+from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
 from storage.db.normalize import filter_matches, normalize_name
 from storage.decisions import decisions
 from storage.members import memberships, people
+from storage.polls import polls
+from storage.polls.polls import Poll
 
 _SELF_WORDS = make_keyword_set("me myself mine")
 _EVERYONE_WORDS = make_keyword_set("everybody everyone all us @everyone @here @channel")
@@ -66,7 +69,7 @@ def suggest_action_items(ctx: Context, text: str, is_suitable: SuggestionFilter)
     matches = filter_matches(
         chain.from_iterable(by_status), text, is_suitable, lambda item: f"{item.short_id} {item.text}"
     )
-    return [Suggestion(item.short_id, views.format_menu_label(item)) for item in matches[:MAX_MENU_OPTIONS]]
+    return [Suggestion(item.short_id, cards.format_menu_label(item)) for item in matches[:MAX_MENU_OPTIONS]]
 
 
 def find_decision(ctx: Context, item: ActionItem) -> decisions.Decision | None:
@@ -180,3 +183,58 @@ def suggest_assignees(ctx: Context, text: str, is_suitable: SuggestionFilter) ->
     if not comma:
         suggestions += ctx.registry.entities["stakeholder"].suggest(ctx, text, accept_all_entities)
     return [suggestion for suggestion in suggestions if len(suggestion.value) <= 100][:MAX_MENU_OPTIONS]
+
+
+def get_unhidden_note(item: ActionItem, number: int) -> ProgressNote:
+    """Return a progress note, or raise `CommandError` if it is missing or hidden."""
+    note = next((note for note in item.notes if note.number == number), None)
+    if note is None:
+        show = Code(f"/action show {item.short_id}")
+        text = Text("There is no progress note {number}. To view the notes, use {show}", number=number, show=show)
+        raise invalid_argument_error("note", text)
+    if note.is_hidden:
+        raise CommandError(Text("A facilitator has already hidden this progress note."))
+    return note
+
+
+def get_own_note(ctx: Context, item: ActionItem, number: int) -> ProgressNote:
+    """Return the caller's progress note, or raise `CommandError` if it is gone or not theirs."""
+    note = get_unhidden_note(item, number)
+    if note.is_deleted:
+        raise CommandError(Text("This progress note has been deleted."))
+    if note.author_number != ctx.membership.participant_number:
+        text = Text("Only its author, {name}, can edit or delete this progress note.", name=note.author.name)
+        raise permission_denied_error(text)
+    return note
+
+
+def has_own_note(ctx: Context, item: ActionItem) -> bool:
+    """Return whether an action item has a visible note by the caller."""
+    return any(note.author_number == ctx.membership.participant_number for note in item.readable_notes)
+
+
+def has_notes(ctx: Context, item: ActionItem) -> bool:
+    """Return whether an action item has a visible note."""
+    return bool(item.readable_notes)
+
+
+def find_source_poll(ctx: Context, command: AddActionItem) -> Poll | None:
+    """Return the poll or poll item that a new action item follows up.
+
+    Raises:
+        CommandError: The poll is still open or has no such item.
+    """
+    poll = command.poll
+    if command.decision is not None:
+        poll = polls.find_in_any_group(ctx.tx, command.decision.poll.key)
+    if poll is None and command.item:
+        raise invalid_argument_error("poll", Text("You entered an item number but no poll. Which poll is the item in?"))
+    if poll is None:
+        return None
+    permissions.require_poll_allows_follow_up(ctx, poll)
+    if not command.item:
+        return poll
+    poll_item = polls.find_by_number(ctx.tx, poll.group_id, poll.number, command.item)
+    if poll_item is None:
+        raise invalid_argument_error("item", Text("Item {item} was not found in this poll.", item=command.item))
+    return poll_item

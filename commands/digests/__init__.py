@@ -1,4 +1,4 @@
 """Scheduled digests and the pinned card.
 
-`summaries.collect_digest` gathers one model from the hooks of all features. Chat, email, the page and the API show it.
+`collect_digest` gathers one model from the hooks of all features. Chat, email, the page and the API show it.
 """

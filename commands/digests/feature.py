@@ -8,8 +8,9 @@ from bot.framework.events import GroupCreated, GroupHolidayChanged, GroupTimezon
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.digests import handlers, jobs, listeners, overview, resources, selectors
+from commands.digests import handlers, jobs, listeners, resources, summaries
 from commands.digests.notifications import issues, personal, pinned_card
+from commands.digests.selectors.schedules import get_schedule_and_lock_group
 from storage.audit_kinds import DigestAudit
 from storage.digests import pinned_card as pinned_card_storage
 from storage.digests import schedules, subscriptions
@@ -26,7 +27,7 @@ feature = Feature[UnitOfWork](
     entity_lookups=(
         EntityLookup(
             "digest",
-            selectors.get_schedule_and_lock_group,
+            get_schedule_and_lock_group,
             format_id=lambda schedule: str(schedule.key),
         ),
     ),
@@ -50,7 +51,7 @@ feature = Feature[UnitOfWork](
         hooks.group_series_hook(listeners.list_group_series),
         hooks.make_inbox_hook(personal.list_issue_items, precheck=(subscriptions.ISSUES_INBOX_QUERY,)),
         hooks.make_inbox_hook(personal.list_weekly_items, precheck=(subscriptions.WEEKLY_INBOX_QUERY,)),
-        hooks.group_overview_hook(overview.render_overview),
+        hooks.group_overview_hook(summaries.render_overview),
     ),
     audit_kinds={
         DigestAudit.SCHEDULED: OrdinaryAct(Text("Digest schedule changed")),

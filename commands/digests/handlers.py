@@ -6,9 +6,7 @@ from dataclasses import replace
 
 from bot.blocks import ButtonRow
 from bot.contracts.interactions import Reply
-from bot.dates.series import (
-    Series,
-)
+from bot.dates.series import Series
 from bot.errors import invalid_argument_error
 from bot.framework.params import CLEARED
 from bot.framework.router import CommandRouter
@@ -28,8 +26,9 @@ from commands.digests.commands import (
     UnsubscribeFromDigest,
 )
 from commands.digests.notifications.issues import render_chat_digest
-from commands.digests.selectors import get_personal_schedule, list_unreached_names
-from commands.digests.summaries import collect_digest, make_caller_context
+from commands.digests.selectors import schedules
+from commands.digests.selectors.content import collect_digest, make_caller_context
+from commands.digests.services import ScheduleChange
 from storage.account import reach
 from storage.digests import subscriptions
 from storage.digests.schedules import DigestSchedule, ScheduleAudience
@@ -37,7 +36,7 @@ from storage.digests.schedules import DigestSchedule, ScheduleAudience
 router = CommandRouter()
 
 
-def undo_schedule(ctx: Context, saved: services.ScheduleChange) -> Reply:
+def undo_schedule(ctx: Context, saved: ScheduleChange) -> Reply:
     """Restore the schedule that a digest had before."""
     return _confirm_schedule(ctx, services.undo_schedule_change(ctx, saved))
 
@@ -79,7 +78,7 @@ def _get_series(ctx: Context, audience: ScheduleAudience) -> Series:
 
 
 def _change_series(ctx: Context, audience: ScheduleAudience, series: Series | None) -> Reply:
-    change = services.ScheduleChange(audience, services.find_series(ctx, audience), series)
+    change = ScheduleChange(audience, services.find_series(ctx, audience), series)
     schedule = services.set_series(ctx, audience, series)
     buttons = list(make_undo_buttons(ctx, ScheduleDigest, change))
     if series is not None:
@@ -93,14 +92,14 @@ def _confirm_schedule(ctx: Context, schedule: DigestSchedule) -> Reply:
         return Reply.from_text(views.format_channel_confirmation(recurrence, schedule.due_at))
     timezone = schedule.recurrence.parsed_rule.timezone if schedule.recurrence else ""
     return views.render_schedule_confirmation(
-        recurrence, timezone or ctx.group.timezone, schedule.due_at, list_unreached_names(ctx)
+        recurrence, timezone or ctx.group.timezone, schedule.due_at, schedules.list_unreached_names(ctx)
     )
 
 
 @router.command()
 def show_digest(ctx: Context, command: ShowDigest) -> Reply:
     """Show the caller's digest as it stands now."""
-    schedule = get_personal_schedule(ctx.tx, ctx.group.id)
+    schedule = schedules.get_personal_schedule(ctx.tx, ctx.group.id)
     reader = make_caller_context(ctx, schedule)
     content = collect_digest(reader, ctx.now)
     digest = render_chat_digest(reader, content, schedule, ctx.request.channel.without_thread, page=command.page)
@@ -115,7 +114,7 @@ def subscribe_to_digest(ctx: Context, command: SubscribeToDigest) -> Reply:
     is_new = not subscriptions.is_subscribed(ctx.tx, ctx.group.id, ctx.person_id)
     if is_new:
         subscriptions.add_subscription(ctx.tx, ctx.group.id, ctx.person_id)
-    schedule = get_personal_schedule(ctx.tx, ctx.group.id)
+    schedule = schedules.get_personal_schedule(ctx.tx, ctx.group.id)
     state = reach.get_member_states(ctx.tx, ctx.group.id, ctx.now, [ctx.person_id])[ctx.person_id]
     recurrence = views.describe_series(schedule.series, ctx.group, ctx.now)
     return views.render_subscribed(ctx.group, recurrence, is_reachable=state.is_notified, is_new=is_new)

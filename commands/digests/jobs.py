@@ -14,7 +14,7 @@ from bot.ports.queues import QueuePriority
 from commands.common.context import Context
 from commands.digests import services
 from commands.digests.notifications.issues import DIGEST_MESSAGE, WEEKLY_DIGEST_MESSAGE
-from commands.digests.selectors import list_chat_channels, list_recipient_settings
+from commands.digests.selectors import schedules
 from storage.account import delivery_log
 from storage.account.delivery_log import Notification
 from storage.digests import pinned_card
@@ -48,7 +48,7 @@ def send_digest(ctx: Context, schedule: DigestSchedule) -> None:
         case ScheduleAudience.COORDINATORS:
             _send_privately(ctx, group.id, issue, entry)
         case ScheduleAudience.CHANNEL:
-            for channel in list_chat_channels(ctx.tx, group.id):
+            for channel in schedules.list_chat_channels(ctx.tx, group.id):
                 _enqueue_issue(ctx, DIGEST_MESSAGE, issue, entry, channel)
         case ScheduleAudience.WEEKLY:
             _send_weekly(ctx, group.id, issue, entry)
@@ -61,7 +61,7 @@ def _send_privately(ctx: Context, group_id: int, issue: DigestIssue | None, entr
     else:
         reason = DeliveryReason.DOWNTIME if ctx.now - entry.send_at > MIN_DELAY_LOGGED_AS_LATE else entry.reason
         entry = replace(entry, entity_key=issue.key, send_at=ctx.now, reason=reason)
-    for recipient in list_recipient_settings(ctx.tx, group_id):
+    for recipient in schedules.list_recipient_settings(ctx.tx, group_id):
         delivery_log.save_notification(ctx.tx, replace(entry, person_id=recipient.person_id), ctx.now)
         if issue is not None:
             delivery_log.schedule_notification_planning(ctx.tx, recipient.person_id, ctx.now)

@@ -6,9 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.dates.recurrence import find_first_occurrence
-from bot.dates.series import (
-    Series,
-)
+from bot.dates.series import Series
 from bot.dates.timezones import to_local_date
 from bot.domain.members import GroupProfile
 from bot.framework.events import GroupCreated, GroupHolidayChanged, GroupTimezoneChanged

@@ -17,9 +17,9 @@ from bot.i18n import Text
 from commands.common.context import Context
 from commands.digests import schemas, views
 from commands.digests.commands import DigestAudience, ScheduleDigest, ShowDigest
-from commands.digests.models import DigestItem
-from commands.digests.selectors import find_schedule, get_personal_schedule, list_chat_channels
-from commands.digests.summaries import collect_archived_issue, collect_digest, make_caller_context
+from commands.digests.domain import DigestItem
+from commands.digests.selectors.content import collect_archived_issue, collect_digest, make_caller_context
+from commands.digests.selectors.schedules import find_schedule, get_personal_schedule, list_chat_channels
 from storage.digests import schedules, subscriptions
 from storage.digests.schedules import ScheduleAudience
 

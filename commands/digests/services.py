@@ -7,9 +7,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.dates.recurrence import Recurrence
-from bot.dates.series import (
-    Series,
-)
+from bot.dates.series import Series
 from bot.dates.series_phrase import SeriesPhrase
 from bot.domain.members import GroupProfile
 from bot.errors import invalid_argument_error, require_change
@@ -20,8 +18,8 @@ from bot.i18n import Text
 from bot.parse.series import get_next_occurrence, make_series
 from bot.ports.queues import QueuePriority
 from commands.common.context import Context
-from commands.digests.selectors import find_schedule, get_personal_schedule, list_chat_channels
-from commands.digests.summaries import collect_digest, select_unreported_poll_keys
+from commands.digests.selectors.content import collect_digest, select_unreported_poll_keys
+from commands.digests.selectors.schedules import find_schedule, get_personal_schedule, list_chat_channels
 from storage import audit
 from storage.audit_kinds import DigestAudit
 from storage.digests import schedules

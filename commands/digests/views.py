@@ -9,10 +9,7 @@ from functools import partial
 
 from bot.blocks import Block, Breakdown, Button, ButtonRow, Heading, ListItem, Paragraph, StatusLine, Tone
 from bot.contracts.interactions import Reply
-from bot.dates.series import (
-    Series,
-    list_remaining_breaks,
-)
+from bot.dates.series import Series, list_remaining_breaks
 from bot.domain.members import GroupProfile
 from bot.domain.notifications import DAY
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
@@ -32,8 +29,7 @@ from commands.digests.commands import (
     SubscribeToDigest,
     UnsubscribeFromDigest,
 )
-from commands.digests.domain import MAX_LINES_PER_SECTION, WEEK
-from commands.digests.models import DigestContent, DigestItem
+from commands.digests.domain import MAX_LINES_PER_SECTION, WEEK, DigestContent, DigestItem
 
 _NO_ACTIVITY = Paragraph(Text("There was no activity in this period."))
 

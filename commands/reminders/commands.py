@@ -23,7 +23,7 @@ from bot.framework.commands import (
 from bot.framework.params import BoolParam, ChoiceParam, DateTimeParam, EntityParam, TextParam, ValueSyntax
 from bot.framework.series import SeriesEdit
 from bot.i18n import Text
-from commands.reminders.models import AUTHOR, Audience
+from commands.reminders.domain import AUTHOR, Audience
 from storage.reminders import Reminder
 
 

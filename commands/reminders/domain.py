@@ -1,15 +1,45 @@
-"""When a reminder is due, and how snoozing, completing and cancelling change that."""
+"""Whom a reminder is for, when it is due, and how snoozing, completing and cancelling change that."""
 
 from __future__ import annotations
 
 from datetime import datetime
 
-from bot.dates.series import (
-    Breaks,
-)
+from bot.contracts.interactions import ChannelAlert
+from bot.dates.series import Breaks
 from bot.dates.timezones import get_timezone, local_to_utc, to_local_date
 from bot.domain.members import GroupProfile
-from storage.reminders import Reminder
+from bot.frozen import frozen
+from bot.ids import ParticipantNumber
+from storage.reminders import AudienceKind, Reminder
+
+
+@frozen(kw_only=True)
+class Audience:
+    """Who is reminded. It is the group, members, a stakeholder group, a rotation, or else the author."""
+
+    argument: str
+    """What a person would type for it."""
+    kind: AudienceKind = AudienceKind.OTHERS
+    addressee_numbers: tuple[ParticipantNumber, ...] = ()
+    stakeholder_id: int | None = None
+    rotation_id: int | None = None
+    alert: ChannelAlert | None = None
+    """For the group: the mention that should notify the channel."""
+
+    def is_audience_of(self, reminder: Reminder) -> bool:
+        """Return whether a reminder is addressed to this audience."""
+        return self == Audience(
+            argument=self.argument,
+            kind=reminder.audience,
+            addressee_numbers=reminder.addressee_numbers,
+            stakeholder_id=reminder.stakeholder_id,
+            rotation_id=reminder.rotation_id,
+            alert=reminder.alert,
+        )
+
+
+AUTHOR = Audience(argument="me", kind=AudienceKind.AUTHOR)
+WHOLE_GROUP = Audience(argument="group", kind=AudienceKind.GROUP)
 
 
 def list_holidays(reminder: Reminder, group: GroupProfile) -> Breaks:

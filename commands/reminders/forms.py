@@ -7,13 +7,13 @@ from dataclasses import replace
 from typing import Any
 
 from bot.contracts.interactions import FieldType, Form, FormField, RequestSource, Suggestion
-from bot.dates.timezones import get_timezone
 from bot.domain.invitations import InviteeTopic
 from bot.framework.series import SERIES_FIELDS, add_series_subtitle
 from bot.i18n import Text
 from bot.rendering.truncation import truncate_text
 from commands.common.context import Context
 from commands.common.delivery.forecast import warn_of_unreached_members
+from commands.reminders import views
 from commands.reminders.commands import AudienceKeyword
 from storage.reminders import Reminder
 
@@ -42,15 +42,8 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     if reminder.series is not None:
         form = form.update_field("when", blank_label=Text("Only once, if you pick a date"))
         return add_series_subtitle(form, reminder.series, ctx.now, reminder.timezone)
-    form = form.with_initial_values({"when": format_time_field(ctx, reminder)})
+    form = form.with_initial_values({"when": views.format_time_field(reminder, ctx.locale.timezone)})
     return form.remove_fields(*(name for name in SERIES_FIELDS if not arguments.get(name)))
-
-
-def format_time_field(ctx: Context, reminder: Reminder) -> str:
-    """Return the time with which the edit form opens. It is empty unless the reminder is due exactly once."""
-    if reminder.series is not None or reminder.due_at is None:
-        return ""
-    return f"{reminder.due_at.astimezone(get_timezone(ctx.locale.timezone)):%Y-%m-%d %H:%M}"
 
 
 def _customize_audience_field(ctx: Context, form: Form) -> Form:

@@ -16,7 +16,7 @@ from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_c
 from bot.frozen import frozen
 from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
-from commands.reminders import recipients, services, views
+from commands.reminders import forms, notifications, permissions, selectors, services, views
 from commands.reminders.commands import (
     AddReminder,
     CancelReminder,
@@ -27,38 +27,28 @@ from commands.reminders.commands import (
     MuteReminder,
     SnoozeReminder,
 )
-from commands.reminders.forms import customize_add_form, customize_edit_form
-from commands.reminders.models import AUTHOR
-from commands.reminders.permissions import (
-    can_cancel,
-    can_edit,
-    require_can_cancel_or_receive,
-    require_can_edit,
-    require_can_edit_or_receive,
-    require_recipient,
-)
-from commands.reminders.recipients import render_delivery_notes
-from commands.reminders.selectors import iter_group_contexts
+from commands.reminders.domain import AUTHOR
 from commands.reminders.services import ReminderChange
+from commands.reminders.views import ListEntry
 from storage import reminders
 from storage.reminders import Reminder
 
 router = CommandRouter(Reminder)
 
 
-@router.command(customize_form=customize_add_form)
+@router.command(customize_form=forms.customize_add_form)
 def add_reminder(ctx: Context, command: AddReminder) -> Reply:
     """Add a reminder, and say when it will reach whom."""
     ctx = _choose_group(ctx, command)
     reminder = services.add_reminder(ctx, command)
-    return views.render_added(reminder, ctx.now).followed_by(render_delivery_notes(ctx, reminder))
+    return views.render_added(reminder, ctx.now).followed_by(notifications.render_delivery_notes(ctx, reminder))
 
 
 def _choose_group(ctx: Context, command: AddReminder) -> Context:
     """Return a context with a group. A personal reminder from a private message goes to the caller's first."""
     if ctx.group_or_none is not None:
         return ctx
-    if command.to == AUTHOR and (first := next(iter_group_contexts(ctx), None)):
+    if command.to == AUTHOR and (first := next(selectors.iter_group_contexts(ctx), None)):
         return first
     raise no_group_error(ctx, "")
 
@@ -69,18 +59,21 @@ def list_reminders(ctx: Context, command: ListReminders) -> Reply:
 
     Outside a group, the list covers all of the caller's groups.
     """
-    contexts = iter_group_contexts(ctx) if ctx.group_or_none is None else (ctx,)
+    contexts = selectors.iter_group_contexts(ctx) if ctx.group_or_none is None else (ctx,)
     entries = [entry for group_ctx in contexts for entry in _iter_entries(group_ctx)]
     entries.sort(key=lambda entry: entry.reminder.due_at or ctx.now)
     return views.render_reminder_list(entries, ctx.now)
 
 
-def _iter_entries(ctx: Context) -> Iterator[views.ListEntry]:
+def _iter_entries(ctx: Context) -> Iterator[ListEntry]:
     limit = views.MAX_REMINDERS_PER_MESSAGE + 1  # The extra one shows that the list is incomplete.
     for reminder in reminders.list_upcoming(ctx.tx, ctx.group.id, ctx.membership.participant_number, limit):
-        parties = recipients.describe_parties(reminder) if reminder.is_for_others else None
-        yield views.ListEntry(
-            reminder, is_editable=can_edit(ctx, reminder), is_cancellable=can_cancel(ctx, reminder), parties=parties
+        parties = views.describe_parties(reminder) if reminder.is_for_others else None
+        yield ListEntry(
+            reminder,
+            is_editable=permissions.can_edit(ctx, reminder),
+            is_cancellable=permissions.can_cancel(ctx, reminder),
+            parties=parties,
         )
 
 
@@ -90,7 +83,7 @@ def undo_reminder_change(ctx: Context, saved: ReminderChange) -> Reply:
     if reminder.due_at is None:
         return Reply.from_text(Text("“{text}” will not be sent again.", text=reminder.text))
     reply = views.render_next_due_time(reminder, ctx.now)
-    return reply.followed_by(render_delivery_notes(ctx, reminder))
+    return reply.followed_by(notifications.render_delivery_notes(ctx, reminder))
 
 
 def _offer_undo(ctx: Context, command: Command, change: ReminderChange | None) -> tuple[Button, ...]:
@@ -100,7 +93,11 @@ def _offer_undo(ctx: Context, command: Command, change: ReminderChange | None) -
     return make_undo_buttons(ctx, type(command), change)
 
 
-@router.command(guards={"reminder": require_can_edit}, customize_form=customize_edit_form, undo=undo_reminder_change)
+@router.command(
+    guards={"reminder": permissions.require_can_edit},
+    customize_form=forms.customize_edit_form,
+    undo=undo_reminder_change,
+)
 def edit_reminder(ctx: Context, command: EditReminder) -> Reply:
     """Change the given values of a reminder. Without any, ask for them."""
     reminder = command.reminder
@@ -108,10 +105,10 @@ def edit_reminder(ctx: Context, command: EditReminder) -> Reply:
         raise FormRequired(EditReminder.path, {"reminder": ENTITY_KEY_PREFIX + reminder.key})
     change = services.edit_reminder(ctx, command)
     reply = views.render_edited(reminder, change.before, ctx.now, _offer_undo(ctx, command, change))
-    return reply.followed_by(render_delivery_notes(ctx, reminder))
+    return reply.followed_by(notifications.render_delivery_notes(ctx, reminder))
 
 
-@router.command(guards={"reminder": require_can_edit}, undo=undo_reminder_change)
+@router.command(guards={"reminder": permissions.require_can_edit}, undo=undo_reminder_change)
 def snooze_reminder(ctx: Context, command: SnoozeReminder) -> Reply:
     """Silence a reminder until the chosen time, and send it then. A series continues afterwards.
 
@@ -121,10 +118,10 @@ def snooze_reminder(ctx: Context, command: SnoozeReminder) -> Reply:
     reminder = command.reminder
     change = services.snooze_reminder(ctx, reminder, command.until)
     reply = views.render_next_due_time(reminder, ctx.now, _offer_undo(ctx, command, change))
-    return reply.followed_by(render_delivery_notes(ctx, reminder))
+    return reply.followed_by(notifications.render_delivery_notes(ctx, reminder))
 
 
-@router.command(guards={"reminder": require_can_edit_or_receive}, undo=undo_reminder_change)
+@router.command(guards={"reminder": permissions.require_can_edit_or_receive}, undo=undo_reminder_change)
 def complete_reminder(ctx: Context, command: CompleteReminder) -> Reply:
     """Mark one occurrence as done, so that it is not sent if it is still to come. A series continues.
 
@@ -132,13 +129,13 @@ def complete_reminder(ctx: Context, command: CompleteReminder) -> Reply:
         CommandError: The caller can neither edit nor receive it.
     """
     reminder = command.reminder
-    if not can_edit(ctx, reminder):  # A recipient acts only for themselves.
+    if not permissions.can_edit(ctx, reminder):  # A recipient acts only for themselves.
         return dismiss_reminder(ctx, DismissReminder(reminder=reminder))
     change = services.complete_reminder(ctx, reminder, was_sent=command.sent)
     return views.render_completed(reminder, _offer_undo(ctx, command, change))
 
 
-@router.command(guards={"reminder": require_can_cancel_or_receive}, undo=undo_reminder_change)
+@router.command(guards={"reminder": permissions.require_can_cancel_or_receive}, undo=undo_reminder_change)
 def cancel_reminder(ctx: Context, command: CancelReminder) -> Reply:
     """Cancel a reminder and all its future occurrences.
 
@@ -146,7 +143,7 @@ def cancel_reminder(ctx: Context, command: CancelReminder) -> Reply:
         CommandError: The caller can neither cancel nor receive it, or the reminder fired before an Undo.
     """
     reminder = command.reminder
-    if not can_cancel(ctx, reminder):  # A recipient acts only for themselves.
+    if not permissions.can_cancel(ctx, reminder):  # A recipient acts only for themselves.
         return mute_reminder(ctx, MuteReminder(reminder=reminder))
     if ctx.is_undo and reminder.fired_at is not None:
         raise undo_expired_error(Text("This cannot be undone, because the reminder has already been sent."))
@@ -155,10 +152,10 @@ def cancel_reminder(ctx: Context, command: CancelReminder) -> Reply:
     return Reply(render_undoable_change(Text("Cancelled:"), verbatim_text(reminder.text), command.reason, undo))
 
 
-@router.command(guards={"reminder": require_recipient})
+@router.command(guards={"reminder": permissions.require_recipient})
 def dismiss_reminder(ctx: Context, command: DismissReminder) -> Reply:
     """Mark the last occurrence of somebody's reminder as done for the caller alone."""
-    recipient = require_recipient(ctx, command.reminder)
+    recipient = permissions.require_recipient(ctx, command.reminder)
     if not recipient.is_pending:
         raise CommandError(
             Text("This reminder is not in your inbox."), buttons=(views.make_mute_button(command.reminder),)
@@ -179,14 +176,14 @@ def undo_mute(ctx: Context, saved: MutedReminder) -> Reply:
     reminder = reminders.find_by_key(ctx.tx, saved.reminder_key)
     if reminder is None:
         raise undo_conflict_error()
-    require_recipient(ctx, reminder).is_muted = False
+    permissions.require_recipient(ctx, reminder).is_muted = False
     return Reply.from_text(Text("This reminder is no longer stopped for you."))
 
 
-@router.command(guards={"reminder": require_recipient}, undo=undo_mute)
+@router.command(guards={"reminder": permissions.require_recipient}, undo=undo_mute)
 def mute_reminder(ctx: Context, command: MuteReminder) -> Reply:
     """Stop somebody's reminder for the caller alone. Its author cannot restart it for them."""
-    recipient = require_recipient(ctx, command.reminder)
+    recipient = permissions.require_recipient(ctx, command.reminder)
     recipient.is_muted = True
     recipient.is_pending = False
     undo = make_undo_buttons(ctx, MuteReminder, MutedReminder(command.reminder.key))

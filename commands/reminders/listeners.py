@@ -10,9 +10,7 @@ from bot.framework.member_events import PersonTimezoneChanged
 from bot.framework.summaries import GroupSeries
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.reminders import domain
-from commands.reminders.jobs import schedule_reminder
-from commands.reminders.services import log_group_reminder
+from commands.reminders import domain, services
 from storage import reminders
 from storage.account import notifications
 from storage.audit_kinds import ReminderAudit
@@ -30,7 +28,7 @@ def reschedule_for_holiday(ctx: Context, event: GroupHolidayChanged) -> None:
         due_at = domain.find_next_due_time(reminder, ctx.group, ctx.now)
         if due_at != reminder.due_at and not is_being_sent:
             reminder.due_at = due_at
-            schedule_reminder(ctx, reminder)
+            services.schedule_reminder(ctx, reminder)
 
 
 def follow_person_timezone(ctx: Context, event: PersonTimezoneChanged) -> None:
@@ -56,7 +54,7 @@ def _follow_timezone(ctx: Context, reminder: Reminder) -> None:
         timezone = resolve_locale(author, group).timezone if author else reminder.timezone
     if timezone != reminder.timezone:
         domain.move_to_timezone(reminder, timezone)
-        schedule_reminder(ctx, reminder)
+        services.schedule_reminder(ctx, reminder)
 
 
 def cancel_removed_members_reminders(ctx: Context, event: MembersRemoved) -> None:
@@ -66,8 +64,8 @@ def cancel_removed_members_reminders(ctx: Context, event: MembersRemoved) -> Non
     for participant in event.participant_numbers:
         for reminder in reminders.list_group_reminders(ctx.tx, ctx.group.id, participant):
             domain.mark_cancelled(reminder)
-            schedule_reminder(ctx, reminder)
-            log_group_reminder(ctx, ReminderAudit.CANCELLED, reminder)
+            services.schedule_reminder(ctx, reminder)
+            services.log_group_reminder(ctx, ReminderAudit.CANCELLED, reminder)
 
 
 def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:

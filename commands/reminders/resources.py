@@ -13,7 +13,7 @@ from bot.framework.permissions import list_allowed_actions, list_unavailable_act
 from bot.framework.resources import Mutation, Query
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.reminders import audiences, commands, permissions, schemas, selectors, views
+from commands.reminders import commands, permissions, schemas, selectors, views
 from storage import reminders
 from storage.members.references import get_person_refs
 
@@ -103,7 +103,7 @@ def _to_schema(ctx: Context, row: reminders.Reminder) -> schemas.Reminder:
         text=row.text,
         message_url=row.message_url,
         is_for_group=row.is_for_group,
-        recipients=ctx.localize(audiences.describe_recipients(row)) if row.is_for_others else None,
+        recipients=ctx.localize(views.describe_recipients(row)) if row.is_for_others else None,
         series=make_series_details(row.series) if row.series else None,
         timezone=row.timezone,
         due_at=row.due_at,

@@ -1,23 +1,38 @@
-"""Finding and suggesting reminders."""
+"""Finding and suggesting reminders and their audiences."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from datetime import datetime
 
-from bot.contracts.interactions import Suggestion
-from bot.errors import not_found_error
-from bot.framework.feature import SuggestionFilter
-from bot.i18n import Code, Text
+from bot.contracts.interactions import ChannelAlert, Suggestion
+from bot.errors import CommandError, ErrorCode, invalid_argument_error, not_found_error
+from bot.framework.feature import SuggestionFilter, accept_all_entities
+from bot.framework.params import PersonRef
+from bot.i18n import Code, StakeholderName, Text, verbatim_text
+from bot.i18n.input_words import compile_localized_pattern
+from bot.parse.matchers import CHANNEL_MENTION_PATTERN, SELF_KEYWORDS
+from bot.parse.resolver import NAME_SEPARATOR_PATTERN, resolve_person
 from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
-from commands.reminders.permissions import is_recipient
+from commands.reminders import permissions, views
+from commands.reminders.commands import AUDIENCE_KEYWORDS, AudienceKeyword
+from commands.reminders.domain import AUTHOR, WHOLE_GROUP, Audience
 from storage import reminders
-from storage.db.normalize import filter_matches
+from storage.db.normalize import filter_matches, normalize_name
 from storage.groups import groups
-from storage.reminders import Reminder
+from storage.members import memberships, people
+from storage.members.memberships import Member
+from storage.reminders import AudienceKind, Reminder
+from storage.rotation import rotations, turns
+from storage.session import UnitOfWork
 
 MAX_SUGGESTION_CANDIDATES = 100
 """The number of upcoming reminders that are searched for suggestions."""
+
+MAX_NAMED_MEMBERS = 20
+_MAX_SUGGESTED_MEMBERS = 25
+_CHANNEL_ALERTS = {"@here": ChannelAlert.HERE, "@channel": ChannelAlert.CHANNEL, "@everyone": ChannelAlert.CHANNEL}
 
 
 def get_reminder(ctx: Context, text: str, *, is_key: bool) -> Reminder:
@@ -41,7 +56,9 @@ def _is_visible(ctx: Context, reminder: Reminder) -> bool:
     if ctx.group_or_none is None:  # Jobs run outside any group.
         return True
     is_author = ctx.membership_or_none is not None and ctx.membership.participant_number == reminder.author_number
-    return reminder.group_id == ctx.group.id and (reminder.is_for_group or is_author or is_recipient(ctx, reminder))
+    return reminder.group_id == ctx.group.id and (
+        reminder.is_for_group or is_author or permissions.is_recipient(ctx, reminder)
+    )
 
 
 def suggest_reminders(ctx: Context, text: str, is_suitable: SuggestionFilter) -> Sequence[Suggestion]:
@@ -62,3 +79,129 @@ def iter_group_contexts(ctx: Context) -> Iterator[Context]:
     """Yield a copy of the context for each group that the caller belongs to."""
     for caller in groups.iter_caller_info_per_group(ctx.tx, ctx.account, ctx.person.id):
         yield ctx.for_group(caller)
+
+
+def get_audience(ctx: Context, text: str, *, is_key: bool) -> Audience:
+    """Read an audience: a keyword, the group's channel, members, a rotation or a stakeholder group, in that order.
+
+    Raises:
+        CommandError: It names nobody in this group, or is ambiguous.
+    """
+    if alert := _CHANNEL_ALERTS.get(text.casefold()):
+        return Audience(argument=text, kind=AudienceKind.GROUP, alert=alert)
+    if keyword := AUDIENCE_KEYWORDS.find_choice(text):
+        return AUTHOR if keyword is AudienceKeyword.ME else WHOLE_GROUP
+    if ctx.membership_or_none is None:
+        raise invalid_argument_error("to", Text("To remind other people, set the reminder in your group’s channel."))
+    if CHANNEL_MENTION_PATTERN.fullmatch(text):
+        _require_own_channel(ctx, text)
+        return WHOLE_GROUP
+    names = [name.strip() for name in compile_localized_pattern(NAME_SEPARATOR_PATTERN).split(text) if name.strip()]
+    try:
+        return _get_named_members(ctx, names)
+    except CommandError as error:
+        if error.code is not ErrorCode.NOT_FOUND:
+            raise
+        if audience := _find_collective(ctx, text):
+            return audience
+        if any(_find_collective(ctx, name.removeprefix("@")) for name in names):
+            advice = Text("Name members, or else one stakeholder group or one rotating role without “@”.")
+            raise invalid_argument_error("to", advice) from error
+        raise
+
+
+def _find_collective(ctx: Context, text: str) -> Audience | None:
+    if not text or text.startswith(("@", "<")):
+        return None
+    return _find_rotation(ctx, text) or _find_stakeholder_group(ctx, text)
+
+
+def _require_own_channel(ctx: Context, mention: str) -> None:
+    names = {word for address, name in groups.list_channels(ctx.tx, ctx.group.id) for word in (address.channel, name)}
+    if ctx.request.channel.channel in names:
+        names.add(ctx.request.platform_info.channel_name)
+    if mention.strip("<#>") not in names:
+        text = Text(
+            "{channel} was not recognised as a channel of {group}. To remind the whole group, use {argument}.",
+            channel=mention,
+            group=ctx.group.name,
+            argument=Code("to:group"),
+        )
+        raise invalid_argument_error("to", text)
+
+
+def _get_named_members(ctx: Context, names: Sequence[str]) -> Audience:
+    if not 0 < len(names) <= MAX_NAMED_MEMBERS:
+        text = Text("Name between 1 and {maximum} members, or a stakeholder group.", maximum=MAX_NAMED_MEMBERS)
+        raise invalid_argument_error("to", text)
+    members = {member.participant_number: member.name for member in (_get_member(ctx, name) for name in names)}
+    if members.keys() == {ctx.membership.participant_number}:
+        return AUTHOR
+    return Audience(argument=", ".join(members.values()), addressee_numbers=tuple(sorted(members)))
+
+
+def _get_member(ctx: Context, name: str) -> Member:
+    if name.casefold() in SELF_KEYWORDS:
+        name = f"#{ctx.membership.participant_number}"
+    person = resolve_person(ctx, name, multiple=False)
+    assert isinstance(person, PersonRef), "user groups were not asked for"
+    member = memberships.find_member(ctx.tx, person.membership_id) if person.membership_id else None
+    if member is None or not member.is_active:
+        raise not_found_error(Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name))
+    return member
+
+
+def _find_rotation(ctx: Context, text: str) -> Audience | None:
+    try:
+        rotation = ctx.registry.entities["rotation"].get(ctx, text, is_key=False)
+    except CommandError as error:
+        if error.code is ErrorCode.NOT_FOUND:
+            return None
+        raise
+    if rotation.has_ended:
+        raise invalid_argument_error("to", Text("This rotation has ended, so it has no holder to remind."))
+    return Audience(argument=rotation.short_id, rotation_id=rotation.id)
+
+
+def _find_stakeholder_group(ctx: Context, text: str) -> Audience | None:
+    """Match a whole name only, so that "Bob from government" does not reach every government member."""
+    for stakeholder in groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id):
+        translation = ctx.localize(Text("{name}", name=StakeholderName(stakeholder.name)))
+        if normalize_name(text) in (stakeholder.normalized_name, normalize_name(translation)):
+            return Audience(argument=stakeholder.name, stakeholder_id=stakeholder.id)
+    return None
+
+
+def suggest_audiences(ctx: Context, text: str, is_suitable: SuggestionFilter) -> Sequence[Suggestion]:
+    """Suggest the caller, the group's channel, and the group's rotations, stakeholder groups and members."""
+    keywords = [Suggestion(keyword.value, label) for keyword, label in AUDIENCE_KEYWORDS.labels]
+    suggestions = [keyword for keyword in keywords if text.casefold() in keyword.value]
+    if ctx.membership_or_none is None:
+        return suggestions
+    if not groups.list_channel_addresses(ctx.tx, ctx.group.id):
+        suggestions = [keyword for keyword in suggestions if keyword.value != WHOLE_GROUP.argument]
+    for rotation in rotations.list_active(ctx.tx, ctx.group.id):
+        if normalize_name(text) in normalize_name(f"{rotation.short_id} {rotation.role}"):
+            suggestions.append(Suggestion(rotation.short_id, views.format_holder(rotation.role)))
+    suggestions += ctx.registry.entities["stakeholder"].suggest(ctx, text, accept_all_entities)
+    names = people.suggest_member_names(ctx.tx, ctx.group.id, text, _MAX_SUGGESTED_MEMBERS)
+    taken = {suggestion.value for suggestion in suggestions}
+    return [*suggestions, *(Suggestion(name, verbatim_text(name)) for name in names if name not in taken)]
+
+
+def list_members(tx: UnitOfWork, reminder: Reminder, now: datetime) -> list[Member]:
+    """List the active members whom a reminder for others is addressed to now. Other reminders have none."""
+    if reminder.stakeholder_id is not None:
+        return memberships.list_in_stakeholder_group(tx, reminder.group_id, reminder.stakeholder_id)
+    numbers = list(reminder.addressee_numbers)
+    if reminder.rotation_id is not None:
+        # The dates decide, because the job that starts a turn may be due at the same instant as the reminder.
+        running = [turn for turn in turns.list_ending_after(tx, reminder.group_id, now) if turn.starts_at <= now]
+        numbers = [
+            holder.participant_number
+            for turn in running
+            if turn.rotation_id == reminder.rotation_id
+            for holder in turn.holders
+        ]
+    members = (memberships.find_by_number(tx, reminder.group_id, number) for number in numbers)
+    return [member for member in members if member is not None and member.is_active]

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import datetime, timedelta
+from typing import Final
 
 from bot.dates.predicates import is_time_only
-from bot.dates.series import (
-    find_break,
-)
+from bot.dates.series import find_break
+from bot.domain.delivery_log import DeliveryReason, NotificationKind
 from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.framework.params import CLEARED
 from bot.framework.undo import undo_conflict_error
@@ -19,29 +19,24 @@ from bot.parse.series import change_time_of_day, edit_series, get_next_occurrenc
 from bot.parse.values import ArgumentConversionError
 from commands.common import moderation
 from commands.common.context import Context
-from commands.reminders import domain, recipients
-from commands.reminders.alerts import authorize_alert
+from commands.reminders import domain, permissions, selectors, views
 from commands.reminders.commands import NEW_TIME_PARAM, AddReminder, EditReminder
-from commands.reminders.forms import format_time_field
-from commands.reminders.jobs import schedule_reminder
-from commands.reminders.permissions import (
-    can_cancel,
-    require_at_most_daily,
-    require_can_change_audience,
-    require_can_edit,
-    require_can_keep_audience,
-    require_can_remind_audience,
-    require_reminder_quota,
-)
+from commands.reminders.domain import Audience
 from storage import audit, reminders
-from storage.account import change_notices, notifications
+from storage.account import change_notices, delivery_log, notifications
+from storage.account.delivery_log import Notification
 from storage.audit_kinds import ReminderAudit
 from storage.db.base import copy_row
 from storage.db.short_ids import allocate_number
+from storage.engine.outbox import JobType
+from storage.groups import groups
+from storage.members.memberships import list_participants
 from storage.reminders import AudienceKind, Reminder, ReminderSnapshot
+from storage.session import UnitOfWork
 
 MAX_SNOOZE_DURATION = timedelta(days=366)
 """The longest time for which a reminder can be snoozed."""
+FIRE_REMINDER_JOB: Final = JobType[Reminder]("reminder due", "reminder")
 
 
 @frozen
@@ -76,22 +71,80 @@ def add_reminder(ctx: Context, command: AddReminder) -> Reminder:
         timezone=timezone,
         due_at=schedule.due_at,
     )
-    command.to.apply_to(ctx.tx, reminder)
-    authorize_alert(ctx, reminder)
-    require_reminder_quota(ctx)
-    require_can_remind_audience(ctx, reminder)
+    _set_audience(ctx, reminder, command.to)
+    _authorize_alert(ctx, reminder)
+    permissions.require_reminder_quota(ctx)
+    permissions.require_can_remind_audience(ctx, reminder)
     if not reminder.is_personal and schedule.series is not None:
-        require_at_most_daily(schedule.series)
+        permissions.require_at_most_daily(schedule.series)
         reminder.due_at = get_next_occurrence(schedule.series, ctx.now, timezone, ctx.group.holidays, field="when")
 
     ctx.tx.save(reminder)
     schedule_reminder(ctx, reminder)
     if reminder.is_for_others:
-        recipients.update_recipients(ctx, reminder)
+        update_recipients(ctx, reminder)
         audit.log_event(ctx, ReminderAudit.ADDRESSED, reminder)
     elif reminder.is_for_group:
         log_group_reminder(ctx, ReminderAudit.ADDED, reminder)
     return reminder
+
+
+def schedule_reminder(ctx: Context, reminder: Reminder) -> None:
+    """Schedule the job for `reminder.due_at`, replacing any earlier one, and update the delivery log.
+
+    Call this after every change of the due time. If the due time is None, the job is only cancelled.
+    """
+    tx = ctx.tx
+    FIRE_REMINDER_JOB.cancel(tx, reminder)
+    if reminder.due_at is not None:
+        FIRE_REMINDER_JOB.schedule(tx, reminder, reminder.due_at)
+    held = delivery_log.find_held_notification(tx, reminder.key)
+    if reminder.due_at is not None and not reminder.is_for_others:  # The planner logs it for each recipient.
+        entry = make_log_entry(tx, reminder, reminder.due_at)
+        delivery_log.save_notification(tx, replace(entry, id=held.id if held else None), ctx.now)
+    elif held is not None:
+        delivery_log.save_notification(tx, held.as_dropped(DeliveryReason.NOT_NEEDED), ctx.now)
+
+
+def make_log_entry(tx: UnitOfWork, reminder: Reminder, due_at: datetime) -> Notification:
+    """Return the delivery log's entry for a reminder that is held until `due_at`."""
+    return Notification(
+        person_id=notifications.find_participant_person_id(tx, reminder.group_id, reminder.author_number),
+        group_id=reminder.group_id,
+        kind=NotificationKind.REQUESTED,
+        entity_key=reminder.key,
+        short_id=reminder.short_id,
+        send_at=due_at,
+        reason=DeliveryReason.SCHEDULED,
+    )
+
+
+def _set_audience(ctx: Context, reminder: Reminder, audience: Audience) -> None:
+    reminder.audience = audience.kind
+    reminder.addressees = list_participants(ctx.tx, reminder.group_id, audience.addressee_numbers)
+    reminder.stakeholder_id = audience.stakeholder_id
+    reminder.rotation_id = audience.rotation_id
+    reminder.alert = audience.alert
+
+
+def _authorize_alert(ctx: Context, reminder: Reminder) -> None:
+    """Let a reminder alert the caller's channel if they may, and otherwise none.
+
+    Call this whenever somebody chooses its text, time or audience, so that nobody borrows its author's permission.
+    """
+    address = ctx.request.channel.without_thread
+    is_allowed = (
+        reminder.alert is not None
+        and ctx.request.platform_info.can_alert_channel
+        and address in groups.list_channel_addresses(ctx.tx, reminder.group_id)
+    )
+    reminder.alert_address = address if is_allowed else None
+
+
+def update_recipients(ctx: Context, reminder: Reminder) -> None:
+    """Store whom a reminder is addressed to now, so that they can see and stop it."""
+    members = selectors.list_members(ctx.tx, reminder, ctx.now)
+    reminders.set_recipients(reminder, {member.participant_number for member in members})
 
 
 def edit_reminder(ctx: Context, command: EditReminder) -> ReminderChange:
@@ -102,20 +155,20 @@ def edit_reminder(ctx: Context, command: EditReminder) -> ReminderChange:
     """
     reminder = command.reminder
     if reminder.due_at is None:  # Restarting a reminder counts like adding one.
-        require_reminder_quota(ctx)
+        permissions.require_reminder_quota(ctx)
     before = ReminderSnapshot.model_validate(reminder)
     edited = _make_edited_copy(ctx, command)
-    authorize_alert(ctx, edited)
+    _authorize_alert(ctx, edited)
     after = ReminderSnapshot.model_validate(edited)
     require_change(before, after)
     is_readdressed = command.to is not None and not command.to.is_audience_of(reminder)
     if is_readdressed:
-        require_can_change_audience(ctx, reminder)
+        permissions.require_can_change_audience(ctx, reminder)
     if is_readdressed or before.due_at is None or (edited.is_for_others and after.due_at != before.due_at):
         _spend_audience_quota(ctx, edited)
 
     after.apply_to(ctx.tx, reminder)
-    recipients.update_recipients(ctx, reminder)
+    update_recipients(ctx, reminder)
     return _save_change(ctx, reminder, before)
 
 
@@ -126,8 +179,8 @@ def _make_edited_copy(ctx: Context, command: EditReminder) -> Reminder:
     edited.addressees = list(original.addressees)
     edited.text = command.text or original.text
     if command.to is not None:
-        command.to.apply_to(ctx.tx, edited)
-    if command.when not in ("", format_time_field(ctx, original)):
+        _set_audience(ctx, edited, command.to)
+    if command.when not in ("", views.format_time_field(original, ctx.locale.timezone)):
         _apply_schedule(ctx, edited, command.when)
     if command.every is CLEARED:  # It is sent once more.
         edited.series = None
@@ -138,7 +191,7 @@ def _make_edited_copy(ctx: Context, command: EditReminder) -> Reminder:
     if edited.series is not None:
         edited.series = edit_series(ctx, edited.series, command, edited.timezone)
         if not edited.is_personal:
-            require_at_most_daily(edited.series)
+            permissions.require_at_most_daily(edited.series)
         if (edited.series, edited.is_personal) != (original.series, original.is_personal):
             edited.due_at = domain.find_next_due_time(edited, ctx.group, ctx.now)
     elif command.edited_series_fields:
@@ -185,7 +238,7 @@ def snooze_reminder(ctx: Context, reminder: Reminder, until: datetime) -> Remind
     before = ReminderSnapshot.model_validate(reminder)
     fired_at = reminder.fired_at
     domain.mark_snoozed(reminder, until)
-    authorize_alert(ctx, reminder)
+    _authorize_alert(ctx, reminder)
     return replace(_save_change(ctx, reminder, before), fired_at=fired_at)
 
 
@@ -211,7 +264,7 @@ def cancel_reminder(ctx: Context, reminder: Reminder, reason: str) -> ReminderCh
 
 def _spend_audience_quota(ctx: Context, reminder: Reminder) -> None:
     """Treat a change that can cause a further message like a new reminder."""
-    require_can_remind_audience(ctx, reminder)
+    permissions.require_can_remind_audience(ctx, reminder)
     if reminder.is_for_others:
         audit.log_event(ctx, ReminderAudit.ADDRESSED, reminder)
 
@@ -257,8 +310,8 @@ def undo_change(ctx: Context, saved: ReminderChange) -> Reminder:
     reminder = reminders.find_by_key(ctx.tx, saved.reminder_key)
     if reminder is None or ReminderSnapshot.model_validate(reminder) != saved.after:
         raise undo_conflict_error()
-    if saved.after.due_at is not None or not can_cancel(ctx, reminder):
-        require_can_edit(ctx, reminder)
+    if saved.after.due_at is not None or not permissions.can_cancel(ctx, reminder):
+        permissions.require_can_edit(ctx, reminder)
     before = saved.before
     restored = copy_row(
         reminder, audience=before.audience, series=before.series, timezone=before.timezone, due_at=before.due_at
@@ -266,12 +319,12 @@ def undo_change(ctx: Context, saved: ReminderChange) -> Reminder:
     if _is_in_holiday(ctx, restored):
         raise undo_conflict_error()
     if saved.after.due_at is None and reminder.author_number == ctx.membership.participant_number:
-        require_reminder_quota(ctx)  # Another reminder may have taken its place.
+        permissions.require_reminder_quota(ctx)  # Another reminder may have taken its place.
     before.apply_to(ctx.tx, reminder)
     reminder.fired_at = reminder.fired_at or saved.fired_at
     if reminder.due_at is not None and reminder.author_number == ctx.membership.participant_number:
-        require_can_keep_audience(ctx, reminder)
-    recipients.update_recipients(ctx, reminder)
+        permissions.require_can_keep_audience(ctx, reminder)
+    update_recipients(ctx, reminder)
     schedule_reminder(ctx, reminder)
     _log_change(ctx, reminder, saved.after)
     if saved.notice_seq is not None:

@@ -7,26 +7,17 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
 
-from bot.blocks import (
-    Block,
-    Button,
-    ButtonRow,
-    ButtonStyle,
-    Footnote,
-    Heading,
-    ListItem,
-    Paragraph,
-    Part,
-    StatusLine,
-)
-from bot.contracts.interactions import Reply
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Footnote, Heading, ListItem, Paragraph, Part, StatusLine
+from bot.contracts.interactions import ChannelAlert, Reply
+from bot.dates.timezones import get_timezone
 from bot.domain.delivery_log import Speed
 from bot.domain.invitations import InviteeTopic
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
-from bot.i18n import LazyText, Link, RelativeTime, ShortDateTime, Text, verbatim_text
-from bot.rendering.phrases import join_lines, with_group_name, with_label
+from bot.i18n import LazyText, Link, RelativeTime, ShortDateTime, StakeholderName, Text, to_text, verbatim_text
+from bot.rendering.delivery_log import MAX_LISTED_NAMES
+from bot.rendering.phrases import join_lines, join_with_overflow_count, with_group_name, with_label
 from commands.reminders.commands import (
     CancelReminder,
     CompleteReminder,
@@ -257,3 +248,50 @@ def _render_list_entry(entry: ListEntry, now: datetime) -> Iterator[Part]:
         yield ButtonRow((stop, make_edit_button(reminder)))
     else:
         yield ButtonRow(make_recipient_buttons(reminder, can_cancel=entry.is_cancellable))
+
+
+def describe_parties(reminder: Reminder) -> LazyText:
+    """Say who set a reminder for others, and for whom."""
+    return Text(
+        "Set by {name} for {recipients}.",
+        name=reminder.author.name,
+        recipients=describe_recipients(reminder),
+    )
+
+
+def describe_recipients(reminder: Reminder) -> LazyText:
+    """Name the recipients of a reminder for others."""
+    if rotation := reminder.rotation:
+        return Text("no one, because the rotation has ended") if rotation.has_ended else format_holder(rotation.role)
+    if reminder.stakeholder is not None:
+        return to_text(StakeholderName(reminder.stakeholder.name))
+    names = [addressee.name for addressee in reminder.addressees if addressee.is_active]
+    return to_text(join_with_overflow_count(names, MAX_LISTED_NAMES)) if names else Text("no one")
+
+
+def format_holder(role: str) -> Text:
+    """Describe the holder of a rotating role as an audience."""
+    return Text("whoever is {role} at the time", role=role)
+
+
+def render_alert_note(reminder: Reminder) -> Footnote:
+    """Say whom a reminder to @here or @channel will alert."""
+    if reminder.alert_address is None:
+        return Footnote(
+            Text(
+                "It will be posted, but will not alert anyone. An alert must be set in the group’s channel."
+                " On Slack, you must be an administrator. On Discord, you and Convenor must be allowed to mention"
+                " everyone."
+            )
+        )
+    channel = reminder.alert_address
+    if reminder.alert is ChannelAlert.HERE:
+        return Footnote(Text("It will alert everyone who is online in {channel}.", channel=channel))
+    return Footnote(Text("It will alert everyone in {channel}.", channel=channel))
+
+
+def format_time_field(reminder: Reminder, timezone: str) -> str:
+    """Return the time with which the edit form opens. It is empty unless the reminder is due exactly once."""
+    if reminder.series is not None or reminder.due_at is None:
+        return ""
+    return f"{reminder.due_at.astimezone(get_timezone(timezone)):%Y-%m-%d %H:%M}"

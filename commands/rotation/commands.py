@@ -37,7 +37,8 @@ from bot.framework.params import (
 )
 from bot.framework.series import RECURRENCE_PARAM, SeriesEdit
 from bot.i18n import Code, Text, join_or
-from commands.rotation.domain.role_input import EVERY_MEETING, parse_role_name, parse_turn_schedule
+from commands.rotation.domain import role_input
+from commands.rotation.domain.role_input import EVERY_MEETING
 from storage.rotation.rotations import Rotation, TurnSharingRule
 from storage.rotation.turns import Turn
 
@@ -57,7 +58,7 @@ PLATFORM_ROLE_FIELD_LABEL = Text("Chat role to give the current facilitator")
 _ROLE_PARAM = CustomParam(
     description=Text("the role to rotate, such as facilitator"),
     label=Text("Role"),
-    parse=parse_role_name,
+    parse=role_input.parse_role_name,
     list_examples=lambda: (Text("facilitator"),),
     hint=Text("For example, facilitator."),
     max_length=MAX_ROLE_NAME_LENGTH,
@@ -135,7 +136,7 @@ class CreateRotation(Command):
         CustomParam(
             description=Text("the schedule, such as every Monday"),
             label=Text("How often?"),
-            parse=parse_turn_schedule,
+            parse=role_input.parse_turn_schedule,
             list_examples=lambda: (Text("every monday"), Text("every month")),
             hint=_SCHEDULE_HINT,
             syntax=ValueSyntax.RECURRENCE,
@@ -184,7 +185,7 @@ class EditRotation(SeriesEdit, RotationCommand):
 
     every: Annotated[
         SeriesPhrase | Cleared | None,
-        replace(RECURRENCE_PARAM, parse=parse_turn_schedule, hint=_SCHEDULE_HINT, is_clearable=True),
+        replace(RECURRENCE_PARAM, parse=role_input.parse_turn_schedule, hint=_SCHEDULE_HINT, is_clearable=True),
     ] = None
     pool: Annotated[
         tuple[str, ...] | Cleared,

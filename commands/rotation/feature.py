@@ -7,9 +7,10 @@ from bot.framework.events import MeetingDatesChanged, MemberLeft, MembersChanged
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.rotation import jobs, listeners, lookup, notifications, resources, summaries
+from commands.rotation import jobs, listeners, notifications, resources, summaries
 from commands.rotation.audit_kinds import AUDIT_KINDS
-from commands.rotation.handlers import create, edit, end, opt_out, show, turns
+from commands.rotation.handlers import manage, show, turns
+from commands.rotation.selectors import entities
 from commands.rotation.services import platform_role
 from storage.rotation import rotations
 from storage.rotation import turns as stored_turns
@@ -20,7 +21,7 @@ feature = Feature[UnitOfWork](
     aliases=("rota", "roster", "oncall", "on-call"),
     description=Text("Rotations: take turns as facilitator or in other roles"),
     resources=resources.RESOURCES,
-    commands=collect_handlers(create.router, edit.router, show.router, turns.router, opt_out.router, end.router),
+    commands=collect_handlers(manage.router, show.router, turns.router),
     jobs=(
         handle_job(platform_role.CHECK_ROLE_SYNC_JOB, jobs.report_failed_role_sync),
         handle_job(rotations.REPLAN_JOB, jobs.replan_group, long_running=True),
@@ -28,24 +29,24 @@ feature = Feature[UnitOfWork](
     entity_lookups=(
         EntityLookup(
             "rotation",
-            lookup.get_rotation,
-            lookup.suggest_rotations,
+            entities.get_rotation,
+            entities.suggest_rotations,
             short_id_prefix="R",
             which_entity_question=Text("Which rotation do you mean?"),
         ),
         EntityLookup(
             "turn",
-            lookup.get_turn,
-            lookup.suggest_turns,
+            entities.get_turn,
+            entities.suggest_turns,
             short_id_prefix="T",
             which_entity_question=Text("Which rotation turn do you mean?"),
             needs_label_if_implied=True,
         ),
         EntityLookup(
             "rotation or turn",
-            lookup.get_rotation_or_turn,
-            lookup.suggest_rotations,
-            get_start_time=lookup.get_public_visibility_cutoff_time,
+            entities.get_rotation_or_turn,
+            entities.suggest_rotations,
+            get_start_time=entities.get_public_visibility_cutoff_time,
         ),
     ),
     message_types=(

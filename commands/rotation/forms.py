@@ -1,34 +1,36 @@
-"""Adjustments to the generated forms of the rotation commands."""
+"""The forms of the rotation commands, with the preview of a new rotation's first turns."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from datetime import datetime
 from typing import Any, Final
 
 from bot.contracts.arguments import join_list
-from bot.contracts.form_previews import FormPreview
+from bot.contracts.form_previews import FormPreview, NoticeKind, PlannedNotice, PlannedTurn, format_notice_time
 from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
 from bot.dates.series_phrase import parse_series_phrase
+from bot.dates.timezones import to_local_date
 from bot.errors import CommandError
 from bot.framework import hooks
 from bot.framework.series import add_series_subtitle
-from bot.i18n import Plural, ShortDay, StakeholderName, Text
+from bot.i18n import Plural, ShortDay, StakeholderName, Text, join_and
 from bot.rendering.phrases import join_with_overflow_count
 from commands.common.context import Context
 from commands.rotation.commands import PLATFORM_ROLE_FIELD_LABEL, CreateRotation
+from commands.rotation.domain.confirmation import get_notice_start
 from commands.rotation.domain.role_input import EVERY_MEETING, FACILITATOR_ROLE_NAME
-from commands.rotation.lookup import list_members_available_for_turn
-from commands.rotation.preview import make_rotation_preview
-from commands.rotation.selectors import (
-    describe_schedule,
-    list_pool_names,
-    list_swappable_turns,
-)
-from commands.rotation.services.lifecycle import make_rotation
+from commands.rotation.domain.schedule import TurnPeriod
+from commands.rotation.selectors import plans
+from commands.rotation.selectors.entities import list_members_available_for_turn
+from commands.rotation.services import lifecycle
 from storage.groups import groups
 from storage.members.references import get_stakeholder_group_refs
 from storage.polls import voter_rolls
+from storage.rotation import pools
+from storage.rotation.pools import PoolMember
+from storage.rotation.rotations import Rotation
 from storage.rotation.turns import TurnStatus
 
 EVERYONE_CHOICE = "everyone"
@@ -36,6 +38,8 @@ EVERYONE_CHOICE = "everyone"
 
 _USUAL_RULE = "every week"
 MAX_NAMES_IN_HINT: Final = 10
+
+_TIMELINE_TURN_COUNT = 8
 
 
 def customize_rotation_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
@@ -107,7 +111,7 @@ def _add_preview(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form
     values: dict[str, Any] = {**defaults, **arguments}
     command = CreateRotation(**values)
     try:
-        preview = make_rotation_preview(ctx, *make_rotation(ctx, command))
+        preview = _make_rotation_preview(ctx, *lifecycle.make_rotation(ctx, command))
     except CommandError as error:
         preview = FormPreview(problem=error.text, turns=())
     form = form.with_initial_values({"role": ctx.localize(Text("facilitator")), "every": _USUAL_RULE})
@@ -126,14 +130,14 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
         return form
     form = add_series_subtitle(form, rotation.series, ctx.now, ctx.group.timezone)
     if rotation.follows_meetings:
-        form = replace(form, subtitle=describe_schedule(ctx, rotation))
+        form = replace(form, subtitle=plans.describe_schedule(ctx, rotation))
     if not form.is_full:
         return form
     form = _offer_meetings(ctx, form)
     with_choices = offer_participants(ctx, arguments.get("pool", ()), form)
     pool_field = next(field for field in with_choices.fields if field.name == "pool")
     if pool_field.field_type is FieldType.CHECKBOXES:  # A picker of people alone could not say "everyone".
-        pool = list_pool_names(ctx, rotation)
+        pool = plans.list_pool_names(ctx, rotation)
         current = join_with_overflow_count(pool, MAX_NAMES_IN_HINT) if pool else Text("everyone")
         form = with_choices.update_field(
             "pool",
@@ -165,7 +169,7 @@ def customize_swap_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     if "who" in arguments:
         return form
     choices: dict[str, Suggestion] = {}
-    for other in list_swappable_turns(ctx, turn):
+    for other in plans.list_swappable_turns(ctx, turn):
         for holder in other.holders:
             if holder.participant.name in names:
                 label = Text("{name}, from {day}", name=holder.participant.name, day=ShortDay(other.starts_at))
@@ -187,3 +191,44 @@ def customize_override_form(ctx: Context, arguments: Mapping[str, Any], form: Fo
     names = {member.name for member in list_members_available_for_turn(ctx, turn)}
     form = form.limit_people("who", {*names, "nobody"})
     return form.limit_people("replaces", {holder.participant.name for holder in turn.holders})
+
+
+def _make_rotation_preview(ctx: Context, rotation: Rotation, immediate: TurnPeriod | None) -> FormPreview:
+    """Return the timeline of the first turns, who is left out, and who is told of the first turn."""
+    planned = plans.plan_first_turns(ctx, rotation, immediate, _TIMELINE_TURN_COUNT)
+    refs = get_stakeholder_group_refs(ctx)
+    members = pools.get_pool_members(ctx.tx, rotation, ctx.now).values()
+    warning = Plural(
+        "{n} person cannot be reached. They will get turns once emails reach them.",
+        "{n} people cannot be reached. They will get turns once emails reach them.",
+        n=sum(not member.is_reachable and member.is_taking_part for member in members),
+    )
+    return FormPreview(
+        turns=tuple(
+            PlannedTurn(
+                to_local_date(starts_at, ctx.group.timezone),
+                tuple(
+                    (holder.name, refs.get(holder.stakeholder_id) if holder.stakeholder_id else None)
+                    for holder in holders
+                ),
+            )
+            for starts_at, holders in planned
+        ),
+        summary=Text("The plan adjusts when members join, leave or are away."),
+        warning=warning if warning.n else None,
+        notices=tuple(_list_notices(ctx, rotation, *planned[0])) if planned else (),
+    )
+
+
+def _list_notices(
+    ctx: Context, rotation: Rotation, starts_at: datetime, holders: list[PoolMember]
+) -> Iterator[PlannedNotice]:
+    if not holders:
+        return
+    offer = Text("The first turn is offered to {names}", names=join_and(*(holder.name for holder in holders)))
+    offered_at = get_notice_start(starts_at, ctx.group.timezone, ctx.group.holidays)
+    yield PlannedNotice(NoticeKind.CHAT, format_notice_time(offered_at, ctx.now), offer)
+    is_announced = rotation.role == FACILITATOR_ROLE_NAME and rotation.announces_handovers
+    if is_announced and groups.list_channel_addresses(ctx.tx, ctx.group.id):
+        announcement = Text("The new facilitator is named in the channel")
+        yield PlannedNotice(NoticeKind.TURN, format_notice_time(starts_at, ctx.now), announcement)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from commands.common.context import Context
 from commands.rotation.domain.roster import make_roster
-from commands.rotation.services.planning import replan_turns
+from commands.rotation.services import planning
 from storage.account import delivery_log
 from storage.members import memberships, people
 from storage.rotation import rotations, turns
@@ -18,7 +18,7 @@ def replan_group(ctx: Context, rotation: Rotation) -> None:
     """Replan all rotations of a rotation's group, which offers, starts and finishes the turns that are due."""
     people.lock_group(ctx.tx, rotation.group_id)
     ctx.tx.refresh(rotation)  # It may have been edited before the lock was granted.
-    replan_turns(ctx, rotation.group_id, make_roster(turns.list_unfinished(ctx.tx, rotation.group_id)))
+    planning.replan_turns(ctx, rotation.group_id, make_roster(turns.list_unfinished(ctx.tx, rotation.group_id)))
 
 
 def report_failed_role_sync(ctx: Context, rotation: Rotation) -> None:

@@ -10,11 +10,11 @@ from bot.framework.summaries import GroupSeries
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import join_lines
 from commands.common.context import Context
-from commands.rotation import views
+from commands.rotation import notifications
 from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.domain.roster import make_roster
-from commands.rotation.notifications import make_cover_forecast
-from commands.rotation.services.planning import replan_turns
+from commands.rotation.services import planning
+from commands.rotation.views import notices
 from storage import audit
 from storage.audit_kinds import RotationAudit
 from storage.rotation import rotations, turns
@@ -31,13 +31,13 @@ def replan_turns_for_changed_members(ctx: Context, event: MembersChanged | Membe
     unfinished = turns.list_unfinished(ctx.tx, ctx.group.id)
     held = [turn for turn in unfinished if turn.state != TurnStatus.PLANNED and any(map(turn.find_holder, changed))]
     if held:
-        replan_turns(ctx, ctx.group.id, make_roster(unfinished))
+        planning.replan_turns(ctx, ctx.group.id, make_roster(unfinished))
     is_own = ctx.membership_or_none is not None and ctx.membership.participant_number in changed
     for turn in held:
         holders = (holder for holder in turn.holders if holder.participant_number in changed)
         if turn.is_unfinished and all(holder.state == AssigneeStatus.AWAY for holder in holders):
-            takeover = views.format_turn_takeover(turn, ctx.now, is_own=is_own)
-            return join_lines(takeover, *make_cover_forecast(ctx, turn).format_lines())
+            takeover = notices.format_turn_takeover(turn, ctx.now, is_own=is_own)
+            return join_lines(takeover, *notifications.make_cover_forecast(ctx, turn).format_lines())
     return None
 
 

@@ -22,18 +22,12 @@ from bot.ids import ParticipantNumber
 from bot.rendering.phrases import with_group_name
 from commands.common.context import Context
 from commands.common.delivery import forecast
-from commands.rotation import views
 from commands.rotation.commands import RotationSection, ShowRotation, SyncPlatformRole
-from commands.rotation.domain.confirmation import (
-    DAY,
-    TurnOfferKind,
-    find_turn_offer_kind,
-    get_working_day_before,
-    needs_coordinator,
-    needs_cover,
-)
+from commands.rotation.domain import confirmation, roster
+from commands.rotation.domain.confirmation import DAY, TurnOfferKind
 from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
-from commands.rotation.domain.roster import Roster, find_next_facilitator_turn, make_duty
+from commands.rotation.domain.roster import Roster
+from commands.rotation.views import notices
 from storage.account import delivery_log, linking, notifications, reach
 from storage.engine import outbox
 from storage.groups import groups
@@ -70,17 +64,17 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
 def _find_inbox_item(ctx: Context, turn: Turn, member: MemberAccess) -> InboxItem | None:
     """Return what a member needs to answer or know about a turn, if anything."""
     number = member.participant_number
-    kind = find_turn_offer_kind(turn, number, ctx.now)
+    kind = confirmation.find_turn_offer_kind(turn, number, ctx.now)
     if kind is TurnOfferKind.SWAP:
-        return views.make_swap_request_inbox_item(
+        return notices.make_swap_request_inbox_item(
             turn, turns.get_by_id(ctx.tx, turn.swap_turn_id) if turn.swap_turn_id else None
         )
     if kind is TurnOfferKind.BACKUP:
-        return views.make_backup_takeover_inbox_item(turn, ctx.now)
+        return notices.make_backup_takeover_inbox_item(turn, ctx.now)
     holder = turn.find_holder(number)
     is_asked = holder is not None and holder.state == AssigneeStatus.AWAITING_CONFIRMATION
-    if member.is_coordinator and not is_asked and needs_coordinator(turn, ctx.now):
-        return views.make_vacancy_notice(turn, ctx.now, partial(_can_learn_of_turn, ctx, turn))
+    if member.is_coordinator and not is_asked and confirmation.needs_coordinator(turn, ctx.now):
+        return notices.make_vacancy_notice(turn, ctx.now, partial(_can_learn_of_turn, ctx, turn))
     if holder is not None:
         return _find_holder_item(ctx, turn, holder)
     return _find_loss_notice(ctx, turn, number)
@@ -115,23 +109,27 @@ def _find_holder_item(ctx: Context, turn: Turn, holder: TurnAssignment) -> Inbox
         return replace(_make_start_notice(ctx, turn), expires_at=expires_at, speed=speed, is_informational=True)
     if holder.state == AssigneeStatus.AWAITING_CONFIRMATION:
         speed = Speed.AT_ONCE if turn.former_holder else Speed.DAILY  # A successor is asked for cover.
-        return replace(views.make_turn_confirmation_inbox_item(turn), speed=speed, needs_deadline_reminder=True)
+        return replace(notices.make_turn_confirmation_inbox_item(turn), speed=speed, needs_deadline_reminder=True)
     changed_at = None
     if turn.rescheduled_at is not None and turn.rescheduled_at >= holder.changed_at:
         changed_at = turn.rescheduled_at
     elif turn.former_holder is not None and turn.former_holder.state == AssigneeStatus.SWAPPED:
         changed_at = holder.changed_at
     reminder = replace(
-        views.make_turn_reminder(turn), speed=Speed.DAILY if changed_at else Speed.DIGEST, needs_deadline_reminder=True
+        notices.make_turn_reminder(turn),
+        speed=Speed.DAILY if changed_at else Speed.DIGEST,
+        needs_deadline_reminder=True,
     )
-    is_soon = ctx.now >= get_working_day_before(turn.starts_at, 1, ctx.locale.timezone, turn.group.holidays)
+    is_soon = ctx.now >= confirmation.get_working_day_before(
+        turn.starts_at, 1, ctx.locale.timezone, turn.group.holidays
+    )
     is_changed = changed_at is not None and ctx.now < changed_at + DAY
     return reminder if is_soon or is_changed or ctx.is_planning_notifications else None
 
 
 def _make_start_notice(ctx: Context, turn: Turn) -> InboxItem:
     if turn.rotation.role != FACILITATOR_ROLE_NAME:
-        return views.make_turn_started_notice(turn)
+        return notices.make_turn_started_notice(turn)
     group = people.get_group(ctx.tx, turn.group_id)
     nearby = turns.list_ending_after(ctx.tx, group.id, turn.starts_at - DAY)
     ended = [other for other in nearby if other.rotation_id == turn.rotation_id and other.state == TurnStatus.ENDED]
@@ -139,12 +137,12 @@ def _make_start_notice(ctx: Context, turn: Turn) -> InboxItem:
     if turn.former_holder and turn.former_holder.changed_at > turn.starts_at:
         previous = [turn.former_holder]
     items = ctx.registry.list_summary_items(SummarySection.HANDOVER, ctx.make_summary_context(group))
-    return views.make_handover_notice(
+    return notices.make_handover_notice(
         turn,
         group.name,
         [holder for holder in previous if not turn.find_holder(holder.participant_number)],
         [item.text for item in items[:MAX_HANDOVER_ITEMS]],
-        find_next_facilitator_turn(nearby),
+        roster.find_next_facilitator_turn(nearby),
     )
 
 
@@ -154,14 +152,14 @@ def _find_loss_notice(ctx: Context, turn: Turn, number: ParticipantNumber) -> In
     if assignment is None:
         return None
     if assignment.state in _ANNOUNCED_LOSSES:
-        return _keep_while_recent(ctx, views.make_holder_replaced_notice(turn), assignment.changed_at)
+        return _keep_while_recent(ctx, notices.make_holder_replaced_notice(turn), assignment.changed_at)
     if not (turn.is_called_off and turn.rescheduled_at and assignment.holds_turn):
         return None
     # Somebody who had an offer only between two daily messages hears of neither change.
     was_only_offered = assignment.state == AssigneeStatus.AWAITING_CONFIRMATION and turn.changed_at < turn.starts_at
     if was_only_offered and not _has_heard(ctx, turn):
         return None
-    return _keep_while_recent(ctx, views.make_called_off_notice(turn), turn.rescheduled_at)
+    return _keep_while_recent(ctx, notices.make_called_off_notice(turn), turn.rescheduled_at)
 
 
 def _has_heard(ctx: Context, turn: Turn) -> bool:
@@ -254,16 +252,16 @@ def notify_of_changed_turns(ctx: Context, group_id: int, before: Roster, after: 
     old_duties = dict(before.duties_by_turn_id)
     concerned: set[ParticipantNumber] = set()
     for turn in after:
-        duty = make_duty(turn)
+        duty = roster.make_duty(turn)
         old = old_duties.pop(turn.id, None)
-        if duty == old and not needs_cover(turn, ctx.now):
+        if duty == old and not confirmation.needs_cover(turn, ctx.now):
             continue
         concerned |= duty.involved_numbers
         newly_serving = duty.serving_numbers
         if old is not None:
             concerned |= old.involved_numbers
             newly_serving -= old.serving_numbers
-        if needs_coordinator(turn, ctx.now):
+        if confirmation.needs_coordinator(turn, ctx.now):
             delivery_log.schedule_coordinator_notification_planning(ctx.tx, group_id, ctx.now)
         if newly_serving:
             _announce_handover(ctx, turn)
@@ -277,7 +275,7 @@ def notify_of_changed_turns(ctx: Context, group_id: int, before: Roster, after: 
 def make_cover_forecast(ctx: Context, turn: Turn) -> forecast.Forecast:
     """Work out when those who are now asked to cover a turn hear of it: its successor, backup or coordinators."""
     numbers = []
-    if not needs_cover(turn, ctx.now):
+    if not confirmation.needs_cover(turn, ctx.now):
         if turn.former_holder and turn.state != TurnStatus.PLANNED:
             numbers = turn.holder_numbers[-1:]
     elif turn.backup_number:
@@ -308,4 +306,4 @@ def render_handover_message(context: MessageContext[UnitOfWork]) -> MessageConte
     if turn is None or turn.state != TurnStatus.RUNNING or not turn.holders:
         return None
     locale = people.get_group(context.tx, turn.group_id).locale
-    return MessageContent((Paragraph(views.format_handover(turn)),), locale, is_silent=True)
+    return MessageContent((Paragraph(notices.format_handover(turn)),), locale, is_silent=True)

@@ -6,8 +6,8 @@ from bot.errors import CommandError
 from bot.framework.buttons import undo_expired_error
 from bot.i18n import ShortDay, Text
 from commands.common.context import Context
-from commands.rotation import views
 from commands.rotation.domain.confirmation import find_turn_offer_kind
+from commands.rotation.views import labels
 from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
@@ -43,7 +43,7 @@ def require_can_serve(ctx: Context, turn: Turn, member: PoolMember) -> None:
     if until := member.find_absence_end(starts_at):
         raise CommandError(Text("{name} is away until {day}.", name=member.name, day=ShortDay(until)))
     if member.waits_until and starts_at < member.waits_until:
-        raise CommandError(views.format_newcomer_wait(member.name, member.waits_until))
+        raise CommandError(labels.format_newcomer_wait(member.name, member.waits_until))
 
 
 def require_not_assigned(turn: Turn, member: PoolMember) -> None:

@@ -7,9 +7,7 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 
 from bot.blocks import Button
-from bot.dates.series import (
-    list_remaining_breaks,
-)
+from bot.dates.series import list_remaining_breaks
 from bot.domain.schemas import PAGE_SIZE, CursorPage, Filters, PersonRef, make_series_details
 from bot.errors import not_found_error
 from bot.framework.calls import button_for
@@ -19,21 +17,14 @@ from bot.framework.resources import Mutation, Query, list_after_cursor
 from bot.framework.series import format_days_argument, format_removal_label
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.rotation import commands, lookup, permissions, schemas, views
+from commands.rotation import commands, permissions, schemas
 from commands.rotation.domain.next_turn import NextTurn
 from commands.rotation.domain.plan import RotationState
 from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.domain.schedule import get_last_day
 from commands.rotation.schemas import TurnState
-from commands.rotation.selectors import (
-    describe_schedule,
-    explain_order,
-    find_opt_out,
-    find_own_next_turns,
-    get_override_reason,
-    load_active_states,
-    load_state_with_next_turn,
-)
+from commands.rotation.selectors import entities, plans
+from commands.rotation.views import labels, overview
 from storage.groups.tables import Participant
 from storage.members.references import get_stakeholder_group_refs
 from storage.rotation import turns
@@ -53,11 +44,11 @@ _STATES = {
 
 def list_rotations(ctx: Context, command: commands.ShowRotation) -> schemas.RotationList:
     """List the rotations that have not ended."""
-    active = load_active_states(ctx)
-    next_turns = find_own_next_turns(ctx, active)
+    active = plans.load_active_states(ctx)
+    next_turns = plans.find_own_next_turns(ctx, active)
     return schemas.RotationList(
         items=[_to_schema(ctx, state, next_turns.get(state.rotation.key)) for state in active],
-        actions=list_allowed_actions(ctx, [views.make_create_button(ctx.group.id)]),
+        actions=list_allowed_actions(ctx, [labels.make_create_button(ctx.group.id)]),
     )
 
 
@@ -65,7 +56,7 @@ def get_rotation(ctx: Context, command: commands.ShowRotation) -> schemas.Rotati
     """Get a rotation by its own id, or by the id of one of its turns."""
     target = command.rotation
     assert target is not None
-    state, next_turn = load_state_with_next_turn(ctx, target.rotation if isinstance(target, Turn) else target)
+    state, next_turn = plans.load_state_with_next_turn(ctx, target.rotation if isinstance(target, Turn) else target)
     return _to_schema(ctx, state, next_turn, target if isinstance(target, Turn) else None)
 
 
@@ -93,7 +84,7 @@ def get_turn(ctx: Context, command: commands.ShowRotation, key: schemas.TurnKey)
     Raises:
         CommandError: The group has no such turn that the caller may see.
     """
-    turn = lookup.get_turn(ctx, key.turn, is_key=False)
+    turn = entities.get_turn(ctx, key.turn, is_key=False)
     if turn.ends_at < ctx.visible_since:
         raise not_found_error(Text("That turn was not found in this group."))
     return _convert_turns(ctx, [turn])[0]
@@ -113,18 +104,18 @@ def _to_schema(
     ]
     counts = Counter(holder.stakeholder_id for turn in state.served_turns for holder in turn.holders)
     active_ids = {member.stakeholder_id for member in state.reachable_pool_members}
-    reason = get_override_reason(ctx.tx, selected) if selected and not ctx.sees_only_public_content else ""
+    reason = plans.get_override_reason(ctx.tx, selected) if selected and not ctx.sees_only_public_content else ""
     return schemas.Rotation(
         id=rotation.short_id,
-        title=ctx.localize(views.format_title(rotation.role)),
+        title=ctx.localize(overview.format_title(rotation.role)),
         has_ended=rotation.has_ended,
         series=make_series_details(rotation.series),
         follows_meetings=rotation.follows_meetings,
         has_chosen_order=rotation.has_chosen_order,
         own_next_turn_at=next_turn.starts_at if next_turn and not next_turn.is_later else None,
-        own_next_turn_label=ctx.localize(views.format_next_turn(next_turn, ctx.group.timezone)) if next_turn else None,
-        recurrence_label=ctx.localize(describe_schedule(ctx, rotation)),
-        order_explanation=[ctx.localize(sentence) for sentence in explain_order(ctx, state)],
+        own_next_turn_label=ctx.localize(labels.format_next_turn(next_turn, ctx.group.timezone)) if next_turn else None,
+        recurrence_label=ctx.localize(plans.describe_schedule(ctx, rotation)),
+        order_explanation=[ctx.localize(sentence) for sentence in plans.explain_order(ctx, state)],
         announces_handovers=rotation.announces_handovers,
         sharing=rotation.turn_sharing,
         turns=_convert_turns(ctx, [*started[-STARTED_TURNS_SHOWN:], *state.upcoming_turns[:UPCOMING_TURNS_SHOWN]]),
@@ -140,22 +131,22 @@ def _to_schema(
 
 def _list_rotation_buttons(ctx: Context, rotation: Rotation) -> Iterator[Button]:
     group_id = rotation.group_id
-    if (is_opted_out := find_opt_out(ctx, rotation)) is not None:
-        yield views.make_opt_out_button(rotation, rejoin=is_opted_out)
+    if (is_opted_out := plans.find_opt_out(ctx, rotation)) is not None:
+        yield labels.make_opt_out_button(rotation, rejoin=is_opted_out)
     if not rotation.has_ended:
-        yield views.make_edit_button(rotation)
+        yield labels.make_edit_button(rotation)
         for days in list_remaining_breaks(rotation.series.breaks, rotation.series.get_day(ctx.now, ctx.group.timezone)):
             remove = partial(commands.EditRotation, rotation=rotation, unskip=format_days_argument(days))
             yield button_for(format_removal_label(days), remove, group_id)
         yield button_for(Text("Pause rotation"), partial(commands.PauseRotation, rotation=rotation), group_id)
-        yield views.make_skip_button(rotation)
-        yield views.make_end_button(rotation)
+        yield labels.make_skip_button(rotation)
+        yield labels.make_end_button(rotation)
 
 
 def _list_turn_buttons(ctx: Context, turn: Turn) -> Iterator[Button]:
     if ctx.membership_or_none is None:
         return
-    yield from views.list_own_turn_buttons(turn, ctx.membership.participant_number, ctx.now, Text("Decline"))
+    yield from labels.list_own_turn_buttons(turn, ctx.membership.participant_number, ctx.now, Text("Decline"))
     if ctx.is_coordinator and passes_guard(permissions.require_unfinished_turn, ctx, turn):
         yield button_for(Text("Assign turn"), partial(commands.OverrideTurn, turn=turn), turn.group_id)
 
@@ -178,7 +169,7 @@ def _convert_turns(ctx: Context, rows: Sequence[Turn], override_reason: str = ""
     return [
         schemas.Turn(
             id=turn.short_id,
-            role_label=ctx.localize(views.format_role_label(turn.rotation.role)),
+            role_label=ctx.localize(labels.format_role_label(turn.rotation.role)),
             is_facilitation=turn.rotation.role == FACILITATOR_ROLE_NAME,
             state=_get_state(turn),
             starts_at=turn.starts_at,
@@ -186,7 +177,7 @@ def _convert_turns(ctx: Context, rows: Sequence[Turn], override_reason: str = ""
             last_day=get_last_day(turn),
             holders=[make_ref(holder.participant, holder.stakeholder_id) for holder in turn.holders],
             backup=make_ref(turn.backup) if turn.backup and not ctx.sees_only_public_content else None,
-            explanation=ctx.localize(views.explain_choice_of_holders(turn, override_reason)),
+            explanation=ctx.localize(overview.explain_choice_of_holders(turn, override_reason)),
             actions=list_allowed_actions(ctx, _list_turn_buttons(ctx, turn)),
         )
         for turn in rows

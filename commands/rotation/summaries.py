@@ -13,13 +13,11 @@ from bot.framework import hooks
 from bot.framework.summaries import CountsByStakeholderGroup, SummaryContext, SummaryItem, SummarySection
 from bot.i18n import Plural, Text, join_and
 from bot.ids import ParticipantNumber
-from commands.rotation import views
 from commands.rotation.domain.next_turn import NextTurn, find_next_turns
 from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.domain.roster import find_next_facilitator_turn
-from commands.rotation.selectors import (
-    load_active_states,
-)
+from commands.rotation.selectors.plans import load_active_states
+from commands.rotation.views import labels
 from storage.members import memberships, people
 from storage.rotation import turns
 from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
@@ -34,8 +32,8 @@ def list_current_and_next_turns(context: SummaryContext[UnitOfWork]) -> Iterable
     upcoming = sorted((turn for turn in remaining if turn.is_upcoming), key=lambda turn: turn.starts_at)
     next_by_rotation = {turn.rotation_id: turn for turn in reversed(upcoming)}
     for turn in (*running, *next_by_rotation.values()):
-        label = views.format_role_and_day(turn)
-        yield SummaryItem(turn.starts_at, views.format_holders_or_vacancy(turn), label=label, short_id=turn.short_id)
+        label = labels.format_role_and_day(turn)
+        yield SummaryItem(turn.starts_at, labels.format_holders_or_vacancy(turn), label=label, short_id=turn.short_id)
 
 
 def list_unconfirmed_turns(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
@@ -45,9 +43,9 @@ def list_unconfirmed_turns(context: SummaryContext[UnitOfWork]) -> Iterable[Summ
     for turn in turns.list_unfinished(context.tx, context.group.id):
         states = {holder.state for holder in turn.holders}
         if turn.state != TurnStatus.PLANNED and states == {AssigneeStatus.AWAITING_CONFIRMATION}:
-            names = views.format_holders_or_vacancy(turn)
+            names = labels.format_holders_or_vacancy(turn)
             text = Plural("{names} has not confirmed.", "{names} have not confirmed.", n=len(turn.holders), names=names)
-            label = views.format_role_and_day(turn)
+            label = labels.format_role_and_day(turn)
             yield SummaryItem(turn.starts_at, text, label=label, short_id=turn.short_id, opened_at=context.since)
 
 
@@ -55,13 +53,13 @@ def list_pinned_card_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summ
     """Yield a pinned-card line for each running turn that has a holder."""
     for turn in turns.list_in_state(context.tx, context.group.id, TurnStatus.RUNNING):
         if turn.holders:
-            yield SummaryItem(turn.starts_at, views.format_pinned_card_line(turn))
+            yield SummaryItem(turn.starts_at, labels.format_pinned_card_line(turn))
 
 
 def list_next_facilitator(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield who facilitates next, if that is known."""
     if turn := find_next_facilitator_turn(turns.list_unfinished(context.tx, context.group.id)):
-        yield SummaryItem(turn.starts_at, views.format_next_facilitator(turn))
+        yield SummaryItem(turn.starts_at, labels.format_next_facilitator(turn))
 
 
 def list_overview_facts(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
@@ -74,13 +72,13 @@ def list_overview_facts(context: SummaryContext[UnitOfWork]) -> Iterable[Summary
         yield SummaryItem(context.now, Text("{names}", names=join_and(*names)), label=Text("Facilitator"))
     for turn in filter(None, (*running, find_next_facilitator_turn(unfinished))):
         yield SummaryItem(
-            turn.starts_at, views.format_holders_with_stakeholders(turn), label=views.format_role_and_day(turn)
+            turn.starts_at, labels.format_holders_with_stakeholders(turn), label=labels.format_role_and_day(turn)
         )
     if context.person_id is None or not unfinished:
         return
     member = memberships.find_latest_for_person(context.tx, context.group.id, context.person_id)
     if member and (own := _find_next_turn(context, unfinished, member.participant_number)):
-        yield SummaryItem(own.starts_at, views.format_next_role_and_day(own), label=Text("Your next turn"))
+        yield SummaryItem(own.starts_at, labels.format_next_role_and_day(own), label=Text("Your next turn"))
 
 
 def _find_next_turn(
@@ -120,7 +118,7 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
             uid=turn.key,
             short_id=turn.short_id,
             sequence=turn.calendar_sequence + is_cancelled_by_closure,
-            title=views.format_calendar_title(turn),
+            title=labels.format_calendar_title(turn),
             starts_at=turn.starts_at,
             ends_at=turn.ends_at,
             updated_at=turn.changed_at,

@@ -14,9 +14,10 @@ from commands.common.context import Context
 from commands.polls.jobs import close_due_poll
 from commands.polls.permissions import require_can_close
 from commands.reminders.handlers import router as reminder_router
-from commands.reminders.jobs import FIRE_REMINDER_JOB, fire_reminder
+from commands.reminders.jobs import fire_reminder
 from commands.reminders.listeners import follow_group_timezone
 from commands.reminders.permissions import require_can_edit
+from commands.reminders.services import FIRE_REMINDER_JOB
 from storage import audit
 from storage.audit_kinds import PollAudit
 from storage.engine import outbox

@@ -7,11 +7,7 @@ from functools import partial
 from bot.blocks import Button
 from bot.contracts.interactions import Reply, RequestSource
 from bot.domain.delivery_log import Speed
-from bot.errors import (
-    FormRequired,
-    invalid_argument_error,
-    require_change,
-)
+from bot.errors import FormRequired, invalid_argument_error, require_change
 from bot.framework.calls import page_button_for, undo_buttons_for, unparsed
 from bot.framework.commands import Command
 from bot.framework.feature import passes_guard
@@ -19,7 +15,7 @@ from bot.framework.params import get_edited_value
 from bot.framework.router import CommandRouter, guard_for
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
-from commands.action_items import services, views
+from commands.action_items import forms, notifications, permissions, selectors
 from commands.action_items.commands import (
     NOBODY,
     AddActionItem,
@@ -35,32 +31,10 @@ from commands.action_items.commands import (
     ShowActionItem,
     TakeActionItem,
 )
-from commands.action_items.due_dates import get_due_timezone
-from commands.action_items.events import (
-    added_in_meeting_hook,
-)
-from commands.action_items.forms import customize_action_item_form, customize_edit_form
-from commands.action_items.models import ItemChange, ItemSnapshot
-from commands.action_items.notifications import render_change_warnings, render_delivery_notes
-from commands.action_items.permissions import (
-    get_access,
-    is_assignee,
-    list_visible_notes,
-    make_item_context,
-    require_can_cancel,
-    require_can_decline,
-    require_can_edit,
-    require_can_manage,
-    require_can_remind_assignees,
-    require_can_reopen,
-    require_can_take,
-    require_decision_in_force,
-    require_open,
-    require_open_and_editable,
-    require_part_pending,
-    require_poll_allows_follow_up,
-)
-from commands.action_items.selectors import format_assignee_numbers, get_action_item
+from commands.action_items.domain import ItemChange, ItemSnapshot
+from commands.action_items.services import due_dates, lifecycle
+from commands.action_items.services.lifecycle import added_in_meeting_hook
+from commands.action_items.views import cards
 from commands.common.context import Context
 from storage import action_items
 from storage.action_items import ActionItem, ActionItemStatus
@@ -92,21 +66,21 @@ def show_own_action_items(ctx: Context) -> Reply | None:
     )
     if not items:
         return None
-    return Reply(views.render_chat_list(items, ListFilter.OPEN, ctx.group.id, ctx.now, next_page=None))
+    return Reply(cards.render_chat_list(items, ListFilter.OPEN, ctx.group.id, ctx.now, next_page=None))
 
 
 @router.command(
     guards={
-        "decision": guard_for(Decision, require_decision_in_force),
-        "poll": guard_for(Poll, require_poll_allows_follow_up),
+        "decision": guard_for(Decision, permissions.require_decision_in_force),
+        "poll": guard_for(Poll, permissions.require_poll_allows_follow_up),
     },
-    customize_form=customize_action_item_form,
+    customize_form=forms.customize_action_item_form,
     render_overview_without_arguments=show_own_action_items,
 )
 def add_action_item(ctx: Context, command: AddActionItem) -> Reply:
     """Add an action item, which is the caller's own unless `who` is given."""
-    item = services.add_item(ctx, command)
-    reply = views.render_added(item, ctx.now).followed_by(render_delivery_notes(ctx, item))
+    item = lifecycle.add_item(ctx, command)
+    reply = cards.render_added(item, ctx.now).followed_by(notifications.render_delivery_notes(ctx, item))
     if command.meeting:
         for render_meeting in ctx.registry.get_hooks(added_in_meeting_hook):
             reply = reply.followed_by(render_meeting(ctx, command.meeting))
@@ -117,15 +91,15 @@ def add_action_item(ctx: Context, command: AddActionItem) -> Reply:
 def show_action_item(ctx: Context, command: ShowActionItem) -> Reply:
     """Show an action item with its progress notes, and buttons for the changes that the caller may make."""
     item = command.action
-    details = views.render_details(
+    details = cards.render_details(
         item,
-        list_visible_notes(ctx, item),
-        get_access(ctx, item),
+        permissions.list_visible_notes(ctx, item),
+        permissions.get_access(ctx, item),
         ctx.membership_or_none,
         ctx.now,
         is_public=ctx.sees_only_public_content,
     )
-    return Reply(details, list_item=views.make_web_list_item(item, ctx.now))
+    return Reply(details, list_item=cards.make_web_list_item(item, ctx.now))
 
 
 @router.command()
@@ -148,21 +122,21 @@ def list_action_items(ctx: Context, command: ListActionItems) -> Reply:
     )
     next_page = None
     if len(matches) > CHAT_PAGE_SIZE and not command.workstream:  # A label may not fit into the payload of a button.
-        who = "" if assignees is None else format_assignee_numbers(assignees)
+        who = "" if assignees is None else selectors.format_assignee_numbers(assignees)
         next_page = page_button_for(
             Text("Next", context="page"),
             partial(ListActionItems, state=command.state, who=unparsed(who), page=command.page + 1),
             ctx.group.id,
         )
-    return Reply(views.render_chat_list(matches[:CHAT_PAGE_SIZE], command.state, ctx.group.id, ctx.now, next_page))
+    return Reply(cards.render_chat_list(matches[:CHAT_PAGE_SIZE], command.state, ctx.group.id, ctx.now, next_page))
 
 
 def undo_item_change(ctx: Context, saved: ItemChange) -> Reply:
     """Undo an edit, a reassignment, a refusal or a reopening."""
-    item = get_action_item(ctx, saved.item_key, is_key=True)
-    ctx = make_item_context(ctx, item)
-    services.undo_change(ctx, item, saved)
-    return views.render_updated(item, ctx.now).followed_by(render_delivery_notes(ctx, item))
+    item = selectors.get_action_item(ctx, saved.item_key, is_key=True)
+    ctx = permissions.make_item_context(ctx, item)
+    lifecycle.undo_change(ctx, item, saved)
+    return cards.render_updated(item, ctx.now).followed_by(notifications.render_delivery_notes(ctx, item))
 
 
 def _offer_undo(ctx: Context, command: type[Command], item: ActionItem, before: ItemSnapshot) -> tuple[Button, ...]:
@@ -170,13 +144,13 @@ def _offer_undo(ctx: Context, command: type[Command], item: ActionItem, before: 
 
 
 @router.command(
-    guards={"action": require_open_and_editable},
+    guards={"action": permissions.require_open_and_editable},
     # These are not guards, because an item may keep a source that it could no longer be given.
     suggestion_filters={
-        "decision": partial(passes_guard, require_decision_in_force),
-        "poll": partial(passes_guard, require_poll_allows_follow_up),
+        "decision": partial(passes_guard, permissions.require_decision_in_force),
+        "poll": partial(passes_guard, permissions.require_poll_allows_follow_up),
     },
-    customize_form=customize_edit_form,
+    customize_form=forms.customize_edit_form,
     undo=undo_item_change,
 )
 def edit_action_item(ctx: Context, command: EditActionItem) -> Reply:
@@ -185,119 +159,119 @@ def edit_action_item(ctx: Context, command: EditActionItem) -> Reply:
     if command == EditActionItem(action=item, extend=command.extend):
         if not command.extend:
             raise FormRequired(EditActionItem.path)
-        timezone = get_due_timezone(ctx, item.assignee_numbers)
-        return Reply(views.render_due_date_extension_buttons(item, timezone, ctx.now))
+        timezone = due_dates.get_due_timezone(ctx, item.assignee_numbers)
+        return Reply(cards.render_due_date_extension_buttons(item, timezone, ctx.now))
 
     before = ItemSnapshot.from_item(item)
-    services.edit_item(ctx, command)
-    reply = views.render_edited(item, before, ctx.now, _offer_undo(ctx, EditActionItem, item, before))
+    lifecycle.edit_item(ctx, command)
+    reply = cards.render_edited(item, before, ctx.now, _offer_undo(ctx, EditActionItem, item, before))
     if item.assignee_numbers != before.assignees:
-        reply = reply.followed_by(render_delivery_notes(ctx, item))
-    return reply.followed_by(render_change_warnings(ctx, item, set(before.assignees) - set(item.done_times)))
+        reply = reply.followed_by(notifications.render_delivery_notes(ctx, item))
+    return reply.followed_by(
+        notifications.render_change_warnings(ctx, item, set(before.assignees) - set(item.done_times))
+    )
 
 
 # A completed item can still be given a result, but only open ones are suggested.
 @router.command(
-    guards={"action": require_can_edit},
-    suggestion_filters={"action": partial(passes_guard, require_open_and_editable)},
+    guards={"action": permissions.require_can_edit},
+    suggestion_filters={"action": partial(passes_guard, permissions.require_open_and_editable)},
     undo=undo_item_change,
 )
 def complete_action_item(ctx: Context, command: CompleteActionItem) -> Reply:
     """Mark an action item or the caller's part of it as done, or set the result of one that is already done."""
     item = command.action
-    ctx = make_item_context(ctx, item)
+    ctx = permissions.make_item_context(ctx, item)
     note = get_edited_value(command.note, item.result) or ""
     if item.state is ActionItemStatus.DONE and command.note:
-        require_change(item.result, note, views.format_quoted_text(item))
+        require_change(item.result, note, cards.format_quoted_text(item))
         before = ItemSnapshot.from_item(item)
-        services.end_item(ctx, item, ActionItemStatus.DONE, note)
+        lifecycle.end_item(ctx, item, ActionItemStatus.DONE, note)
         undo = _offer_undo(ctx, CompleteActionItem, item, before)
-        return views.render_confirmation(Text("Completed:"), views.format_quoted_text(item), undo, note)
+        return cards.render_confirmation(Text("Completed:"), cards.format_quoted_text(item), undo, note)
 
-    require_open(item)
-    if item.has_parts and is_assignee(ctx, item) and not command.everyone:
-        require_part_pending(ctx, item)
-        if note:
-            services.add_note(ctx, item, note)
-        services.complete_part(ctx, item)
-        return _confirm_end(ctx, item) if item.ended_at else views.render_part_done(item, note)
-    if item.has_parts:
-        require_can_manage(ctx, item)
-    services.end_item(ctx, item, ActionItemStatus.DONE, note)
-    return _confirm_end(ctx, item)
+    permissions.require_open(item)
+    lifecycle.complete_item(ctx, item, note, is_for_everyone=command.everyone)
+    return _confirm_end(ctx, item) if item.ended_at else cards.render_part_done(item, note)
 
 
-@router.command(guards={"action": require_can_cancel})
+@router.command(guards={"action": permissions.require_can_cancel})
 def cancel_action_item(ctx: Context, command: CancelActionItem) -> Reply:
     """Cancel an open action item and notify its assignees."""
-    ctx = make_item_context(ctx, command.action)
+    ctx = permissions.make_item_context(ctx, command.action)
     item = command.action
-    services.end_item(ctx, item, ActionItemStatus.CANCELLED, command.reason)
+    lifecycle.end_item(ctx, item, ActionItemStatus.CANCELLED, command.reason)
     return _confirm_end(ctx, item)
 
 
 def _confirm_end(ctx: Context, item: ActionItem) -> Reply:
     concerned = [item.creator_number, *(assignee.number for assignee in item.pending_assignees)]
     following = action_items.find_next_occurrence(ctx.tx, item.id) if item.occurrence_at else None
-    return views.render_ended(item, following).followed_by(render_change_warnings(ctx, item, concerned))
+    return cards.render_ended(item, following).followed_by(notifications.render_change_warnings(ctx, item, concerned))
 
 
-@router.command(guards={"action": require_can_reopen}, undo=undo_item_change)
+@router.command(guards={"action": permissions.require_can_reopen}, undo=undo_item_change)
 def reopen_action_item(ctx: Context, command: ReopenActionItem) -> Reply:
     """Reopen a completed or cancelled action item."""
     item = command.action
     before = ItemSnapshot.from_item(item)
-    services.reopen_item(ctx, item)
+    lifecycle.reopen_item(ctx, item)
     undo = _offer_undo(ctx, ReopenActionItem, item, before)
-    return views.render_reopened(item, undo).followed_by(render_delivery_notes(ctx, item))
+    return cards.render_reopened(item, undo).followed_by(notifications.render_delivery_notes(ctx, item))
 
 
 @router.command(
-    guards={"action": require_open_and_editable}, customize_form=customize_action_item_form, undo=undo_item_change
+    guards={"action": permissions.require_open_and_editable},
+    customize_form=forms.customize_action_item_form,
+    undo=undo_item_change,
 )
 def assign_action_item(ctx: Context, command: AssignActionItem) -> Reply:
     """Replace the assignees of an open action item."""
     item = command.action
-    ctx = make_item_context(ctx, item)
+    ctx = permissions.make_item_context(ctx, item)
     before = ItemSnapshot.from_item(item)
-    services.edit_item(ctx, EditActionItem(action=item, who=command.who))
+    lifecycle.edit_item(ctx, EditActionItem(action=item, who=command.who))
     undo = _offer_undo(ctx, AssignActionItem, item, before)
-    return views.render_updated(item, ctx.now, undo).followed_by(
-        render_delivery_notes(ctx, item),
-        render_change_warnings(ctx, item, set(before.assignees) - set(item.assignee_numbers)),
+    return cards.render_updated(item, ctx.now, undo).followed_by(
+        notifications.render_delivery_notes(ctx, item),
+        notifications.render_change_warnings(ctx, item, set(before.assignees) - set(item.assignee_numbers)),
     )
 
 
-@router.command(guards={"action": require_can_take})
+@router.command(guards={"action": permissions.require_can_take})
 def take_action_item(ctx: Context, command: TakeActionItem) -> Reply:
     """Assign an action item that has no assignee to the caller."""
     item = command.action
-    services.set_assignees(ctx, item, [ctx.membership.participant_number], ActionItemAudit.TAKEN)
+    lifecycle.set_assignees(ctx, item, [ctx.membership.participant_number], ActionItemAudit.TAKEN)
     undo = undo_buttons_for(partial(AssignActionItem, action=item, who=unparsed(NOBODY)), item.group_id)
-    return views.render_updated(item, ctx.now, undo)
+    return cards.render_updated(item, ctx.now, undo)
 
 
-@router.command(guards={"action": require_can_decline}, undo=undo_item_change)
+@router.command(guards={"action": permissions.require_can_decline}, undo=undo_item_change)
 def decline_action_item(ctx: Context, command: DeclineActionItem) -> Reply:
     """Remove the caller from an action item. If no assignee is left, it returns to its creator.
 
     If the creator has left the group, a coordinator gets it instead. A mediation is cancelled.
     """
     item = command.action
-    ctx = make_item_context(ctx, item)
+    ctx = permissions.make_item_context(ctx, item)
     before = ItemSnapshot.from_item(item)
-    services.remove_assignee(ctx, item, ctx.membership.participant_number)
+    lifecycle.remove_assignee(ctx, item, ctx.membership.participant_number)
     undo = _offer_undo(ctx, DeclineActionItem, item, before)
     if item.state is ActionItemStatus.CANCELLED:
-        return views.render_confirmation(Text("Cancelled:"), views.format_quoted_text(item), undo)
+        return cards.render_confirmation(Text("Cancelled:"), cards.format_quoted_text(item), undo)
     if len(before.assignees) == 1 and item.assignees:
-        return views.render_returned(item, undo).followed_by(render_delivery_notes(ctx, item, speed=Speed.DAILY))
-    return views.render_updated(item, ctx.now, undo)
+        return cards.render_returned(item, undo).followed_by(
+            notifications.render_delivery_notes(ctx, item, speed=Speed.DAILY)
+        )
+    return cards.render_updated(item, ctx.now, undo)
 
 
-@router.command(guards={"action": require_can_remind_assignees})
+@router.command(guards={"action": permissions.require_can_remind_assignees})
 def remind_assignees(ctx: Context, command: RemindAssignees) -> Reply:
     """Remind the assignees of an action item, without waiting for their regular message."""
     item = command.action
-    person_ids = services.remind_assignees(ctx, item, command.who)
-    return views.render_reminded(item).followed_by(render_delivery_notes(ctx, item, reminded_ids=person_ids))
+    person_ids = lifecycle.remind_assignees(ctx, item, command.who)
+    return cards.render_reminded(item).followed_by(
+        notifications.render_delivery_notes(ctx, item, reminded_ids=person_ids)
+    )

@@ -28,11 +28,11 @@ from bot.parse.usage import make_unbound_tokens_error
 from bot.parse.values import convert_arguments
 from bot.rendering.phrases import join_lines
 from bot.rendering.role_labels import capitalize_first
-from commands.action_items import selectors, services, views
+from commands.action_items import permissions, selectors
 from commands.action_items.commands import NOBODY, AddActionItem, ImportActionItems
-from commands.action_items.due_dates import make_due_dates
-from commands.action_items.models import PastedItem
-from commands.action_items.permissions import require_can_assign_to, require_decision_in_force
+from commands.action_items.domain import PastedItem
+from commands.action_items.services import due_dates, lifecycle
+from commands.action_items.views import cards
 from commands.common.context import Context
 from commands.common.delivery import forecast
 from storage.action_items import ActionItemStatus
@@ -61,7 +61,7 @@ def undo_import(ctx: Context, saved: ImportedItems) -> Reply:
         item = selectors.get_action_item(ctx, key, is_key=True)
         if not item.is_untouched:
             raise undo_conflict_error()
-        services.end_item(ctx, item, ActionItemStatus.CANCELLED)
+        lifecycle.end_item(ctx, item, ActionItemStatus.CANCELLED)
     return Reply.from_text(
         Plural("{n} action item was cancelled.", "{n} action items were cancelled.", n=len(saved.keys))
     )
@@ -79,7 +79,7 @@ def import_action_items(ctx: Context, command: ImportActionItems) -> Reply:
     pasted = _parse_list(ctx, command.items)
     if not command.confirmed:
         return _make_preview(ctx, command, pasted)
-    items = [services.add_item(ctx, line.command) for line in pasted]
+    items = [lifecycle.add_item(ctx, line.command) for line in pasted]
     person_ids = {member.person_id for line in pasted for member in line.command.who or ()}
     deadline = min((item.due_at for item in items if item.due_at), default=None)
     planned = forecast.make_forecast(
@@ -87,7 +87,7 @@ def import_action_items(ctx: Context, command: ImportActionItems) -> Reply:
     )
     return Reply.from_parts(
         StatusLine(Text("Added:"), Plural("{n} action item", "{n} action items", n=len(items))),
-        join_lines(*map(views.format_menu_label, items)),
+        join_lines(*map(cards.format_menu_label, items)),
         ButtonRow(make_undo_buttons(ctx, ImportActionItems, ImportedItems([item.key for item in items]))),
         planned.render(),
     )
@@ -111,7 +111,7 @@ def _make_preview(ctx: Context, command: ImportActionItems, pasted: list[PastedI
     edit = make_edit_draft_button(Text("Edit"), drafts.save_draft(ctx, signature, arguments))
     return Reply.from_parts(
         Text("Check the list. Nothing has been saved yet."),
-        [views.format_pasted_item(line, ctx.now) for line in pasted],
+        [cards.format_pasted_item(line, ctx.now) for line in pasted],
         ButtonRow((add, edit)),
     )
 
@@ -146,12 +146,14 @@ def _parse_line(ctx: Context, line: str, earlier: list[PastedItem]) -> PastedIte
         raise CommandError(Text("Say what needs to be done."))
     command = AddActionItem(**validate_arguments(ctx, signature, values))
     if command.decision is not None:
-        require_decision_in_force(ctx, command.decision)
-    services.find_source_poll(ctx, command)
+        permissions.require_decision_in_force(ctx, command.decision)
+    selectors.find_source_poll(ctx, command)
     members = command.who or ()
     assigned = sum(any(member.person_id != ctx.person_id for member in item.command.who or ()) for item in earlier)
-    require_can_assign_to(ctx, members, is_mediation=False, unsaved_count=assigned)
-    return PastedItem(command, make_due_dates(ctx, command, [member.participant_number for member in members]))
+    permissions.require_can_assign_to(ctx, members, is_mediation=False, unsaved_count=assigned)
+    return PastedItem(
+        command, due_dates.make_due_dates(ctx, command, [member.participant_number for member in members])
+    )
 
 
 def _bind_line(ctx: Context, line: str) -> dict[str, str]:

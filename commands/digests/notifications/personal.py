@@ -12,9 +12,7 @@ from functools import partial
 
 from bot.addresses import ChannelRef
 from bot.blocks import ButtonRow, ButtonStyle, Divider, Footnote, Heading, to_blocks
-from bot.dates.series import (
-    find_break,
-)
+from bot.dates.series import find_break
 from bot.dates.timezones import to_local_date
 from bot.domain.notifications import DAY
 from bot.framework.calls import button_for
@@ -23,12 +21,11 @@ from bot.framework.summaries import SummaryContext
 from bot.i18n import Text
 from bot.rendering.phrases import with_group_name
 from commands.common.context import Context
-from commands.digests import views
+from commands.digests import domain, views
 from commands.digests.commands import ShowDigest
-from commands.digests.domain import WEEK, is_weekly
-from commands.digests.models import DigestContent
+from commands.digests.domain import WEEK, DigestContent
 from commands.digests.notifications import issues
-from commands.digests.summaries import collect_digest
+from commands.digests.selectors.content import collect_digest
 from storage.account import notifications
 from storage.account.notifications import NotificationSettings
 from storage.digests import subscriptions
@@ -147,7 +144,7 @@ def _render_week(
 def _render_email(
     reader: SummaryContext[UnitOfWork], content: DigestContent, schedule: DigestSchedule | None, number: int | None
 ) -> RenderedDigest:
-    title = views.format_title(content, is_weekly=schedule is None or is_weekly(schedule))
+    title = views.format_title(content, is_weekly=schedule is None or domain.is_weekly(schedule))
     footer = (
         ButtonRow((button_for(Text("Open the digest"), ShowDigest, reader.group.id, style=ButtonStyle.PRIMARY),)),
         Divider(),

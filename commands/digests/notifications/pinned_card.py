@@ -21,12 +21,7 @@ from bot.rendering.phrases import join_lines
 from commands.community.account.commands import ShowInbox, ShowNewMenu
 from commands.community.members.commands import JoinGroup
 from commands.digests.domain import WEEK
-from commands.digests.summaries import (
-    list_same_platform_channels,
-    list_section_items,
-    make_audit_log_url,
-    make_lines_with_card_links,
-)
+from commands.digests.selectors import content
 from storage import audit
 from storage.groups import groups
 from storage.members import people, role_mappings
@@ -69,7 +64,7 @@ def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | 
         push_text = Text("This week in {group}", group=group.name)
         parts.append(sections or Text("There are no open items."))
         parts.append(ButtonRow([*_make_buttons(group), *business.report_buttons]))
-    if url := make_audit_log_url(context.registry, context.tx, group):
+    if url := content.make_audit_log_url(context.registry, context.tx, group):
         count, _ = audit.get_chain_head(context.tx, group.id)
         parts.append(Footnote(to_text(Link(Text("Audit log entry {n}", n=count), url))))
     return MessageContent(to_blocks(parts), group.locale, notification_text=push_text, is_silent=True, is_pinned=True)
@@ -78,7 +73,7 @@ def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | 
 def _collect_business(context: MessageContext[UnitOfWork], group: GroupProfile) -> OpenBusiness:
     tx = context.tx
     channel = context.address
-    channels = list_same_platform_channels(groups.list_channel_addresses(tx, group.id), channel)
+    channels = content.list_same_platform_channels(groups.list_channel_addresses(tx, group.id), channel)
     summary_context = SummaryContext(
         registry=context.registry,
         tx=tx,
@@ -91,10 +86,10 @@ def _collect_business(context: MessageContext[UnitOfWork], group: GroupProfile) 
     )
 
     def list_items(section: SummarySection) -> list[SummaryItem]:
-        return list_section_items(context.registry, summary_context, section)
+        return content.list_section_items(context.registry, summary_context, section)
 
     def make_lines(items: Sequence[SummaryItem], limit: int) -> list[LazyText]:
-        lines = make_lines_with_card_links(tx, items[:limit], channels)
+        lines = content.make_lines_with_card_links(tx, items[:limit], channels)
         if len(items) > limit:
             lines.append(Text("and {count} more", count=len(items) - limit))
         return lines

@@ -10,11 +10,7 @@ from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
-from commands.action_items.events import (
-    ActionItemAssigning,
-    ActionItemEnding,
-    ActionItemReopening,
-)
+from commands.action_items.domain import ActionItemAssigning, ActionItemEnding, ActionItemReopening
 from commands.governance.decisions import commands, jobs, notifications, permissions, resources, selectors, summaries
 from commands.governance.decisions.commands import LAPSE_APPEALS_JOB
 from commands.governance.decisions.handlers import (

@@ -9,16 +9,7 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Annotated, Final
 
-from bot.framework.commands import (
-    Command,
-    Confirm,
-    ConfirmWhen,
-    FormSpec,
-    Modal,
-    Page,
-    Permission,
-    SlashCommand,
-)
+from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Modal, Page, Permission, SlashCommand
 from bot.framework.feature import JoinPrompt
 from bot.framework.params import (
     BoolParam,

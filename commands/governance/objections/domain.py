@@ -1,10 +1,153 @@
-"""Pure rules for comparing the wording of amendments."""
+"""The values that services return and that Undo keeps, and the rules for amendments and comments."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from datetime import datetime
+from typing import NamedTuple
+
+from bot.blocks import Block
+from bot.frozen import frozen
+from bot.i18n import LazyText
 from commands.governance.objections.commands import ObjectionKindChoice
-from storage.objections.objections import ObjectionKind
+from storage.objections.objections import CommentOpinion, Objection, ObjectionKind, ObjectionStatus
 from storage.polls.polls import Poll
+
+MAILING_LIST_RESPONSE_MESSAGE_KIND = "mailing list response"
+"""The message kind of a response on a mailing list. Its subject is "group id/objection key"."""
+
+
+@frozen
+class Submission:
+    """What somebody has written in an objection or a comment."""
+
+    text: str
+    remedy: str = ""
+    opinion: CommentOpinion | None = None
+    organization: str = ""
+
+    @classmethod
+    def from_objection(cls, objection: Objection) -> Submission:
+        """Return the current content of an objection or a comment."""
+        return cls(objection.text, objection.remedy, objection.opinion, objection.organization)
+
+
+@frozen
+class ResponseRequest:
+    """Who has been asked to respond, and when they will hear of it."""
+
+    proposer_name: str | None
+    """None if the facilitators have been asked instead."""
+    forecast_lines: Sequence[LazyText] = ()
+
+
+@frozen
+class ObjectionPosted:
+    """An objection was raised or reworded under its author's name."""
+
+    objection: Objection
+    request: ResponseRequest
+    vote_notice: LazyText | None
+    """What it means for the author's vote."""
+
+
+@frozen
+class AnonymousObjectionPosted:
+    """An anonymous objection was raised or reworded."""
+
+    objection: Objection
+    is_author_reachable: bool
+
+
+@frozen
+class ObjectionMaintained:
+    """An answered objection was reopened unchanged."""
+
+    objection: Objection
+    can_request_mediation: bool
+
+
+@frozen
+class CommentPosted:
+    """A comment that needs a response was added or reworded."""
+
+    comment: Objection
+    request: ResponseRequest
+    delays_outcome: bool
+    """Whether a person determines the outcome, and has to wait for the response."""
+
+
+@frozen
+class DiscussionCommentPosted:
+    """A comment was added to the members' discussion."""
+
+    comment: Objection
+    delivery_warnings: Sequence[Block]
+
+
+SubmissionReceipt = (
+    ObjectionPosted | AnonymousObjectionPosted | ObjectionMaintained | CommentPosted | DiscussionCommentPosted
+)
+
+
+@frozen
+class CommentsAnswered:
+    """One response was given to some public comments."""
+
+    poll: Poll
+    answered_count: int
+    unanswered_count: int
+    next_comment: Objection | None
+
+
+@frozen
+class AmendmentVote:
+    """A ranked vote on amendments that has just opened."""
+
+    ranking: Poll
+    parent: Poll
+    parent_extended_until: datetime | None
+
+
+@frozen
+class Settlement:
+    """What Undo needs to reinstate an objection that was resolved, withdrawn or overruled."""
+
+    objection_key: str
+    old_state: ObjectionStatus
+    was_poll_open: bool
+
+
+@frozen
+class Hiding:
+    """The comments that were hidden together, which Undo restores."""
+
+    comment_key: str
+    seq: int
+    old_statuses: list[tuple[int, ObjectionStatus]]
+    """The id and former status of each."""
+
+
+@frozen
+class DeletedComment:
+    """The comment that Undo restores."""
+
+    key: str
+
+
+class ItemChange(NamedTuple):
+    """The changed passages of one item, as old and new text, with the comments that caused them."""
+
+    item_number: str
+    passages: list[tuple[str, str]]
+    comments: Sequence[Objection]
+
+
+class ChangesSinceComments(NamedTuple):
+    """The items that have changed since a public comment period."""
+
+    poll_short_id: str
+    items: list[ItemChange]
 
 
 def collapse_whitespace(text: str) -> str:

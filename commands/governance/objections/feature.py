@@ -10,12 +10,12 @@ from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
-from commands.governance.objections import commands, listeners, lookup, notifications, resources, summaries
-from commands.governance.objections.handlers import amendments, comments, show
+from commands.governance.objections import commands, listeners, notifications, resources, summaries
+from commands.governance.objections.domain import MAILING_LIST_RESPONSE_MESSAGE_KIND
+from commands.governance.objections.handlers import comments, show
 from commands.governance.objections.handlers import objections as objection_handlers
-from commands.governance.objections.models import MAILING_LIST_RESPONSE_MESSAGE_KIND
-from commands.governance.objections.services import mailing_lists
-from commands.governance.objections.services.amendments import apply_amendment_vote_result
+from commands.governance.objections.selectors.objections import get_objection, suggest_objections
+from commands.governance.objections.services import amendments, mailing_lists
 from commands.governance.objections.views import cards
 from commands.polls.domain.events import BindingPollEnded, MailingListCommentReceived, VoteChanged
 from storage.audit_kinds import CommentAudit, ObjectionAudit
@@ -35,13 +35,13 @@ feature = Feature[UnitOfWork](
             record_queries=polls.COMMENT_PERIOD_RECORD_QUERIES,
         ),
     ),
-    commands=collect_handlers(objection_handlers.router, comments.router, amendments.router, show.router),
+    commands=collect_handlers(objection_handlers.router, comments.router, show.router),
     resources=resources.RESOURCES,
     entity_lookups=(
         EntityLookup(
             "objection",
-            lookup.get_objection,
-            lookup.suggest_objections,
+            get_objection,
+            suggest_objections,
             short_id_prefix="O",
             related_details={"poll": show.render_objections_for_poll_details},
             get_start_time=lambda objection: objection.poll.began_at,
@@ -56,7 +56,7 @@ feature = Feature[UnitOfWork](
     ),
     listeners=(
         listen_for(MailingListCommentReceived, mailing_lists.add_emailed_comment),
-        listen_for(BindingPollEnded, apply_amendment_vote_result),
+        listen_for(BindingPollEnded, amendments.apply_amendment_vote_result),
         listen_for(VoteChanged, listeners.sync_objection_with_vote),
         listen_for(MembersRemoved, listeners.void_ineligible_members_objections),
     ),

@@ -7,7 +7,7 @@ from bot.i18n import LazyText, Text
 from bot.rendering.phrases import format_participant
 from commands.common.context import Context
 from commands.governance.objections.commands import UNRESOLVED_STATUSES
-from commands.governance.objections.models import Submission
+from commands.governance.objections.domain import Submission
 from commands.governance.objections.services import anonymous, raising, settling
 from commands.governance.objections.views import confirmations
 from commands.polls.domain.events import VoteChanged

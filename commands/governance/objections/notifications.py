@@ -12,7 +12,8 @@ from bot.framework.context import MessageContext
 from bot.framework.feature import passes_guard
 from bot.framework.inbox import InboxItem
 from commands.common.context import Context
-from commands.governance.objections import lookup, permissions
+from commands.governance.objections import permissions
+from commands.governance.objections.selectors.objections import find_author_participant_number
 from commands.governance.objections.views import cards, discussion, public_comments
 from storage import audit
 from storage.account import change_notices
@@ -75,10 +76,7 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         )
     for objection in objections.list_anonymous_answered(tx, person_id, ctx.inbox_limit):
         membership = memberships.find_latest_for_person(tx, objection.group_id, person_id)
-        if (
-            membership is not None
-            and lookup.find_author_participant_number(ctx, objection) == membership.participant_number
-        ):
+        if membership is not None and find_author_participant_number(ctx, objection) == membership.participant_number:
             item = (
                 cards.render_resolve_or_maintain_prompt(objection)
                 if objection.state == ObjectionStatus.ANSWERED

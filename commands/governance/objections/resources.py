@@ -45,12 +45,7 @@ from commands.polls.selectors.timeline import PollEvent, TimelineEntry, list_tim
 from storage.groups.tables import Participant
 from storage.members.references import StakeholderGroupIndex
 from storage.objections import comments, objections
-from storage.objections.objections import (
-    Objection,
-    ObjectionStatus,
-    ObjectionSupporter,
-    ResponseDisposition,
-)
+from storage.objections.objections import Objection, ObjectionStatus, ObjectionSupporter, ResponseDisposition
 from storage.polls.annotations import get_annotations
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus

@@ -11,6 +11,7 @@ from typing import Final, NamedTuple
 
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
+from commands.rotation.domain import order
 from commands.rotation.domain.confirmation import CONFIRMATION_NOTICE_PERIOD
 from commands.rotation.domain.order import (
     LOOKAHEAD_TURNS,
@@ -19,8 +20,6 @@ from commands.rotation.domain.order import (
     OrderOptions,
     PastTurn,
     PlannedAssignment,
-    choose_backup,
-    plan_turns,
 )
 from commands.rotation.domain.schedule import TurnPeriod, TurnSchedule
 from storage.rotation.pools import PoolMember, TurnHolder
@@ -209,7 +208,7 @@ def plan_rotations(states: Sequence[RotationState], now: datetime) -> dict[str, 
             )
             for period in periods
         ]
-        plan = plan_turns(state.reachable_pool_members, state.order_options, state.served_turns, future)
+        plan = order.plan_turns(state.reachable_pool_members, state.order_options, state.served_turns, future)
         plans[state.rotation.key] = plan[:count]
         running = [
             (
@@ -262,4 +261,6 @@ def _add_clashes(
 def choose_backup_for_running_turn(state: RotationState, turn: Turn, now: datetime) -> ParticipantNumber | None:
     """Return the backup for the rest of a running turn, who is the present one if they can serve."""
     past = [served for served in state.served_turns if served.starts_at < turn.starts_at]
-    return choose_backup(state.reachable_pool_members, state.order_options, past, state.make_future_turn(turn, now))
+    return order.choose_backup(
+        state.reachable_pool_members, state.order_options, past, state.make_future_turn(turn, now)
+    )

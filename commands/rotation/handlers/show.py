@@ -11,21 +11,11 @@ from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter
 from bot.i18n import ShortDay, Text
 from commands.common.context import Context
-from commands.rotation import views
+from commands.rotation import permissions
 from commands.rotation.commands import RotationSection, ShowRotation
 from commands.rotation.domain.confirmation import TurnOfferKind, find_turn_offer_kind
-from commands.rotation.permissions import require_can_swap
-from commands.rotation.selectors import (
-    count_served_turns,
-    describe_schedule,
-    explain_order,
-    find_opt_out,
-    find_own_next_turns,
-    get_override_reason,
-    list_remaining_turns,
-    load_active_states,
-    load_state_with_next_turn,
-)
+from commands.rotation.selectors import plans
+from commands.rotation.views import labels, overview
 from storage.rotation import rotations
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
@@ -51,18 +41,18 @@ def show_rotation(ctx: Context, command: ShowRotation) -> Reply:
         return _explain_turn_order(ctx, active[0])
     is_coordinator = ctx.membership_or_none is not None and ctx.membership.effective_role is Role.COORDINATOR
     if not active:
-        return views.render_no_rotation(ctx.group.id, is_coordinator=is_coordinator)
-    next_turns = find_own_next_turns(ctx, load_active_states(ctx))
+        return overview.render_no_rotation(ctx.group.id, is_coordinator=is_coordinator)
+    next_turns = plans.find_own_next_turns(ctx, plans.load_active_states(ctx))
     blocks: list[Block] = []
     for rotation in active:
-        remaining = list_remaining_turns(ctx.tx, rotation)[: views.MAX_TURNS_SHOWN]
-        blocks += views.render_rotation(
+        remaining = plans.list_remaining_turns(ctx.tx, rotation)[: overview.MAX_TURNS_SHOWN]
+        blocks += overview.render_rotation(
             rotation,
             remaining,
             _list_buttons_for_next_duty(ctx, remaining),
-            describe_schedule(ctx, rotation),
+            plans.describe_schedule(ctx, rotation),
             next_turn=next_turns.get(rotation.key),
-            is_opted_out=find_opt_out(ctx, rotation),
+            is_opted_out=plans.find_opt_out(ctx, rotation),
             shows_cover=not ctx.is_outsider,
             is_coordinator=is_coordinator,
         )
@@ -80,7 +70,7 @@ def _list_buttons_for_next_duty(ctx: Context, remaining: Sequence[Turn]) -> list
                 if turn.is_upcoming
                 else Text("Decline current turn")
             )
-            return views.list_own_turn_buttons(turn, number, ctx.now, label)
+            return labels.list_own_turn_buttons(turn, number, ctx.now, label)
     return []
 
 
@@ -89,29 +79,32 @@ def _explain_turn_order(ctx: Context, target: Rotation | Turn) -> Reply:
 
     For a single turn, also explain how its holders were chosen.
     """
-    tx = ctx.tx
     turn = target if isinstance(target, Turn) else None
-    state, next_turn = load_state_with_next_turn(ctx, target.rotation if isinstance(target, Turn) else target)
+    state, next_turn = plans.load_state_with_next_turn(ctx, target.rotation if isinstance(target, Turn) else target)
     own_turn = None
     if ctx.membership_or_none is not None:
         own_turn = next(
-            (candidate for candidate in state.upcoming_turns if passes_guard(require_can_swap, ctx, candidate)),
+            (
+                candidate
+                for candidate in state.upcoming_turns
+                if passes_guard(permissions.require_can_swap, ctx, candidate)
+            ),
             None,
         )
-    explanation = explain_order(ctx, state)
+    explanation = plans.explain_order(ctx, state)
     if next_turn:
-        explanation.append(views.format_next_turn(next_turn))
+        explanation.append(labels.format_next_turn(next_turn))
     if turn:
-        override_reason = "" if ctx.sees_only_public_content else get_override_reason(tx, turn)
-        explanation.insert(0, views.explain_choice_of_holders(turn, override_reason))
-    schedule = describe_schedule(ctx, state.rotation)
-    blocks = views.render_order_explanation(
+        override_reason = "" if ctx.sees_only_public_content else plans.get_override_reason(ctx.tx, turn)
+        explanation.insert(0, overview.explain_choice_of_holders(turn, override_reason))
+    schedule = plans.describe_schedule(ctx, state.rotation)
+    blocks = overview.render_order_explanation(
         state.rotation,
         state.upcoming_turns[:TURNS_SHOWN_IN_ORDER_EXPLANATION],
-        count_served_turns(ctx, state),
+        plans.count_served_turns(ctx, state),
         explanation,
         schedule,
         own_turn,
     )
-    item = views.make_turn_list_item(turn) if turn else views.make_rotation_list_item(state.rotation, schedule)
+    item = overview.make_turn_list_item(turn) if turn else overview.make_rotation_list_item(state.rotation, schedule)
     return Reply(blocks, list_item=item)

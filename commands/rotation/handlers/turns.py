@@ -1,63 +1,47 @@
-"""Confirming, declining, swapping and assigning turns."""
+"""Confirming, declining, swapping, assigning and skipping turns."""
 
 from __future__ import annotations
+
+from functools import partial
 
 from bot.blocks import ButtonRow
 from bot.contracts.interactions import Reply
 from bot.domain.invitations import InviteeTopic
-from bot.framework.router import CommandRouter
+from bot.framework.feature import passes_guard
+from bot.framework.router import CommandRouter, guard_for
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.common.delivery import forecast
-from commands.rotation import views
-from commands.rotation.commands import ConfirmTurn, DeclineTurn, OverrideTurn, SwapTurn
-from commands.rotation.domain.confirmation import (
-    TurnOfferKind,
-    find_turn_offer_kind,
-)
+from commands.rotation import forms, notifications, permissions
+from commands.rotation.commands import ConfirmTurn, DeclineTurn, EditRotation, OverrideTurn, SkipTurn, SwapTurn
+from commands.rotation.domain.changes import SkippedPeriod
+from commands.rotation.domain.confirmation import TurnOfferKind, find_turn_offer_kind
 from commands.rotation.domain.schedule import TurnPeriod
-from commands.rotation.forms import customize_override_form, customize_swap_form
-from commands.rotation.lookup import (
-    is_callers_next_turn,
-)
-from commands.rotation.notifications import make_cover_forecast, render_holder_warnings
-from commands.rotation.permissions import (
-    require_can_accept_or_decline,
-    require_can_receive_turn_in_swap,
-    require_can_swap,
-    require_unfinished_turn,
-)
-from commands.rotation.replies import confirm_skip
+from commands.rotation.selectors import entities
 from commands.rotation.services import answers, editing, participation, swaps
-from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
+from commands.rotation.services.participation import TurnOverride
+from commands.rotation.views import notices, overview
+from storage.rotation.rotations import Rotation
+from storage.rotation.turns import Turn
 
 router = CommandRouter(Turn)
 
 
-def _is_offered_to_caller(ctx: Context, turn: Turn) -> bool:
-    """Return whether the caller has been asked to take a turn, and has not answered."""
-    number = ctx.membership.participant_number
-    kind = find_turn_offer_kind(turn, number, ctx.now)
-    if kind is not TurnOfferKind.OWN_TURN:
-        return kind not in (None, TurnOfferKind.RECLAIM)
-    holder = turn.find_holder(number)
-    is_announced = turn.state not in (TurnStatus.PLANNED, TurnStatus.RUNNING)
-    return is_announced and holder is not None and holder.state != AssigneeStatus.CONFIRMED
-
-
-@router.command(guards={"turn": require_can_accept_or_decline}, is_implied_target=_is_offered_to_caller)
+@router.command(
+    guards={"turn": permissions.require_can_accept_or_decline}, is_implied_target=entities.is_offered_to_caller
+)
 def confirm_turn(ctx: Context, command: ConfirmTurn) -> Reply:
     """Accept a turn: the caller's own, a proposed swap, one as the backup, or one declined earlier."""
     turn = command.turn
     kind = _get_offer_kind(ctx, turn)
     if kind is TurnOfferKind.SWAP:
-        return views.render_swap_accepted(turn, swaps.accept_swap(ctx, turn))
+        return notices.render_swap_accepted(turn, swaps.accept_swap(ctx, turn))
     if holder := turn.find_holder(ctx.membership.participant_number):
         answers.confirm_own_turn(ctx, turn, holder)
     else:
         answers.take_over_turn(ctx, turn, kind)
-    return views.render_turn_confirmed(turn, ctx.now, is_undo=ctx.is_undo)
+    return notices.render_turn_confirmed(turn, ctx.now, is_undo=ctx.is_undo)
 
 
 def _get_offer_kind(ctx: Context, turn: Turn) -> TurnOfferKind:
@@ -66,7 +50,9 @@ def _get_offer_kind(ctx: Context, turn: Turn) -> TurnOfferKind:
     return kind
 
 
-@router.command(guards={"turn": require_can_accept_or_decline}, is_implied_target=_is_offered_to_caller)
+@router.command(
+    guards={"turn": permissions.require_can_accept_or_decline}, is_implied_target=entities.is_offered_to_caller
+)
 def decline_turn(ctx: Context, command: DeclineTurn) -> Reply:
     """Decline a turn, a request to take over as the backup, or a proposed swap.
 
@@ -76,18 +62,18 @@ def decline_turn(ctx: Context, command: DeclineTurn) -> Reply:
     kind = _get_offer_kind(ctx, turn)
     answers.decline_turn(ctx, turn, kind, command.reason)
     if kind is TurnOfferKind.OWN_TURN:
-        reply = views.render_turn_declined(turn, command.reason)
+        reply = notices.render_turn_declined(turn, command.reason)
     else:
-        reply = Reply.from_text(views.format_swap_or_backup_declined(turn))
+        reply = Reply.from_text(notices.format_swap_or_backup_declined(turn))
     if kind is TurnOfferKind.SWAP:
         return reply
-    return reply.followed_by(make_cover_forecast(ctx, turn).render())
+    return reply.followed_by(notifications.make_cover_forecast(ctx, turn).render())
 
 
 @router.command(
-    guards={"turn": require_can_swap, "for": require_can_receive_turn_in_swap},
-    suggestion_filters={"turn": is_callers_next_turn},
-    customize_form=customize_swap_form,
+    guards={"turn": permissions.require_can_swap, "for": permissions.require_can_receive_turn_in_swap},
+    suggestion_filters={"turn": entities.is_callers_next_turn},
+    customize_form=forms.customize_swap_form,
 )
 def swap_turn(ctx: Context, command: SwapTurn) -> Reply:
     """Ask another member to swap turns, or to take over a running one. The caller keeps it until they accept.
@@ -102,30 +88,56 @@ def swap_turn(ctx: Context, command: SwapTurn) -> Reply:
         ctx, [partner.participant_number], deadline=turn.starts_at, invitee_topic=InviteeTopic.TURN
     )
     return Reply.from_parts(
-        views.format_swap_requested(partner.name, is_exchange=turn.swap_turn_id is not None), planned.render()
+        notices.format_swap_requested(partner.name, is_exchange=turn.swap_turn_id is not None), planned.render()
     )
 
 
-def undo_override(ctx: Context, saved: participation.TurnOverride) -> Reply:
+def undo_override(ctx: Context, saved: TurnOverride) -> Reply:
     """Give a turn back to those who had it."""
     turn = participation.undo_override(ctx, saved)
     return Reply.from_parts(
-        views.format_override_confirmation(turn) if turn.holders else Text("The turn is vacant again."),
-        render_holder_warnings(ctx, {saved.new_number, *turn.holder_numbers}),
+        notices.format_override_confirmation(turn) if turn.holders else Text("The turn is vacant again."),
+        notifications.render_holder_warnings(ctx, {saved.new_number, *turn.holder_numbers}),
     )
 
 
-@router.command(guards={"turn": require_unfinished_turn}, customize_form=customize_override_form, undo=undo_override)
+@router.command(
+    guards={"turn": permissions.require_unfinished_turn},
+    customize_form=forms.customize_override_form,
+    undo=undo_override,
+)
 def override_turn(ctx: Context, command: OverrideTurn) -> Reply:
     """Assign a turn to a member of the coordinator's choice, or skip it if no member is named."""
     turn = command.turn
     if command.who is None:
         skipped = editing.skip_period(ctx, turn.rotation, TurnPeriod(turn.starts_at, turn.ends_at), command.reason)
-        return confirm_skip(ctx, skipped, command.reason)
+        return _confirm_skip(ctx, skipped, command.reason)
     previous = turn.holder_numbers
     override = participation.override_turn(ctx, turn, command.who, command.replaces, command.reason)
     return Reply.from_parts(
-        views.format_override_confirmation(turn),
+        notices.format_override_confirmation(turn),
         ButtonRow(make_undo_buttons(ctx, OverrideTurn, override)),
-        render_holder_warnings(ctx, {*previous, *turn.holder_numbers}),
+        notifications.render_holder_warnings(ctx, {*previous, *turn.holder_numbers}),
     )
+
+
+@router.command(
+    guards={"rotation": guard_for(Rotation, permissions.require_active_rotation)},
+    is_implied_target=partial(passes_guard, permissions.require_active_rotation),
+)
+def skip_turn(ctx: Context, command: SkipTurn) -> Reply:
+    """Skip the turn that starts on a day of the caller's calendar, or else the one that includes that day.
+
+    Raises:
+        CommandError: The rotation has ended, or has no running or future turn on that day.
+    """
+    period = editing.get_period_to_skip(ctx, command.rotation, command.date)
+    return _confirm_skip(ctx, editing.skip_period(ctx, command.rotation, period, command.reason), command.reason)
+
+
+def _confirm_skip(ctx: Context, skipped: SkippedPeriod, reason: str) -> Reply:
+    """Confirm that a turn is skipped, and name the holders who will not hear of it."""
+    reply = overview.render_skipped(
+        skipped, ctx.group.timezone, reason, make_undo_buttons(ctx, EditRotation, skipped.edit)
+    )
+    return reply.followed_by(notifications.render_holder_warnings(ctx, skipped.holder_numbers))

@@ -8,10 +8,11 @@ from bot.domain.delivery_log import Speed
 from bot.errors import CommandError
 from bot.i18n import Code, Text
 from commands.common.context import Context
-from commands.rotation.domain.confirmation import TurnOfferKind, has_vacancy, list_replaceable_holders, needs_cover
-from commands.rotation.lookup import get_pool_member
-from commands.rotation.permissions import require_can_serve, require_not_assigned
-from commands.rotation.services.planning import mark_planned_turn_as_assigned, replan_on_exit
+from commands.rotation import permissions
+from commands.rotation.domain import confirmation
+from commands.rotation.domain.confirmation import TurnOfferKind
+from commands.rotation.selectors.entities import get_pool_member
+from commands.rotation.services import planning
 from storage import audit
 from storage.account import change_notices, notifications
 from storage.audit_kinds import TurnAudit
@@ -41,8 +42,8 @@ def confirm_own_turn(ctx: Context, turn: Turn, holder: TurnAssignment) -> None:
             )
         )
     audit.log_event(ctx, TurnAudit.ACCEPTED, turn)
-    with replan_on_exit(ctx):
-        mark_planned_turn_as_assigned(ctx, turn)
+    with planning.replan_on_exit(ctx):
+        planning.mark_planned_turn_as_assigned(ctx, turn)
         holder.set_state(AssigneeStatus.CONFIRMED, ctx.now)
 
 
@@ -50,15 +51,17 @@ def take_over_turn(ctx: Context, turn: Turn, kind: TurnOfferKind) -> None:
     """Give the turn to the caller, as its backup or after declining it, in a vacancy or in place of a holder."""
     number = ctx.membership.participant_number
     member = get_pool_member(ctx, turn.rotation, number)
-    require_can_serve(ctx, turn, member)
-    replaced = list_replaceable_holders(turn, ctx.now)[:1] if kind is TurnOfferKind.BACKUP else turn.holders[-1:]
-    if has_vacancy(turn):
+    permissions.require_can_serve(ctx, turn, member)
+    replaced = (
+        confirmation.list_replaceable_holders(turn, ctx.now)[:1] if kind is TurnOfferKind.BACKUP else turn.holders[-1:]
+    )
+    if confirmation.has_vacancy(turn):
         replaced = []
-    require_not_assigned(turn, member)
+    permissions.require_not_assigned(turn, member)
     audit.log_event(
         ctx, TurnAudit.TAKEN_OVER, turn, {"previous": [holder.participant_number for holder in replaced], "new": number}
     )
-    with replan_on_exit(ctx):
+    with planning.replan_on_exit(ctx):
         for former in replaced:
             status = _STATUS_AFTER_COVER[former.state] if kind is TurnOfferKind.BACKUP else AssigneeStatus.UNAVAILABLE
             turns.release_assignee(ctx.tx, turn, former, status, ctx.now)
@@ -78,8 +81,8 @@ def decline_turn(ctx: Context, turn: Turn, kind: TurnOfferKind, reason: str) -> 
         raise CommandError(Text("You have already declined this turn."))
     audit_kind = TurnAudit.SWAP_DECLINED if kind is TurnOfferKind.SWAP else TurnAudit.DECLINED
     audit_seq = audit.log_event(ctx, audit_kind, turn, reason=reason)
-    is_asked_as_backup = turn.backup_number == number and needs_cover(turn, ctx.now)
-    with replan_on_exit(ctx):
+    is_asked_as_backup = turn.backup_number == number and confirmation.needs_cover(turn, ctx.now)
+    with planning.replan_on_exit(ctx):
         if kind is TurnOfferKind.SWAP:
             assert turn.swap_requester_number is not None
             requester = notifications.list_person_ids_for_participants(tx, turn.group_id, [turn.swap_requester_number])
@@ -88,7 +91,7 @@ def decline_turn(ctx: Context, turn: Turn, kind: TurnOfferKind, reason: str) -> 
         elif holder and turn.state == TurnStatus.RUNNING:
             holder.set_state(AssigneeStatus.STEPPING_DOWN, ctx.now)
         elif holder:
-            mark_planned_turn_as_assigned(ctx, turn)
+            planning.mark_planned_turn_as_assigned(ctx, turn)
             turns.release_assignee(tx, turn, holder, AssigneeStatus.DECLINED, ctx.now)
         if is_asked_as_backup:
             member = get_pool_member(ctx, turn.rotation, number)

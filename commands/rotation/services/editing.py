@@ -7,10 +7,7 @@ from dataclasses import replace
 from datetime import date, datetime, time
 from itertools import chain
 
-from bot.dates.series import (
-    DayRange,
-    format_day,
-)
+from bot.dates.series import DayRange, format_day
 from bot.dates.timezones import local_to_utc, to_local_date
 from bot.domain.audit_chain import AuditValue
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
@@ -19,24 +16,16 @@ from bot.framework.undo import undo_conflict_error
 from bot.i18n import Text
 from bot.parse.series import add_breaks, edit_series
 from commands.common.context import Context
-from commands.rotation import views
+from commands.rotation import permissions
 from commands.rotation.commands import EditRotation
+from commands.rotation.domain.changes import RotationEdit, RotationSettings, SkippedPeriod, read_settings
 from commands.rotation.domain.confirmation import DAY
 from commands.rotation.domain.role_input import MeetingPhrase
 from commands.rotation.domain.schedule import TurnPeriod
-from commands.rotation.lookup import resolve_pool
-from commands.rotation.models import RotationEdit, RotationSettings, SkippedPeriod, read_settings
-from commands.rotation.permissions import require_active_rotation
-from commands.rotation.selectors import (
-    describe_schedule,
-    list_remaining_turns,
-    load_schedules,
-    load_states,
-)
-from commands.rotation.services import platform_role
-from commands.rotation.services.dates import add_turn, call_off_turn, reschedule_turn
-from commands.rotation.services.lifecycle import find_immediate_period, require_meeting_to_follow
-from commands.rotation.services.planning import replan_on_exit
+from commands.rotation.selectors import plans
+from commands.rotation.selectors.entities import resolve_pool
+from commands.rotation.services import dates, lifecycle, planning, platform_role
+from commands.rotation.views import labels
 from storage import audit
 from storage.audit_kinds import RotationAudit, TurnAudit
 from storage.rotation import pools, rotations, turns
@@ -55,13 +44,13 @@ def edit_rotation(ctx: Context, command: EditRotation) -> RotationEdit:
     settings = _parse_settings(ctx, command)
     _require_role_permission(ctx, read_settings(rotation), settings)
     has_new_start = settings.series.first_day != rotation.series.first_day
-    with replan_on_exit(ctx):
+    with planning.replan_on_exit(ctx):
         edit = _save_settings(ctx, rotation, settings)
         if command.every:
-            require_meeting_to_follow(ctx, rotation)
-        can_start = has_new_start and all(turn.is_upcoming for turn in list_remaining_turns(ctx.tx, rotation))
-        if can_start and (period := find_immediate_period(ctx, rotation)):
-            add_turn(ctx, rotation, period)
+            lifecycle.require_meeting_to_follow(ctx, rotation)
+        can_start = has_new_start and all(turn.is_upcoming for turn in plans.list_remaining_turns(ctx.tx, rotation))
+        if can_start and (period := lifecycle.find_immediate_period(ctx, rotation)):
+            dates.add_turn(ctx, rotation, period)
     return edit
 
 
@@ -123,7 +112,7 @@ def undo_edit(ctx: Context, saved: RotationEdit) -> Rotation:
             would go to people who could not receive it before the edit.
     """
     rotation = rotations.get_by_id(ctx.tx, saved.rotation_id)
-    require_active_rotation(ctx, rotation)
+    permissions.require_active_rotation(ctx, rotation)
     current = read_settings(rotation)
     replaced = saved.before.get_differences(saved.after)
     if replaced.keys() & current.get_differences(saved.after):
@@ -131,22 +120,22 @@ def undo_edit(ctx: Context, saved: RotationEdit) -> Rotation:
     restored = replace(current, **replaced)
     if not restored.has_same_role_holders(current):
         _require_role_permission(ctx, saved.before, restored)
-    with replan_on_exit(ctx):
+    with planning.replan_on_exit(ctx):
         _save_settings(ctx, rotation, restored)
         if "platform_role" in replaced and restored.platform_role and _has_holder_outside_pool(ctx, rotation):
             platform_role.require_can_choose_holders(ctx, restored.platform_role)
         if restored.series.recurrence != current.series.recurrence:
             _restore_periods(ctx, rotation, saved)
-        for turn in list_remaining_turns(ctx.tx, rotation):
+        for turn in plans.list_remaining_turns(ctx.tx, rotation):
             day = rotation.series.get_day(turn.starts_at, ctx.group.timezone)
             if turn.starts_at == saved.edited_at and day < rotation.series.first_day:
-                call_off_turn(ctx, turn, TurnStatus.CANCELLED)  # `starts:today` has added it.
+                dates.call_off_turn(ctx, turn, TurnStatus.CANCELLED)  # `starts:today` has added it.
     return rotation
 
 
 def _has_holder_outside_pool(ctx: Context, rotation: Rotation) -> bool:
     """Return whether an offered turn, even one that is called off for now, is held by somebody not in the pool."""
-    (state,) = load_states(ctx, ctx.group, [rotation])
+    (state,) = plans.load_states(ctx, ctx.group, [rotation])
     pool = {number for number, member in state.members_by_number.items() if member.is_in_pool}
     offered = (turn for turn in state.turns if turn.ends_at > ctx.now and turn.state != TurnStatus.PLANNED)
     return any(
@@ -162,7 +151,7 @@ def _restore_periods(ctx: Context, rotation: Rotation, saved: RotationEdit) -> N
             continue
         is_still_running = turn.state == TurnStatus.RUNNING and turn.starts_at == period.starts_at
         if is_still_running or min(turn.starts_at, period.starts_at) > ctx.now:
-            reschedule_turn(ctx, turn, period)
+            dates.reschedule_turn(ctx, turn, period)
 
 
 def add_to_pool(ctx: Context, rotation: Rotation, members: Sequence[PoolMember]) -> RotationEdit:
@@ -179,7 +168,7 @@ def add_to_pool(ctx: Context, rotation: Rotation, members: Sequence[PoolMember])
             " participants.",
             name=members[0].name,
         )
-        raise CommandError(text, buttons=(views.make_edit_button(rotation),))
+        raise CommandError(text, buttons=(labels.make_edit_button(rotation),))
     before = read_settings(rotation)
     added = tuple(member.participant_number for member in members)
     settings = replace(before, participant_numbers=before.participant_numbers + added)
@@ -192,8 +181,10 @@ def add_to_pool(ctx: Context, rotation: Rotation, members: Sequence[PoolMember])
 def _save_settings(ctx: Context, rotation: Rotation, settings: RotationSettings, reason: str = "") -> RotationEdit:
     """Store a rotation's settings, and log those that differ. Call it within `replan_on_exit`."""
     before = read_settings(rotation)
-    require_change(before, settings, describe_schedule(ctx, rotation))
-    periods = {turn.id: TurnPeriod(turn.starts_at, turn.ends_at) for turn in list_remaining_turns(ctx.tx, rotation)}
+    require_change(before, settings, plans.describe_schedule(ctx, rotation))
+    periods = {
+        turn.id: TurnPeriod(turn.starts_at, turn.ends_at) for turn in plans.list_remaining_turns(ctx.tx, rotation)
+    }
     edit = RotationEdit(rotation.id, before, settings, ctx.now, periods)
     audit.log_event(ctx, RotationAudit.EDITED, rotation, _make_audit_facts(edit), reason=reason)
 
@@ -238,8 +229,8 @@ def get_period_to_skip(ctx: Context, rotation: Rotation, instant: datetime) -> T
     """
     day = to_local_date(instant, ctx.locale.timezone)
     day_end = local_to_utc(datetime.combine(day, time.max), ctx.locale.timezone)
-    (schedule,) = load_schedules(ctx, ctx.group, [rotation])
-    stored = [TurnPeriod(turn.starts_at, turn.ends_at) for turn in list_remaining_turns(ctx.tx, rotation)]
+    (schedule,) = plans.load_schedules(ctx, ctx.group, [rotation])
+    stored = [TurnPeriod(turn.starts_at, turn.ends_at) for turn in plans.list_remaining_turns(ctx.tx, rotation)]
     # Starting near the day keeps a distant date from costing thousands of occurrences.
     lead_time = (2 * schedule.estimate_turn_days() + 7) * DAY
     later = schedule.iterate_periods(max(ctx.now, day_end - lead_time, *(period.ends_at for period in stored)))
@@ -248,7 +239,7 @@ def get_period_to_skip(ctx: Context, rotation: Rotation, instant: datetime) -> T
         text = Text(
             "There is no turn to skip on {day}. {schedule}",
             day=format_day(day),
-            schedule=describe_schedule(ctx, rotation),
+            schedule=plans.describe_schedule(ctx, rotation),
         )
         raise invalid_argument_error("date", text, offers_edit=True)
     return period
@@ -265,10 +256,10 @@ def skip_period(ctx: Context, rotation: Rotation, period: TurnPeriod, reason: st
     day = series.get_day(period.starts_at, timezone)
     series = add_breaks(series, [DayRange(day, day)], series.get_day(ctx.now, timezone), field="date")
     skipped_turns = [
-        turn for turn in list_remaining_turns(ctx.tx, rotation) if series.get_day(turn.starts_at, timezone) == day
+        turn for turn in plans.list_remaining_turns(ctx.tx, rotation) if series.get_day(turn.starts_at, timezone) == day
     ]
     holder_numbers = {number for turn in skipped_turns for number in turn.holder_numbers}
-    with replan_on_exit(ctx):
+    with planning.replan_on_exit(ctx):
         edit = _save_settings(ctx, rotation, replace(read_settings(rotation), series=series), reason)
         for turn in skipped_turns:
             audit.log_event(ctx, TurnAudit.SKIPPED, turn, reason=reason)
@@ -287,5 +278,5 @@ def _resume_skipped_turn(ctx: Context, rotation: Rotation, restored_days: Collec
             turn.state == TurnStatus.SKIPPED
             and rotation.series.get_day(turn.starts_at, turn.group.timezone) in restored_days
         ):
-            reschedule_turn(ctx, turn, TurnPeriod(turn.starts_at, turn.ends_at))
+            dates.reschedule_turn(ctx, turn, TurnPeriod(turn.starts_at, turn.ends_at))
             return

@@ -18,18 +18,13 @@ from bot.ids import PersonId
 from bot.parse.series import get_next_occurrence, make_series
 from bot.rendering.reply_json import serialize_text
 from commands.common.context import Context
-from commands.rotation import views
 from commands.rotation.commands import CreateRotation
 from commands.rotation.domain.role_input import MeetingPhrase, apply_start_hour
 from commands.rotation.domain.schedule import TurnPeriod
-from commands.rotation.lookup import resolve_pool
-from commands.rotation.selectors import (
-    describe_schedule,
-    load_schedules,
-)
-from commands.rotation.services import platform_role
-from commands.rotation.services.dates import add_turn
-from commands.rotation.services.planning import replan_on_exit
+from commands.rotation.selectors import plans
+from commands.rotation.selectors.entities import resolve_pool
+from commands.rotation.services import dates, planning, platform_role
+from commands.rotation.views import labels, overview
 from storage import audit, reminders
 from storage.account import change_notices, notifications
 from storage.audit_kinds import RotationAudit
@@ -84,7 +79,7 @@ def make_rotation(ctx: Context, command: CreateRotation) -> tuple[Rotation, Turn
 
 def require_meeting_to_follow(ctx: Context, rotation: Rotation) -> None:
     """Check that a rotation that follows the meetings would have a turn."""
-    (schedule,) = load_schedules(ctx, ctx.group, [rotation])
+    (schedule,) = plans.load_schedules(ctx, ctx.group, [rotation])
     if rotation.follows_meetings and not any(schedule.iterate_periods(ctx.now)):
         text = Text(
             "There is no upcoming meeting for this rotation to follow. Schedule a meeting first, or enter a"
@@ -98,7 +93,7 @@ def find_immediate_period(ctx: Context, rotation: Rotation) -> TurnPeriod | None
     """Return a first turn that starts now, if the first day is the caller's today and no turn is still due on it."""
     if rotation.follows_meetings:
         return None
-    (schedule,) = load_schedules(ctx, ctx.group, [rotation])
+    (schedule,) = plans.load_schedules(ctx, ctx.group, [rotation])
     today = to_local_date(ctx.now, ctx.locale.timezone)
     if schedule.series.first_day != today or schedule.is_omitted(ctx.now):
         return None
@@ -123,12 +118,14 @@ def require_can_add(ctx: Context, rotation: Rotation, *, allows_duplicate: bool)
         )
     duplicate = next((other for other in active if normalize_name(other.role) == normalize_name(rotation.role)), None)
     if duplicate is not None and not allows_duplicate:
-        text = Text("A rotation for this role already exists. {schedule}", schedule=describe_schedule(ctx, duplicate))
+        text = Text(
+            "A rotation for this role already exists. {schedule}", schedule=plans.describe_schedule(ctx, duplicate)
+        )
         anyway = Text("Start another rotation"), "yes"
         raise CommandError(
             text,
             field_errors=(FieldError("confirmed", text, (anyway,)),),
-            buttons=(views.make_edit_button(duplicate), views.make_end_button(duplicate)),
+            buttons=(labels.make_edit_button(duplicate), labels.make_end_button(duplicate)),
         )
 
 
@@ -154,9 +151,9 @@ def start_rotation(ctx: Context, rotation: Rotation, immediate: TurnPeriod | Non
     if rotation.follows_meetings:
         facts["follows_meetings"] = True
     audit.log_event(ctx, RotationAudit.CREATED, rotation, facts)
-    with replan_on_exit(ctx):
+    with planning.replan_on_exit(ctx):
         if immediate:
-            add_turn(ctx, rotation, immediate)
+            dates.add_turn(ctx, rotation, immediate)
 
 
 @frozen
@@ -196,7 +193,7 @@ def end_rotation(ctx: Context, rotation: Rotation, reason: str) -> RotationEndin
     if ctx.is_undo and answered:
         raise undo_expired_error(
             Text("This cannot be undone, because a member has already accepted or declined a turn in the rotation."),
-            views.make_end_button(rotation),
+            labels.make_end_button(rotation),
         )
 
     seq = audit.log_event(ctx, RotationAudit.ENDED, rotation, reason=reason)
@@ -204,13 +201,13 @@ def end_rotation(ctx: Context, rotation: Rotation, reason: str) -> RotationEndin
     saved = EndedRotation(rotation.id, seq, [(turn.id, turn.state, turn.ends_at) for turn in stopped])
     asked = {number for turn in stopped if turn.state != TurnStatus.PLANNED for number in turn.holder_numbers}
     asked |= {turn.backup_number for turn in stopped if turn.backup_number is not None}
-    with replan_on_exit(ctx):
+    with planning.replan_on_exit(ctx):
         rotation.has_ended = True
     platform_role.sync_platform_roles(ctx, rotation.group_id)
 
     authors = reminders.list_authors_for_rotation(tx, rotation.group_id, rotation.id)
     author_ids = notifications.list_person_ids_for_participants(tx, rotation.group_id, authors)
-    headline = serialize_text(views.format_reminder_warning(rotation))
+    headline = serialize_text(overview.format_reminder_warning(rotation))
     change_notices.add_change_notice(ctx, seq, rotation.role, author_ids, headline=headline)
     relieved_ids = notifications.list_person_ids_for_participants(tx, rotation.group_id, asked)
     if not ctx.is_undo:
@@ -232,7 +229,7 @@ def resume_rotation(ctx: Context, saved: EndedRotation) -> None:
     ):
         raise undo_conflict_error()
     audit.log_event(ctx, RotationAudit.RESUMED, rotation)
-    with replan_on_exit(ctx):
+    with planning.replan_on_exit(ctx):
         rotation.has_ended = False
         for turn_id, state, ends_at in saved.turns:
             turn = turns.get_by_id(tx, turn_id)

@@ -10,12 +10,12 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from commands.rotation import views
+from commands.rotation import permissions
+from commands.rotation.domain.changes import OptOutChange
 from commands.rotation.domain.confirmation import list_replaceable_holders
-from commands.rotation.lookup import get_member_available_for_turn, get_pool_member
-from commands.rotation.models import OptOutChange
-from commands.rotation.permissions import require_can_serve, require_not_assigned, require_unfinished_turn
-from commands.rotation.services.planning import mark_planned_turn_as_assigned, replan_on_exit
+from commands.rotation.selectors import entities
+from commands.rotation.services import planning
+from commands.rotation.views import overview
 from storage import audit
 from storage.account import change_notices, notifications
 from storage.audit_kinds import RotationAudit, TurnAudit
@@ -44,9 +44,9 @@ def override_turn(ctx: Context, turn: Turn, who: PersonRef, replaces: PersonRef 
     Raises:
         CommandError: The member cannot take the turn, or the person to be replaced does not hold it.
     """
-    member = get_member_available_for_turn(ctx, turn, who)
+    member = entities.get_member_available_for_turn(ctx, turn, who)
     former = _list_replaced_holders(ctx, turn, replaces)
-    require_not_assigned(turn, member)
+    permissions.require_not_assigned(turn, member)
     facts: dict[str, AuditValue] = {
         "previous": [holder.participant_number for holder in former],
         "new": member.participant_number,
@@ -59,8 +59,8 @@ def override_turn(ctx: Context, turn: Turn, who: PersonRef, replaces: PersonRef 
         former_states={holder.participant_number: holder.state for holder in former},
         backup_number=turn.backup_number,
     )
-    with replan_on_exit(ctx):
-        mark_planned_turn_as_assigned(ctx, turn)
+    with planning.replan_on_exit(ctx):
+        planning.mark_planned_turn_as_assigned(ctx, turn)
         for holder in former:
             turns.release_assignee(ctx.tx, turn, holder, AssigneeStatus.OVERRIDDEN, ctx.now)
         turn.add_assignment(member.as_turn_holder, AssigneeStatus.AWAITING_CONFIRMATION, ctx.now)
@@ -74,7 +74,7 @@ def undo_override(ctx: Context, saved: TurnOverride) -> Turn:
         CommandError: The turn is over, the new holder has answered, or a former one can no longer serve.
     """
     turn = ctx.tx.get_one(Turn, saved.turn_id)
-    require_unfinished_turn(ctx, turn)
+    permissions.require_unfinished_turn(ctx, turn)
     holder = turn.find_holder(saved.new_number)
     if holder is None or holder.state != AssigneeStatus.AWAITING_CONFIRMATION:
         raise undo_conflict_error()
@@ -83,10 +83,10 @@ def undo_override(ctx: Context, saved: TurnOverride) -> Turn:
         item.entity_key == turn.key for item in notifications.list_notified_items(ctx.tx, person_id)
     )
     facts: dict[str, AuditValue] = {"previous": [saved.new_number]}
-    with replan_on_exit(ctx):
+    with planning.replan_on_exit(ctx):
         for number, state in saved.former_states.items():
-            member = get_pool_member(ctx, turn.rotation, number)
-            require_can_serve(ctx, turn, member)
+            member = entities.get_pool_member(ctx, turn.rotation, number)
+            permissions.require_can_serve(ctx, turn, member)
             former = turn.find_assignment(number)
             if former is None or former.state != AssigneeStatus.OVERRIDDEN or member.is_opted_out:
                 raise undo_conflict_error()
@@ -126,9 +126,9 @@ def set_opt_out(ctx: Context, rotation: Rotation, member: PoolMember, *, rejoin:
     tx = ctx.tx
     is_own = member.participant_number == ctx.membership.participant_number
     if not member.is_in_pool:
-        raise CommandError(views.format_opt_out_status(member.name, is_returning=False))
+        raise CommandError(overview.format_opt_out_status(member.name, is_returning=False))
     if member.is_opted_out is not rejoin and not is_own:
-        raise CommandError(views.format_opt_out_status(member.name, is_returning=rejoin))
+        raise CommandError(overview.format_opt_out_status(member.name, is_returning=rejoin))
     if member.is_opted_out is not rejoin:
         raise CommandError(
             Text("You are already taking part in this rotation.")

@@ -17,25 +17,15 @@ from bot.domain.members import GroupProfile, GroupStatus, Role
 from bot.framework.undo import UNDO_PERIOD
 from commands.common.context import Context
 from commands.common.offices import office_guards, office_holders
-from commands.rotation.domain.confirmation import (
-    CONFIRMATION_NOTICE_PERIOD,
-    find_time_to_tell_coordinators,
-    get_notice_start,
-    get_time_to_ask_backup,
-    has_vacancy,
-    is_away_for_turn,
-)
+from commands.rotation import notifications
+from commands.rotation.domain import confirmation, plan
+from commands.rotation.domain.confirmation import CONFIRMATION_NOTICE_PERIOD
 from commands.rotation.domain.order import PlannedAssignment
-from commands.rotation.domain.plan import RotationState, choose_backup_for_running_turn, plan_rotations
+from commands.rotation.domain.plan import RotationState
 from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.domain.roster import Roster, make_roster
-from commands.rotation.notifications import notify_of_changed_turns
-from commands.rotation.selectors import (
-    get_turns_by_rotation,
-    load_states,
-)
-from commands.rotation.services import platform_role
-from commands.rotation.services.dates import update_turn_dates
+from commands.rotation.selectors.plans import get_turns_by_rotation, load_states
+from commands.rotation.services import dates, platform_role
 from storage import audit
 from storage.audit_kinds import TurnAudit
 from storage.digests import pinned_card
@@ -67,7 +57,7 @@ def replan_turns(ctx: Context, group_id: int, before: Roster) -> None:
     live = [rotation for rotation in existing if not rotation.has_ended or rotation.id in before.rotation_ids]
     states = load_states(ctx, group, live)
     for state in states:
-        update_turn_dates(ctx, state, is_stopped=state.rotation.has_ended or group.status is GroupStatus.CLOSED)
+        dates.update_turn_dates(ctx, state, is_stopped=state.rotation.has_ended or group.status is GroupStatus.CLOSED)
     stored = get_turns_by_rotation(ctx.tx, group_id)
     states = [replace(state, turns=stored[state.rotation.id]) for state in states]
     _update_holders(ctx, states)
@@ -79,14 +69,14 @@ def _update_holders(ctx: Context, states: Sequence[RotationState]) -> None:
     """Release the holders who cannot serve, fill the upcoming turns, and find backups for the running ones."""
     for state in states:
         _update_holder_statuses(ctx, state)
-    had_vacancy = any(has_vacancy(turn) for state in states for turn in state.upcoming_turns)
+    had_vacancy = any(confirmation.has_vacancy(turn) for state in states for turn in state.upcoming_turns)
     _apply_plans(ctx, states)
     if had_vacancy:  # Whoever has filled an offered turn now counts for the planned turns before it.
         _apply_plans(ctx, states)
     for state in states:
         for turn in state.turns:
             if turn.state == TurnStatus.RUNNING:
-                turns.set_backup(ctx.tx, turn, choose_backup_for_running_turn(state, turn, ctx.now), ctx.now)
+                turns.set_backup(ctx.tx, turn, plan.choose_backup_for_running_turn(state, turn, ctx.now), ctx.now)
 
 
 def _publish_changes(ctx: Context, group: GroupProfile, before: Roster) -> None:
@@ -99,7 +89,7 @@ def _publish_changes(ctx: Context, group: GroupProfile, before: Roster) -> None:
     if have_roles_changed or after.next_facilitator_numbers != before.next_facilitator_numbers:
         pinned_card.refresh_pinned_card(ctx.tx, group.id)
     if group.status is not GroupStatus.CLOSED:
-        notify_of_changed_turns(ctx, group.id, before, unfinished)
+        notifications.notify_of_changed_turns(ctx, group.id, before, unfinished)
 
 
 def mark_planned_turn_as_assigned(ctx: Context, turn: Turn) -> None:
@@ -124,17 +114,19 @@ def _get_offer_time(turn: Turn) -> datetime:
 
     An offer fixes the holders, so one that a new holiday brings forward waits until that can no longer be undone.
     """
-    notice_start = get_notice_start(turn.starts_at, turn.group.timezone, turn.group.holidays)
+    notice_start = confirmation.get_notice_start(turn.starts_at, turn.group.timezone, turn.group.holidays)
     return min(max(notice_start, turn.changed_at + UNDO_PERIOD), turn.starts_at - CONFIRMATION_NOTICE_PERIOD)
 
 
 def _list_change_times(state: RotationState, turn: Turn, now: datetime) -> Iterator[datetime | None]:
     """Yield the times at which a turn may need attention although nobody has acted."""
     yield from (_get_offer_time(turn), turn.starts_at, turn.ends_at)
-    yield find_time_to_tell_coordinators(turn, now)
+    yield confirmation.find_time_to_tell_coordinators(turn, now)
     for holder in turn.holders:
         if turn.state == TurnStatus.ASSIGNED and holder.state == AssigneeStatus.AWAITING_CONFIRMATION:
-            yield get_time_to_ask_backup(turn.starts_at, holder.changed_at, turn.group.timezone, turn.group.holidays)
+            yield confirmation.get_time_to_ask_backup(
+                turn.starts_at, holder.changed_at, turn.group.timezone, turn.group.holidays
+            )
     if turn.state == TurnStatus.RUNNING:
         involved = {turn.backup_number, *turn.holder_numbers}
         for member in state.members_by_number.values():
@@ -172,13 +164,13 @@ def _get_status(ctx: Context, turn: Turn, holder: TurnAssignment, member: PoolMe
             ctx.membership_or_none is not None and ctx.membership.participant_number == holder.participant_number
         )
         return AssigneeStatus.WITHDRAWN if is_caller else AssigneeStatus.UNAVAILABLE
-    if holder.state != AssigneeStatus.STEPPING_DOWN and is_away_for_turn(member, turn, ctx.now):
+    if holder.state != AssigneeStatus.STEPPING_DOWN and confirmation.is_away_for_turn(member, turn, ctx.now):
         return AssigneeStatus.AWAY
     return AssigneeStatus.CONFIRMED if holder.state == AssigneeStatus.AWAY else holder.state
 
 
 def _apply_plans(ctx: Context, states: Sequence[RotationState]) -> None:
-    plans = plan_rotations(states, ctx.now)
+    plans = plan.plan_rotations(states, ctx.now)
     for state in states:
         for turn, assignment in zip(state.upcoming_turns, plans[state.rotation.key], strict=True):
             _apply_assignment(ctx, turn, assignment)

@@ -10,13 +10,13 @@ from bot.framework.params import PersonRef
 from bot.i18n import ShortDay, Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from commands.rotation import views
+from commands.rotation import permissions
 from commands.rotation.commands import DeclineTurn
-from commands.rotation.lookup import get_member_available_for_turn, get_pool_member
-from commands.rotation.models import AcceptedSwap
-from commands.rotation.permissions import require_can_serve, require_not_assigned
-from commands.rotation.selectors import list_swappable_turns
-from commands.rotation.services.planning import mark_planned_turn_as_assigned, replan_on_exit
+from commands.rotation.domain.changes import AcceptedSwap
+from commands.rotation.selectors import entities
+from commands.rotation.selectors.plans import list_swappable_turns
+from commands.rotation.services import planning
+from commands.rotation.views import notices
 from storage import audit
 from storage.audit_kinds import TurnAudit
 from storage.rotation import turns
@@ -30,7 +30,7 @@ def request_swap(ctx: Context, turn: Turn, who: PersonRef, return_turn: Turn | N
     Raises:
         CommandError: They cannot take it, the turn in exchange is unsuitable, or this swap is already requested.
     """
-    member = get_member_available_for_turn(ctx, turn, who)
+    member = entities.get_member_available_for_turn(ctx, turn, who)
     if not member.is_taking_part:
         text = Text(
             "You cannot swap with {name}, who is not taking part in this rotation. However, a coordinator"
@@ -44,11 +44,11 @@ def request_swap(ctx: Context, turn: Turn, who: PersonRef, return_turn: Turn | N
     requester = ctx.membership.participant_number
     other = _find_return_turn(ctx, turn, member.participant_number, who, return_turn)
     if other is not None:
-        require_can_serve(ctx, other, get_pool_member(ctx, turn.rotation, requester))
+        permissions.require_can_serve(ctx, other, entities.get_pool_member(ctx, turn.rotation, requester))
     offer = requester, member.participant_number, other.id if other else None
     pending = turn.swap_requester_number, turn.swap_partner_number, turn.swap_turn_id
-    require_change(pending, offer, views.format_swap_requested(member.name, is_exchange=other is not None))
-    with replan_on_exit(ctx):
+    require_change(pending, offer, notices.format_swap_requested(member.name, is_exchange=other is not None))
+    with planning.replan_on_exit(ctx):
         turn.swap_requester_number, turn.swap_partner_number, turn.swap_turn_id = offer
         turn.mark_changed(ctx.now)
     return member
@@ -94,7 +94,7 @@ def accept_swap(ctx: Context, turn: Turn) -> AcceptedSwap:
     audit.log_event(
         ctx, TurnAudit.SWAPPED, turn, {"previous": requester, "new": number, "for": other.short_id if other else ""}
     )
-    with replan_on_exit(ctx):
+    with planning.replan_on_exit(ctx):
         _hand_over(ctx, turn, their_assignment, number, AssigneeStatus.SWAPPED if other else AssigneeStatus.HANDED_OVER)
         if other is not None and own_assignment is not None:
             _hand_over(ctx, other, own_assignment, requester, AssigneeStatus.SWAPPED)
@@ -104,9 +104,9 @@ def accept_swap(ctx: Context, turn: Turn) -> AcceptedSwap:
 def _hand_over(
     ctx: Context, turn: Turn, holder: TurnAssignment, number: ParticipantNumber, status: AssigneeStatus
 ) -> None:
-    member = get_pool_member(ctx, turn.rotation, number)
-    require_can_serve(ctx, turn, member)
-    require_not_assigned(turn, member)
-    mark_planned_turn_as_assigned(ctx, turn)
+    member = entities.get_pool_member(ctx, turn.rotation, number)
+    permissions.require_can_serve(ctx, turn, member)
+    permissions.require_not_assigned(turn, member)
+    planning.mark_planned_turn_as_assigned(ctx, turn)
     turns.release_assignee(ctx.tx, turn, holder, status, ctx.now)
     turn.add_assignment(member.as_turn_holder, AssigneeStatus.CONFIRMED, ctx.now)

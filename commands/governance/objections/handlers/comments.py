@@ -10,7 +10,7 @@ from bot.framework.undo import make_undo_buttons, render_undoable_change
 from bot.i18n import Text, verbatim_text
 from bot.rendering.phrases import format_participant
 from commands.common.context import Context
-from commands.governance.objections import forms, lookup, permissions
+from commands.governance.objections import forms, permissions
 from commands.governance.objections.commands import (
     ConfirmEmailedComment,
     DeleteComment,
@@ -19,7 +19,8 @@ from commands.governance.objections.commands import (
     HideComment,
     ReplyToComment,
 )
-from commands.governance.objections.models import DeletedComment, Hiding
+from commands.governance.objections.domain import DeletedComment, Hiding
+from commands.governance.objections.selectors import objections
 from commands.governance.objections.services import discussion, mailing_lists, moderating
 from commands.governance.objections.views import public_comments
 from commands.governance.objections.views.discussion import render_comment_posted
@@ -43,7 +44,7 @@ def edit_comment(ctx: Context, command: EditComment) -> Reply:
 
 def undo_delete_comment(ctx: Context, saved: DeletedComment) -> Reply:
     """Restore the caller's deleted comment."""
-    discussion.restore_comment(ctx, lookup.get_objection(ctx, saved.key, is_key=True))
+    discussion.restore_comment(ctx, objections.get_objection(ctx, saved.key, is_key=True))
     return Reply.from_text(Text("The comment is visible again."))
 
 

@@ -1,4 +1,4 @@
-"""Handlers that raise, support, respond to, resolve, overrule and withdraw objections."""
+"""Handlers that raise, support, answer and settle objections, and that accept amendments or put them to a vote."""
 
 from __future__ import annotations
 
@@ -6,7 +6,8 @@ from functools import partial
 
 from bot.blocks import Block, Button
 from bot.contracts.interactions import Reply
-from bot.errors import require_change
+from bot.errors import CommandError, require_change
+from bot.framework.calls import button_for
 from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter, guard_for
 from bot.framework.undo import make_undo_buttons
@@ -16,18 +17,22 @@ from commands.common.delivery import forecast
 from commands.governance.objections import forms, permissions
 from commands.governance.objections.commands import (
     JOIN_GROUP_TO_OBJECT_PROMPT,
+    AcceptAmendment,
     MaintainObjection,
     OverruleObjection,
     RaiseObjection,
     ResolveObjection,
     RespondToObjection,
+    ShowObjection,
     SupportObjection,
+    VoteOnAmendments,
     WithdrawObjection,
 )
-from commands.governance.objections.models import Settlement
+from commands.governance.objections.domain import Settlement
 from commands.governance.objections.selectors import items
-from commands.governance.objections.services import anonymous, raising, responding, settling
+from commands.governance.objections.services import amendments, anonymous, raising, responding, settling
 from commands.governance.objections.views import cards, confirmations, public_comments
+from commands.polls.selectors.forecasts import render_opening_forecast
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls import voters
 from storage.polls.polls import Poll
@@ -155,3 +160,31 @@ def _render_author_forecast(ctx: Context, objection: Objection) -> tuple[Block, 
     return forecast.make_participant_forecast(
         ctx, [objection.author_number], deadline=objection.poll.closes_at
     ).render()
+
+
+@router.command(guards={"objection": permissions.require_can_accept_amendment})
+def accept_amendment(ctx: Context, command: AcceptAmendment) -> Reply:
+    """Replace an item's text with an objection's wording, and record that as the response.
+
+    Raises:
+        CommandError: The wording has changed since the caller read it, or the item cannot be edited now.
+    """
+    objection = command.objection
+    if command.version not in ("", str(objection.text_seq)):
+        text = Text("This amendment has been edited since you viewed it.")
+        raise CommandError(
+            text,
+            buttons=(button_for(Text("Details"), partial(ShowObjection, objection=objection), objection.group_id),),
+        )
+    return amendments.accept_amendment(ctx, objection)
+
+
+@router.command(
+    guards={"item": guard_for(Poll, permissions.require_can_open_amendment_vote)},
+    suggestion_filters={"only": permissions.is_unresolved_amendment},
+)
+def open_amendment_vote(ctx: Context, command: VoteOnAmendments) -> Reply:
+    """Open a ranked vote between an item's amendments and its current text."""
+    vote = amendments.open_vote(ctx, command)
+    reply = confirmations.render_amendment_vote_opened(vote)
+    return reply.followed_by(render_opening_forecast(ctx, vote.ranking))

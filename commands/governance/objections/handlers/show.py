@@ -14,9 +14,8 @@ from bot.i18n import Bold, Text, verbatim_text
 from commands.common.context import Context
 from commands.governance.objections import permissions
 from commands.governance.objections.commands import ListComments, ShowCommentDisposition, ShowObjection
-from commands.governance.objections.lookup import list_objections_and_comments, list_thread
-from commands.governance.objections.permissions import require_public_comment_poll
 from commands.governance.objections.selectors import available_buttons, comment_impact
+from commands.governance.objections.selectors.objections import list_objections_and_comments, list_thread
 from commands.governance.objections.views import cards, discussion, public_comments
 from commands.governance.objections.views.comment_impact import render_changes_since_comments
 from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
@@ -47,28 +46,32 @@ def render_objections_for_poll_details(ctx: Context, poll: Poll) -> RelatedDetai
         blocks += render_changes_since_comments(changes)
     raised = list_objections_and_comments(ctx.tx, poll)
     raised.sort(key=lambda objection: (not objection.is_open, objection.is_discussion, -objection.number))
-    replies = comments.list_replies(ctx.tx, raised)
-    supporters = objections.list_supporters(ctx.tx, poll.id) if raised else []
-    timeline = list_timeline(ctx, poll, raised[: cards.MAX_OBJECTIONS_SHOWN], MAX_REASONS_IN_DETAILS)
-    if timeline:
-        blocks.append(Paragraph(Bold(Text("Discussion"))))
-    for entry in timeline:
-        match entry.content:
-            case Objection() as objection:
-                if not objection.is_comment:
-                    blocks.append(Footnote(Text("Objection")))
-                buttons = discussion.list_thread_buttons(objection, replies)
-                buttons += available_buttons.list_objection_buttons(ctx, objection)
-                blocks += _render_objection(objection, supporters, buttons, show_item_number=poll.item_count > 0)
-            case PollEvent() as event:
-                blocks.append(Footnote(event.text))
-            case vote:
-                blocks.append(render_reason(poll, vote))
+    blocks += _render_discussion(ctx, poll, raised)
     if len(raised) > cards.MAX_OBJECTIONS_SHOWN:
         blocks.append(cards.make_objection_menu(raised))
     if ctx.membership_or_none is not None and passes_guard(permissions.require_open_for_comments, ctx, poll):
         return RelatedDetails(tuple(blocks), (public_comments.make_comment_button(poll),))
     return RelatedDetails(tuple(blocks), ())
+
+
+def _render_discussion(ctx: Context, poll: Poll, raised: list[Objection]) -> Iterable[Block]:
+    replies = comments.list_replies(ctx.tx, raised)
+    supporters = objections.list_supporters(ctx.tx, poll.id) if raised else []
+    timeline = list_timeline(ctx, poll, raised[: cards.MAX_OBJECTIONS_SHOWN], MAX_REASONS_IN_DETAILS)
+    if timeline:
+        yield Paragraph(Bold(Text("Discussion")))
+    for entry in timeline:
+        match entry.content:
+            case Objection() as objection:
+                if not objection.is_comment:
+                    yield Footnote(Text("Objection"))
+                buttons = discussion.list_thread_buttons(objection, replies)
+                buttons += available_buttons.list_objection_buttons(ctx, objection)
+                yield from _render_objection(objection, supporters, buttons, show_item_number=poll.item_count > 0)
+            case PollEvent() as event:
+                yield Footnote(event.text)
+            case vote:
+                yield render_reason(poll, vote)
 
 
 @router.command()
@@ -148,7 +151,7 @@ def _render_comments(ctx: Context, page_comments: Sequence[Objection]) -> Iterab
             yield from public_comments.render_comment(comment, buttons)
 
 
-@router.command(guards={"poll": require_public_comment_poll})
+@router.command(guards={"poll": permissions.require_public_comment_poll})
 def show_comment_disposition(ctx: Context, command: ShowCommentDisposition) -> Reply:
     """Show a summary of a poll's public comments, and a page of comments with their responses."""
     tx = ctx.tx

@@ -7,7 +7,7 @@ from difflib import SequenceMatcher
 
 from bot.framework import visibility
 from commands.common.context import Context
-from commands.governance.objections.models import ChangesSinceComments, ItemChange
+from commands.governance.objections.domain import ChangesSinceComments, ItemChange
 from storage.objections import comments
 from storage.polls import polls
 from storage.polls.polls import Poll

@@ -18,15 +18,10 @@ from bot.i18n import Code, LazyText, Text
 from bot.ids import ParticipantNumber
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
-from commands.governance.objections import lookup
-from commands.governance.objections.commands import (
-    UNRESOLVED_STATUSES,
-    SupportObjection,
-    VoteOnAmendments,
-)
-from commands.governance.objections.domain import collapse_whitespace
-from commands.governance.objections.lookup import list_amendments
-from commands.governance.objections.models import AmendmentVote
+from commands.governance.objections import domain
+from commands.governance.objections.commands import UNRESOLVED_STATUSES, SupportObjection, VoteOnAmendments
+from commands.governance.objections.domain import AmendmentVote
+from commands.governance.objections.selectors.objections import find_author_participant_number, list_amendments
 from commands.governance.objections.services import responding
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain import item_lists
@@ -51,15 +46,15 @@ _RANKING_SEPARATORS = str.maketrans("|>=", "/›＝")
 
 def require_distinct_amendment_wording(ctx: Context, item: Poll, wording: str, participant: ParticipantNumber) -> None:
     """Check that a wording differs from the item's text and from other authors' amendments."""
-    if collapse_whitespace(wording) == collapse_whitespace(item.text or item.question):
+    if domain.collapse_whitespace(wording) == domain.collapse_whitespace(item.text or item.question):
         raise invalid_argument_error(
             "resolve",
             Text("Your amendment is the same as the current text. Enter the new wording that you propose."),
         )
     for amendment in list_amendments(ctx.tx, item):
         if (
-            collapse_whitespace(amendment.remedy) == collapse_whitespace(wording)
-            and lookup.find_author_participant_number(ctx, amendment) != participant
+            domain.collapse_whitespace(amendment.remedy) == domain.collapse_whitespace(wording)
+            and find_author_participant_number(ctx, amendment) != participant
         ):
             support = button_for(Text("Support"), partial(SupportObjection, objection=amendment), amendment.group_id)
             raise CommandError(
@@ -78,7 +73,7 @@ def _record_response(ctx: Context, objection: Objection, text: LazyText, resolut
     Call this before editing the item, so that nobody is asked to make the edit again.
     """
     responding.record_response(ctx, objection, _format_for_group(ctx, text), resolution)
-    responding.notify_participant(ctx, lookup.find_author_participant_number(ctx, objection))
+    responding.notify_participant(ctx, find_author_participant_number(ctx, objection))
 
 
 def accept_amendment(ctx: Context, objection: Objection) -> Reply:
@@ -156,7 +151,7 @@ def open_vote(ctx: Context, command: VoteOnAmendments) -> AmendmentVote:
 
 
 def _make_option_label(text: str) -> str:
-    plain = collapse_whitespace(text).translate(_RANKING_SEPARATORS)
+    plain = domain.collapse_whitespace(text).translate(_RANKING_SEPARATORS)
     return plain if len(plain) <= _MAX_LABEL_LENGTH else f"{plain[:_MAX_LABEL_LENGTH].rstrip()}…"
 
 

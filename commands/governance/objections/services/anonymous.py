@@ -24,8 +24,8 @@ from commands.governance.objections.commands import (
     ResolveObjection,
     WithdrawObjection,
 )
-from commands.governance.objections.lookup import find_author_participant_number
 from commands.governance.objections.selectors.items import get_poll_item_by_number_or_title
+from commands.governance.objections.selectors.objections import find_author_participant_number
 from commands.polls.selectors import determination
 from commands.polls.selectors.own_vote import find_own_voter
 from storage.account import notifications

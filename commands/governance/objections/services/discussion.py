@@ -10,8 +10,8 @@ from bot.framework.undo import undo_conflict_error
 from bot.i18n import Plural, Text
 from commands.common.context import Context
 from commands.common.delivery import forecast
-from commands.governance.objections import lookup
-from commands.governance.objections.models import DiscussionCommentPosted
+from commands.governance.objections.domain import DiscussionCommentPosted
+from commands.governance.objections.selectors import objections
 from storage import audit
 from storage.account import delivery_log, notifications
 from storage.audit_kinds import CommentAudit
@@ -72,7 +72,7 @@ def post_comment(ctx: Context, poll: Poll, text: str, thread: Sequence[Objection
 
 def post_reply(ctx: Context, comment: Objection, text: str) -> DiscussionCommentPosted:
     """Add a reply at the end of a comment's thread. A reply to a reply joins the same thread."""
-    thread = lookup.list_thread(ctx.tx, comment)
+    thread = objections.list_thread(ctx.tx, comment)
     if len(thread) > MAX_REPLIES:
         raise CommandError(
             Text("This thread has reached the limit of {n} replies. Add a new comment instead.", n=MAX_REPLIES)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from commands.common import moderation
 from commands.common.context import Context
-from commands.governance.objections.models import Hiding
+from commands.governance.objections.domain import Hiding
 from commands.governance.objections.services import responding
 from commands.polls.services.editing.deadlines import postpone_deadline_for_objection
 from storage import audit

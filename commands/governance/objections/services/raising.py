@@ -12,7 +12,7 @@ from commands.common.context import Context
 from commands.common.delivery import forecast
 from commands.governance.objections import domain, permissions
 from commands.governance.objections.commands import UNRESOLVED_STATUSES, AuthorAttributionChoice, RaiseObjection
-from commands.governance.objections.models import (
+from commands.governance.objections.domain import (
     AnonymousObjectionPosted,
     CommentPosted,
     DiscussionCommentPosted,

@@ -8,13 +8,14 @@ from bot.errors import invalid_argument_error
 from bot.i18n import LazyText, Text
 from bot.ids import ParticipantNumber, PersonId
 from commands.common.context import Context
-from commands.governance.objections import lookup, permissions
+from commands.governance.objections import permissions
 from commands.governance.objections.commands import RespondToObjection
-from commands.governance.objections.models import (
+from commands.governance.objections.domain import (
     MAILING_LIST_RESPONSE_MESSAGE_KIND,
     CommentsAnswered,
     ObjectionMaintained,
 )
+from commands.governance.objections.selectors.objections import find_author_participant_number
 from commands.governance.objections.views import confirmations
 from commands.polls.selectors.own_vote import does_objection_replace_vote, find_own_voter
 from commands.polls.services import guests
@@ -140,6 +141,4 @@ def notify_participant(
 
 def notify_author(ctx: Context, objection: Objection) -> None:
     """Tell an objection's real author, even an anonymous one, what the caller has done."""
-    notify_participant(
-        ctx, lookup.find_author_participant_number(ctx, objection), actor=ctx.membership.participant_number
-    )
+    notify_participant(ctx, find_author_participant_number(ctx, objection), actor=ctx.membership.participant_number)

@@ -6,7 +6,7 @@ from bot.blocks import Button
 from bot.framework.undo import undo_conflict_error
 from commands.common.context import Context
 from commands.governance.objections import permissions
-from commands.governance.objections.models import Settlement
+from commands.governance.objections.domain import Settlement
 from commands.governance.objections.services import anonymous, responding
 from commands.polls.selectors.own_vote import is_objection_a_vote
 from commands.polls.services.editing.deadlines import postpone_deadline_for_objection

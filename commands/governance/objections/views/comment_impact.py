@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.blocks import Block, Heading, Paragraph
 from bot.i18n import Bold, LazyText, Text, TextArg
 from bot.rendering.phrases import format_text_or_erased_placeholder, join_lines
-from commands.governance.objections.models import ChangesSinceComments, ItemChange
+from commands.governance.objections.domain import ChangesSinceComments, ItemChange
 from commands.polls.views.labels import format_objection_author
 from storage.objections.objections import Objection
 

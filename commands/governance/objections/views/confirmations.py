@@ -14,7 +14,7 @@ from bot.i18n import LazyText, ShortDateTime, Text, verbatim_text
 from bot.rendering.phrases import format_participant, format_text_or_erased_placeholder, join_lines
 from commands.common.delivery.mentions import OPT_IN_BUTTON
 from commands.governance.objections.commands import SupportObjection
-from commands.governance.objections.models import (
+from commands.governance.objections.domain import (
     AmendmentVote,
     AnonymousObjectionPosted,
     CommentPosted,

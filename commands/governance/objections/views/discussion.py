@@ -10,13 +10,9 @@ from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for, undo_buttons_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, Text, verbatim_text
-from bot.rendering.phrases import (
-    format_participant,
-    format_text_or_erased_placeholder,
-    join_lines,
-)
+from bot.rendering.phrases import format_participant, format_text_or_erased_placeholder, join_lines
 from commands.governance.objections.commands import DeleteComment, EditComment, ReplyToComment, ShowObjection
-from commands.governance.objections.models import DiscussionCommentPosted
+from commands.governance.objections.domain import DiscussionCommentPosted
 from commands.governance.objections.views import cards, public_comments
 from storage.objections.objections import Objection, ObjectionStatus
 

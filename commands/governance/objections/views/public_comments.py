@@ -29,7 +29,7 @@ from commands.governance.objections.commands import (
     RespondToObjection,
     ShowCommentDisposition,
 )
-from commands.governance.objections.models import CommentsAnswered
+from commands.governance.objections.domain import CommentsAnswered
 from commands.governance.objections.views.cards import make_resolve_or_maintain_buttons
 from commands.polls.views.labels import format_objection_author, make_consensus_call_button
 from storage.objections.comments import CommentCounts, HiddenComments, PollWithUnansweredComments

@@ -11,7 +11,7 @@ from bot.contracts.interactions import FieldType, Form, FormField, Reply
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from bot.rendering.formatter import format_plain_text
-from commands.action_items.api import add_mediation
+from commands.action_items.services.lifecycle import add_mediation
 from commands.common.context import Context
 from commands.optional.liaisons.commands import RequestLiaisonMediation
 from storage.optional.liaisons import LiaisonSide

@@ -1,27 +1,28 @@
-"""What handlers, forms and pages read about a rotation. Nothing here writes."""
+"""Loading a rotation's schedule, members and planned turns."""
 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime
+from itertools import islice
 
-from bot.dates.series import (
-    describe_breaks,
-    list_remaining_breaks,
-)
+from bot.dates.series import describe_breaks, list_remaining_breaks
 from bot.domain.members import GroupProfile
 from bot.framework import hooks
 from bot.framework.summaries import SummaryContext
 from bot.i18n import LazyText, StakeholderName, Text, TextArg
 from commands.common.context import Context
-from commands.rotation import views
 from commands.rotation.domain.next_turn import NextTurn, find_next_turns
-from commands.rotation.domain.plan import RotationState
-from commands.rotation.domain.schedule import MeetingSchedule, TurnSchedule
+from commands.rotation.domain.plan import RotationState, plan_rotations
+from commands.rotation.domain.schedule import MeetingSchedule, TurnPeriod, TurnSchedule
+from commands.rotation.views import labels, overview
 from storage import audit
 from storage.audit_kinds import TurnAudit
 from storage.groups import groups
 from storage.rotation import pools, rotations, turns
+from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
 from storage.session import UnitOfWork
@@ -101,7 +102,7 @@ def describe_schedule(ctx: Context, rotation: Rotation) -> LazyText:
     if rotation.follows_meetings:
         return Text(
             "A new turn starts {recurrence}.",
-            recurrence=rotation.series.describe_limits(views.describe_recurrence(rotation), today),
+            recurrence=rotation.series.describe_limits(labels.describe_recurrence(rotation), today),
         )
     recurrence = rotation.series.describe(today, timezone)
     text = Text("A new turn starts {recurrence}.", recurrence=recurrence)
@@ -123,9 +124,9 @@ def explain_order(ctx: Context, state: RotationState) -> list[LazyText]:
     is_parallel = any(
         turn.rotation_id != state.rotation.id for turn in turns.list_unfinished(ctx.tx, state.rotation.group_id)
     )
-    rules = views.list_order_rules(state, is_parallel=is_parallel)
+    rules = overview.list_order_rules(state, is_parallel=is_parallel)
     if not ctx.is_outsider:
-        rules += views.list_availability_notes(state, is_coordinator=ctx.is_coordinator)
+        rules += overview.list_availability_notes(state, is_coordinator=ctx.is_coordinator)
     return rules
 
 
@@ -160,3 +161,18 @@ def list_pool_names(ctx: Context, rotation: Rotation) -> list[TextArg]:
     pool = pools.get_pool_members(ctx.tx, rotation, ctx.now)
     members = [pool[number] for number in rotation.participant_numbers if number in pool]
     return [member.name for member in members if member.is_reachable and member.is_taking_part]
+
+
+def plan_first_turns(
+    ctx: Context, rotation: Rotation, immediate: TurnPeriod | None, count: int
+) -> list[tuple[datetime, list[PoolMember]]]:
+    """Return the start and the holders of up to `count` turns. `immediate` is a first turn that starts now."""
+    active = rotations.list_active(ctx.tx, ctx.group.id)
+    *others, state = load_states(ctx, ctx.group, [*active, rotation])
+    periods = [immediate] if immediate else []
+    periods += islice(state.schedule.iterate_periods(ctx.now), count - len(periods))
+    plan = plan_rotations([*others, replace(state, preview_periods=periods)], ctx.now)[rotation.key]
+    return [
+        (period.starts_at, [state.members_by_number[holder.participant_number] for holder in assigned.holders])
+        for period, assigned in zip(periods, plan, strict=True)
+    ]

@@ -1,4 +1,4 @@
-"""Rendering of action items: lists, details, confirmations, inbox items and minutes."""
+"""The lines, buttons, lists, details and confirmations of action items."""
 
 from __future__ import annotations
 
@@ -11,7 +11,6 @@ from bot.blocks import (
     Block,
     Button,
     ButtonRow,
-    ButtonStyle,
     FieldList,
     Footnote,
     Heading,
@@ -25,23 +24,11 @@ from bot.blocks import (
 from bot.contracts.interactions import Reply
 from bot.dates.series import Series
 from bot.dates.timezones import get_timezone
-from bot.domain.delivery_log import Speed
-from bot.domain.invitations import InviteeTopic
 from bot.domain.members import MemberAccess
 from bot.framework.calls import SELECTED, button_for, select_for, undo_buttons_for, unparsed
-from bot.framework.email_updates import link_title_to_entity_page
-from bot.framework.inbox import InboxItem
 from bot.framework.params import CLEARED
 from bot.i18n import Bold, Code, DueDate, LazyText, Plural, ShortDay, Text, join_and, verbatim_text
-from bot.rendering.phrases import (
-    ensure_full_stop,
-    format_hiding_notice,
-    format_name_or_placeholder,
-    format_saved_notice,
-    join_lines,
-    with_group_name,
-    with_label,
-)
+from bot.rendering.phrases import ensure_full_stop, format_hiding_notice, format_saved_notice, join_lines, with_label
 from commands.action_items.commands import (
     AddActionItem,
     AddProgressNote,
@@ -60,16 +47,21 @@ from commands.action_items.commands import (
     ShowActionItem,
     TakeActionItem,
 )
-from commands.action_items.domain import DAY, WEEK
-from commands.action_items.models import Access, ItemSnapshot, PastedItem
-from storage.action_items import ActionAssignment, ActionItem, ActionItemStatus, InboxAssignment, ProgressNote
-from storage.groups.tables import Participant
+from commands.action_items.domain import DAY, WEEK, Access, ItemSnapshot, PastedItem
+from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
 
 _MAX_NOTES_IN_CHAT = 5
 """The number of progress notes that the details show. The item's page shows all."""
 _MAX_PROGRESS_MARKS = 12
 _MAX_SHORT_TEXT_LENGTH = 100
 """The length to which texts are cut in lists. An item's text may be a whole chat message."""
+
+_LIST_TITLES = {
+    ListFilter.OPEN: Text("Open action items"),
+    ListFilter.OVERDUE: Text("Overdue action items"),
+    ListFilter.DONE: Text("Completed action items"),
+    ListFilter.CANCELLED: Text("Cancelled action items"),
+}
 
 
 def shorten_item_text(item: ActionItem) -> str:
@@ -109,13 +101,14 @@ def format_item_summary(item: ActionItem) -> LazyText:
     """Say in one sentence who has to do an action item by when, or when it was closed."""
     text = shorten_item_text(item)
     if item.ended_at is None:
-        return _describe_task(text, item.assignee_names, DueDate(item.due_at) if item.due_at else None)
+        return describe_task(text, item.assignee_names, DueDate(item.due_at) if item.due_at else None)
     if item.state is ActionItemStatus.DONE:
         return Text("“{text}” was completed on {day}.", text=text, day=ShortDay(item.ended_at))
     return Text("“{text}” was cancelled on {day}.", text=text, day=ShortDay(item.ended_at))
 
 
-def _describe_task(text: str, names: str, due: DueDate | ShortDay | None) -> LazyText:
+def describe_task(text: str, names: str, due: DueDate | ShortDay | None) -> LazyText:
+    """Say who has to do what, and by when."""
     if not names and due is None:
         return Text("“{text}” is unassigned and has no due date.", text=text)
     if due is None:
@@ -133,7 +126,7 @@ def format_recurrence(series: Series | None, now: datetime) -> Text | None:
 def format_pasted_item(line: PastedItem, now: datetime) -> LazyText:
     """Say what a line of a pasted list would add."""
     names = ", ".join(member.name for member in line.command.who or ())
-    task = _describe_task(line.command.text, names, DueDate(line.dates.due_at) if line.dates.due_at else None)
+    task = describe_task(line.command.text, names, DueDate(line.dates.due_at) if line.dates.due_at else None)
     recurrence = format_recurrence(line.dates.series, now)
     return join_lines(task, recurrence) if recurrence else task
 
@@ -155,15 +148,14 @@ def _format_progress(item: ActionItem) -> LazyText:
     )
 
 
-# Buttons
-
-
-def _make_done_button(item: ActionItem) -> Button:
+def make_done_button(item: ActionItem) -> Button:
+    """Return the button that completes an action item."""
     label = Text("Mark my part as done") if item.has_parts else Text("Mark as done")
     return button_for(label, partial(CompleteActionItem, action=item), item.group_id)
 
 
-def _make_decline_button(item: ActionItem) -> Button:
+def make_decline_button(item: ActionItem) -> Button:
+    """Return the button that declines an action item."""
     label = Text("Decline my part") if item.has_parts else Text("Decline")
     return button_for(label, partial(DeclineActionItem, action=item), item.group_id)
 
@@ -171,10 +163,6 @@ def _make_decline_button(item: ActionItem) -> Button:
 def make_paste_button(group_id: int) -> Button:
     """Build the button that asks for a list of action items."""
     return button_for(Text("Paste a list"), ImportActionItems, group_id)
-
-
-def _make_more_time_button(item: ActionItem) -> Button:
-    return button_for(Text("Extend due date"), partial(EditActionItem, action=item, extend=True), item.group_id)
 
 
 def _make_date_button(item: ActionItem, label: LazyText) -> Button:
@@ -198,16 +186,6 @@ def make_button_for_expired_undo(item: ActionItem) -> Button:
         if item.ended_at
         else button_for(Text("Details"), partial(ShowActionItem, action=item), item.group_id)
     )
-
-
-# Lists
-
-_LIST_TITLES = {
-    ListFilter.OPEN: Text("Open action items"),
-    ListFilter.OVERDUE: Text("Overdue action items"),
-    ListFilter.DONE: Text("Completed action items"),
-    ListFilter.CANCELLED: Text("Cancelled action items"),
-}
 
 
 def format_pinned_card_line(item: ActionItem, *, is_overdue: bool) -> LazyText:
@@ -262,9 +240,6 @@ def make_web_list_item(item: ActionItem, now: datetime) -> ListItem:
     elif when is not None:
         text = with_label(Text("Due {day}:", day=ShortDay(when)), assignees)
     return ListItem(item.short_id, verbatim_text(shorten_item_text(item)), text, item.created_at)
-
-
-# Details
 
 
 def render_details(
@@ -344,7 +319,7 @@ def make_item_buttons(item: ActionItem, access: Access) -> tuple[Button, ...]:
     if access.has_done_part:
         buttons.append(replace(make_reopen_button(item), label=Text("Reopen my part")))
     elif access.is_assignee or (access.can_manage and not item.has_parts):
-        buttons.append(_make_done_button(item))
+        buttons.append(make_done_button(item))
     if access.can_manage and item.has_parts and (access.has_done_part or not access.is_assignee):
         complete = partial(CompleteActionItem, action=item, everyone=True)
         buttons.append(button_for(Text("Mark as done for everyone"), complete, item.group_id))
@@ -358,7 +333,7 @@ def make_item_buttons(item: ActionItem, access: Access) -> tuple[Button, ...]:
         stop = partial(EditActionItem, action=item, every=unparsed(CLEARED.value))
         buttons.append(button_for(Text("Stop repeating"), stop, item.group_id))
     if access.can_decline:
-        buttons.append(_make_decline_button(item))
+        buttons.append(make_decline_button(item))
     if access.can_manage:
         buttons.append(button_for(Text("Cancel action item"), partial(CancelActionItem, action=item), item.group_id))
     return tuple(buttons)
@@ -382,9 +357,6 @@ def render_due_date_extension_buttons(item: ActionItem, timezone: str, now: date
     ]
     other = _make_date_button(item, Text("Choose another date"))
     return Paragraph(Text("How much more time is needed?")), ButtonRow((*dates, other))
-
-
-# Confirmations
 
 
 def render_confirmation(label: LazyText, text: LazyText, buttons: Sequence[Button] = (), note: str = "") -> Reply:
@@ -480,119 +452,6 @@ def render_ended(item: ActionItem, following: ActionItem | None) -> Reply:
     return Reply.from_parts(parts, ButtonRow(buttons))
 
 
-# Inbox and digests
-
-
-def _format_public_line(own: InboxAssignment, now: datetime) -> LazyText:
-    item = own.item
-    text = shorten_item_text(item)
-    if own.is_new and _format_decline(own.assignment) and not item.is_overdue(now):
-        return Text("“{text}” ({id}) was declined, so it is now assigned to you.", text=text, id=item.short_id)
-    if item.due_at is None:
-        return Text("“{text}” ({id}) is assigned to you.", text=text, id=item.short_id)
-    if item.due_at <= now:
-        return Text("“{text}” ({id}) is overdue.", text=text, id=item.short_id)
-    return Text(
-        "“{text}” ({id}) is assigned to you, and is due {due}.", text=text, id=item.short_id, due=DueDate(item.due_at)
-    )
-
-
-def make_inbox_item(own: InboxAssignment, now: datetime, group_name: str) -> InboxItem:
-    """Build an assignee's inbox item, which announces a new action item or reminds them of an older one.
-
-    `group_name` is empty if the item belongs to the current group.
-    """
-    item, assignment, is_new = own
-    text = shorten_item_text(item)
-    speed = Speed.DAILY if assignment.was_declined else Speed.AT_ONCE
-
-    def make_item(subject: LazyText, status: LazyText, *buttons: Button) -> InboxItem:
-        return InboxItem(
-            with_group_name(group_name, with_label(verbatim_text(ensure_full_stop(text)), status)),
-            (_make_done_button(item), *buttons),
-            push_notification_text=with_group_name(group_name, subject),
-            due_at=item.due_at,
-            invitee_topic=InviteeTopic.ACTION_ITEM,
-            public_line=_format_public_line(own, now),
-            speed=speed if is_new else Speed.DIGEST,
-            sender_number=assignment.assigner_number or item.creator_number,
-            needs_deadline_reminder=item.due_at is not None,
-            change_fingerprint=str(assignment.assigned_at),
-            web_link_target=replace(make_web_list_item(item, now), text=with_group_name(group_name, status)),
-        )
-
-    extend = _make_more_time_button(item)
-    assigned = with_label(Text("Assigned to you:"), format_quoted_text(item))
-    reminder = None
-    if item.due_at is not None:
-        summary, status = _format_due_status(text, item.due_at, now)
-        reminder = make_item(summary, status, extend)
-        if not is_new:
-            return reminder
-    assigner = assignment.assigner
-    if assigner is None:
-        return make_item(assigned, Text("There is no due date."))
-
-    decline = _make_decline_button(item)
-    if item.due_at is not None and item.is_overdue(now):
-        summary, status = _format_due_status(text, item.due_at, now)
-        origin = _format_decline(assignment) or Text("It was assigned to you by {name}.", name=assigner.name)
-        announcement = make_item(summary, join_lines(status, origin), extend, decline)
-    else:
-        announcement = make_item(assigned, _format_origin(item, assignment, assigner), decline)
-        if assigner.membership is not None and not assignment.was_declined:
-            announcement = replace(announcement, card=_render_assignment_card(item, assigner, group_name, decline))
-    return replace(announcement, item_shown_in_reminder=reminder)
-
-
-def _format_due_status(text: str, due_at: datetime, now: datetime) -> tuple[Text, Text]:
-    """Say when an action item is or was due, with and without its text."""
-    due = DueDate(due_at)
-    if due_at <= now:
-        return Text("“{text}” was due {due}.", text=text, due=due), Text("It was due {due}.", due=due)
-    return Text("“{text}” is due {due}.", text=text, due=due), Text("Due {due}.", due=due)
-
-
-def _render_assignment_card(
-    item: ActionItem, assigner: Participant, group_name: str, decline: Button
-) -> tuple[Block, ...]:
-    due = Text("Due {due}.", due=DueDate(item.due_at)) if item.due_at else Text("There is no due date.")
-    recurrence = format_recurrence(item.series, item.changed_at)
-    origin = Text("Assigned to you by {name}.", name=assigner.name)
-    if group_name:
-        origin = Text("Assigned to you by {name} in {group}.", name=assigner.name, group=group_name)
-    details = button_for(Text("Details"), partial(ShowActionItem, action=item), item.group_id)
-    return (
-        Heading(shorten_item_text(item)),
-        Paragraph(join_lines(due, recurrence) if recurrence else due),
-        ButtonRow((replace(_make_done_button(item), style=ButtonStyle.PRIMARY), decline, details)),
-        Footnote(origin, item.short_id),
-    )
-
-
-def _format_decline(assignment: ActionAssignment) -> Text | None:
-    """Say who declined the action item, or return None unless a current member did."""
-    former = assignment.assigner
-    if not assignment.was_declined or former is None or former.membership is None:
-        return None
-    return Text("It is now assigned to you, because {name} has declined it.", name=former.name)
-
-
-def _format_origin(item: ActionItem, assignment: ActionAssignment, assigner: Participant) -> LazyText:
-    if reason := _format_decline(assignment):
-        return join_lines(reason, Text("Due {due}.", due=DueDate(item.due_at))) if item.due_at else reason
-    name = assigner.name
-    has_left = assigner.membership is None
-    if item.due_at is None:
-        if has_left:
-            return Text("It is now assigned to you, because {name} has left the group.", name=name)
-        return Text("Assigned by {name}.", name=name)
-    due = DueDate(item.due_at)
-    if has_left:
-        return Text("Due {due}. It is now assigned to you, because {name} has left the group.", due=due, name=name)
-    return Text("Due {due}. Assigned by {name}.", due=due, name=name)
-
-
 def make_remind_and_reassign_buttons(item: ActionItem) -> tuple[Button, ...]:
     """Build a coordinator's buttons for an overdue action item: remind the assignees, or reassign it."""
     reassign = button_for(Text("Reassign"), partial(AssignActionItem, action=item), item.group_id)
@@ -603,25 +462,3 @@ def _make_remind_button(item: ActionItem) -> Button:
     first, *others = item.pending_assignees
     label = Text("Remind assignees") if others else Text("Remind {name}", name=first.name)
     return button_for(label, partial(RemindAssignees, action=item), item.group_id)
-
-
-# Minutes
-
-
-def format_added_item_for_minutes(item: ActionItem) -> LazyText:
-    """Format the line of the minutes that records a new action item."""
-    names = ", ".join(assignee.name for assignee in item.assignees)
-    added = _describe_task(shorten_item_text(item), names, ShortDay(item.due_at) if item.due_at else None)
-    return with_label(Text("New action item:"), link_title_to_entity_page(added, item.group_id, item.short_id))
-
-
-def format_completed_item_for_minutes(item: ActionItem, actor_name: str) -> LazyText:
-    """Format the line of the minutes that records who completed an action item."""
-    done: LazyText = Text(
-        "{name} completed the action item “{text}”.",
-        name=format_name_or_placeholder(actor_name),
-        text=shorten_item_text(item),
-    )
-    if item.done_times:  # No single person completed it.
-        done = format_item_summary(item)
-    return Text("{link}", link=link_title_to_entity_page(done, item.group_id, item.short_id))

@@ -1,4 +1,4 @@
-"""Finding and suggesting rotations, turns and the members who can take them."""
+"""Finding and suggesting the rotations, turns and members that a command names."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from bot.contracts.interactions import Suggestion, SystemActor
 from bot.dates import DayBoundary
 from bot.dates.predicates import is_date
 from bot.domain.members import Role
-from bot.errors import CommandError, ErrorCode, invalid_argument_error, not_found_error
+from bot.errors import CommandError, ErrorCode, invalid_argument_error, not_found_error, permission_denied_error
 from bot.framework.feature import SuggestionFilter, passes_guard
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.framework.params import PersonRef
@@ -24,9 +24,11 @@ from bot.parse.member_names import format_ambiguous_name
 from bot.parse.tokenizer import parse_short_id_number
 from bot.parse.values import ArgumentConversionError
 from commands.common.context import Context
-from commands.rotation import views
-from commands.rotation.domain.role_input import list_role_synonyms, normalize_role_name
-from commands.rotation.permissions import require_can_serve
+from commands.rotation import permissions
+from commands.rotation.commands import OptOutOfRotation
+from commands.rotation.domain import role_input
+from commands.rotation.domain.confirmation import TurnOfferKind, find_turn_offer_kind
+from commands.rotation.views import labels
 from storage.db.normalize import filter_matches, normalize_name
 from storage.groups import groups
 from storage.groups.tables import StakeholderGroup
@@ -35,12 +37,15 @@ from storage.members.memberships import Member
 from storage.rotation import pools, rotations, turns
 from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
-from storage.rotation.turns import Turn
+from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
 
 _MENTION_SEPARATOR = r"\s+(?:(?:{and}|&)\s+)?(?=<?@)"
 
 
 _EVERYONE_KEYWORDS = make_keyword_set("everyone all")
+
+MAX_NAMED_MEMBERS = 10
+"""The most members that one command can add or opt out. Each opt-out has its own Undo."""
 
 
 def get_rotation(ctx: Context, text: str, *, is_key: bool) -> Rotation:
@@ -63,7 +68,7 @@ def get_rotation(ctx: Context, text: str, *, is_key: bool) -> Rotation:
 
 def _find_by_role(ctx: Context, text: str) -> Rotation | None:
     """Return the role's active rotation, or else its latest. Raise `CommandError` if several are active."""
-    role = normalize_name(normalize_role_name(" ".join(text.split())))
+    role = normalize_name(role_input.normalize_role_name(" ".join(text.split())))
     matches = [
         rotation for rotation in rotations.list_rotations(ctx.tx, ctx.group.id) if normalize_name(rotation.role) == role
     ]
@@ -117,7 +122,7 @@ def suggest_rotations(ctx: Context, text: str, is_suitable: SuggestionFilter) ->
         candidates,
         text,
         is_suitable,
-        lambda rotation: " ".join((rotation.short_id, *list_role_synonyms(rotation.role))),
+        lambda rotation: " ".join((rotation.short_id, *role_input.list_role_synonyms(rotation.role))),
     )
     matches.sort(key=lambda rotation: rotation.has_ended)
     return [
@@ -141,7 +146,7 @@ def suggest_turns(ctx: Context, text: str, is_suitable: SuggestionFilter) -> Seq
     if ctx.membership_or_none is not None:
         matches.sort(key=lambda turn: turn.find_holder(ctx.membership.participant_number) is None)
     return [
-        Suggestion(turn.short_id, views.format_turn_autocomplete_label(turn)) for turn in matches[:MAX_MENU_OPTIONS]
+        Suggestion(turn.short_id, labels.format_turn_autocomplete_label(turn)) for turn in matches[:MAX_MENU_OPTIONS]
     ]
 
 
@@ -180,7 +185,7 @@ def get_member_available_for_turn(ctx: Context, turn: Turn, person: PersonRef) -
     member = get_pool_member(ctx, turn.rotation, membership.participant_number)
     if turn.find_holder(member.participant_number):
         raise CommandError(Text("{name} is already assigned to this turn.", name=member.name))
-    require_can_serve(ctx, turn, member)
+    permissions.require_can_serve(ctx, turn, member)
     return member
 
 
@@ -192,7 +197,7 @@ def list_members_available_for_turn(ctx: Context, turn: Turn) -> list[PoolMember
         for member in pool.values()
         if not member.lacks_stakeholder_group
         and not turn.find_holder(member.participant_number)
-        and passes_guard(partial(require_can_serve, member=member), ctx, turn)
+        and passes_guard(partial(permissions.require_can_serve, member=member), ctx, turn)
     ]
 
 
@@ -274,3 +279,36 @@ def _resolve_name(ctx: Context, name: str) -> StakeholderGroup | Member:
     except CommandError as error:
         raise invalid_argument_error("pool", error.text) from error
     return stakeholder
+
+
+def is_offered_to_caller(ctx: Context, turn: Turn) -> bool:
+    """Return whether the caller has been asked to take a turn, and has not answered."""
+    number = ctx.membership.participant_number
+    kind = find_turn_offer_kind(turn, number, ctx.now)
+    if kind is not TurnOfferKind.OWN_TURN:
+        return kind not in (None, TurnOfferKind.RECLAIM)
+    holder = turn.find_holder(number)
+    is_announced = turn.state not in (TurnStatus.PLANNED, TurnStatus.RUNNING)
+    return is_announced and holder is not None and holder.state != AssigneeStatus.CONFIRMED
+
+
+def list_named_numbers(ctx: Context, command: OptOutOfRotation) -> list[ParticipantNumber]:
+    """List the participants whom the command concerns, and check that the caller may act for them."""
+    if command.who is None:
+        return [ctx.membership.participant_number]
+    people = command.who if isinstance(command.who, tuple) else (command.who,)
+    numbers = []
+    for person in people:
+        if not isinstance(person, PersonRef) or len(people) > MAX_NAMED_MEMBERS:
+            text = Text("Name up to {maximum} members individually.", maximum=MAX_NAMED_MEMBERS)
+            raise invalid_argument_error("who", text)
+        if person.membership_id != ctx.membership.id and not ctx.is_coordinator:
+            raise permission_denied_error(
+                Text("Only a coordinator can opt someone else out of a rotation or add them back.")
+            )
+        member = memberships.find_member(ctx.tx, person.membership_id) if person.membership_id else None
+        if member is None:
+            text = Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name)
+            raise invalid_argument_error("who", text, offers_edit=True)
+        numbers.append(member.participant_number)
+    return list(dict.fromkeys(numbers))

@@ -16,9 +16,9 @@ from bot.i18n import Code, Text
 from bot.ids import ParticipantNumber
 from bot.parse.due_dates import resolve_due_date
 from bot.parse.series import NO_OCCURRENCE_TEXT, edit_series, make_series
+from commands.action_items import domain
 from commands.action_items.commands import AddActionItem, EditActionItem
-from commands.action_items.domain import find_next_due_time
-from commands.action_items.models import DueDates
+from commands.action_items.domain import DueDates
 from commands.common.context import Context
 from storage import action_items
 from storage.action_items import ActionItem
@@ -138,4 +138,4 @@ def _edit_series(ctx: Context, command: EditActionItem, dates: DueDates) -> DueD
 
 
 def _find_due_time(ctx: Context, series: Series, previous: datetime | None) -> datetime | None:
-    return find_next_due_time(series, previous, ctx.now, ctx.group.timezone, ctx.group.holidays)
+    return domain.find_next_due_time(series, previous, ctx.now, ctx.group.timezone, ctx.group.holidays)

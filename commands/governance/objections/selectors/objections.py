@@ -13,8 +13,8 @@ from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
 from commands.common.context import Context
+from commands.governance.objections import domain
 from commands.governance.objections.commands import UNRESOLVED_STATUSES
-from commands.governance.objections.domain import is_new_wording
 from commands.governance.objections.views import cards
 from commands.polls.services import guests
 from storage.db.normalize import filter_matches
@@ -121,5 +121,5 @@ def list_amendments(tx: UnitOfWork, item: Poll) -> list[Objection]:
     return [
         objection
         for objection in raised
-        if objection.state in UNRESOLVED_STATUSES and is_new_wording(item, objection.remedy)
+        if objection.state in UNRESOLVED_STATUSES and domain.is_new_wording(item, objection.remedy)
     ]

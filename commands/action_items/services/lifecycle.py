@@ -1,0 +1,466 @@
+"""Adding, editing, assigning, ending, reopening and repeating action items."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Sequence
+from dataclasses import replace
+from datetime import datetime
+from typing import Final
+
+from bot.blocks import Block
+from bot.contracts.interactions import Reply
+from bot.domain.audit_chain import AuditValue, format_timestamp
+from bot.errors import invalid_argument_error, require_change
+from bot.framework.events import ActionItemChanged
+from bot.framework.hooks import ExtensionPoint
+from bot.framework.params import CLEARED, get_edited_value
+from bot.framework.undo import UNDO_PERIOD, undo_conflict_error
+from bot.i18n import DueDate, Text
+from bot.ids import ParticipantNumber, PersonId
+from bot.rendering.reply_json import serialize_text
+from commands.action_items import domain, permissions, selectors
+from commands.action_items.commands import AddActionItem, AssignedMembers, EditActionItem, MediationCommand
+from commands.action_items.domain import (
+    ActionItemAssigning,
+    ActionItemEnding,
+    ActionItemReopening,
+    ItemChange,
+    ItemSnapshot,
+)
+from commands.action_items.notifications import render_delivery_notes
+from commands.action_items.services import due_dates, notes, recording
+from commands.action_items.services.recording import LOSS_AUDIT_KINDS, REPEAT_JOB
+from commands.action_items.views import cards
+from commands.common.context import Context
+from storage import action_items, audit
+from storage.account import change_notices, delivery_log, notifications
+from storage.action_items import ActionItem, ActionItemStatus
+from storage.audit_kinds import ActionItemAudit
+from storage.db.normalize import normalize_name
+from storage.db.short_ids import allocate_number
+from storage.members import memberships
+from storage.polls.polls import Poll
+
+added_in_meeting_hook: Final = ExtensionPoint[Callable[[Context, str], Iterable[Block]]]()
+"""`(ctx, meeting_key)`: what follows the confirmation of an action item that was added from a meeting."""
+
+
+def add_item(
+    ctx: Context,
+    command: AddActionItem,
+    *,
+    mediated_decision_id: int | None = None,
+    mediated_objection_id: int | None = None,
+) -> ActionItem:
+    """Add an action item, which is the caller's own unless `who` is given, and tell its assignees.
+
+    Raises:
+        CommandError: An assignee has left, the due date is invalid, the daily quota is used up, or the poll
+            or decision cannot be followed up.
+    """
+    assignees = [ctx.membership.participant_number]
+    if command.who is not None:
+        permissions.require_can_assign_to(
+            ctx, command.who, is_mediation=bool(mediated_decision_id or mediated_objection_id)
+        )
+        assignees = [member.participant_number for member in command.who]
+    dates = due_dates.make_due_dates(ctx, command, assignees)
+    poll = selectors.find_source_poll(ctx, command)
+
+    item = ActionItem(
+        key=ctx.generate_key(),
+        group_id=ctx.group.id,
+        number=allocate_number(ctx.tx, ctx.group.id, "action"),
+        text=command.text,
+        label=command.workstream,
+        normalized_label=normalize_name(command.workstream),
+        link=ctx.request.platform_info.permalink or None,
+        creator_number=ctx.membership.participant_number,
+        created_at=ctx.now,
+        changed_at=ctx.now,
+        due_at=dates.due_at,
+        series=dates.series,
+        occurrence_at=dates.occurrence_at,
+        is_for_each=command.each,
+        poll_id=poll.id if poll else None,
+        mediated_decision_id=mediated_decision_id,
+        mediated_objection_id=mediated_objection_id,
+    )
+    _save_new_item(ctx, item, assignees)
+    return item
+
+
+def add_mediation(
+    ctx: Context, command: MediationCommand, *, decision_id: int | None = None, objection_id: int | None = None
+) -> Reply:
+    """Add an action item for a mediator, and return its confirmation.
+
+    Without a decision or an objection it is an ordinary action item, which facilitators can manage too.
+
+    Raises:
+        CommandError: The mediator has left, the due date is invalid, or the daily quota is used up.
+    """
+    task = AddActionItem(text=command.text, who=command.who, due=command.due, each=False)
+    item = add_item(ctx, task, mediated_decision_id=decision_id, mediated_objection_id=objection_id)
+    return cards.render_added(item, ctx.now).followed_by(render_delivery_notes(ctx, item))
+
+
+def _save_new_item(ctx: Context, item: ActionItem, assignees: Sequence[ParticipantNumber]) -> None:
+    action_items.set_assignees(ctx.tx, item, assignees)
+    ctx.tx.save(item)
+    facts: dict[str, AuditValue] = {**_make_facts(ctx, item), "assignees": [*assignees]}
+    if item.due_at is not None:
+        facts["due"] = format_timestamp(item.due_at)
+    # The assignees of a series know about it, so they are only reminded before each date.
+    is_repeat = item.previous_id is not None
+    before = assignees if is_repeat else ()
+    recording.record_change(
+        ctx, item, ActionItemAudit.ADDED, before, facts, is_automatic=is_repeat, link=item.link or ""
+    )
+
+
+def _make_facts(ctx: Context, item: ActionItem) -> dict[str, AuditValue]:
+    facts: dict[str, AuditValue] = {"text": item.text}
+    if item.label:
+        facts["workstream"] = item.label
+    if item.poll_id is not None:
+        facts["poll"] = ctx.tx.get_one(Poll, item.poll_id).short_id
+    if item.series is not None:
+        facts["every"] = item.series.recurrence.rule
+    return facts
+
+
+def edit_item(ctx: Context, command: EditActionItem) -> None:
+    """Change the given values of an open action item.
+
+    Raises:
+        CommandError: A value is invalid or not the caller's to change, the quota is used up, or nothing would change.
+    """
+    item = command.action
+    before = ItemSnapshot.from_item(item)
+    assignees = before.assignees
+    if command.who is not None:
+        members = () if command.who is CLEARED else command.who
+        assignees = sorted(member.participant_number for member in members)
+        if assignees != before.assignees:
+            permissions.require_can_assign_to(ctx, members, is_mediation=item.is_mediation)
+            ctx.emit_event(ActionItemAssigning(item, members))
+    is_for_each = item.is_for_each if command.each is None else command.each
+    after = replace(
+        before,
+        text=command.text or item.text,
+        label=get_edited_value(command.workstream, item.label) or "",
+        poll_id=_get_edited_poll_id(ctx, command),
+        dates=due_dates.edit_due_dates(ctx, command, assignees),
+        assignees=assignees,
+        is_for_each=is_for_each,
+        done_times=before.done_times if is_for_each else {},
+    )
+    require_change(before, after, cards.format_item_summary(item))
+    released = set(before.assignees) - {*assignees, ctx.membership.participant_number}
+    if after.poll_id != before.poll_id or (item.has_parts and (released or not is_for_each)):
+        permissions.require_can_manage(ctx, item)
+    _apply_snapshot(ctx, item, after)
+    _end_if_all_done(ctx, item)
+
+
+def _get_edited_poll_id(ctx: Context, command: EditActionItem) -> int | None:
+    if command.decision is CLEARED:
+        return None
+    poll = command.decision.poll if command.decision else command.poll
+    if poll is CLEARED:
+        return None
+    if poll is None or poll.id == command.action.poll_id:
+        return command.action.poll_id
+    if command.decision:
+        permissions.require_decision_in_force(ctx, command.decision)
+    permissions.require_poll_allows_follow_up(ctx, poll)
+    return poll.id
+
+
+def undo_change(ctx: Context, item: ActionItem, change: ItemChange) -> None:
+    """Restore an action item. Its assignees are checked as in any assignment, but no quota is spent.
+
+    Raises:
+        CommandError: It has changed again, an assignee can no longer have it, or the caller has lost their role.
+    """
+    before = change.before
+    if ItemSnapshot.from_item(item) != change.after:
+        raise undo_conflict_error()
+    if ctx.membership.participant_number not in before.assignees:
+        permissions.require_can_manage(ctx, item)
+    if returning := set(before.assignees) - set(item.assignee_numbers):
+        members = tuple(filter(None, (memberships.find_by_number(ctx.tx, item.group_id, n) for n in returning)))
+        if len(members) < len(returning):
+            raise undo_conflict_error()
+        ctx.emit_event(ActionItemAssigning(item, members))
+    if ctx.membership.participant_number in returning:
+        _retract_undone_edit(ctx, item, ActionItemAudit.DECLINED)
+    if item.ended_at is not None and before.ended_at is None:
+        _mark_as_open(ctx, item)
+    if before.dates.series is not None and action_items.find_next_occurrence(ctx.tx, item.id):
+        raise undo_conflict_error()
+    _apply_snapshot(ctx, item, before)
+    if before.ended_at is not None:
+        end_item(ctx, item, before.state, before.result)
+        item.ended_at = before.ended_at
+
+
+def _apply_snapshot(ctx: Context, item: ActionItem, new: ItemSnapshot) -> None:
+    """Set everything except the status, and log and announce what differs."""
+    if new.assignees != item.assignee_numbers:
+        set_assignees(ctx, item, new.assignees, ActionItemAudit.ASSIGNED)
+    item.occurrence_at = new.dates.occurrence_at
+    if new.dates.due_at != item.due_at:
+        _set_due_date(ctx, item, new.dates.due_at)
+    old = ItemSnapshot.from_item(item)
+    item.text = new.text
+    item.label = new.label
+    item.normalized_label = normalize_name(new.label)
+    item.poll_id = new.poll_id
+    item.series = new.dates.series
+    item.is_for_each = new.is_for_each
+    for assignment in item.assignments:
+        assignment.done_at = new.done_times.get(assignment.participant_number)
+    if ItemSnapshot.from_item(item) == old:
+        return
+    _retract_undone_edit(ctx, item, ActionItemAudit.EDITED)
+    item.mark_changed(ctx.now)
+    recording.record_change(ctx, item, ActionItemAudit.EDITED, recording.list_responsible(item), _make_facts(ctx, item))
+    for poll_id in filter(None, {old.poll_id} ^ {new.poll_id}):
+        ctx.emit_event(ActionItemChanged(item.group_id, ctx.tx.get_one(Poll, poll_id).short_id))
+
+
+def _set_due_date(ctx: Context, item: ActionItem, due_at: datetime | None) -> None:
+    """Change the due date of an action item, and tell the other assignees."""
+    _retract_undone_edit(ctx, item, ActionItemAudit.RESCHEDULED)
+    item.mark_changed(ctx.now)
+    facts = audit.make_affected_facts(ctx, [item.creator_number, *recording.list_responsible(item)])
+    if item.due_at is not None:
+        facts["from"] = format_timestamp(item.due_at)
+    headline = Text("“{text}” no longer has a due date.", text=item.text)
+    if due_at is not None:
+        facts["to"] = format_timestamp(due_at)
+        headline = Text("“{text}” is now due {due}.", text=item.text, due=DueDate(due_at))
+    item.due_at = due_at
+    audit_seq = audit.log_event(ctx, ActionItemAudit.RESCHEDULED, item, facts)
+    recording.notify_of_edit(ctx, item, audit_seq, serialize_text(headline))
+    recording.reschedule_reminders_and_refresh_card(ctx, item)
+
+
+def _retract_undone_edit(ctx: Context, item: ActionItem, kind: ActionItemAudit) -> None:
+    if ctx.is_undo and (entry := audit.find_latest_of_kind(ctx.tx, item.group_id, item.short_id, kind)):
+        is_callers = entry.actor_number == ctx.membership.participant_number
+        if is_callers and ctx.now - entry.created_at < UNDO_PERIOD:
+            change_notices.retract_change_notice(ctx.tx, item.group_id, entry.seq, ctx.now)
+
+
+def end_item(
+    ctx: Context, item: ActionItem, state: ActionItemStatus, result: str = "", *, is_automatic: bool = False
+) -> None:
+    """Mark an action item as done or cancelled, or replace the result of one that is done."""
+    item.mark_changed(ctx.now)
+    before = recording.list_responsible(item)
+    item.state = state
+    item.result = result
+    if item.ended_at is None:
+        if item.done_times and not before:  # No part is left, but the creator is still waiting.
+            before = [item.creator_number]
+        item.ended_at = ctx.now
+        ctx.emit_event(ActionItemEnding(item))
+    if state is ActionItemStatus.DONE:
+        recording.record_change(ctx, item, ActionItemAudit.COMPLETED, before, is_automatic=is_automatic, note=result)
+        add_next_occurrence(ctx, item)
+    else:
+        recording.record_change(ctx, item, ActionItemAudit.CANCELLED, before, is_automatic=is_automatic, reason=result)
+
+
+def complete_item(ctx: Context, item: ActionItem, note: str, *, is_for_everyone: bool) -> None:
+    """Complete the caller's part of an open action item if they have one, and otherwise the whole item."""
+    if item.has_parts and permissions.is_assignee(ctx, item) and not is_for_everyone:
+        _complete_part(ctx, item, note)
+        return
+    if item.has_parts:
+        permissions.require_can_manage(ctx, item)
+    end_item(ctx, item, ActionItemStatus.DONE, note)
+
+
+def _complete_part(ctx: Context, item: ActionItem, note: str) -> None:
+    """Mark the caller's part as done. The last part completes the action item."""
+    permissions.require_part_pending(ctx, item)
+    if note:
+        notes.add_note(ctx, item, note)
+    for assignment in item.assignments:
+        if assignment.participant_number == ctx.membership.participant_number:
+            assignment.done_at = ctx.now
+    delivery_log.schedule_bulk_notification_planning(ctx.tx, [ctx.person_id], ctx.now)
+    if item.pending_assignees:
+        item.mark_changed(ctx.now)
+        recording.record_change(ctx, item, ActionItemAudit.PART_COMPLETED, recording.list_responsible(item))
+    else:
+        end_item(ctx, item, ActionItemStatus.DONE)
+
+
+def _end_if_all_done(ctx: Context, item: ActionItem) -> None:
+    """Complete an action item whose remaining assignees have all done their parts."""
+    if item.assignees and not item.pending_assignees:
+        end_item(ctx, item, ActionItemStatus.DONE, is_automatic=True)
+
+
+def reopen_item(ctx: Context, item: ActionItem) -> None:
+    """Return an action item to those who had not finished it, or else reopen the caller's part, or else all parts."""
+    caller = ctx.membership.participant_number
+    parts = set(item.done_times)
+    if item.ended_at is not None and item.pending_assignees:
+        parts = set()
+    elif caller in parts:
+        parts = {caller}
+    _mark_as_open(ctx, item, parts)
+    for assignee in item.pending_assignees:
+        if assignee.membership is None and not item.is_mediation:
+            remove_assignee(ctx, item, assignee.number)
+
+
+def _mark_as_open(ctx: Context, item: ActionItem, parts: Collection[ParticipantNumber] = ()) -> None:
+    before = recording.list_responsible(item)
+    if item.ended_at is not None:
+        ctx.emit_event(ActionItemReopening(item))
+        _take_back_series(ctx, item)
+        decision = selectors.find_decision(ctx, item) if ctx.is_undo and item.is_suspended else None
+        if decision is None or decision.is_in_force:  # Undo must not lift a suspension.
+            item.suspending_decision_id = None
+    for assignment in item.assignments:
+        if assignment.participant_number in parts:
+            assignment.done_at = None
+    item.mark_changed(ctx.now)
+    item.state = ActionItemStatus.OPEN
+    item.result = ""
+    item.ended_at = None
+    if item.creator_number not in recording.list_responsible(item):  # The creator must not hear that it has ended.
+        for person_id in notifications.list_person_ids_for_participants(ctx.tx, item.group_id, [item.creator_number]):
+            change_notices.delete_change_notices(ctx.tx, person_id, item.group_id, item.short_id, LOSS_AUDIT_KINDS)
+    recording.record_change(ctx, item, ActionItemAudit.REOPENED, before)
+
+
+def set_assignees(
+    ctx: Context,
+    item: ActionItem,
+    assignees: Sequence[ParticipantNumber],
+    kind: ActionItemAudit,
+    assigner: ParticipantNumber | None = None,
+) -> None:
+    """Replace the assignees of an open action item. See `record_change` for `kind` and `assigner`."""
+    item.mark_changed(ctx.now)
+    before = recording.list_responsible(item)
+    facts: dict[str, AuditValue] = {"from": [*item.assignee_numbers], "to": [*assignees]}
+    action_items.set_assignees(ctx.tx, item, assignees)
+    recording.record_change(ctx, item, kind, before, facts, assigner=assigner)
+
+
+def remove_assignee(ctx: Context, item: ActionItem, participant: ParticipantNumber) -> None:
+    """Remove one assignee. If none is left, assign the item to its creator, or else to a coordinator.
+
+    A mediation is cancelled instead, because its creator is a party.
+    """
+    assignees = [number for number in item.assignee_numbers if number != participant]
+    if not assignees and item.is_mediation:
+        end_item(ctx, item, ActionItemStatus.CANCELLED)
+        return
+    if not assignees:
+        assignees = _list_successors(ctx, item)
+    set_assignees(ctx, item, assignees, ActionItemAudit.DECLINED, assigner=participant)
+    _end_if_all_done(ctx, item)
+
+
+def remind_assignees(ctx: Context, item: ActionItem, members: AssignedMembers | None) -> list[PersonId]:
+    """Have an action item announced again to some or all who still have to do it, and return their person ids.
+
+    Raises:
+        CommandError: One of the members does not have to do it.
+    """
+    person_ids = action_items.list_assignee_person_ids(ctx.tx, item.id)
+    if members:
+        chosen = [member.person_id for member in members]
+        if not set(chosen) <= set(person_ids):
+            text = Text("You can only remind those who still have to do it: {names}.", names=item.assignee_names)
+            raise invalid_argument_error("who", text)
+        person_ids = chosen
+    for person_id in person_ids:
+        if person_id != ctx.person_id:
+            notifications.request_repeat_notification(ctx.tx, person_id, item.key, ctx.now, ctx.person_id)
+    delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now)
+    return person_ids
+
+
+def follow_holidays(ctx: Context, item: ActionItem) -> None:
+    """Move the newest action item of a series to its first free date, or continue a series that had none.
+
+    An item keeps its due date if that has passed or was set by hand, or if no other date is left.
+    """
+    series = item.series
+    group = ctx.group
+    if series is None or item.occurrence_at is None:
+        return
+    if item.ended_at is not None:
+        add_next_occurrence(ctx, item)
+    elif item.occurrence_at <= ctx.now:
+        REPEAT_JOB.cancel(ctx.tx, item)
+        REPEAT_JOB.schedule(ctx.tx, item, ctx.now)
+    elif item.due_at == item.occurrence_at:
+        previous = ctx.tx.get_one(ActionItem, item.previous_id).occurrence_at if item.previous_id else None
+        due_at = domain.find_next_due_time(series, previous, ctx.now, group.timezone, group.holidays)
+        is_omitted = series.is_omitted(item.occurrence_at, group.timezone, group.holidays)
+        if due_at and (is_omitted or series.get_period_end(due_at, group.timezone) < item.occurrence_at):
+            item.occurrence_at = due_at
+            _set_due_date(ctx, item, due_at)
+
+
+def add_next_occurrence(ctx: Context, item: ActionItem) -> None:
+    """Pass an action item's series on to a copy that is due on the next date, if there is one."""
+    if item.series is None:
+        return
+    due_at = domain.find_next_due_time(item.series, item.occurrence_at, ctx.now, ctx.group.timezone, ctx.group.holidays)
+    if due_at is None:
+        return
+    following = ActionItem(
+        key=ctx.generate_key(),
+        group_id=item.group_id,
+        number=allocate_number(ctx.tx, item.group_id, "action"),
+        text=item.text,
+        label=item.label,
+        normalized_label=item.normalized_label,
+        creator_number=item.creator_number,
+        created_at=ctx.now,
+        changed_at=ctx.now,
+        due_at=due_at,
+        series=item.series,
+        occurrence_at=due_at,
+        previous_id=item.id,
+        is_for_each=item.is_for_each,
+        poll_id=item.poll_id,
+        suspending_decision_id=item.suspending_decision_id,
+    )
+    item.series = None
+    assignees = [assignee.number for assignee in item.assignees if assignee.membership]
+    if item.assignees and not assignees:
+        assignees = _list_successors(ctx, item)
+    _save_new_item(ctx, following, assignees)
+
+
+def _list_successors(ctx: Context, item: ActionItem) -> list[ParticipantNumber]:
+    """List who gets an action item that has lost all its assignees: its creator, or else a coordinator."""
+    creator = memberships.find_by_number(ctx.tx, item.group_id, item.creator_number)
+    successors = [creator] if creator else memberships.list_coordinators(ctx.tx, item.group_id)[:1]
+    return [member.participant_number for member in successors]
+
+
+def _take_back_series(ctx: Context, item: ActionItem) -> None:
+    """Cancel the occurrence that an early completion added, unless somebody has worked on it."""
+    if item.occurrence_at is None or item.occurrence_at <= ctx.now:
+        return
+    following = action_items.find_next_occurrence(ctx.tx, item.id)
+    if following and following.created_at == item.ended_at and following.is_untouched:
+        item.series = following.series
+        following.series = None
+        following.previous_id = None
+        end_item(ctx, following, ActionItemStatus.CANCELLED, is_automatic=True)

@@ -1,0 +1,1 @@
+"""Reading the schedules and the content of digests."""

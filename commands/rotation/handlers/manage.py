@@ -1,0 +1,176 @@
+"""Creating, editing, pausing and ending a rotation, and opting out of it."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from bot.blocks import Part
+from bot.contracts.interactions import Reply, RequestSource
+from bot.dates.timezones import to_local_date
+from bot.errors import CommandError, FormRequired, invalid_argument_error
+from bot.framework import drafts
+from bot.framework.feature import passes_guard
+from bot.framework.payloads import ENTITY_KEY_PREFIX
+from bot.framework.router import CommandRouter
+from bot.framework.signature import get_signature
+from bot.framework.undo import make_undo_buttons, render_undoable_change
+from bot.i18n import Text, verbatim_text
+from commands.common.context import Context
+from commands.common.delivery import forecast
+from commands.rotation import forms, notifications, permissions
+from commands.rotation.commands import (
+    CreateRotation,
+    EditRotation,
+    EndRotation,
+    OptOutOfRotation,
+    PauseRotation,
+    SyncPlatformRole,
+)
+from commands.rotation.domain.changes import RotationEdit
+from commands.rotation.selectors import entities, plans
+from commands.rotation.services import editing, lifecycle, participation, planning, platform_role
+from commands.rotation.services.lifecycle import EndedRotation
+from commands.rotation.views import overview
+from storage.groups import groups
+from storage.rotation import turns
+from storage.rotation.rotations import Rotation
+
+router = CommandRouter(Rotation)
+
+
+PREVIEW_TURN_COUNT = 4
+"""The number of turns that the preview and the confirmation of a new rotation show."""
+
+
+@router.command(customize_form=forms.customize_rotation_form)
+def create_rotation(ctx: Context, command: CreateRotation) -> Reply:
+    """Create a rotation and plan its first turns.
+
+    A form that had no preview of the turns is followed by one. A typed command starts the rotation at once.
+
+    Raises:
+        CommandError: The schedule, pool or platform role is invalid, the group has too many rotations, or
+            the role already rotates and the caller has not confirmed a second one.
+    """
+    rotation, immediate = lifecycle.make_rotation(ctx, command)
+    lifecycle.require_can_add(ctx, rotation, allows_duplicate=command.confirmed)
+    if ctx.request.source is RequestSource.FORM and not (command.confirmed or command.seed):
+        draft = drafts.save_draft(ctx, get_signature(CreateRotation), {**ctx.request.arguments, "confirmed": "yes"})
+        rotation.tiebreak_seed = lifecycle.derive_seed(draft)
+        return overview.render_preview(
+            rotation.role, plans.plan_first_turns(ctx, rotation, immediate, PREVIEW_TURN_COUNT), draft
+        )
+
+    lifecycle.start_rotation(ctx, rotation, immediate, command.pool)
+    first_turns = turns.list_for_rotation(ctx.tx, rotation.id)[:PREVIEW_TURN_COUNT]
+    has_stakeholders = not rotation.participants and bool(groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id))
+    reply = overview.render_rotation_started(rotation, first_turns, has_stakeholders=has_stakeholders)
+    holder_numbers = {number for turn in first_turns for number in turn.holder_numbers}
+    return reply.followed_by(notifications.render_holder_warnings(ctx, holder_numbers))
+
+
+def undo_edit(ctx: Context, saved: RotationEdit) -> Reply:
+    """Restore the settings that an edit has replaced."""
+    return _confirm_edit(ctx, editing.undo_edit(ctx, saved))
+
+
+@router.command(
+    guards={"rotation": permissions.require_active_rotation}, customize_form=forms.customize_edit_form, undo=undo_edit
+)
+def edit_rotation(ctx: Context, command: EditRotation) -> Reply:
+    """Change the given settings of a rotation. Without any, ask for them."""
+    rotation = command.rotation
+    if ctx.request.source is not RequestSource.FORM and command == EditRotation(rotation=rotation):
+        raise FormRequired(EditRotation.path, {"rotation": ENTITY_KEY_PREFIX + rotation.key})
+    return _confirm_edit(ctx, rotation, editing.edit_rotation(ctx, command))
+
+
+@router.command(
+    guards={"rotation": permissions.require_active_rotation},
+    is_implied_target=partial(passes_guard, permissions.require_active_rotation),
+)
+def pause_rotation(ctx: Context, command: PauseRotation) -> Reply:
+    """Set a rotation's pause from two dates, for which a form can offer pickers.
+
+    Raises:
+        CommandError: The rotation has ended, or the pause is invalid.
+    """
+    first = to_local_date(command.starts or ctx.now, ctx.locale.timezone)
+    last = to_local_date(command.until, ctx.locale.timezone)
+    try:
+        return edit_rotation(ctx, EditRotation(rotation=command.rotation, pause=f"{first} to {last}"))
+    except CommandError as error:  # It names a field of the other command.
+        raise invalid_argument_error("until", error.text, offers_edit=True) from error
+
+
+# The role of a rotation that has ended may still need to be taken back.
+@router.command(suggestion_filters={"rotation": partial(passes_guard, permissions.require_active_rotation)})
+def sync_platform_role(ctx: Context, command: SyncPlatformRole) -> Reply:
+    """Retry assigning the group's platform roles, typically after the bot has been given permission."""
+    platform_role.sync_platform_roles(ctx, ctx.group.id)
+    return Reply.from_text(
+        Text(
+            "Convenor will try again to assign the {role} role.",
+            role=command.rotation.platform_role_name or command.rotation.role,
+        )
+    )
+
+
+def _confirm_edit(ctx: Context, rotation: Rotation, edit: RotationEdit | None = None) -> Reply:
+    """Show a rotation's settings and next turns. With an `edit`, offer to undo it."""
+    return overview.render_rotation_edited(
+        rotation,
+        plans.describe_schedule(ctx, rotation),
+        plans.list_pool_names(ctx, rotation),
+        plans.list_remaining_turns(ctx.tx, rotation),
+        make_undo_buttons(ctx, EditRotation, edit) if edit else (),
+    )
+
+
+@router.command(guards={"rotation": permissions.require_active_rotation})
+def opt_out_of_rotation(ctx: Context, command: OptOutOfRotation) -> Reply:
+    """Opt members out of a rotation, or back in. Only coordinators can do so for someone else.
+
+    Upcoming turns that were assigned to them pass to their backups. A coordinator can also add members
+    to a rotation among named people.
+    """
+    rotation = command.rotation
+    members = [entities.get_pool_member(ctx, rotation, number) for number in entities.list_named_numbers(ctx, command)]
+    added = [member for member in members if command.rejoin and not member.is_in_pool]
+    with planning.replan_on_exit(ctx):
+        changes = {
+            member: participation.set_opt_out(ctx, rotation, member, rejoin=command.rejoin)
+            for member in members
+            if member not in added
+        }
+        edit = editing.add_to_pool(ctx, rotation, added) if added else None
+    parts: list[Part] = []
+    for member, change in changes.items():
+        other = None if member.participant_number == ctx.membership.participant_number else member
+        parts.extend(overview.render_opt_out(rotation, other, change.continuing_turn, is_returning=command.rejoin))
+        parts.append(forecast.render_warnings(ctx, change.person_ids))
+    if edit:
+        parts.append(_confirm_edit(ctx, rotation, edit).blocks)
+    return Reply.from_parts(parts)
+
+
+def undo_end_rotation(ctx: Context, saved: EndedRotation) -> Reply:
+    """Resume a rotation that has just been ended."""
+    lifecycle.resume_rotation(ctx, saved)
+    return Reply.from_text(Text("The rotation has been resumed."))
+
+
+@router.command(guards={"rotation": permissions.require_active_rotation}, undo=undo_end_rotation)
+def end_rotation(ctx: Context, command: EndRotation) -> Reply:
+    """End a rotation, and name the holders who will not hear of it."""
+    rotation = command.rotation
+    ending = lifecycle.end_rotation(ctx, rotation, command.reason)
+    warning = overview.format_reminder_warning(rotation) if ctx.person_id in ending.reminder_author_ids else None
+    if ctx.is_undo:
+        return Reply.from_parts(Text("This rotation has ended."), warning)
+    undo = make_undo_buttons(ctx, EndRotation, ending.saved)
+    return Reply.from_parts(
+        render_undoable_change(Text("Rotation ended:"), verbatim_text(rotation.role), command.reason, undo),
+        warning,
+        forecast.render_warnings(ctx, ending.relieved_person_ids),
+    )

@@ -1,0 +1,1 @@
+"""Reading rotations, their turns and the members who can take them."""
