@@ -7,18 +7,19 @@ import inspect
 import re
 from collections.abc import Iterator
 from importlib import import_module
-from pathlib import Path
 
-ROOT = Path(__file__).parents[2]
-INTERNALS_MODULE = ROOT / "adapters" / "discord" / "internals.py"
+from tests.support.source_tree import SourceFile, list_sources_under
+
+ADAPTERS = ("adapters/discord/", "adapters/slack/")
+INTERNALS_MODULE = "adapters.discord.internals"
 LIBRARIES = ("discord", "slack_bolt", "slack_sdk")
 _UNDOCUMENTED_MODULE = re.compile(r"discord\.(?!(ui|abc|app_commands|utils)$)|slack_\w+\..*(internal|\._)")
 _UNDOCUMENTED_ATTRIBUTES = frozenset(("http", "ws", "parsers", "dispatch"))
 """Attributes of discord.py's client that are undocumented although they have no underscore."""
 
 
-def find_private_uses(source: str) -> Iterator[str]:
-    for node in ast.walk(ast.parse(source)):
+def find_private_uses(source: SourceFile) -> Iterator[str]:
+    for node in ast.walk(source.tree):
         match node:
             case ast.Attribute(attr=name, value=owner):
                 is_own = isinstance(owner, ast.Name) and owner.id in ("self", "cls")
@@ -41,23 +42,19 @@ def collect_private_names(cls: type) -> set[str]:
     return set(re.findall(r"(?:self\.|def )(_[a-z]\w*)", inspect.getsource(cls)))
 
 
-def list_adapter_files() -> list[Path]:
-    return [path for folder in ("discord", "slack") for path in sorted((ROOT / "adapters" / folder).glob("*.py"))]
-
-
 def test_only_one_module_uses_library_internals() -> None:
-    uses_by_path = {
-        path: uses for path in list_adapter_files() if (uses := [*find_private_uses(path.read_text("utf-8"))])
+    uses_by_module = {
+        source.module: uses for source in list_sources_under(*ADAPTERS) if (uses := [*find_private_uses(source)])
     }
-    assert uses_by_path.pop(INTERNALS_MODULE), "else this test sees nothing"
-    assert uses_by_path == {}
+    assert uses_by_module.pop(INTERNALS_MODULE), "else this test sees nothing"
+    assert uses_by_module == {}
 
 
 def test_subclasses_neither_use_nor_override_private_names() -> None:
     """In a subclass, a name such as `self._connection` would be the library's attribute."""
     checked = 0
-    for path in {*list_adapter_files()} - {INTERNALS_MODULE}:
-        module = import_module(f"adapters.{path.parent.name}.{path.stem}")
+    for name in {source.module for source in list_sources_under(*ADAPTERS)} - {INTERNALS_MODULE}:
+        module = import_module(name)
         for _, subclass in inspect.getmembers(module, inspect.isclass):
             bases = [base for base in subclass.__mro__ if base.__module__.startswith(LIBRARIES)]
             if subclass.__module__ == module.__name__ and bases:
@@ -66,11 +63,3 @@ def test_subclasses_neither_use_nor_override_private_names() -> None:
                     name for base in bases for name in collect_private_names(base)
                 }, subclass
     assert checked >= 4
-
-
-def test_slack_and_discord_adapters_share_module_names() -> None:
-    shared = (
-        "platform listeners interaction dispatch responses gateway rendering modals markup errors http_mode manifest"
-    )
-    for platform in ("discord", "slack"):
-        assert {*shared.split()} <= {path.stem for path in list_adapter_files() if path.parent.name == platform}

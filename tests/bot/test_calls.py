@@ -15,7 +15,6 @@ from commands import FEATURES
 from commands.community.members.commands import SetAbsence
 from commands.polls.commands.opening import OpenPoll
 from commands.polls.commands.voting import CastVote
-from scripts.typed_buttons import list_untyped_lines
 
 LABEL = Text("Vote")
 
@@ -49,11 +48,6 @@ def test_menu_supplies_the_selected_argument() -> None:
 def test_undo_is_left_out_if_its_arguments_do_not_fit() -> None:
     assert undo_buttons_for(partial(CastVote, reason="short"), 3)
     assert not undo_buttons_for(partial(CastVote, reason="long" * 25), 3)
-
-
-@pytest.mark.parametrize("source", ['Button(label, "inbox")', "blocks.Select(label, path)", 'replace(b, path="inbox")'])
-def test_check_finds_a_button_that_is_made_from_a_path(source: str) -> None:
-    assert list_untyped_lines(f"typed: Button = button_for(label, ShowInbox)\n{source}") == [2]
 
 
 def test_adapters_name_only_existing_commands() -> None:

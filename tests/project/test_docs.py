@@ -286,7 +286,6 @@ sys.exit(pytest.main(["-q", "--timeout=0", *plugins.split(), *sys.argv[1:]]))  #
 _TUTORIAL_TESTS = ("tests/commands/community/memos/test_memos.py",)
 _TESTS_OF_EVERY_FEATURE = (
     "tests/integration/test_reachability.py",
-    "tests/project/test_source_tree.py::test_commands_with_the_same_noun_belong_to_related_features",
     "tests/commands/community/account/test_help_views.py",
     "tests/storage/test_releases.py::test_next_release_can_be_made",
 )

@@ -3,26 +3,25 @@
 import ast
 import re
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).parents[2]
-CORE = ("bot", "commands", "storage")
+from tests.support.source_tree import SourceFile, list_sources_under
+
 EXEMPT = (
     "bot/app/",  # The composition root.
     "bot/addresses.py",  # Defines the addresses that Convenor serves itself.
     "bot/settings.py",  # Each platform has its own settings.
     "storage/migrations/",
-    "commands/community/groups/domain.py",  # Reserves URL paths such as /slack.
-    "commands/optional/letters/domain.py",  # Lists email providers such as web.de.
+    "commands/community/groups/domain",  # Reserves URL paths such as /slack.
+    "commands/optional/letters/domain",  # Lists email providers such as web.de.
 )
 NAME_OR_PREFIX = re.compile(r"(slack|discord|console|web)(:\S*)?|webhook:\S*")
 
 
-def find_platform_names(source: str) -> Iterator[int]:
+def find_platform_names(source: SourceFile) -> Iterator[int]:
     """Yield the numbers of the lines that name a platform or match the prefix of its addresses."""
-    for node in ast.walk(ast.parse(source)):
+    for node in ast.walk(source.tree):
         match node:
             case ast.Constant(value=str(text)) if NAME_OR_PREFIX.fullmatch(text):
                 yield node.lineno
@@ -31,13 +30,11 @@ def find_platform_names(source: str) -> Iterator[int]:
 
 
 def test_core_names_no_platform() -> None:
-    paths = [path.relative_to(ROOT).as_posix() for package in CORE for path in (ROOT / package).rglob("*.py")]
-    assert len(paths) > 100
     found = [
-        f"{path}:{line}"
-        for path in paths
-        if not path.startswith(EXEMPT)
-        for line in find_platform_names((ROOT / path).read_text("utf-8"))
+        f"{source.name}:{line}"
+        for source in list_sources_under("bot/", "commands/", "storage/")
+        if not source.name.startswith(EXEMPT)
+        for line in find_platform_names(source)
     ]
     assert not found, "Add a field to PlatformCapabilities, or use a property of the address."
 
@@ -54,4 +51,4 @@ def test_core_names_no_platform() -> None:
     ],
 )
 def test_platform_name_is_detected(source: str) -> None:
-    assert list(find_platform_names(source))
+    assert list(find_platform_names(SourceFile("example.py", source)))

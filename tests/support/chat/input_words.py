@@ -5,7 +5,6 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator
-from pathlib import Path
 
 from babel import Locale
 
@@ -17,8 +16,8 @@ from bot.i18n.input_words import ENGLISH_SYNONYMS
 from bot.parse.command_finder import map_names_to_implied_arguments
 from commands import FEATURES
 from commands.reminders.commands import AUDIENCE_KEYWORDS
+from tests.support.source_tree import list_sources_under
 
-ROOT = Path(__file__).parents[3]
 LOOKUPS = re.compile(
     r"\b(?:make_keyword_set|KeywordSet|to_english_keywords|list_keyword_spellings|compile_localized_pattern)\("
 )
@@ -48,9 +47,9 @@ def list_known_words() -> set[str]:
     for choice in (AUDIENCE_KEYWORDS, *(param.type for param in params if isinstance(param.type, ChoiceParam))):
         words |= {re.sub("[-_]", " ", member.value) for member in choice.choices}
         words |= {word for _, listed in choice.aliases for word in listed.split(", ")}
-    for path in (*(ROOT / "bot").rglob("*.py"), *(ROOT / "commands").rglob("*.py")):
-        if LOOKUPS.search(source := path.read_text(encoding="utf-8")):
-            for literal in _list_literals(ast.parse(source)):
+    for source in list_sources_under("bot/", "commands/"):
+        if LOOKUPS.search(source.text):
+            for literal in _list_literals(source.tree):
                 words |= {
                     *re.findall(r"\{([a-z ]+)\}", literal),
                     *re.split(r", |\|", literal),

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import ast
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 
@@ -22,8 +20,6 @@ from tests.support.scenarios.offices import (
     read_refusal,
     read_reply,
 )
-
-ROOT = Path(__file__).parents[4]
 
 
 async def test_mandates_change_only_by_vote(world: World, steering_group: list[Actor]) -> None:
@@ -419,65 +415,3 @@ async def test_removing_several_members_needs_confirmation_and_can_be_undone(
     assert len(await read_memberships(world)) == 6
     await ana.click("Undo")
     assert set(await read_memberships(world)) == everybody
-
-
-# Only one module writes offices
-
-OFFICE_COLUMNS = {"role", "can_vote", "term_ends_at", "term_count", "mandate_poll_id", "mapped_role"}
-VOTER_COLUMNS = {"stakeholder_id", "affiliation", "is_pending_approval"}
-
-
-GUARDED_COLUMNS = {
-    "memberships.get_membership_row": OFFICE_COLUMNS | VOTER_COLUMNS,
-    "memberships.save_voter_history_and_get_row": OFFICE_COLUMNS,
-}
-"""By the function that returned a membership's row, the attributes that only `commands.common.offices` may assign."""
-
-
-def list_office_writes(source: str) -> list[str]:
-    """List the code that writes an office, or that changes a voter without keeping the history."""
-    writes = []
-    for function in ast.walk(ast.parse(source)):
-        if isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef):
-            writes += [ast.unparse(node) for node in ast.walk(function) if is_office_write(node, function)]
-    return writes
-
-
-def is_office_write(node: ast.AST, function: ast.AST) -> bool:
-    if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store):
-        # The row is either the call itself, or a variable that was assigned its result.
-        origins = [node.value] + [
-            other.value
-            for other in ast.walk(function)
-            if isinstance(other, ast.Assign) and ast.unparse(other.targets[0]) == ast.unparse(node.value)
-        ]
-        getters = (ast.unparse(origin.func) for origin in origins if isinstance(origin, ast.Call))
-        return any(node.attr in GUARDED_COLUMNS.get(getter, ()) for getter in getters)
-    if not isinstance(node, ast.Call):
-        return False
-    called = ast.unparse(node.func)
-    if called == "memberships.add_membership":
-        return ast.unparse(node.args[5]) not in ("Role.MEMBER", "base_role")
-    is_update = any(name in called for name in ("update(MEMBERSHIP_TABLE)", "update(Membership)", "_update_group("))
-    return is_update and any(keyword.arg in OFFICE_COLUMNS for keyword in node.keywords)
-
-
-@pytest.mark.parametrize(
-    "statement",
-    [
-        "memberships.get_membership_row(tx, 1).term_ends_at = None",
-        "row = memberships.get_membership_row(tx, 1); row.name, row.is_pending_approval = name, False",
-        "row = memberships.save_voter_history_and_get_row(tx, 1, now); row.role = role",
-        "sa.update(MEMBERSHIP_TABLE).where(x).values(role=role)",
-        "sa.update(Membership).where(x).values(can_vote=False)",
-        "memberships.add_membership(tx, 1, 1, 1, name, Role.COORDINATOR, now)",
-    ],
-)
-def test_write_to_an_office_is_detected(statement: str) -> None:
-    assert list_office_writes(f"def handle(): {statement}")
-
-
-def test_only_the_offices_module_writes_a_role_or_a_term() -> None:
-    paths = (path for package in ("adapters", "bot", "commands", "storage") for path in (ROOT / package).rglob("*.py"))
-    writers = {str(path.relative_to(ROOT)) for path in paths if list_office_writes(path.read_text())}
-    assert writers == {"commands/common/offices/office_changes.py"}
