@@ -4,13 +4,9 @@ from __future__ import annotations
 
 from bot.domain.members import GroupStatus
 from commands.common.context import Context
-from commands.optional.meetings.domain.timing import (
-    FINAL_REMINDER_LEAD_TIME,
-    find_next_status_transition_time,
-)
-from commands.optional.meetings.handlers.proceedings import adjourn_meeting, approve_minutes, begin_meeting
-from commands.optional.meetings.handlers.scheduling import announce_meeting_if_due
-from commands.optional.meetings.notifications import repost_meeting_card_if_start_is_near
+from commands.optional.meetings import notifications
+from commands.optional.meetings.domain import timing
+from commands.optional.meetings.services import minutes, proceedings, scheduling
 from storage.account import delivery_log
 from storage.members import people
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
@@ -25,18 +21,18 @@ def run_due_meeting_transition(ctx: Context, meeting: Meeting) -> None:
     people.lock_group(tx, meeting.group_id)
     tx.refresh(meeting)  # The meeting may have changed while this job waited for the lock.
     group = people.get_group(tx, meeting.group_id)
-    due = find_next_status_transition_time(meeting)
+    due = timing.find_next_status_transition_time(meeting)
     if due is None or due > ctx.now or group.status is GroupStatus.CLOSED:
         return
     match meeting.state:
         case MeetingStatus.PLANNED if not meeting.is_agenda_posted:
-            announce_meeting_if_due(ctx, meeting)
+            scheduling.announce_meeting_if_due(ctx, meeting)
         case MeetingStatus.PLANNED:
-            begin_meeting(ctx, group, meeting)
+            proceedings.begin_meeting(ctx, group, meeting)
         case MeetingStatus.RUNNING:
-            adjourn_meeting(ctx, meeting)
+            proceedings.adjourn_meeting(ctx, meeting)
         case _:
-            approve_minutes(ctx, group, meeting)
+            minutes.approve_minutes(ctx, group, meeting)
 
 
 def send_meeting_reminders(ctx: Context, meeting: Meeting) -> None:
@@ -49,7 +45,7 @@ def send_meeting_reminders(ctx: Context, meeting: Meeting) -> None:
     group = people.get_group(tx, meeting.group_id)
     if meeting.state != MeetingStatus.PLANNED or meeting.starts_at <= ctx.now or group.status is GroupStatus.CLOSED:
         return
-    if meeting.starts_at - ctx.now <= FINAL_REMINDER_LEAD_TIME:
-        repost_meeting_card_if_start_is_near(ctx, meeting)
+    if meeting.starts_at - ctx.now <= timing.FINAL_REMINDER_LEAD_TIME:
+        notifications.repost_meeting_card_if_start_is_near(ctx, meeting)
     else:
         delivery_log.schedule_member_notification_planning(tx, meeting.group_id, ctx.now)

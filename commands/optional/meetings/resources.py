@@ -15,13 +15,11 @@ from bot.framework.resources import Mutation, Query, make_action
 from bot.i18n import Bold, LazyText, Text, verbatim_text
 from bot.rendering.phrases import format_text_or_erased_placeholder, split_lines
 from commands.common.context import Context
-from commands.optional.meetings import commands, schemas
-from commands.optional.meetings.handlers import agenda, show
-from commands.optional.meetings.handlers.in_session import load_running_meeting_view
-from commands.optional.meetings.handlers.minutes import compile_visible_minutes
-from commands.optional.meetings.handlers.notes import get_notes_caller_can_strike
-from commands.optional.meetings.permissions import can_chair_meeting, can_manage_meeting
+from commands.optional.meetings import commands, permissions, schemas
 from commands.optional.meetings.schemas import MeetingFilters, MeetingListItem
+from commands.optional.meetings.selectors import agenda, details, in_session
+from commands.optional.meetings.selectors.agenda import AgendaEntry
+from commands.optional.meetings.selectors.minutes import compile_visible_minutes, get_notes_caller_can_strike
 from commands.optional.meetings.views import cards
 from commands.optional.meetings.views.in_session import MAX_WAITING_SPEAKERS_NAMED_ON_CARD
 from storage.members.references import get_person_refs
@@ -101,8 +99,8 @@ def _describe_planned(ctx: Context, meeting: Meeting) -> dict[str, object]:
         return fields
     people = get_person_refs(ctx, [row.participant_number for row in rsvps])
     buttons = view.list_buttons(
-        can_manage=can_manage_meeting(ctx, meeting),
-        can_remove=show.can_change_agenda_items(ctx, meeting, entries),
+        can_manage=permissions.can_manage_meeting(ctx, meeting),
+        can_remove=agenda.can_change_agenda_items(ctx, meeting, entries),
     )
     actions = list_allowed_actions(ctx, buttons)
     return fields | {
@@ -113,10 +111,10 @@ def _describe_planned(ctx: Context, meeting: Meeting) -> dict[str, object]:
 
 
 def _describe_running(ctx: Context, meeting: Meeting) -> dict[str, object]:
-    view = load_running_meeting_view(ctx.tx, ctx.group, meeting)
-    is_chair = can_chair_meeting(ctx, meeting)
+    view = in_session.load_running_meeting_view(ctx.tx, ctx.group, meeting)
+    is_chair = permissions.can_chair_meeting(ctx, meeting)
     queue = view.speaker_queue
-    notes = show.format_recent_notes(ctx, meeting)
+    notes = details.format_recent_notes(ctx, meeting)
     waiting = queue.waiting_speeches[: None if is_chair else MAX_WAITING_SPEAKERS_NAMED_ON_CARD]
     buttons = [*view.list_member_buttons()]
     if notes and get_notes_caller_can_strike(ctx, meeting):
@@ -167,11 +165,11 @@ def _describe_adjourned(ctx: Context, meeting: Meeting) -> dict[str, object]:
         sections=[] if view.is_empty else sections,
         text=ctx.localize(view.format_full_text()),
     )
-    return {"minutes": minutes, "actions": list_allowed_actions(ctx, show.list_correction_buttons(ctx, view))}
+    return {"minutes": minutes, "actions": list_allowed_actions(ctx, details.list_correction_buttons(ctx, view))}
 
 
 def _describe_cancelled(ctx: Context, meeting: Meeting) -> dict[str, object]:
-    buttons = [cards.make_schedule_again_button(meeting)] if can_manage_meeting(ctx, meeting) else []
+    buttons = [cards.make_schedule_again_button(meeting)] if permissions.can_manage_meeting(ctx, meeting) else []
     return {"actions": list_allowed_actions(ctx, buttons)}
 
 
@@ -187,7 +185,7 @@ def _make_section(ctx: Context, part: LazyText, title: LazyText | None = None) -
     )
 
 
-def _make_planned_item(ctx: Context, entry: agenda.AgendaEntry) -> schemas.AgendaItem:
+def _make_planned_item(ctx: Context, entry: AgendaEntry) -> schemas.AgendaItem:
     if entry.stored_item:
         return _make_stored_item(ctx, entry.stored_item)
     if not agenda.is_item_visible(ctx, entry.related_short_ids, None):

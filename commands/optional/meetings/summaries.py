@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
 
 from bot.contracts.calendar_event import CalendarEvent
 from bot.domain.members import GroupProfile
-from bot.framework.summaries import CountsByStakeholderGroup, SummaryContext, SummaryItem
+from bot.framework.summaries import CountsByStakeholderGroup, GroupSeries, SummaryContext, SummaryItem
 from bot.i18n import ShortDay, Text, verbatim_text
-from commands.optional.meetings.handlers import agenda
-from commands.optional.meetings.handlers.minutes import compile_minutes
+from commands.optional.meetings.domain import timing
+from commands.optional.meetings.selectors import agenda
+from commands.optional.meetings.selectors.minutes import compile_minutes
 from commands.optional.meetings.views import cards
 from storage.members import people
 from storage.optional.meetings import meetings, speakers
-from storage.optional.meetings.meetings import Meeting, MeetingStatus
+from storage.optional.meetings.meetings import MeetingStatus
 from storage.session import UnitOfWork
 
 _MAX_MEETING_DATES = 130
@@ -23,27 +24,10 @@ _MEETING_LOOKBACK = timedelta(days=7)
 """How long before a digest's period a meeting that ends in it may have started."""
 
 
-def make_calendar_event(meeting: Meeting, group_name: str) -> CalendarEvent:
-    """Make the calendar event of a meeting."""
-    return CalendarEvent(
-        uid=meeting.key,
-        short_id=meeting.short_id,
-        sequence=meeting.calendar_sequence,
-        title=cards.format_meeting_title(meeting, group_name),
-        starts_at=meeting.starts_at,
-        ends_at=meeting.ends_at,
-        updated_at=meeting.changed_at,
-        created_at=meeting.planned_at,
-        is_canceled=meeting.state == MeetingStatus.CANCELLED,
-        location=meeting.link,
-        is_busy=True,
-    )
-
-
 def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
     """Yield the calendar events of a group's meetings that start after a given time."""
     name = people.get_group(tx, group_id).name
-    return (make_calendar_event(meeting, name) for meeting in meetings.list_starting_after(tx, group_id, since))
+    return (cards.make_calendar_event(meeting, name) for meeting in meetings.list_starting_after(tx, group_id, since))
 
 
 def get_meeting_dates(tx: UnitOfWork, group: GroupProfile, now: datetime) -> dict[datetime, int | None]:
@@ -109,3 +93,13 @@ def list_speech_counts_by_stakeholder(
 def count_held_meetings(context: SummaryContext[UnitOfWork]) -> int:
     """Count the period's meetings that have begun and were not cancelled."""
     return meetings.count_held(context.tx, context.group.id, max(context.since, context.visible_since), context.until)
+
+
+def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:
+    """Yield the recurring meetings."""
+    for meeting in meetings.list_upcoming(tx, group.id, timing.MAX_PLANNED_MEETINGS) + meetings.list_interrupted(
+        tx, group.id
+    ):
+        if meeting.series:
+            label = Text("Meeting {id}", id=meeting.short_id)
+            yield GroupSeries(label=label, title=meeting.title, series=meeting.series, timezone=group.timezone)

@@ -1,4 +1,4 @@
-"""The times at which a meeting advances automatically."""
+"""When a meeting advances automatically, and how many can be planned."""
 
 from __future__ import annotations
 
@@ -8,6 +8,9 @@ from typing import Final
 from bot.dates.series import Series
 from bot.domain.members import GroupProfile
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
+
+MAX_PLANNED_MEETINGS: Final = 20
+"""The number of meetings that a group can have planned at once."""
 
 ANNOUNCEMENT_LEAD_TIME: Final = timedelta(days=7)
 """How long before the start the card with the agenda is posted."""

@@ -1,70 +1,155 @@
-"""Finding the meeting in progress, and loading its current state."""
+"""The commands for a meeting in progress: speaking, taking up items, deciding and adjourning."""
 
 from __future__ import annotations
 
-from bot.blocks import Block
-from bot.domain.members import GroupProfile
-from bot.errors import CommandError
-from bot.framework.calls import button_for
-from bot.i18n import Text, join_and
+from dataclasses import replace
+from functools import partial
+
+from bot.blocks import Paragraph
+from bot.contracts.interactions import Reply, RequestSource
+from bot.domain.delivery_log import Speed
+from bot.errors import CommandError, ErrorCode
+from bot.framework.calls import undo_buttons_for
+from bot.framework.params import PersonRef
+from bot.framework.router import CommandRouter
+from bot.i18n import Code, Text
+from bot.rendering.phrases import join_lines
 from commands.common.context import Context
-from commands.optional.meetings.commands import ListMeetings
-from commands.optional.meetings.domain.speaking_order import make_speaker_queue
-from commands.optional.meetings.domain.timing import AUTO_ADJOURNMENT_DELAY
-from commands.optional.meetings.handlers import agenda
-from commands.optional.meetings.permissions import make_meeting_over_error
-from commands.optional.meetings.views.in_session import RunningMeetingView
+from commands.common.delivery import forecast
+from commands.optional.meetings import commands, permissions
+from commands.optional.meetings.selectors import in_session
+from commands.optional.meetings.services import attendance, proceedings, speaker_queue
+from commands.optional.meetings.views import minutes_text
+from commands.optional.meetings.views.in_session import render_queue_joined, render_queue_left
+from commands.polls.services.opening.meeting_polls import open_call_on_meeting_agreement
 from storage.groups import groups
-from storage.optional.meetings import agenda_items, meetings, speakers
+from storage.members import people
 from storage.optional.meetings.meetings import Meeting
-from storage.session import UnitOfWork
+
+router = CommandRouter(Meeting)
+
+ALREADY_DONE_TEXT = Text("This action has already been completed.")
+"""The reply to the second of two people who click the same button at once."""
 
 
-def get_meeting_in_progress(ctx: Context, named: Meeting | None) -> Meeting:
-    """Return the named meeting, or the only one that is in progress.
-
-    Raises:
-        CommandError: The named meeting is not in progress. Without a name, none or several are.
-    """
-    if named is not None:
-        return named
-    running = meetings.list_running(ctx.tx, ctx.group.id)
-    if not running:
-        for last in meetings.list_past(ctx.tx, ctx.group.id, 1, since=ctx.visible_since):
-            if last.ended_at is not None and ctx.now - last.ended_at < AUTO_ADJOURNMENT_DELAY:
-                raise make_meeting_over_error(ctx, last)
-        raise CommandError(
-            Text("No meeting is in progress."),
-            buttons=(button_for(Text("Meetings"), ListMeetings, ctx.group.id),),
-        )
-    if len(running) > 1:
-        raise CommandError(
-            Text(
-                "Several meetings are in progress: {ids}. Specify which one you mean.",
-                ids=join_and(*(meeting.short_id for meeting in running)),
-            )
-        )
-    return running[0]
+@router.command(guards={"meeting": permissions.require_in_session}, is_implied_target=permissions.is_in_session)
+def request_to_speak(ctx: Context, command: commands.RequestToSpeak) -> Reply:
+    """Add the caller or a named person to the speaker queue. Clicking the button again leaves it."""
+    return _join_or_leave_queue(ctx, command.meeting, command.who, command.text, is_point_of_order=False)
 
 
-def load_running_meeting_view(tx: UnitOfWork, group: GroupProfile, meeting: Meeting) -> RunningMeetingView:
-    """Load the current agenda item, attendance count and speaker queue of a meeting in progress."""
-    items = agenda_items.list_for_meeting(tx, meeting.id)
-    item = agenda.find_current_agenda_item(items)
-    assert item is not None, "the first agenda item is taken up when the meeting begins"
-    order = groups.get_group_row(tx, group.id).speaker_order
-    return RunningMeetingView(
-        meeting=meeting,
-        group_name=group.name,
-        agenda_items=items,
-        current_item=item,
-        present_count=meetings.count_present(tx, meeting.id),
-        speaker_queue=make_speaker_queue(speakers.list_speeches(tx, meeting.id), order, item.position),
+@router.command(guards={"meeting": permissions.require_in_session}, is_implied_target=permissions.is_in_session)
+def raise_point_of_order(ctx: Context, command: commands.RaisePointOfOrder) -> Reply:
+    """Raise a point of order, which goes to the front of the speaker queue."""
+    return _join_or_leave_queue(ctx, command.meeting, None, command.text, is_point_of_order=True)
+
+
+def _join_or_leave_queue(
+    ctx: Context,
+    named: Meeting | None,
+    who: PersonRef | None,
+    subject: str,
+    *,
+    is_point_of_order: bool,
+) -> Reply:
+    """Queue a request to speak. A second click withdraws it, whereas typing it again keeps its position."""
+    meeting = in_session.get_meeting_in_progress(ctx, named)
+    participant, name = attendance.get_or_add_attendee(ctx, meeting, who)
+    session = in_session.load_running_meeting_view(ctx.tx, ctx.group, meeting)
+    queued = in_session.find_queued_speech(session, participant, is_point_of_order=is_point_of_order)
+    was_queued = queued is not None
+    if ctx.is_undo or (was_queued and not name and ctx.request.source is RequestSource.CLICK):
+        if queued is not None:
+            speaker_queue.leave_queue(ctx, meeting, queued)
+        return Reply(render_queue_left(name))
+    speech, is_next = speaker_queue.join_queue(ctx, session, participant, subject, is_point_of_order=is_point_of_order)
+    is_public = ctx.group.public_from is not None
+    return Reply(
+        render_queue_joined(meeting, speech, name, is_next=is_next, is_public=is_public, was_queued=was_queued)
     )
 
 
-def render_chair_controls(ctx: Context, meeting: Meeting) -> tuple[Block, ...]:
-    """Render the current item, the speakers and the buttons that the chair sees after each action."""
-    # On the web, the reply appears above the meeting's page, which has the buttons.
-    on_web = ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
-    return load_running_meeting_view(ctx.tx, ctx.group, meeting).render_chair_controls(has_buttons=not on_web)
+@router.command(guards={"meeting": permissions.require_in_session}, is_implied_target=permissions.is_in_session)
+def give_floor(ctx: Context, command: commands.GiveFloor) -> Reply:
+    """Call a speaker, and show the chair's controls, which say who has the floor."""
+    meeting = in_session.get_meeting_in_progress(ctx, command.meeting)
+    session = in_session.load_running_meeting_view(ctx.tx, ctx.group, meeting)
+    if command.after not in (-1, session.speaker_queue.speech_count):
+        return Reply((Paragraph(ALREADY_DONE_TEXT), *in_session.render_chair_controls(ctx, meeting)))
+    speaker_queue.give_floor(ctx, session, command.who)
+    return Reply(in_session.render_chair_controls(ctx, meeting))
+
+
+@router.command(guards={"meeting": permissions.require_in_session}, is_implied_target=permissions.is_in_session)
+def open_consensus_call_from_meeting(ctx: Context, command: commands.OpenConsensusCallFromMeeting) -> Reply:
+    """Open a consensus call on what the current meeting agreed, and mark the caller as present.
+
+    The call lets absent members have a say too.
+    """
+    try:
+        meeting = in_session.get_meeting_in_progress(ctx, command.meeting)
+    except CommandError as error:  # The meeting may have been adjourned while the caller was typing.
+        hint = Text("To open a consensus call anyway, use {line}", line=Code(f"/call {command.text}"))
+        raise CommandError(Text("{reason} {hint}", reason=error.text, hint=hint), buttons=error.buttons) from error
+    reply = open_call_on_meeting_agreement(ctx, command.text, meeting.number, allow_duplicate=command.allow_duplicate)
+    attendance.mark_present(ctx, meeting, ctx.membership.participant_number)
+    # A browser goes to the new poll's page, so the reply needs the buttons there too.
+    controls = in_session.load_running_meeting_view(ctx.tx, ctx.group, meeting).render_chair_controls(has_buttons=True)
+    return replace(reply, blocks=(*reply.blocks, *controls))
+
+
+@router.command(guards={"meeting": permissions.require_in_session}, is_implied_target=permissions.is_in_session)
+def take_up_agenda_item(ctx: Context, command: commands.TakeUpAgendaItem) -> Reply:
+    """Take up the given or next agenda item, and mark the caller as present.
+
+    The speaker queue is cleared, after a confirmation if it is not empty. If two chairs click at once, the
+    second is only shown the current state.
+    """
+    meeting = in_session.get_meeting_in_progress(ctx, command.meeting)
+    session = in_session.load_running_meeting_view(ctx.tx, ctx.group, meeting)
+    if command.after not in (0, session.current_item.position):
+        return Reply((Paragraph(ALREADY_DONE_TEXT), *in_session.render_chair_controls(ctx, meeting)))
+    chosen = in_session.get_item_to_take_up(session, command.item)
+    if chosen == session.current_item:
+        return Reply(in_session.render_chair_controls(ctx, meeting))
+    if session.speaker_queue.waiting_speeches and not command.skip_queue:
+        return Reply(session.render_speakers_still_waiting_warning(str(chosen.position)), ErrorCode.INCOMPLETE)
+    proceedings.take_up_item(ctx, meeting, chosen)
+    return Reply(in_session.render_chair_controls(ctx, meeting))
+
+
+@router.command(guards={"meeting": permissions.require_can_adjourn}, is_implied_target=permissions.is_in_session)
+def adjourn_or_resume_meeting(ctx: Context, command: commands.AdjournMeeting) -> Reply:
+    """Adjourn the meeting, after a confirmation if the speaker queue is not empty. As an undo, resume it."""
+    if ctx.is_undo and command.meeting is not None:
+        proceedings.resume_meeting(ctx, command.meeting)
+        return Reply(in_session.render_chair_controls(ctx, command.meeting))
+    meeting = in_session.get_meeting_in_progress(ctx, command.meeting)
+    session = in_session.load_running_meeting_view(ctx.tx, ctx.group, meeting)
+    if command.after not in (0, session.current_item.position):
+        return Reply((Paragraph(ALREADY_DONE_TEXT), *in_session.render_chair_controls(ctx, meeting)))
+    if session.speaker_queue.waiting_speeches and not command.skip_queue:
+        return Reply(session.render_speakers_still_waiting_warning(None), ErrorCode.INCOMPLETE)
+    attendance.mark_present(ctx, meeting, ctx.membership.participant_number)
+    proceedings.adjourn_meeting(ctx, meeting)
+    return _confirm_adjournment(ctx, meeting)
+
+
+def _confirm_adjournment(ctx: Context, meeting: Meeting) -> Reply:
+    resume = undo_buttons_for(partial(commands.AdjournMeeting, meeting=meeting), meeting.group_id)
+    if groups.has_chat_channel(ctx.tx, meeting.group_id):
+        return Reply.from_text(
+            Text("The meeting has been adjourned. The minutes are available in the group channel."), *resume
+        )
+    readers = people.list_email_only_person_ids(ctx.tx, meeting.group_id)
+    planned = forecast.make_forecast(
+        ctx, readers, Speed.DAILY, start=ctx.now + proceedings.MINUTES_EMAIL_DELAY, ignores_holiday=True
+    )
+    return Reply.from_text(
+        join_lines(
+            Text("The meeting has been adjourned. Members will receive the minutes by email."),
+            *planned.format_warnings(),
+        ),
+        minutes_text.make_read_minutes_button(meeting),
+        *resume,
+    ).followed_by(*forecast.render_warnings(ctx, readers))

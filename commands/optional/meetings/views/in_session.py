@@ -17,19 +17,9 @@ from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, join_and, ve
 from bot.rendering.phrases import format_name_or_placeholder, join_lines, with_badge, with_label
 from bot.rendering.role_labels import capitalize_first
 from commands.action_items.commands import AddActionItem, ListActionItems
-from commands.optional.meetings.commands import (
-    AddMinuteNote,
-    AdjournMeeting,
-    GiveFloor,
-    OpenConsensusCallFromMeeting,
-    RaisePointOfOrder,
-    RequestToSpeak,
-    ShowMeeting,
-    TakeUpAgendaItem,
-)
+from commands.optional.meetings import commands
 from commands.optional.meetings.domain.speaking_order import SpeakerPriorityReason, SpeakerQueue
 from commands.optional.meetings.views import cards
-from commands.optional.meetings.views.cards import format_item_title
 from storage.optional.meetings.agenda_items import AgendaItem
 from storage.optional.meetings.meetings import Meeting, RsvpResponse
 from storage.optional.meetings.speakers import Speech
@@ -58,7 +48,7 @@ class RunningMeetingView:
             Text(
                 "{n}. {topic}",
                 n=self._get_item_number(self.current_item),
-                topic=format_item_title(self.current_item),
+                topic=cards.format_item_title(self.current_item),
             )
         )
 
@@ -112,8 +102,10 @@ class RunningMeetingView:
         """List the buttons that every member has."""
         return (
             *self._make_participant_buttons(),
-            button_for(Text("Point of order"), partial(RaisePointOfOrder, meeting=self.meeting), self.meeting.group_id),
-            button_for(Text("Add note"), partial(AddMinuteNote, meeting=self.meeting), self.meeting.group_id),
+            button_for(
+                Text("Point of order"), partial(commands.RaisePointOfOrder, meeting=self.meeting), self.meeting.group_id
+            ),
+            button_for(Text("Add note"), partial(commands.AddMinuteNote, meeting=self.meeting), self.meeting.group_id),
             *self._make_action_item_buttons(),
             cards.make_add_item_button(self.meeting),
         )
@@ -143,7 +135,7 @@ class RunningMeetingView:
 
     def _make_participant_buttons(self) -> tuple[blocks.Button, ...]:
         speak = button_for(
-            Text("Join speaker queue"), partial(RequestToSpeak, meeting=self.meeting), self.meeting.group_id
+            Text("Join speaker queue"), partial(commands.RequestToSpeak, meeting=self.meeting), self.meeting.group_id
         )
         return speak, cards.make_rsvp_button(self.meeting, Text("Mark me present"), RsvpResponse.PRESENT)
 
@@ -174,17 +166,17 @@ class RunningMeetingView:
             self._make_next_speaker_button(),  # Shown even if the queue is empty, since a message is not updated.
             button_for(
                 Text("Open consensus call"),
-                partial(OpenConsensusCallFromMeeting, meeting=self.meeting),
+                partial(commands.OpenConsensusCallFromMeeting, meeting=self.meeting),
                 self.meeting.group_id,
             ),
             *self._make_action_item_buttons(),
-            button_for(Text("Add note"), partial(AddMinuteNote, meeting=self.meeting), self.meeting.group_id),
+            button_for(Text("Add note"), partial(commands.AddMinuteNote, meeting=self.meeting), self.meeting.group_id),
         )
 
     def _make_next_speaker_button(self) -> blocks.Button:
         return button_for(
             Text("Next speaker"),
-            partial(GiveFloor, meeting=self.meeting, after=self.speaker_queue.speech_count),
+            partial(commands.GiveFloor, meeting=self.meeting, after=self.speaker_queue.speech_count),
             self.meeting.group_id,
             style=ButtonStyle.PRIMARY,
         )
@@ -233,7 +225,7 @@ class RunningMeetingView:
                 Text(
                     "{n}. {topic}",
                     n=self._get_item_number(item),
-                    topic=_truncate_label(format_item_title(item), item.text),
+                    topic=_truncate_label(cards.format_item_title(item), item.text),
                 ),
                 str(self._get_item_number(item)),
             )
@@ -248,9 +240,9 @@ class RunningMeetingView:
         after = self.current_item.position
         call: Call
         if target is None:
-            call = partial(AdjournMeeting, meeting=self.meeting, after=after)
+            call = partial(commands.AdjournMeeting, meeting=self.meeting, after=after)
         else:
-            call = partial(TakeUpAgendaItem, meeting=self.meeting, item=target, after=after)
+            call = partial(commands.TakeUpAgendaItem, meeting=self.meeting, item=target, after=after)
         if skip_queue:  # The default is left out, because an option of a menu has no room for it.
             call = partial(call, skip_queue=True)
         return button_for(label, call, self.meeting.group_id)
@@ -295,9 +287,6 @@ def _format_priority_reason(first: Speech, reason: SpeakerPriorityReason) -> Laz
             return Text("Participants who belong to no stakeholder group have spoken less often than others.")
 
 
-# Confirmations
-
-
 def render_queue_joined(
     meeting: Meeting, speech: Speech, name: str, *, is_next: bool, is_public: bool, was_queued: bool
 ) -> tuple[Block, ...]:
@@ -317,9 +306,9 @@ def render_queue_joined(
     subject = (Text("Subject: {text}", text=speech.subject),) if speech.subject else ()
     if not speech.is_point_of_order:
         who = by_number(speech.speaker_number) if name else None
-        undo = undo_buttons_for(partial(RequestToSpeak, meeting=meeting, who=who), meeting.group_id)
+        undo = undo_buttons_for(partial(commands.RequestToSpeak, meeting=meeting, who=who), meeting.group_id)
     else:
-        undo = undo_buttons_for(partial(RaisePointOfOrder, meeting=meeting), meeting.group_id)
+        undo = undo_buttons_for(partial(commands.RaisePointOfOrder, meeting=meeting), meeting.group_id)
     return Paragraph(join_lines(status, *subject, notice)), ButtonRow(undo)
 
 
@@ -337,7 +326,7 @@ def render_chair_inbox_item(meeting: Meeting) -> InboxItem:
         text = Text("You are chairing “{meeting}”, which is now in progress.", meeting=meeting.title)
     return InboxItem(
         text,
-        (button_for(Text("Go to meeting"), partial(ShowMeeting, meeting=meeting), meeting.group_id),),
+        (button_for(Text("Go to meeting"), partial(commands.ShowMeeting, meeting=meeting), meeting.group_id),),
         due_at=meeting.ends_at,
         expires_at=meeting.ends_at,
         speed=Speed.DIGEST,

@@ -1,23 +1,27 @@
-"""Finding and suggesting meetings, and looking up who facilitates them."""
+"""Finding meetings, their facilitators, and what they take over from a scheduling poll."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.blocks import ListItem
+from bot.blocks import Button, ListItem
 from bot.contracts.interactions import Suggestion
 from bot.errors import not_found_error
 from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
+from bot.frozen import frozen
 from bot.i18n import Code, Text
 from bot.ids import ParticipantNumber
 from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
+from commands.optional.meetings.commands import DEFAULT_DURATION_MINUTES
+from commands.optional.meetings.domain import timing
 from commands.optional.meetings.views import cards
+from commands.polls.domain.time_slots import OfferedTime, parse_offered_time
 from commands.polls.selectors.agreed_times import AgreedMeetingTime, find_agreed_time, list_offered_times
 from storage.db.normalize import filter_matches
 from storage.optional.meetings import meetings
-from storage.optional.meetings.meetings import Meeting
+from storage.optional.meetings.meetings import Meeting, SchedulingPoll
 from storage.polls.polls import Poll
 from storage.rotation import turns
 from storage.rotation.turns import Turn
@@ -54,6 +58,14 @@ def suggest_meetings(ctx: Context, text: str, is_suitable: SuggestionFilter) -> 
     candidates = (*upcoming, *meetings.list_past(ctx.tx, ctx.group.id, MAX_MENU_OPTIONS))
     matches = filter_matches(candidates, text, is_suitable, lambda meeting: f"{meeting.short_id} {meeting.title}")
     return [Suggestion(meeting.short_id, cards.format_menu_label(meeting)) for meeting in matches[:MAX_MENU_OPTIONS]]
+
+
+def find_overlap(tx: UnitOfWork, meeting: Meeting) -> Meeting | None:
+    """Return the first other upcoming meeting that overlaps this one."""
+    for other in meetings.list_upcoming(tx, meeting.group_id, timing.MAX_PLANNED_MEETINGS):
+        if other.id != meeting.id and other.starts_at < meeting.ends_at and meeting.starts_at < other.ends_at:
+            return other
+    return None
 
 
 def find_facilitator_rotation_turn(tx: UnitOfWork, meeting: Meeting) -> Turn | None:
@@ -94,3 +106,38 @@ def find_time_to_schedule(tx: UnitOfWork, poll_key: str) -> AgreedMeetingTime | 
     if agreed is None or find_scheduled_meeting(tx, agreed.poll):
         return None
     return agreed
+
+
+@frozen
+class MeetingDetails:
+    """What a meeting takes over from its scheduling poll."""
+
+    title: str
+    link: str
+    duration_minutes: int
+
+
+def get_meeting_details(tx: UnitOfWork, poll: Poll, time: OfferedTime) -> MeetingDetails:
+    """Return the details of a meeting at one of a poll's times. The option's own length takes precedence."""
+    if stored := tx.get(SchedulingPoll, poll.id):
+        return MeetingDetails(stored.title, poll.link or stored.link, time.duration_minutes or stored.duration_minutes)
+    return MeetingDetails(poll.question, poll.link, time.duration_minutes or DEFAULT_DURATION_MINUTES)
+
+
+def make_schedule_time_button(tx: UnitOfWork, poll: Poll, option: str) -> Button:
+    """Make the button that opens the form for a meeting at one of a closed poll's times."""
+    return make_prefilled_schedule_button(tx, Text("Schedule this time"), poll, parse_offered_time(option))
+
+
+def make_prefilled_schedule_button(tx: UnitOfWork, label: Text, poll: Poll, time: OfferedTime) -> Button:
+    """Make a button that opens the scheduling form with a time, and the poll's title, link and length."""
+    details = get_meeting_details(tx, poll, time)
+    when = f"{time.starts_at:%Y-%m-%d}" if time.is_all_day else f"{time.starts_at:%Y-%m-%d %H:%M} UTC"
+    return cards.make_schedule_form_button(
+        label,
+        poll.group_id,
+        about=details.title,
+        link=details.link,
+        when=when,
+        duration_minutes=details.duration_minutes,
+    )

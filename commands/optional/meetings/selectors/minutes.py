@@ -6,26 +6,37 @@ They cover notes, questions, responses, decisions and action items. Attendance i
 from __future__ import annotations
 
 import json
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import chain
 from typing import Any, Final
 
+from bot.blocks import Paragraph
 from bot.framework import hooks, visibility
 from bot.framework.registry import Registry
-from bot.i18n import LazyText
+from bot.i18n import LazyText, Text, TextArg, map_text_args
+from bot.ids import ParticipantNumber
+from bot.rendering.reply_json import deserialize_reply
 from commands.common.context import Context
-from commands.optional.meetings.domain.speaking_order import list_delivered_speeches
-from commands.optional.meetings.handlers import agenda, approval
-from commands.optional.meetings.selectors import find_facilitator_rotation_turn
+from commands.optional.meetings import permissions
+from commands.optional.meetings.domain import speaking_order
+from commands.optional.meetings.selectors import agenda
+from commands.optional.meetings.selectors.meetings import find_facilitator_rotation_turn
 from commands.optional.meetings.views import minutes_text
 from commands.optional.meetings.views.minutes_text import MinuteEntry, MinutesView
 from storage import audit
 from storage.members import memberships, people
 from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import agenda_items, meetings, speakers
+from storage.optional.meetings import minutes as approved_minutes
 from storage.optional.meetings.agenda_items import AgendaItem, MinuteNote
 from storage.optional.meetings.meetings import Attendance, Meeting, RsvpResponse
 from storage.session import UnitOfWork
+
+PLACEHOLDER_PREFIX: Final = "\x02"
+"""A control character, which users cannot type."""
+NAME_PLACEHOLDER_FIELD: Final = "name"
 
 AUDIT_ENTRY_BATCH_SIZE: Final = 1000
 """Audit entries that are read in one query."""
@@ -38,42 +49,32 @@ def compile_minutes(registry: Registry[UnitOfWork], tx: UnitOfWork, meeting: Mee
     entries = [*_iter_audit_entries(tx, meeting)]
     attendees = meetings.list_attendance(tx, meeting.id)
     present = [attendee for attendee in attendees if attendee.arrived_at]
-    meeting_entries = [entry for entry in entries if entry.subject == meeting.short_id]
-    acting_chairs = {
-        entry.actor_number
-        for entry in meeting_entries
-        if entry.kind in (MeetingAudit.AGENDA_ITEM_STARTED, MeetingAudit.SPEAKER_CALLED, MeetingAudit.ADJOURNED)
-        and entry.actor_number
-    }
-    turn = find_facilitator_rotation_turn(tx, meeting)
-    turn_holders = turn.holders if turn else ()
-    chairs = acting_chairs or {assignee.participant_number for assignee in turn_holders}
-    is_chaired = any(
-        entry.kind in (MeetingAudit.AGENDA_ITEM_STARTED, MeetingAudit.ADJOURNED) and entry.actor_number
-        for entry in meeting_entries
-    )
+    actors = defaultdict[str, set[ParticipantNumber]](set)
+    member_count = None
+    for entry in entries:
+        if entry.subject != meeting.short_id:
+            continue
+        if entry.actor_number:
+            actors[entry.kind].add(entry.actor_number)
+        if entry.kind == MeetingAudit.ADJOURNED:
+            member_count = _parse_facts(entry.body).get("members")
+    presiding = actors[MeetingAudit.AGENDA_ITEM_STARTED] | actors[MeetingAudit.ADJOURNED]
+    is_chaired = bool(presiding)
+    chairs = presiding | actors[MeetingAudit.SPEAKER_CALLED]
+    if not chairs and (turn := find_facilitator_rotation_turn(tx, meeting)):
+        chairs = set(turn.holder_numbers)
     # If nobody took up an item, the current one is unknown, so everything counts as any other business.
     first_position = next(item.position for item in items if is_chaired or item.is_other_business)
-    members = next(
-        (
-            _parse_facts(entry.body).get("members")
-            for entry in reversed(meeting_entries)
-            if entry.kind == MeetingAudit.ADJOURNED
-        ),
-        None,
-    )
     return MinutesView(
         meeting=meeting,
         group_name=people.get_group(tx, meeting.group_id).name,
         agenda_items=items,
         is_chaired=is_chaired,
-        ended_at=meeting.ended_at
-        if any(entry.kind == MeetingAudit.ADJOURNED and entry.actor_number for entry in meeting_entries)
-        else None,
+        ended_at=meeting.ended_at if actors[MeetingAudit.ADJOURNED] else None,
         entries=[*_list_minute_lines(registry, tx, meeting, items, entries, first_position, present)],
         attendees=present,
         excused_names=_list_apologies(tx, meeting, attendees),
-        member_count=members or memberships.count_active_members(tx, meeting.group_id),
+        member_count=member_count or memberships.count_active_members(tx, meeting.group_id),
         chairs=[attendee for attendee in present if attendee.participant_number in chairs],
     )
 
@@ -89,7 +90,7 @@ def compile_visible_minutes(ctx: Context, meeting: Meeting) -> MinutesView:
             line for line in minutes.entries if not line.short_id or visibility.is_short_id_visible(ctx, line.short_id)
         ],
         excused_names=minutes.excused_names if is_member else (),
-        approved_sections=approval.load_approved_minutes(ctx.tx, meeting, is_member=is_member),
+        approved_sections=load_approved_minutes(ctx.tx, meeting, is_member=is_member),
     )
 
 
@@ -142,19 +143,16 @@ def _list_minute_lines(
     A line belongs to the item about its entity, or else to the item under discussion when the entity first
     came up. What absent members did meanwhile belongs to no item. Voters are never named.
     """
-    line_makers = {
-        kind: make_line
-        for by_kind in registry.get_hooks(hooks.minutes_lines_hook)
-        for kind, make_line in by_kind.items()
-    }
+    line_makers = dict(chain.from_iterable(by_kind.items() for by_kind in registry.get_hooks(hooks.minutes_lines_hook)))
     positions = {short_id: item.position for item in items for short_id in item.short_ids if item.taken_up_at}
     present = {attendee.participant_number for attendee in attendees}
-    speeches = iter(list_delivered_speeches(speakers.list_speeches(tx, meeting.id)))
-    notes = {note.seq: (note, text) for note, text in _format_notes(tx, meeting)}
+    speeches = iter(speaking_order.list_delivered_speeches(speakers.list_speeches(tx, meeting.id)))
+    notes = _format_notes(tx, meeting)
     for entry in entries:
-        if entry.kind == MeetingAudit.AGENDA_ITEM_STARTED and entry.subject == meeting.short_id:
+        own_kind = entry.kind if entry.subject == meeting.short_id else None
+        if own_kind == MeetingAudit.AGENDA_ITEM_STARTED:
             current_position = _parse_facts(entry.body)["topic"]
-        elif entry.kind == MeetingAudit.SPEAKER_CALLED and entry.subject == meeting.short_id:
+        elif own_kind == MeetingAudit.SPEAKER_CALLED:
             if (speech := next(speeches, None)) and speech.is_point_of_order:
                 yield MinuteEntry(current_position, minutes_text.format_point_of_order(speech.speaker.name))
         elif entry.seq in notes:
@@ -168,29 +166,23 @@ def _list_minute_lines(
                 continue
             if entry.actor_number in present or not present:
                 positions.setdefault(line.short_id, current_position)
-            yield MinuteEntry(
-                positions.get(line.short_id, minutes_text.POSITION_FOR_ENTRIES_WITHOUT_AGENDA_ITEM),
-                line.text,
-                line.short_id,
-                line.outcome_kind,
-            )
+            position = positions.get(line.short_id, minutes_text.POSITION_FOR_ENTRIES_WITHOUT_AGENDA_ITEM)
+            yield MinuteEntry(position, line.text, line.short_id, line.outcome_kind)
     for note, text in notes.values():
         yield MinuteEntry(_parse_facts(note.audit_body).get("topic", current_position), text)
 
 
-def _format_notes(tx: UnitOfWork, meeting: Meeting) -> Iterator[tuple[MinuteNote, LazyText]]:
-    """Yield each note with its line in the minutes. Notes added after adjournment are corrections."""
+def _format_notes(tx: UnitOfWork, meeting: Meeting) -> dict[int, tuple[MinuteNote, LazyText]]:
+    """Return each note and its line, by audit sequence number. Notes added after adjournment are corrections."""
     struck = get_strike_entries_by_note_seq(tx, meeting)
+    lines = {}
     for number, note in enumerate(list_meeting_notes(tx, meeting), 1):
         if note.seq in struck:
-            yield note, minutes_text.format_struck_note(number, note, struck[note.seq])
+            lines[note.seq] = note, minutes_text.format_struck_note(number, note, struck[note.seq])
         else:
-            yield (
-                note,
-                minutes_text.format_note(
-                    number, note, is_correction=meeting.ended_seq is not None and meeting.ended_seq < note.seq
-                ),
-            )
+            is_correction = meeting.ended_seq is not None and meeting.ended_seq < note.seq
+            lines[note.seq] = note, minutes_text.format_note(number, note, is_correction=is_correction)
+    return lines
 
 
 def list_meeting_notes(tx: UnitOfWork, meeting: Meeting) -> list[MinuteNote]:
@@ -216,3 +208,32 @@ def get_strike_entries_by_note_seq(tx: UnitOfWork, meeting: Meeting) -> dict[int
 def _parse_facts(body: str) -> dict[str, Any]:
     facts: dict[str, Any] = json.loads(body).get("facts", {})
     return facts
+
+
+def get_notes_caller_can_strike(ctx: Context, meeting: Meeting) -> dict[int, agenda_items.MinuteNote]:
+    """Return the notes that the caller may strike, by note number."""
+    struck = get_strike_entries_by_note_seq(ctx.tx, meeting)
+    can_strike_any = permissions.can_chair_meeting(ctx, meeting)
+    return {
+        number: note
+        for number, note in enumerate(list_meeting_notes(ctx.tx, meeting), 1)
+        if note.seq not in struck and (can_strike_any or note.author_number == ctx.membership.participant_number)
+    }
+
+
+def load_approved_minutes(tx: UnitOfWork, meeting: Meeting, *, is_member: bool) -> tuple[LazyText, ...]:
+    """Return the parts of the approved minutes, or an empty tuple if there are none."""
+    minutes = approved_minutes.find_minutes(tx, meeting.id) if meeting.approved_at is not None else None
+    if minutes is None:
+        return ()
+
+    def resolve(arg: TextArg) -> TextArg:
+        if not isinstance(arg, str) or not arg.startswith(PLACEHOLDER_PREFIX):
+            return arg
+        field, _, number = arg.removeprefix(PLACEHOLDER_PREFIX).partition(" ")
+        if field == NAME_PLACEHOLDER_FIELD:
+            return audit.find_participant_name(tx, meeting.group_id, ParticipantNumber(int(number))) or Text("Someone")
+        return audit.find_personal_value(tx, meeting.group_id, int(number), field) or Text("(text erased)")
+
+    blocks = deserialize_reply(minutes.text if is_member else minutes.public_text).blocks
+    return tuple(map_text_args(block.text, resolve) for block in blocks if isinstance(block, Paragraph))

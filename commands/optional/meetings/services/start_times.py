@@ -8,26 +8,20 @@ from datetime import date, datetime, timedelta
 from typing import Final
 
 from bot.addresses import ChannelRef
-from bot.blocks import Button
 from bot.contracts.interactions import Reply
 from bot.dates.parser import EARLY_MORNING_TIME_PATTERN
 from bot.dates.predicates import is_date
 from bot.dates.time_ranges import TimeRange
 from bot.dates.timezones import get_timezone, local_to_utc
 from bot.errors import invalid_argument_error
-from bot.frozen import frozen
 from bot.i18n import Code, ShortDateTime, Text
 from bot.i18n.catalog import translate_text
 from bot.parse.schedule import ParsedSchedule
 from bot.parse.urls import format_invalid_url, is_http_url
 from commands.common.context import Context
-from commands.optional.meetings.commands import DEFAULT_DURATION_MINUTES, ScheduleMeeting
-from commands.optional.meetings.views import cards
-from commands.polls.domain.time_slots import OfferedTime, parse_offered_time
+from commands.optional.meetings.commands import ScheduleMeeting
 from commands.polls.services.opening.meeting_polls import open_availability_poll
 from storage.optional.meetings.meetings import SchedulingPoll
-from storage.polls.polls import Poll
-from storage.session import UnitOfWork
 
 MAX_TIME_OPTIONS: Final = 25
 """The number of times that a scheduling poll can offer."""
@@ -139,41 +133,6 @@ def open_scheduling_poll(
     )
     ctx.tx.add(scheduling_poll)
     return reply
-
-
-@frozen
-class MeetingDetails:
-    """What a meeting takes over from its scheduling poll."""
-
-    title: str
-    link: str
-    duration_minutes: int
-
-
-def get_meeting_details(tx: UnitOfWork, poll: Poll, time: OfferedTime) -> MeetingDetails:
-    """Return the details of a meeting at one of a poll's times. The option's own length takes precedence."""
-    if stored := tx.get(SchedulingPoll, poll.id):
-        return MeetingDetails(stored.title, poll.link or stored.link, time.duration_minutes or stored.duration_minutes)
-    return MeetingDetails(poll.question, poll.link, time.duration_minutes or DEFAULT_DURATION_MINUTES)
-
-
-def make_schedule_time_button(tx: UnitOfWork, poll: Poll, option: str) -> Button:
-    """Make the button that opens the form for a meeting at one of a closed poll's times."""
-    return make_prefilled_schedule_button(tx, Text("Schedule this time"), poll, parse_offered_time(option))
-
-
-def make_prefilled_schedule_button(tx: UnitOfWork, label: Text, poll: Poll, time: OfferedTime) -> Button:
-    """Make a button that opens the scheduling form with a time, and the poll's title, link and length."""
-    details = get_meeting_details(tx, poll, time)
-    when = f"{time.starts_at:%Y-%m-%d}" if time.is_all_day else f"{time.starts_at:%Y-%m-%d %H:%M} UTC"
-    return cards.make_schedule_form_button(
-        label,
-        poll.group_id,
-        about=details.title,
-        link=details.link,
-        when=when,
-        duration_minutes=details.duration_minutes,
-    )
 
 
 def validate_meeting_link(link: str) -> None:

@@ -1,4 +1,4 @@
-"""Compiling the agenda, and adding items to it.
+"""Compiling the agenda, and hiding the items that the caller may not see.
 
 The agenda consists of the items that members add and the business that other features report. It is frozen
 when the meeting begins.
@@ -10,35 +10,24 @@ from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.contracts.interactions import Reply
 from bot.domain.members import GroupProfile
-from bot.errors import CommandError, invalid_argument_error
 from bot.framework import visibility
 from bot.framework.registry import Registry
-from bot.framework.router import CommandRouter
 from bot.framework.summaries import SummaryContext, SummarySection
 from bot.frozen import frozen
-from bot.i18n import LazyText, Text
+from bot.i18n import LazyText
 from bot.rendering.phrases import format_text_or_erased_placeholder
 from commands.common.context import Context
-from commands.optional.meetings.commands import AddAgendaItem
-from commands.optional.meetings.domain.timing import ANNOUNCEMENT_LEAD_TIME, find_next_series_start
-from commands.optional.meetings.permissions import is_in_session, require_can_add_item
-from commands.optional.meetings.selectors import list_facilitator_names
+from commands.optional.meetings import permissions
+from commands.optional.meetings.domain import timing
+from commands.optional.meetings.selectors.meetings import list_facilitator_names
 from commands.optional.meetings.views import cards
-from storage import audit
-from storage.engine import outbox
-from storage.optional.audit_kinds import MeetingAudit
+from commands.optional.meetings.views.cards import PlannedMeetingView
 from storage.optional.meetings import agenda_items, meetings
 from storage.optional.meetings.agenda_items import AgendaItem
 from storage.optional.meetings.meetings import Meeting
 from storage.session import UnitOfWork
 
-router = CommandRouter(Meeting)
-
-
-MAX_AGENDA_ITEMS: Final = 25
-"""The number of items that members can add to one meeting."""
 MAX_UNFINISHED_BUSINESS_LOOKBACK: Final = timedelta(days=30)
 """How far back features look for unsettled business, if there has been no meeting since."""
 
@@ -113,7 +102,10 @@ def _make_summary_context(
             *(previous.starts_at for previous in meetings.list_past(tx, group.id, 1)),
         ]
     )
-    until = find_next_series_start(meeting, group, meeting.starts_at) or meeting.starts_at + ANNOUNCEMENT_LEAD_TIME
+    until = (
+        timing.find_next_series_start(meeting, group, meeting.starts_at)
+        or meeting.starts_at + timing.ANNOUNCEMENT_LEAD_TIME
+    )
     return SummaryContext(
         registry=registry, tx=tx, now=now, group=group, since=since, until=until, is_for_coordinator=False
     )
@@ -164,89 +156,11 @@ def _list_reported_business(
             )
 
 
-def store_agenda_at_meeting_start(ctx: Context, group: GroupProfile, meeting: Meeting) -> None:
-    """Store and number the agenda as the meeting begins, and take up its first item.
-
-    A final item for any other business is added.
-    """
-    tx = ctx.tx
-    position = 0
-    for position, entry in enumerate(list_agenda_entries(ctx.registry, tx, group, meeting, ctx.now), 1):
-        if entry.stored_item is not None:
-            row = entry.stored_item
-        else:
-            row = AgendaItem(
-                group_id=group.id,
-                meeting_id=meeting.id,
-                title=entry.suggested_item_title,
-                short_ids=entry.related_short_ids,
-            )
-        row.position = position
-        row.meeting_id = meeting.id
-        tx.add(row)
-    tx.add(AgendaItem(group_id=group.id, meeting_id=meeting.id, position=position + 1))
-    first, *_ = agenda_items.list_for_meeting(tx, meeting.id)
-    first.taken_up_at = ctx.now
-
-
-def find_current_agenda_item(items: Sequence[AgendaItem]) -> AgendaItem | None:
-    """Return the agenda item that was taken up last, or None if none has been."""
-    taken = [item for item in items if item.taken_up_at is not None]
-    return max(taken, key=lambda item: (item.taken_up_at, item.position), default=None)
-
-
-def validate_new_item(items: Sequence[AgendaItem], text: str) -> None:
-    """Check that the agenda is not full and has no item with the same text."""
-    if sum(item.author_number is not None for item in items) >= MAX_AGENDA_ITEMS:
-        raise CommandError(
-            Text(
-                "The agenda has reached the limit of {maximum} items. Schedule another meeting for further items.",
-                maximum=MAX_AGENDA_ITEMS,
-            )
-        )
-    if any(item.text.casefold() == text.casefold() for item in items):
-        raise invalid_argument_error("text", Text("“{topic}” is already on the agenda.", topic=text))
-
-
-@router.command(guards={"meeting": require_can_add_item}, is_implied_target=is_in_session)
-def add_agenda_item(ctx: Context, command: AddAgendaItem) -> Reply:
-    """Add an item to the agenda.
-
-    During the meeting it goes before any other business, unless that has already been taken up.
-    """
-    tx = ctx.tx
-    meeting = command.meeting
-    items = agenda_items.list_for_meeting(tx, meeting.id)
-    validate_new_item(items, command.text)
-    position = 0
-    other_business = next((item for item in items if item.is_other_business), None)
-    if other_business is not None and other_business.taken_up_at is not None:
-        # Notes on any other business keep their position.
-        position = items[-1].position + 1
-    elif other_business is not None:
-        position = other_business.position
-        other_business.position = position + 1
-    seq = audit.log_event(ctx, MeetingAudit.AGENDA_ITEM_ADDED, meeting, text=command.text)
-    tx.add(
-        AgendaItem(
-            group_id=meeting.group_id,
-            meeting_id=meeting.id,
-            position=position,
-            author_number=ctx.membership.participant_number,
-            text_seq=seq,
-            duration_minutes=command.minutes or None,
-        )
-    )
-    meetings.refresh_card(tx, meeting)
-    outbox.refresh_cards(tx, meetings.SERVER_EVENT_MESSAGE_KIND, meeting.key)
-    return Reply(cards.render_agenda_item_added_confirmation(command.text))
-
-
 def make_agenda_view(
     tx: UnitOfWork, group: GroupProfile, meeting: Meeting, entries: Sequence[AgendaEntry]
-) -> cards.PlannedMeetingView:
+) -> PlannedMeetingView:
     """Collect everything that is shown about a planned meeting."""
-    return cards.PlannedMeetingView(
+    return PlannedMeetingView(
         meeting=meeting,
         group_name=group.name,
         agenda_item_texts=[entry.text for entry in entries],
@@ -257,3 +171,11 @@ def make_agenda_view(
         rsvps=meetings.list_attendance(tx, meeting.id),
         change_reason=agenda_items.get_meeting_change_reason(tx, meeting),
     )
+
+
+def can_change_agenda_items(ctx: Context, meeting: Meeting, entries: Sequence[AgendaEntry]) -> bool:
+    """Return whether the caller may edit or remove any of a planned meeting's agenda items."""
+    authors = {entry.stored_item.author_number for entry in entries if entry.stored_item}
+    if not authors or ctx.membership_or_none is None:
+        return False
+    return ctx.membership.participant_number in authors or permissions.can_manage_meeting(ctx, meeting)

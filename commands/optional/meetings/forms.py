@@ -1,0 +1,63 @@
+"""Customisers of the forms that edit or cancel a meeting, or strike a note."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, Final
+
+from bot.contracts.interactions import FieldType, Form, Suggestion
+from bot.dates.timezones import get_timezone
+from bot.errors import CommandError
+from bot.framework.series import add_series_subtitle
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.optional.meetings.selectors import minutes
+from commands.optional.meetings.views import confirmations, minutes_text
+from storage.optional.meetings.meetings import Meeting, MeetingStatus
+
+MAX_NOTES_IN_STRIKE_MENU: Final = 25
+"""The number of most recent notes that the menu offers."""
+
+
+def prefill_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Prefill the edit form with the meeting's current time, title, link and duration."""
+    meeting: Meeting | None = arguments.get("meeting")
+    if meeting is None:
+        return form
+    starts = meeting.starts_at.astimezone(get_timezone(ctx.locale.timezone))
+    values = {"when": f"{starts:%Y-%m-%d %H:%M}", "about": meeting.title, "link": meeting.link}
+    return form.with_initial_values({**values, "duration": str(meeting.duration_minutes)})
+
+
+def customize_series_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Show the meeting's current series above the form."""
+    meeting: Meeting | None = arguments.get("meeting")
+    if meeting is None or meeting.series is None:
+        return form
+    return add_series_subtitle(form, meeting.series, ctx.now, ctx.group.timezone)
+
+
+def customize_cancel_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Name the meeting on the form, and offer to cancel later ones only if it recurs."""
+    meeting: Meeting | None = arguments.get("meeting")
+    if meeting is None:
+        return form
+    has_later = meeting.series is not None and meeting.state != MeetingStatus.ENDED
+    fields = tuple(field for field in form.fields if has_later or field.name == "reason")
+    return replace(form, fields=fields, subtitle=confirmations.format_cancel_question(meeting, ctx.group.name))
+
+
+def customize_strike_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Replace the note number field by a menu of the notes that the caller may strike."""
+    if "meeting" not in arguments:
+        return form
+    notes = [*minutes.get_notes_caller_can_strike(ctx, arguments["meeting"]).items()][-MAX_NOTES_IN_STRIKE_MENU:]
+    if not notes:
+        raise CommandError(Text("There are no notes that you can remove."))
+    choices = tuple(
+        Suggestion(str(number), minutes_text.format_note(number, note, is_correction=False)) for number, note in notes
+    )
+    return form.map_fields(
+        lambda field: replace(field, field_type=FieldType.SELECT, choices=choices) if field.name == "note" else field
+    )

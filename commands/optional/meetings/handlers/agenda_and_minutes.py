@@ -1,0 +1,78 @@
+"""The commands that change agenda items, and notes in the minutes."""
+
+from __future__ import annotations
+
+from bot.blocks import Paragraph, StatusLine
+from bot.contracts.interactions import Reply
+from bot.framework.router import CommandRouter
+from bot.framework.undo import make_undo_buttons, render_undoable_change
+from bot.i18n import Text, verbatim_text
+from commands.common.context import Context
+from commands.optional.meetings import commands, forms, permissions
+from commands.optional.meetings.selectors import details, in_session
+from commands.optional.meetings.services import agenda, minutes
+from commands.optional.meetings.services.agenda import RemovedAgendaItem
+from commands.optional.meetings.views import minutes_text
+from storage.optional.meetings.meetings import Meeting, MeetingStatus
+
+router = CommandRouter(Meeting)
+
+
+@router.command(guards={"meeting": permissions.require_can_add_item}, is_implied_target=permissions.is_in_session)
+def add_agenda_item(ctx: Context, command: commands.AddAgendaItem) -> Reply:
+    """Add an item to the agenda."""
+    agenda.add_agenda_item(ctx, command)
+    return Reply((StatusLine(Text("Added to the agenda:"), verbatim_text(command.text)),))
+
+
+@router.command(guards={"meeting": permissions.require_agenda_editable}, is_implied_target=permissions.is_in_session)
+def edit_agenda_item(ctx: Context, command: commands.EditAgendaItem) -> Reply:
+    """Change the text, duration or position of an agenda item."""
+    agenda.edit_agenda_item(ctx, command)
+    return Reply((Paragraph(Text("Agenda item updated")), *details.describe_meeting(ctx, command.meeting).blocks))
+
+
+def undo_remove_item(ctx: Context, saved: RemovedAgendaItem) -> Reply:
+    """Undo the removal of an agenda item."""
+    agenda.restore_agenda_item(ctx, saved)
+    return Reply.from_text(Text("The agenda item has been restored."))
+
+
+@router.command(
+    guards={"meeting": permissions.require_agenda_editable},
+    undo=undo_remove_item,
+    is_implied_target=permissions.is_in_session,
+)
+def remove_agenda_item(ctx: Context, command: commands.RemoveAgendaItem) -> Reply:
+    """Remove an item from the agenda, and offer Undo."""
+    item, saved = agenda.remove_agenda_item(ctx, command)
+    undo = make_undo_buttons(ctx, commands.RemoveAgendaItem, saved)
+    return Reply(
+        render_undoable_change(Text("Removed from the agenda:"), verbatim_text(item.text), command.reason, undo)
+    )
+
+
+@router.command(guards={"meeting": permissions.require_can_add_note}, is_implied_target=permissions.is_in_session)
+def add_note(ctx: Context, command: commands.AddMinuteNote) -> Reply:
+    """Add a note to the minutes, optionally replacing another. After adjournment it is a correction."""
+    meeting = command.meeting
+    number, replaced = minutes.add_note(ctx, command)
+    blocks = minutes_text.render_note_added(meeting, number, command.text)
+    if replaced is not None:
+        blocks += minutes_text.render_note_struck(meeting, command.replaces, replaced, can_undo=not ctx.is_undo)
+    if meeting.state == MeetingStatus.RUNNING and permissions.can_chair_meeting(ctx, meeting):
+        blocks += in_session.render_chair_controls(ctx, meeting)
+    return Reply(blocks)
+
+
+@router.command(
+    guards={"meeting": permissions.require_can_add_note},
+    customize_form=forms.customize_strike_form,
+    is_implied_target=permissions.is_in_session,
+)
+def strike_or_restore_note(ctx: Context, command: commands.StrikeMinuteNote) -> Reply:
+    """Strike a note from the minutes, or restore it."""
+    note = minutes.strike_or_restore_note(ctx, command)
+    if command.restore:
+        return Reply.from_text(minutes_text.format_note(command.note, note, is_correction=False))
+    return Reply(minutes_text.render_note_struck(command.meeting, command.note, note, can_undo=not ctx.is_undo))

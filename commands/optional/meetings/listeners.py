@@ -1,0 +1,107 @@
+"""Reactions to a scheduling poll's result, a changed holiday, a new channel and a new action item."""
+
+from __future__ import annotations
+
+from bot.blocks import Block
+from bot.framework.events import ChannelAdded, GroupHolidayChanged, MeetingDatesChanged, PollEnded, PollEndReason
+from bot.framework.series import format_ended_by_holiday
+from bot.framework.undo import undo_conflict_error
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.optional.meetings import notifications
+from commands.optional.meetings.domain import timing
+from commands.optional.meetings.selectors.details import describe_meeting
+from commands.optional.meetings.selectors.meetings import find_time_to_schedule, get_meeting_details
+from commands.optional.meetings.services import cancellation, rescheduling, scheduling
+from commands.polls.domain.events import TimeChoiceUndone
+from storage.engine import outbox
+from storage.groups import groups
+from storage.optional.meetings import meetings
+from storage.optional.meetings.meetings import Meeting, MeetingStatus, RsvpResponse
+
+
+def schedule_meeting_from_poll_result(ctx: Context, event: PollEnded) -> None:
+    """Schedule a meeting at the time that a poll has chosen, with those who voted for it attending.
+
+    If the poll chose only a day, ask for the time instead. Do nothing if it was cancelled, or chose no time
+    in the future. While the module is off, only a poll that `meeting schedule` opened leads to a meeting.
+    """
+    result = find_time_to_schedule(ctx.tx, event.poll_key) if event.end_reason is not PollEndReason.CANCELLED else None
+    if result is None or result.time.starts_at <= ctx.now:
+        return
+    scheduling_poll = ctx.tx.get(meetings.SchedulingPoll, result.poll.id)
+    if scheduling_poll is None and "meetings" not in ctx.tx.get_group(event.group_id).modules:
+        return
+    if result.time.is_all_day:
+        for channel in groups.list_channel_addresses(ctx.tx, event.group_id):
+            outbox.enqueue_message(
+                ctx.tx,
+                notifications.ASK_START_TIME_MESSAGE_KIND,
+                f"{event.group_id}/{event.poll_key}",
+                channel,
+                ctx.now,
+            )
+        return
+    details = get_meeting_details(ctx.tx, result.poll, result.time)
+    meeting = scheduling.add_meeting(
+        ctx,
+        event.group_id,
+        starts_at=result.time.starts_at,
+        title=details.title,
+        link=details.link,
+        duration_minutes=details.duration_minutes,
+        series=None,
+        created_by=result.poll.proposer_number,
+        event_address=scheduling_poll.event_address if scheduling_poll else None,
+    )
+    ctx.emit_event(MeetingDatesChanged(meeting.group_id))
+    for participant in result.available_participant_numbers:
+        meetings.set_attendance(ctx.tx, meeting, participant, RsvpResponse.ATTENDING, None)
+
+
+def cancel_meeting_of_reopened_poll(ctx: Context, event: TimeChoiceUndone) -> None:
+    """Cancel the meeting that a poll's chosen time led to, and delete its card.
+
+    Raises:
+        CommandError: The meeting has begun or has been cancelled since.
+    """
+    meeting: Meeting = ctx.registry.entities["meeting"].get(ctx, event.meeting_short_id, is_key=False)
+    if meeting.state != MeetingStatus.PLANNED:
+        raise undo_conflict_error()
+    notifications.retract_announcement(ctx, meeting)
+    cancellation.save_cancellation(ctx, meeting)
+
+
+def reschedule_for_holiday(ctx: Context, event: GroupHolidayChanged) -> Text | None:
+    """Move recurring meetings out of the group's holiday, or back. Cancel and name those with no date left."""
+    for meeting in meetings.list_interrupted(ctx.tx, ctx.group.id):
+        if meeting.series and meeting.resumes_after:
+            scheduling.continue_series(ctx, meeting, meeting.series, meeting.resumes_after)
+    cancelled = []
+    for meeting in meetings.list_upcoming(ctx.tx, ctx.group.id, timing.MAX_PLANNED_MEETINGS):
+        if meeting.series is None:
+            continue
+        after = rescheduling.fit_to_series(ctx, meeting, meeting.series)
+        if after is None:
+            notifications.notify_schedule_change(ctx, meeting)
+            cancellation.save_cancellation(ctx, meeting)
+            meeting.resumes_after = ctx.now
+            cancelled.append(meeting.short_id)
+        elif after.occurrence_at != meeting.occurrence_at:
+            rescheduling.save_edit(ctx, meeting, after)
+    return format_ended_by_holiday(cancelled)
+
+
+def post_cards_to_new_channel(ctx: Context, event: ChannelAdded) -> None:
+    """Post the cards of announced meetings in a channel that has been added to the group."""
+    for meeting in meetings.list_upcoming(ctx.tx, ctx.group.id, timing.MAX_PLANNED_MEETINGS):
+        if meeting.is_agenda_posted:
+            outbox.enqueue_card(ctx.tx, meetings.MEETING_CARD_KIND, meeting.key, event.channel_address, ctx.now)
+
+
+def render_meeting_after_action_item(ctx: Context, meeting_key: str) -> tuple[Block, ...]:
+    """Render the meeting from which an action item was added, so that the chair can continue."""
+    meeting = meetings.find_by_key(ctx.tx, meeting_key)
+    if meeting is None or meeting.group_id != ctx.group.id:
+        return ()
+    return describe_meeting(ctx, meeting).blocks

@@ -1,0 +1,1 @@
+"""Reading meetings, their agendas and their minutes."""

@@ -1,0 +1,213 @@
+"""Adding, editing and removing agenda items."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from bot.domain.audit_chain import AuditValue
+from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
+from bot.framework.undo import undo_conflict_error
+from bot.frozen import frozen
+from bot.i18n import Code, Text
+from bot.ids import ParticipantNumber
+from commands.common.context import Context
+from commands.optional.meetings import permissions
+from commands.optional.meetings.commands import AddAgendaItem, EditAgendaItem, RemoveAgendaItem
+from commands.optional.meetings.selectors import agenda
+from commands.optional.meetings.views import cards
+from storage import audit
+from storage.account import change_notices, notifications
+from storage.db.normalize import normalize_name
+from storage.engine import outbox
+from storage.optional.audit_kinds import MeetingAudit
+from storage.optional.meetings import agenda_items, meetings
+from storage.optional.meetings.agenda_items import AgendaItem
+from storage.optional.meetings.meetings import Meeting, MeetingStatus
+
+MAX_AGENDA_ITEMS: Final = 25
+"""The number of items that members can add to one meeting."""
+
+
+def add_agenda_item(ctx: Context, command: AddAgendaItem) -> None:
+    """Add an item to the agenda.
+
+    During the meeting it goes before any other business, unless that has already been taken up.
+    """
+    tx = ctx.tx
+    meeting = command.meeting
+    items = agenda_items.list_for_meeting(tx, meeting.id)
+    _validate_new_item(items, command.text)
+    position = 0
+    other_business = next((item for item in items if item.is_other_business), None)
+    if other_business is not None and other_business.taken_up_at is not None:
+        # Notes on any other business keep their position.
+        position = items[-1].position + 1
+    elif other_business is not None:
+        position = other_business.position
+        other_business.position = position + 1
+    seq = audit.log_event(ctx, MeetingAudit.AGENDA_ITEM_ADDED, meeting, text=command.text)
+    tx.add(
+        AgendaItem(
+            group_id=meeting.group_id,
+            meeting_id=meeting.id,
+            position=position,
+            author_number=ctx.membership.participant_number,
+            text_seq=seq,
+            duration_minutes=command.minutes or None,
+        )
+    )
+    _refresh_cards(ctx, meeting)
+
+
+def edit_agenda_item(ctx: Context, command: EditAgendaItem) -> None:
+    """Change the text, duration or position of an agenda item.
+
+    Only those who manage the meeting can reorder items. Business that features report keeps its position.
+    """
+    tx = ctx.tx
+    meeting = command.meeting
+    item = _get_editable_item(ctx, meeting, command.item)
+    if not (command.text or command.minutes or command.position):
+        raise invalid_argument_error(
+            "text", Text("Enter what you want to change, for example {example}.", example=Code("minutes:20"))
+        )
+    if command.position and not permissions.can_manage_meeting(ctx, meeting):
+        raise permission_denied_error(Text("Only a facilitator or coordinator can do this."))
+    items = list(agenda_items.list_for_meeting(tx, meeting.id))
+    others = [other for other in items if other.id != item.id]
+    if command.text:
+        _validate_new_item(others, command.text)
+    order = items
+    if command.position:
+        entries = agenda.list_agenda_entries(ctx.registry, tx, ctx.group, meeting, ctx.now)
+        preceding = [other for other in entries if not (other.stored_item and other.stored_item.id == item.id)][
+            : command.position - 1
+        ]
+        position = sum(other.stored_item in others for other in preceding)
+        order = [*others[:position], item, *others[position:]]
+    minutes = command.minutes or item.duration_minutes
+    require_change((item.text, item.duration_minutes, items), (command.text or item.text, minutes, order))
+    seq = audit.log_event(
+        ctx, MeetingAudit.AGENDA_ITEM_EDITED, meeting, _make_audit_facts(ctx, item), text=command.text
+    )
+    if command.text:
+        item.text_seq = seq
+    item.duration_minutes = minutes
+    if command.position:
+        for position, other in enumerate(order, -len(order)):  # Negative, because new items are added at 0.
+            other.position = position
+            other.meeting_id = meeting.id
+    _refresh_cards(ctx, meeting)
+
+
+@frozen
+class RemovedAgendaItem:
+    """What Undo needs to put an item back on the agenda."""
+
+    meeting_key: str
+    seq: int
+    meeting_id: int
+    """The meeting to which the item belonged."""
+    author_number: ParticipantNumber
+    text_seq: int
+    duration_minutes: int | None
+
+
+def remove_agenda_item(ctx: Context, command: RemoveAgendaItem) -> tuple[AgendaItem, RemovedAgendaItem]:
+    """Remove an item from the agenda, and notify the member who added it."""
+    meeting = command.meeting
+    item = _get_editable_item(ctx, meeting, command.item)
+    seq = audit.log_event(
+        ctx, MeetingAudit.AGENDA_ITEM_REMOVED, meeting, _make_audit_facts(ctx, item), reason=command.reason
+    )
+    assert item.author_number is not None, "only added items can be changed"
+    assert item.text_seq is not None
+    ctx.tx.delete(item)
+    _refresh_cards(ctx, meeting)
+    change_notices.add_change_notice(
+        ctx,
+        seq,
+        item.text,
+        notifications.list_person_ids_for_participants(ctx.tx, meeting.group_id, [item.author_number]),
+    )
+    return item, RemovedAgendaItem(
+        meeting.key, seq, item.meeting_id, item.author_number, item.text_seq, item.duration_minutes
+    )
+
+
+def restore_agenda_item(ctx: Context, saved: RemovedAgendaItem) -> None:
+    """Put a removed item back on the agenda, if the meeting is still planned."""
+    meeting = meetings.find_by_key(ctx.tx, saved.meeting_key)
+    if meeting is None or meeting.state != MeetingStatus.PLANNED:
+        raise undo_conflict_error()
+    text = audit.find_personal_value(ctx.tx, meeting.group_id, saved.text_seq, "text") or ""
+    _validate_new_item(agenda_items.list_for_meeting(ctx.tx, meeting.id), text)
+    row = AgendaItem(
+        group_id=meeting.group_id,
+        meeting_id=saved.meeting_id,
+        author_number=saved.author_number,
+        text_seq=saved.text_seq,
+        duration_minutes=saved.duration_minutes,
+    )
+    ctx.tx.add(row)
+    audit.log_event(ctx, MeetingAudit.AGENDA_ITEM_RESTORED, meeting, _make_audit_facts(ctx, row))
+    _refresh_cards(ctx, meeting)
+    change_notices.retract_change_notice(ctx.tx, meeting.group_id, saved.seq, ctx.now)
+
+
+def _validate_new_item(items: Sequence[AgendaItem], text: str) -> None:
+    """Check that the agenda is not full and has no item with the same text."""
+    if sum(item.author_number is not None for item in items) >= MAX_AGENDA_ITEMS:
+        raise CommandError(
+            Text(
+                "The agenda has reached the limit of {maximum} items. Schedule another meeting for further items.",
+                maximum=MAX_AGENDA_ITEMS,
+            )
+        )
+    if any(item.text.casefold() == text.casefold() for item in items):
+        raise invalid_argument_error("text", Text("“{topic}” is already on the agenda.", topic=text))
+
+
+def _get_editable_item(ctx: Context, meeting: Meeting, reference: str) -> AgendaItem:
+    """Return an agenda item that the caller added, or any added item if they manage the meeting.
+
+    Raises:
+        CommandError: There is no such item, the caller may not change it, or the meeting has begun.
+    """
+    item = _find_item(ctx, meeting, reference)
+    if item is None or item.author is None:
+        text = Text(
+            "No agenda item added by a member matches “{topic}”. Check the number or title on the agenda.",
+            topic=reference,
+        )
+        raise CommandError(text, buttons=(cards.make_details_button(meeting),))
+    if item.author_number != ctx.membership.participant_number and not permissions.can_manage_meeting(ctx, meeting):
+        raise permission_denied_error(
+            Text("Only {name} or a facilitator can change this agenda item.", name=item.author.name)
+        )
+    return item
+
+
+def _find_item(ctx: Context, meeting: Meeting, text: str) -> AgendaItem | None:
+    """Return an item that a member added, by its number on the agenda or by its full title."""
+    entries = agenda.list_agenda_entries(ctx.registry, ctx.tx, ctx.group, meeting, ctx.now)
+    for number, entry in enumerate(entries, 1):
+        if (
+            entry.stored_item
+            and entry.stored_item.author_number
+            and normalize_name(text) in (str(number), normalize_name(entry.stored_item.text))
+        ):
+            return entry.stored_item
+    return None
+
+
+def _refresh_cards(ctx: Context, meeting: Meeting) -> None:
+    meetings.refresh_card(ctx.tx, meeting)
+    outbox.refresh_cards(ctx.tx, meetings.SERVER_EVENT_MESSAGE_KIND, meeting.key)
+
+
+def _make_audit_facts(ctx: Context, item: AgendaItem) -> dict[str, AuditValue]:
+    assert item.author_number is not None, "only added items can be changed"
+    assert item.text_seq is not None
+    return {"topic": item.text_seq, **audit.make_affected_facts(ctx, [item.author_number])}

@@ -1,0 +1,71 @@
+"""Cancelling a meeting, before or after its time."""
+
+from __future__ import annotations
+
+from bot.errors import CommandError
+from bot.framework.events import MeetingDatesChanged
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.optional.meetings import notifications
+from commands.optional.meetings.commands import CancelMeeting
+from commands.optional.meetings.selectors import minutes
+from commands.optional.meetings.services import scheduling, undoing
+from commands.optional.meetings.services.undoing import MeetingChange
+from commands.optional.meetings.views import cards, minutes_text
+from storage import audit
+from storage.optional.audit_kinds import MeetingAudit
+from storage.optional.meetings import agenda_items, meetings
+from storage.optional.meetings.meetings import Meeting, MeetingSnapshot, MeetingStatus
+
+
+def cancel_meeting(ctx: Context, command: CancelMeeting) -> tuple[MeetingChange, Meeting | None]:
+    """Cancel a meeting, or its whole series. Its agenda items are carried over to the next meeting.
+
+    Return the change and the series' next meeting. If this undoes the scheduling, the card is deleted.
+    """
+    meeting = command.meeting
+    if meeting.state != MeetingStatus.PLANNED:
+        return _cancel_afterwards(ctx, command)
+    before = MeetingSnapshot.model_validate(meeting)
+    rsvps = meetings.list_rsvps(ctx.tx, meeting.id)
+    if ctx.is_undo:
+        notifications.retract_announcement(ctx, meeting)
+    else:
+        notifications.notify_schedule_change(ctx, meeting)
+    save_cancellation(ctx, meeting, command.reason)
+    upcoming = None if command.series else scheduling.schedule_next_in_series(ctx, meeting)
+    return undoing.make_change(ctx, before, meeting, rsvps, upcoming), upcoming
+
+
+def _cancel_afterwards(ctx: Context, command: CancelMeeting) -> tuple[MeetingChange, Meeting | None]:
+    """Record that a meeting whose time has come was not held. Its card changes, and nobody is notified.
+
+    Raises:
+        CommandError: Its minutes show that it was held, or its series is to be cancelled but has moved on.
+    """
+    meeting = command.meeting
+    if minutes.has_proceedings(ctx.tx, minutes.compile_minutes(ctx.registry, ctx.tx, meeting)):
+        text = Text("This meeting cannot be cancelled, because its minutes are approved or record what was done in it.")
+        raise CommandError(text, buttons=(minutes_text.make_read_minutes_button(meeting),))
+    has_ended = meeting.state == MeetingStatus.ENDED
+    if has_ended and command.series and meeting.series:
+        text = Text("This meeting has ended. To cancel the whole series, choose its next meeting.")
+        raise CommandError(text, buttons=(cards.make_meeting_list_button(meeting),))
+    before = MeetingSnapshot.model_validate(meeting)
+    save_cancellation(ctx, meeting, command.reason)
+    upcoming = None if has_ended or command.series else scheduling.schedule_next_in_series(ctx, meeting)
+    change = undoing.make_change(ctx, before, meeting, None, upcoming)
+    for item in agenda_items.list_for_meeting(ctx.tx, meeting.id):
+        item.taken_up_at = None
+    return change, upcoming
+
+
+def save_cancellation(ctx: Context, meeting: Meeting, reason: str = "") -> None:
+    """Mark a meeting as cancelled, log that, and remove its jobs."""
+    if meeting.state != MeetingStatus.ENDED:
+        meeting.resumes_after = None
+    meeting.state = MeetingStatus.CANCELLED
+    meetings.mark_changed(ctx.tx, meeting, ctx.now)
+    audit.log_event(ctx, MeetingAudit.CANCELLED, meeting, reason=reason)
+    ctx.emit_event(MeetingDatesChanged(meeting.group_id))
+    scheduling.schedule_meeting_jobs(ctx, meeting)

@@ -1,0 +1,176 @@
+"""Adding and striking notes, and approving the minutes.
+
+Approved minutes do not change with the entities that they mention, yet erasing a person has to work there too.
+Names and personal text are therefore stored as placeholders, and looked up again when they are read.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.blocks import Paragraph
+from bot.contracts.interactions import Reply
+from bot.domain import audit_chain
+from bot.domain.members import GroupProfile
+from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
+from bot.framework import visibility
+from bot.i18n import DueDate, LazyText, LongDate, RelativeTime, ShortDateTime, ShortDay, Text, TextArg, map_text_args
+from bot.rendering.formatter import format_plain_text
+from bot.rendering.reply_json import serialize_reply
+from commands.common.context import Context
+from commands.optional.meetings import permissions
+from commands.optional.meetings.commands import AddMinuteNote, StrikeMinuteNote
+from commands.optional.meetings.selectors import minutes
+from commands.optional.meetings.services import scheduling
+from storage import audit
+from storage.optional.audit_kinds import MeetingAudit
+from storage.optional.meetings import agenda_items, meetings
+from storage.optional.meetings import minutes as approved_minutes
+from storage.optional.meetings.agenda_items import MinuteNote
+from storage.optional.meetings.meetings import Meeting
+from storage.session import UnitOfWork
+
+
+def add_note(ctx: Context, command: AddMinuteNote) -> tuple[int, MinuteNote | None]:
+    """Add a note to the minutes, and return its number and the note that it replaces."""
+    meeting = command.meeting
+    facts = {}
+    if command.item:
+        taken = [
+            item.position for item in agenda_items.list_for_meeting(ctx.tx, meeting.id) if item.taken_up_at is not None
+        ]
+        if command.item not in taken:
+            raise CommandError(Text("Agenda item {n} has not been discussed in this meeting.", n=command.item))
+        facts = {"topic": command.item}
+    notes = minutes.list_meeting_notes(ctx.tx, meeting)
+    number = len(notes) + 1
+    if 0 < command.replaces < number and not command.item:
+        old = notes[command.replaces - 1]
+        require_change(
+            (old.text, old.seq in minutes.get_strike_entries_by_note_seq(ctx.tx, meeting)), (command.text, False)
+        )
+    replaced = None
+    if command.replaces:
+        replaced = strike_or_restore_note(ctx, StrikeMinuteNote(meeting=meeting, note=command.replaces))
+    audit.log_event(ctx, MeetingAudit.NOTE_ADDED, meeting, facts, text=command.text)
+    meetings.refresh_card(ctx.tx, meeting)
+    return number, replaced
+
+
+def strike_or_restore_note(ctx: Context, command: StrikeMinuteNote) -> MinuteNote:
+    """Strike a note from the minutes, or restore it.
+
+    The minutes say who struck it and why. The audit log keeps its text.
+    """
+    tx = ctx.tx
+    meeting = command.meeting
+    notes = minutes.list_meeting_notes(tx, meeting)
+    number = command.note
+    if not notes:
+        raise CommandError(Text("These minutes do not contain any notes."))
+    if number > len(notes):
+        raise invalid_argument_error(
+            "note", Text("Which note do you mean? Enter a number from 1 to {n}.", n=len(notes))
+        )
+    target = notes[number - 1]
+    struck = minutes.get_strike_entries_by_note_seq(tx, meeting).get(target.seq)
+    if (
+        not permissions.can_chair_meeting(ctx, meeting)
+        and (struck or target).author_number != ctx.membership.participant_number
+    ):
+        raise permission_denied_error(Text("Only the author of a note or a facilitator can remove it."))
+    is_struck = struck is not None
+    if is_struck != command.restore:
+        raise CommandError(Text("This action has already been completed."))
+    authors = [target.author_number] if target.author_number else []
+    audit.log_event(
+        ctx,
+        MeetingAudit.NOTE_RESTORED if command.restore else MeetingAudit.NOTE_REMOVED,
+        meeting,
+        {"note": target.seq, **audit.make_affected_facts(ctx, authors)},
+        text=command.reason,
+    )
+    meetings.refresh_card(tx, meeting)
+    return target
+
+
+def approve_minutes(ctx: Context, group: GroupProfile, meeting: Meeting) -> None:
+    """Approve and store a meeting's minutes, and add their hash to the audit log.
+
+    If the public version differs, only members see the hash of theirs. Anyone could otherwise use it to
+    find out by trial who sent apologies.
+    """
+    complete = minutes.compile_minutes(ctx.registry, ctx.tx, meeting)
+    if not complete.is_empty:
+        public = visibility.make_public_context(ctx, group)
+        is_public = group.public_from is not None and visibility.is_entity_visible(public, "meeting", meeting)
+        redacted = (
+            minutes.compile_visible_minutes(public, meeting) if is_public else replace(complete, excused_names=())
+        )
+        versions = [
+            replace(
+                version,
+                approved_sections=replace_short_dates_with_full_dates(version.list_sections()),
+            )
+            for version in (complete, redacted)
+        ]
+        save_approved_minutes(ctx.tx, meeting, *(version.approved_sections for version in versions))
+        members_hash, public_hash = (
+            audit_chain.hash_entry(format_plain_text(version.format_full_text(), group.locale)) for version in versions
+        )
+        members = {"sha256": members_hash} if is_public and members_hash != public_hash else None
+        audit.log_event(
+            ctx,
+            MeetingAudit.MINUTES_APPROVED,
+            meeting,
+            {"sha256": public_hash if is_public else members_hash},
+            actor=None,
+            member_facts=members,
+        )
+    meeting.approved_at = ctx.now
+    meetings.mark_changed(ctx.tx, meeting, ctx.now)
+    scheduling.schedule_meeting_jobs(ctx, meeting)
+
+
+def replace_short_dates_with_full_dates(parts: Sequence[LazyText]) -> tuple[LazyText, ...]:
+    """Replace short and relative dates in the minutes by full dates, which remain clear a year later."""
+
+    def expand(arg: TextArg) -> TextArg:
+        return LongDate(arg.instant) if isinstance(arg, RelativeTime | ShortDateTime | ShortDay | DueDate) else arg
+
+    return tuple(map_text_args(part, expand) for part in parts)
+
+
+def save_approved_minutes(
+    tx: UnitOfWork, meeting: Meeting, parts: Sequence[LazyText], public_parts: Sequence[LazyText]
+) -> None:
+    """Store the members' and the public version of the minutes, with placeholders for personal values."""
+    texts: set[str] = set()
+
+    def collect(arg: TextArg) -> TextArg:
+        texts.update([arg] if isinstance(arg, str) else [])
+        return arg
+
+    for part in parts:
+        map_text_args(part, collect)
+    placeholders = {
+        name: f"{minutes.PLACEHOLDER_PREFIX}{minutes.NAME_PLACEHOLDER_FIELD} {number}"
+        for number, name in audit.get_participant_names(tx, meeting.group_id).items()
+        if name
+    }
+    for item in agenda_items.list_for_meeting(tx, meeting.id):
+        if item.text_seq:
+            placeholders[item.text] = f"{minutes.PLACEHOLDER_PREFIX}text {item.text_seq}"
+    assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
+    for personal in audit.iter_personal_values(tx, meeting.group_id, meeting.began_seq):
+        if personal.value in texts:
+            placeholders[personal.value] = f"{minutes.PLACEHOLDER_PREFIX}{personal.field} {personal.seq}"
+
+    def to_placeholder(arg: TextArg) -> TextArg:
+        return placeholders.get(arg, arg) if isinstance(arg, str) else arg
+
+    def serialize(version: Sequence[LazyText]) -> str:
+        return serialize_reply(Reply(tuple(Paragraph(map_text_args(part, to_placeholder)) for part in version)))
+
+    approved_minutes.add_minutes(tx, meeting.id, serialize(parts), serialize(public_parts))

@@ -1,0 +1,115 @@
+"""The course of a meeting: beginning, taking up items, adjourning and resuming."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from bot.domain.members import GroupProfile
+from bot.framework.buttons import undo_expired_error
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.optional.meetings.domain import timing
+from commands.optional.meetings.selectors import agenda, in_session
+from commands.optional.meetings.selectors.minutes import compile_minutes
+from commands.optional.meetings.services import attendance, scheduling
+from commands.optional.meetings.services.minutes import approve_minutes
+from storage import audit
+from storage.account import delivery_log
+from storage.members import memberships
+from storage.optional.audit_kinds import MeetingAudit
+from storage.optional.meetings import agenda_items, meetings, speakers
+from storage.optional.meetings.agenda_items import AgendaItem
+from storage.optional.meetings.meetings import Meeting, MeetingStatus
+
+MINUTES_EMAIL_DELAY = timedelta(minutes=10)
+"""The delay before minutes are emailed, since an adjournment can be undone and an email cannot."""
+
+
+def begin_meeting(ctx: Context, group: GroupProfile, meeting: Meeting) -> None:
+    """Begin a meeting, freeze its agenda, and approve the minutes of earlier meetings.
+
+    The earlier minutes are approved first, before the items that those meetings did not reach are carried over.
+    """
+    for earlier in meetings.list_past(ctx.tx, group.id, timing.MAX_PLANNED_MEETINGS):
+        if earlier.approved_at is None:
+            approve_minutes(ctx, group, earlier)
+    store_agenda_at_meeting_start(ctx, group, meeting)
+    seq = audit.log_event(ctx, MeetingAudit.STARTED, meeting, actor=None)
+    meeting.state = MeetingStatus.RUNNING
+    meeting.began_at = ctx.now
+    meeting.began_seq = seq
+    meetings.mark_changed(ctx.tx, meeting, ctx.now)
+    scheduling.schedule_meeting_jobs(ctx, meeting)
+
+
+def store_agenda_at_meeting_start(ctx: Context, group: GroupProfile, meeting: Meeting) -> None:
+    """Store and number the agenda as the meeting begins, and take up its first item.
+
+    A final item for any other business is added.
+    """
+    tx = ctx.tx
+    position = 0
+    for position, entry in enumerate(agenda.list_agenda_entries(ctx.registry, tx, group, meeting, ctx.now), 1):
+        if entry.stored_item is not None:
+            row = entry.stored_item
+        else:
+            row = AgendaItem(
+                group_id=group.id,
+                meeting_id=meeting.id,
+                title=entry.suggested_item_title,
+                short_ids=entry.related_short_ids,
+            )
+        row.position = position
+        row.meeting_id = meeting.id
+        tx.add(row)
+    tx.add(AgendaItem(group_id=group.id, meeting_id=meeting.id, position=position + 1))
+    first, *_ = agenda_items.list_for_meeting(tx, meeting.id)
+    first.taken_up_at = ctx.now
+
+
+def take_up_item(ctx: Context, meeting: Meeting, item: AgendaItem) -> None:
+    """Make an agenda item the current one, clear the speaker queue, and mark the caller as present."""
+    attendance.mark_present(ctx, meeting, ctx.membership.participant_number)
+    speakers.clear_queue(ctx.tx, meeting.id)
+    item.taken_up_at = ctx.now
+    audit.log_event(ctx, MeetingAudit.AGENDA_ITEM_STARTED, meeting, {"topic": item.position})
+    meetings.refresh_card(ctx.tx, meeting)
+
+
+def adjourn_meeting(ctx: Context, meeting: Meeting) -> None:
+    """Adjourn a meeting, queue its minutes for email, and schedule the next one of its series."""
+    tx = ctx.tx
+    items = agenda_items.list_for_meeting(tx, meeting.id)
+    speakers.clear_queue(tx, meeting.id)
+    seq = audit.log_event(
+        ctx,
+        MeetingAudit.ADJOURNED,
+        meeting,
+        {"members": memberships.count_active_members(tx, meeting.group_id)},
+    )
+    meeting.state = MeetingStatus.ENDED
+    meeting.ended_at = ctx.now
+    meeting.ended_seq = seq
+    meetings.mark_changed(tx, meeting, ctx.now)
+    scheduling.schedule_meeting_jobs(ctx, meeting)
+    minutes = compile_minutes(ctx.registry, tx, meeting)
+    if not minutes.is_chaired:  # Its items are carried over only if nothing at all was recorded.
+        for item in items:
+            item.taken_up_at = None if minutes.is_empty else item.taken_up_at or ctx.now
+    if not minutes.is_empty:
+        delivery_log.schedule_email_only_notification_planning(tx, meeting.group_id, ctx.now + MINUTES_EMAIL_DELAY)
+    scheduling.schedule_next_in_series(ctx, meeting)
+
+
+def resume_meeting(ctx: Context, meeting: Meeting) -> None:
+    """Undo an adjournment, continuing with the same agenda item."""
+    ends_at = timing.find_auto_adjournment_time(meeting)
+    if meeting.state != MeetingStatus.ENDED or meeting.approved_at or ends_at is None or ends_at <= ctx.now:
+        raise undo_expired_error(Text("The meeting has ended and can no longer be resumed."))
+    meeting.state = MeetingStatus.RUNNING
+    meeting.ended_at = None
+    meeting.ended_seq = None
+    meetings.mark_changed(ctx.tx, meeting, ctx.now)
+    item = in_session.load_running_meeting_view(ctx.tx, ctx.group, meeting).current_item
+    audit.log_event(ctx, MeetingAudit.AGENDA_ITEM_STARTED, meeting, {"topic": item.position})
+    scheduling.schedule_meeting_jobs(ctx, meeting)

@@ -1,0 +1,105 @@
+"""Moving a meeting to another time, and editing its details or its series."""
+
+from __future__ import annotations
+
+from bot.dates.series import Series
+from bot.errors import CommandError, invalid_argument_error, require_change
+from bot.framework.events import MeetingDatesChanged
+from bot.i18n import Code, Text
+from bot.parse.series import NO_DATE_LEFT_TEXT, edit_series
+from commands.common.context import Context
+from commands.optional.meetings import notifications, permissions
+from commands.optional.meetings.commands import EditMeeting, EditMeetingSeries
+from commands.optional.meetings.domain import timing
+from commands.optional.meetings.services import scheduling, start_times, undoing
+from commands.optional.meetings.services.undoing import MeetingChange
+from commands.optional.meetings.views import cards
+from storage import audit
+from storage.optional.audit_kinds import MeetingAudit
+from storage.optional.meetings import meetings
+from storage.optional.meetings.meetings import Meeting, MeetingSnapshot, MeetingStatus
+
+
+def edit_meeting(ctx: Context, command: EditMeeting) -> tuple[MeetingChange, int]:
+    """Move a meeting or change its details. Return the change, and how many people are asked to respond again."""
+    meeting = command.meeting
+    start_times.validate_meeting_link(command.link)
+    after = MeetingSnapshot.model_validate(meeting)
+    after.title = command.about_ or meeting.title
+    after.link = command.link or meeting.link
+    after.duration_minutes = command.duration or meeting.duration_minutes
+    if command.when is not None:
+        schedule = scheduling.avoid_holiday(ctx, command.when)
+        start_times.validate_start_time(ctx, schedule)
+        after.starts_at = schedule.due_at
+        after.duration_minutes = schedule.duration_minutes or after.duration_minutes
+        if meeting.state == MeetingStatus.RUNNING and schedule.due_at != meeting.starts_at:
+            text = Text(
+                "This meeting has already started, so it cannot be rescheduled. You can adjourn it and"
+                " schedule a new one."
+            )
+            raise CommandError(
+                text, buttons=(cards.make_details_button(meeting), cards.make_schedule_again_button(meeting))
+            )
+        if schedule.series is not None:
+            after.series = schedule.series
+            after.occurrence_at = schedule.due_at
+    elif not (command.about_ or command.link or command.duration):
+        raise invalid_argument_error(
+            "when",
+            Text("Enter what you want to change, for example {example}.", example=Code(Text("friday 15:00"))),
+        )
+    return _apply_edit(ctx, meeting, after, command.reason)
+
+
+def edit_meeting_series(ctx: Context, command: EditMeetingSeries) -> tuple[MeetingChange, int]:
+    """Edit a meeting's series. The meeting moves, with its agenda, only if the edit changes the next occurrence.
+
+    Raises:
+        CommandError: The caller may not edit it, or the series would be invalid, hourly or without a future date.
+    """
+    meeting = command.meeting
+    series = permissions.require_can_edit_series(ctx, meeting)
+    series = edit_series(ctx, series, command, ctx.group.timezone)
+    require_change(meeting.series, series)
+    if series.is_hourly:
+        raise invalid_argument_error("every", Text("A meeting cannot repeat more than once a day."))
+    after = fit_to_series(ctx, meeting, series)
+    if after is None:
+        raise invalid_argument_error(command.edited_series_fields[0], NO_DATE_LEFT_TEXT)
+    return _apply_edit(ctx, meeting, after)
+
+
+def fit_to_series(ctx: Context, meeting: Meeting, series: Series) -> MeetingSnapshot | None:
+    """Return the values that a meeting has in a series, or None if no date is left for it."""
+    after = MeetingSnapshot.model_validate(meeting, update={"series": series})
+    if meeting.state == MeetingStatus.RUNNING:
+        return after
+    occurrence_at = timing.find_occurrence(meeting, series, ctx.group, ctx.now)
+    if occurrence_at is None:
+        return None
+    if occurrence_at != meeting.occurrence_at:
+        after.occurrence_at = occurrence_at
+        after.starts_at = occurrence_at
+    return after
+
+
+def _apply_edit(ctx: Context, meeting: Meeting, after: MeetingSnapshot, reason: str = "") -> tuple[MeetingChange, int]:
+    before = MeetingSnapshot.model_validate(meeting)
+    require_change(before, after)
+    rsvps = meetings.list_rsvps(ctx.tx, meeting.id) if after.starts_at != before.starts_at else None
+    notified_count = save_edit(ctx, meeting, after, reason)
+    return undoing.make_change(ctx, before, meeting, rsvps), notified_count
+
+
+def save_edit(ctx: Context, meeting: Meeting, after: MeetingSnapshot, reason: str = "") -> int:
+    """Store and log new values, and return how many people are asked to respond again."""
+    is_moved = after.starts_at != meeting.starts_at
+    notified_count = notifications.notify_schedule_change(ctx, meeting, after.starts_at) if is_moved else 0
+    if is_moved or after.series != meeting.series:
+        ctx.emit_event(MeetingDatesChanged(meeting.group_id))
+    meeting.sqlmodel_update(dict(after))
+    meetings.mark_changed(ctx.tx, meeting, ctx.now)
+    audit.log_event(ctx, MeetingAudit.EDITED, meeting, scheduling.make_audit_facts(meeting), reason=reason)
+    scheduling.announce_meeting_if_due(ctx, meeting)
+    return notified_count

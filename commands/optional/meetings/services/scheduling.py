@@ -1,0 +1,197 @@
+"""Scheduling and announcing a new meeting, and the next one of a series."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime
+from typing import Final
+
+from bot.addresses import ChannelRef
+from bot.dates.series import DayRange, Series
+from bot.domain import audit_chain
+from bot.domain.audit_chain import AuditValue
+from bot.domain.delivery_log import MAX_REMINDER_LEAD_TIME
+from bot.errors import CommandError, invalid_argument_error
+from bot.framework.events import MeetingDatesChanged
+from bot.i18n import Text
+from bot.ids import ParticipantNumber
+from bot.parse.schedule import ParsedSchedule
+from bot.parse.series import get_next_occurrence
+from commands.common.context import Context
+from commands.optional.meetings import notifications
+from commands.optional.meetings.commands import ScheduleMeeting
+from commands.optional.meetings.domain import timing
+from commands.optional.meetings.services import start_times
+from storage import audit
+from storage.db.short_ids import allocate_number
+from storage.engine import outbox
+from storage.engine.outbox import JobType
+from storage.groups import groups
+from storage.members import people
+from storage.optional.audit_kinds import MeetingAudit
+from storage.optional.meetings import meetings
+from storage.optional.meetings.meetings import Meeting, MeetingStatus
+
+# The kind of a job is stored in the database, so changing one needs a migration.
+MEETING_STATUS_TRANSITION_JOB: Final = JobType[Meeting]("meeting advance", "meeting")
+MEETING_REMINDER_JOB: Final = JobType[Meeting]("meeting remind", "meeting")
+
+
+def schedule_meeting(ctx: Context, command: ScheduleMeeting) -> Meeting:
+    """Schedule a meeting, unless it duplicates another or the group has too many."""
+    schedule = avoid_holiday(ctx, command.when[-1])  # `14:00 UTC / 9am EST` is one time.
+    start_times.validate_start_time(ctx, schedule)
+    upcoming = meetings.list_upcoming(ctx.tx, ctx.group.id, timing.MAX_PLANNED_MEETINGS)
+    if len(upcoming) >= timing.MAX_PLANNED_MEETINGS:
+        raise CommandError(
+            Text(
+                "This group has reached the limit of {n} scheduled meetings. Cancel one before scheduling another.",
+                n=timing.MAX_PLANNED_MEETINGS,
+            )
+        )
+    if any((other.starts_at, other.title) == (schedule.due_at, command.about_) for other in upcoming):
+        raise invalid_argument_error("when", Text("This meeting has already been scheduled."))
+    meeting = add_meeting(
+        ctx,
+        ctx.group.id,
+        starts_at=schedule.due_at,
+        title=command.about_,
+        link=command.link,
+        duration_minutes=command.duration,
+        series=schedule.series,
+        created_by=ctx.membership.participant_number,
+        event_address=notifications.find_permitted_event_address(ctx),
+    )
+    ctx.emit_event(MeetingDatesChanged(meeting.group_id))
+    return meeting
+
+
+def add_meeting(
+    ctx: Context,
+    group_id: int,
+    *,
+    starts_at: datetime,
+    title: str,
+    link: str,
+    duration_minutes: int,
+    series: Series | None,
+    created_by: ParticipantNumber,
+    event_address: ChannelRef | None,
+) -> Meeting:
+    """Store, log and announce a meeting, without any checks."""
+    meeting = Meeting(
+        key=ctx.generate_key(),
+        group_id=group_id,
+        number=allocate_number(ctx.tx, group_id, "meeting"),
+        title=title,
+        link=link,
+        starts_at=starts_at,
+        duration_minutes=duration_minutes,
+        series=series,
+        occurrence_at=starts_at,
+        creator_number=created_by,
+        event_address=event_address,
+        planned_at=ctx.now,
+        changed_at=ctx.now,
+    )
+    ctx.tx.save(meeting)
+    audit.log_event(ctx, MeetingAudit.SCHEDULED, meeting, make_audit_facts(meeting))
+    notifications.enqueue_platform_scheduled_event(ctx, meeting)
+    return announce_meeting_if_due(ctx, meeting)
+
+
+def make_audit_facts(meeting: Meeting) -> dict[str, AuditValue]:
+    """Make the facts about a meeting's schedule that the audit log keeps."""
+    return {
+        "starts": audit_chain.format_timestamp(meeting.starts_at),
+        "minutes": meeting.duration_minutes,
+        "about": meeting.title,
+        **({"series": meeting.series.serialize()} if meeting.series else {}),
+    }
+
+
+def announce_meeting_if_due(ctx: Context, meeting: Meeting) -> Meeting:
+    """Post the meeting's card if it starts within a week, schedule its jobs, and return it."""
+    if not meeting.is_agenda_posted and meeting.starts_at - timing.ANNOUNCEMENT_LEAD_TIME <= ctx.now:
+        for channel in groups.list_channel_addresses(ctx.tx, meeting.group_id):
+            outbox.enqueue_card(ctx.tx, meetings.MEETING_CARD_KIND, meeting.key, channel, ctx.now)
+        meeting.is_agenda_posted = True
+        meetings.mark_changed(ctx.tx, meeting, ctx.now)
+    return schedule_meeting_jobs(ctx, meeting)
+
+
+def schedule_meeting_jobs(ctx: Context, meeting: Meeting) -> Meeting:
+    """Replace the jobs for a meeting's reminders and next automatic step, and return the meeting."""
+    _schedule_reminders(ctx, meeting)
+    MEETING_STATUS_TRANSITION_JOB.cancel(ctx.tx, meeting)
+    if (due_at := timing.find_next_status_transition_time(meeting)) is not None:
+        MEETING_STATUS_TRANSITION_JOB.schedule(ctx.tx, meeting, due_at)
+    return meeting
+
+
+def _schedule_reminders(ctx: Context, meeting: Meeting) -> None:
+    """Replace a meeting's reminder jobs: one for the day before, and one just before the start.
+
+    None is scheduled in the last minutes. The card has the link by then, and is not reposted after each edit.
+    """
+    MEETING_REMINDER_JOB.cancel(ctx.tx, meeting)
+    if meeting.state == MeetingStatus.PLANNED and ctx.now < meeting.starts_at - timing.FINAL_REMINDER_LEAD_TIME:
+        for lead_time in (MAX_REMINDER_LEAD_TIME, timing.FINAL_REMINDER_LEAD_TIME):
+            MEETING_REMINDER_JOB.schedule(ctx.tx, meeting, max(ctx.now, meeting.starts_at - lead_time))
+
+
+def confirm_meeting(ctx: Context, meeting: Meeting) -> None:
+    """Record that a meeting goes ahead, unless that is already known."""
+    if not meeting.is_confirmed:
+        meeting.is_confirmed = True
+        meetings.mark_changed(ctx.tx, meeting, ctx.now)
+        audit.log_event(ctx, MeetingAudit.CONFIRMED, meeting)
+
+
+def schedule_next_in_series(ctx: Context, meeting: Meeting) -> Meeting | None:
+    """Schedule and return the next meeting of a series, or None if there is no further one.
+
+    If that meeting is already scheduled, it is returned and nothing is added.
+    """
+    if meeting.series is None:
+        return None
+    timezone = people.get_group(ctx.tx, meeting.group_id).timezone
+    return continue_series(ctx, meeting, meeting.series, meeting.series.get_period_end(meeting.occurrence_at, timezone))
+
+
+def continue_series(ctx: Context, meeting: Meeting, series: Series, after: datetime) -> Meeting | None:
+    """Schedule a series' first future meeting after an instant, or record that only the holiday prevents that."""
+    group = people.get_group(ctx.tx, meeting.group_id)
+    after = max(after, ctx.now)
+    starts_at = series.find_next(after, group.timezone, group.holidays)
+    is_interrupted = starts_at is None and series.find_next(after, group.timezone, holidays=()) is not None
+    meeting.resumes_after = after if is_interrupted else None
+    if starts_at is None:
+        return None
+    day = series.get_day(meeting.occurrence_at, group.timezone)
+    if ctx.now < meeting.occurrence_at <= after and day != series.get_day(starts_at, group.timezone):
+        # It was cancelled or held early. A later edit of the series must not bring its date back.
+        series = series.with_breaks([DayRange(day, day)], series.get_day(ctx.now, group.timezone))
+    for existing in meetings.list_upcoming(ctx.tx, meeting.group_id, timing.MAX_PLANNED_MEETINGS):
+        if (existing.starts_at, existing.title) == (starts_at, meeting.title):
+            return existing  # The previous meeting was adjourned before, and then resumed.
+    ctx.emit_event(MeetingDatesChanged(meeting.group_id, is_routine=True))
+    return add_meeting(
+        ctx,
+        meeting.group_id,
+        starts_at=starts_at,
+        title=meeting.title,
+        link=meeting.link,
+        duration_minutes=meeting.duration_minutes,
+        series=series,
+        created_by=meeting.creator_number,
+        event_address=meeting.event_address,
+    )
+
+
+def avoid_holiday(ctx: Context, schedule: ParsedSchedule) -> ParsedSchedule:
+    """Move the first date of a recurring schedule past the group's holiday."""
+    if schedule.series is None:
+        return schedule
+    due_at = get_next_occurrence(schedule.series, ctx.now, ctx.group.timezone, ctx.group.holidays, field="when")
+    return replace(schedule, due_at=due_at)
