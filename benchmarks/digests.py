@@ -9,7 +9,7 @@ from pathlib import Path
 
 from benchmarks.group_builder import CREATOR, BenchGroup, add_ballots, format_voter_name, temporary_folder
 from benchmarks.measure import ROUNDS, Measurement, Timings, compare_timings
-from commands.polls.selectors.details import MAX_OPEN_POLLS
+from commands.polls.selectors.finding import MAX_OPEN_POLLS
 from storage.session import UnitOfWork
 
 MEMBERS = 5_000

@@ -11,7 +11,7 @@ from pathlib import Path
 from benchmarks.measure import ZERO_COUNTS, FaultCounts
 from bot.contracts.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.polls.views.result import make_outcome_from_vote_count
+from commands.polls.selectors.outcome.counted import make_outcome_from_vote_count
 from storage.db.database import Database
 from storage.polls import ballots, polls
 from storage.polls.states import PollStatus

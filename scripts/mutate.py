@@ -34,23 +34,20 @@ from cosmic_ray.plugins import get_operator
 AREAS = {
     "counting": {
         "bot/domain/polls": "houses results thresholds verdict",
-        "commands/polls/domain": """
-            affiliation_caps counting early_close elections item_results item_scores
-            quorum rankings runoffs scores silence totals
-        """,
+        "commands/polls/domain": "ballots counting/[a-z]* scores",
         "commands/polls/selectors": "quorum",
         "commands/polls/tally": "instant_runoff meek_stv pairwise scottish_stv ties totals transfers",
     },
     "permissions": {
         "bot/framework": "permissions",
         "commands": "*/permissions general/**/permissions governance/*/permissions",
-        "commands/polls": "public_comment/permissions selectors/early_closing",
+        "commands/polls": "permissions/* selectors/closing_time",
     },
     "scheduling": {
         "bot": "dates/recurrence dates/series jobs/scheduler",
         "commands/action_items": "domain jobs services/due_dates",
         "commands/digests": "domain jobs",
-        "commands/polls": "jobs rules/working_time selectors/forecasts",
+        "commands/polls": "jobs domain/periods selectors/forecasts",
         "commands/reminders": "domain jobs",
     },
     "rotation": {
@@ -61,7 +58,7 @@ AREAS = {
     "disclosure": {
         "bot/framework": "visibility",
         "commands/governance/objections/services": "anonymous",
-        "commands/polls": "queries/results queries/votes rules/disclosure rules/reach selectors/details",
+        "commands/polls": "domain/disclosure resources/results resources/votes selectors/counts selectors/details",
     },
     "notifications": {"bot/domain": "delivery_log", "commands/common/delivery": "[a-z]*"},
     "poll services": {"commands/polls/services": "**/[a-z]*"},

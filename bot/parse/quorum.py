@@ -1,6 +1,6 @@
 """The command parameter and the form fields with which a group chooses its quorum rule.
 
-`commands.polls.domain.quorum` converts the rule to a number of voters.
+`commands.polls.domain.counting.quorum` converts the rule to a number of voters.
 """
 
 from __future__ import annotations

@@ -12,7 +12,7 @@ from bot.framework.feature import handle_job, listen_for
 from bot.framework.router import guard_for
 from commands.common.context import Context
 from commands.polls.jobs import close_due_poll
-from commands.polls.permissions import require_can_close
+from commands.polls.permissions.closing import require_can_close
 from commands.reminders.handlers import router as reminder_router
 from commands.reminders.jobs import fire_reminder
 from commands.reminders.listeners import follow_group_timezone

@@ -1,5 +1,1 @@
-"""Decision rules for polls: ballot parsing, quorums, thresholds and counting.
-
-Everything here is a pure function of its arguments. It uses no storage, no clock and no floating-point
-arithmetic in a count, and it produces no user-facing text: `commands.polls.views` renders the results.
-"""
+"""The values and rules of polls, which use no database."""

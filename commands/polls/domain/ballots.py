@@ -33,9 +33,16 @@ from commands.polls.domain.options import (
     normalize_without_emoji_or_punctuation,
     parse_option,
     parse_option_list,
+    sort_choices,
 )
-from commands.polls.domain.rankings import parse_ranking
 from commands.polls.domain.scores import parse_ratings, require_within_budget
+
+_MAX_VOTE_WORDS: Final = 40
+_DISPLAY_NAMES: Final = {CAN_LIVE_WITH: "i can live with it"} | {
+    step: step.rpartition("-")[2] for step in (*AGREEMENT_GRADIENT_STEPS, *FIST_TO_FIVE_STEPS)
+}
+"""Ballot labels of the choices that are stored under a different name."""
+_NUMBER_LIST: Final = r"[0-9]{1,2}(?:\s+[0-9]{1,2})+"
 
 
 def list_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ...]:
@@ -192,9 +199,26 @@ def _remove_duplicates(options: Sequence[str], text: str) -> str:
     return join_list(first.values())
 
 
-_MAX_VOTE_WORDS: Final = 40
-_DISPLAY_NAMES: Final = {CAN_LIVE_WITH: "i can live with it"} | {
-    step: step.rpartition("-")[2] for step in (*AGREEMENT_GRADIENT_STEPS, *FIST_TO_FIVE_STEPS)
-}
-"""Ballot labels of the choices that are stored under a different name."""
-_NUMBER_LIST: Final = r"[0-9]{1,2}(?:\s+[0-9]{1,2})+"
+def parse_ranking(options: Sequence[str], text: str) -> str:
+    """Parse a ranking, best first, into a stored choice.
+
+    A list separated by commas or `|` is also accepted as an order of preference.
+
+    Raises:
+        InvalidChoiceError: The ranking is empty, has an unknown or repeated option, or combines options
+            with an abstention.
+    """
+    if ">" in text or "=" in text:
+        tiers = [[parse_option(options, part) for part in tier.split("=")] for tier in text.split(">")]
+    else:
+        tiers = [[option_key] for option_key in parse_option_list(options, text)]
+    if not tiers:
+        raise InvalidChoiceError(text, ChoiceErrorCode.EMPTY, list_option_keys_with_abstain(options))
+    ranked = [option_key for tier in tiers for option_key in tier]
+    if ABSTAIN in ranked and len(ranked) > 1:
+        raise InvalidChoiceError(text, ChoiceErrorCode.TOO_MANY, sort_choices(set(ranked)))
+    if duplicates := {option_key for option_key in ranked if ranked.count(option_key) > 1}:
+        raise InvalidChoiceError(text, ChoiceErrorCode.DUPLICATE, sort_choices(duplicates))
+    if ABSTAIN in ranked:
+        return ABSTAIN
+    return str(Ranking(tuple(tuple(map(parse_option_key, tier)) for tier in tiers)))

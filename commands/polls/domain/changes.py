@@ -11,15 +11,12 @@ from datetime import datetime
 from bot.blocks import Block, Button, ListItem
 from bot.dates.series import Series
 from bot.frozen import frozen
-from bot.i18n import LazyText
 from bot.ids import ParticipantNumber
 from commands.common.delivery.forecast import Forecast
 from commands.polls.domain.details import PollDetails
-from commands.polls.domain.differences import Passage
 from commands.polls.domain.periods import QuorumReduction
-from commands.polls.domain.versions import Wording
+from commands.polls.domain.versions import Passage, Wording
 from storage.objections.comments import PollWithUnansweredComments
-from storage.polls.alternates import AvailableAlternate
 from storage.polls.poll_series import PollRecurrence
 from storage.polls.polls import Poll
 
@@ -43,6 +40,8 @@ class PollPosted:
     quorum_reduction: QuorumReduction | None = None
     prompts: Sequence[Block] = ()
     """What other features ask the proposer."""
+    unanswered: UnansweredComments | None = None
+    """For a call, any public comments that its proposer should know about."""
 
 
 @frozen
@@ -51,14 +50,6 @@ class UnansweredComments:
 
     period: PollWithUnansweredComments
     respond_buttons: tuple[Button, ...]
-
-
-@frozen
-class CallPosted:
-    """A new call was opened or scheduled."""
-
-    posted: PollPosted
-    unanswered: UnansweredComments | None
 
 
 # Editing
@@ -138,14 +129,6 @@ class HiddenOption:
     poll_key: str
     author_number: ParticipantNumber
     seq: int
-
-
-@frozen
-class OptionHidden:
-    """The wording of a removed option is no longer shown."""
-
-    label: str
-    undo_state: HiddenOption
 
 
 # Dates
@@ -233,15 +216,6 @@ class PollReassigned:
     manager_name: str
     manager_forecast: Forecast
     former_manager_forecast: Forecast
-
-
-@frozen
-class VoterRecused:
-    """The caller has left a poll's roll."""
-
-    objection_notice: LazyText | None
-    """What became of their objection, if they had one."""
-    alternate: AvailableAlternate | None
 
 
 # Ending

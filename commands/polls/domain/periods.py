@@ -1,11 +1,17 @@
-"""The voting period: how long a poll stays open, and what depends on its length."""
+"""The voting period: how long a poll stays open, and the working time in which that is measured."""
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
+from collections.abc import Iterator
+from datetime import date, datetime, time, timedelta
+from itertools import islice, takewhile
 from typing import Final
 
+from bot.dates.timezones import get_timezone, get_weekend_days, to_local_date
+from bot.domain.members import GroupProfile
+from bot.domain.notifications import MAX_HOLIDAY
 from bot.frozen import frozen
+from storage.polls import office_votes
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
@@ -32,3 +38,61 @@ class QuorumReduction:
     full_quorum: int
     reduced_quorum: int
     earliest_deadline: datetime
+
+
+@frozen
+class WorkingCalendar:
+    """The days on which a group works. Durations follow the local clock, so that a deadline keeps its hour."""
+
+    timezone: str
+    holidays: tuple[date, ...] = ()
+
+    def add(self, start: datetime, duration: timedelta) -> datetime:
+        """Return when an amount of working time has passed, counted from a whole minute."""
+        periods = self._iter_periods(start.replace(second=0, microsecond=0))
+        while True:
+            begin, end = next(periods)
+            if duration <= end - begin:
+                return (begin + duration).astimezone(start.tzinfo)
+            duration -= end - begin
+
+    def measure(self, start: datetime, until: datetime) -> timedelta:
+        """Return the working time between two instants, which is zero unless `until` is the later."""
+        until = until.astimezone(get_timezone(self.timezone))
+        periods = takewhile(lambda period: period[0] < until, self._iter_periods(start))
+        return sum((min(end, until) - begin for begin, end in periods), timedelta())
+
+    def postpone_for_holidays(self, start: datetime, deadline: datetime) -> datetime:
+        """Return the deadline that leaves as much working time as `deadline` would without holidays."""
+        return max(deadline, self.add(start, WorkingCalendar(self.timezone).measure(start, deadline)))
+
+    def _iter_periods(self, start: datetime) -> Iterator[tuple[datetime, datetime]]:
+        current = start.astimezone(get_timezone(self.timezone))
+        while True:
+            midnight = datetime.combine(current.date() + timedelta(days=1), time(), current.tzinfo)
+            if current.weekday() not in get_weekend_days(self.timezone) and current.date() not in self.holidays:
+                yield current, midnight
+            current = midnight
+
+
+def is_about_office_or_rules(poll: Poll) -> bool:
+    """Return whether a poll is part of an election, a recall or a vote on the rules, which nobody may delay."""
+    return poll.has_record_date or office_votes.is_about_office(poll)
+
+
+def make_group_calendar(group: GroupProfile, start: datetime) -> WorkingCalendar:
+    """Build a calendar with the holidays that are announced now, up to `MAX_HOLIDAY` of them from `start` on."""
+    today = to_local_date(start, group.timezone)
+    days = (
+        holiday.first + timedelta(days=offset)
+        for holiday in group.holidays
+        for offset in range((holiday.last - holiday.first).days + 1)
+    )
+    return WorkingCalendar(group.timezone, tuple(islice((day for day in days if day >= today), MAX_HOLIDAY.days)))
+
+
+def get_poll_calendar(group: GroupProfile, poll: Poll) -> WorkingCalendar:
+    """Return a poll's calendar, which has only the holidays that were announced before it opened."""
+    if poll.has_opened or is_about_office_or_rules(poll):
+        return WorkingCalendar(group.timezone, poll.holidays)
+    return make_group_calendar(group, poll.opens_at)

@@ -17,10 +17,10 @@ from bot.i18n import ShortDateTime, Text, join_and, to_text
 from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.polls.domain.details import is_quick_poll
-from commands.polls.permissions import require_can_edit_series
-from commands.polls.selectors.added_options import list_hideable_options
+from commands.polls.permissions.editing import require_can_edit_series
 from commands.polls.selectors.determination import Neutrality
 from commands.polls.selectors.forecasts import make_opening_forecast
+from commands.polls.selectors.versions import list_hideable_options
 from commands.polls.services import vote_invalidation
 from commands.polls.services.opening.drafts import get_default_deadline
 from commands.polls.services.opening.time_options import format_time_option_input

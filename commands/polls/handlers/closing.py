@@ -14,7 +14,7 @@ from commands.common.context import Context
 from commands.polls.commands.closing import CancelPoll, ChoosePollTime, ClosePoll, ReopenPoll
 from commands.polls.domain.changes import ChosenTime
 from commands.polls.forms.managing import customize_time_form
-from commands.polls.permissions import (
+from commands.polls.permissions.closing import (
     require_can_cancel,
     require_can_choose_time,
     require_can_close,

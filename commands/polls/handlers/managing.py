@@ -11,13 +11,8 @@ from commands.common.context import Context
 from commands.governance.disclosures.commands import Disclose
 from commands.polls.commands.managing import BreakTie, ReassignPoll, RecuseFromPoll, RemindVoters
 from commands.polls.forms.managing import customize_draw_form, customize_reassign_form
-from commands.polls.permissions import (
-    can_vote,
-    get_unbroken_tie,
-    require_can_reassign,
-    require_can_recuse,
-    require_can_remind,
-)
+from commands.polls.permissions import can_vote, require_can_reassign, require_can_recuse, require_can_remind
+from commands.polls.permissions.closing import get_unbroken_tie
 from commands.polls.services import notices
 from commands.polls.services.closing import tie_breaking
 from commands.polls.services.editing import reassigning
@@ -48,8 +43,8 @@ def recuse_from_poll(ctx: Context, command: RecuseFromPoll) -> Reply:
             "recuse": "yes",
         }
         raise FormRequired(Disclose.path, form_values)
-    recused = recusal.recuse_from_poll(ctx, poll, command.reason)
-    return managing.render_recusal(recused)
+    objection_notice, alternate = recusal.recuse_from_poll(ctx, poll, command.reason)
+    return managing.render_recusal(objection_notice, alternate)
 
 
 @router.command(guards={"poll": require_can_reassign}, customize_form=customize_reassign_form)

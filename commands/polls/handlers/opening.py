@@ -8,7 +8,7 @@ from commands.common.context import Context
 from commands.polls.commands.opening import OpenConsensusOrPublicCall, OpenPoll
 from commands.polls.forms.new_poll import customize_call_form, customize_poll_form
 from commands.polls.permissions import can_repeat_poll
-from commands.polls.services.opening import calls, create
+from commands.polls.services.opening import create
 from commands.polls.views import opening
 
 router = CommandRouter()
@@ -24,5 +24,5 @@ def open_poll(ctx: Context, command: OpenPoll) -> Reply:
 @router.command(suggestion_filters={"like": can_repeat_poll}, customize_form=customize_call_form)
 def open_call(ctx: Context, command: OpenConsensusOrPublicCall) -> Reply:
     """Ask the members for consensus, or the public for comments or signatures."""
-    call = calls.post_call(ctx, command)
+    call = create.post_call(ctx, command)
     return opening.render_call_posted(call, ctx.group.language)

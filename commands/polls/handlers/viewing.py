@@ -6,33 +6,33 @@ from collections.abc import Iterable
 from functools import partial
 
 from bot.addresses import MessageRef
-from bot.blocks import Block, Button, ButtonRow, Paragraph, Part, Quote, Tone
+from bot.blocks import Block, Button, ButtonRow, Part, Tone
 from bot.contracts.interactions import UNSET_LOCALE, Reply
-from bot.errors import CommandError, not_found_error, permission_denied_error
+from bot.errors import CommandError, permission_denied_error
 from bot.framework.calls import page_button_for, unparsed
 from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
-from bot.i18n import RelativeTime, Text, verbatim_text
+from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
 from commands.polls import permissions
 from commands.polls.commands.opening import OpenPoll
 from commands.polls.commands.viewing import ListPolls, PollSectionChoice, ShowPoll
 from commands.polls.domain.details import PollDetails
 from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
-from commands.polls.selectors import item_report, voter_lists
-from commands.polls.selectors.ballot_files import find_ballot_export
-from commands.polls.selectors.chosen_times import find_calendar_url
-from commands.polls.selectors.details import build_poll_details, can_show_named_votes
-from commands.polls.selectors.follow_ups import list_follow_ups
+from commands.polls.selectors import sections, voter_lists
+from commands.polls.selectors.agreed_times import find_calendar_url
+from commands.polls.selectors.details import build_poll_details
 from commands.polls.selectors.forecasts import count_reminder_deliveries
 from commands.polls.selectors.outcome import get_outcomes_by_poll_id
 from commands.polls.selectors.own_vote import find_own_voter, get_caller_vote, get_own_voters
 from commands.polls.selectors.reach import get_live_turnout
-from commands.polls.selectors.versions import find_amendment, iter_versions
+from commands.polls.selectors.sections import SECTION_RENDERERS
+from commands.polls.selectors.versions import find_amendment
+from commands.polls.selectors.voter_lists import list_follow_ups
 from commands.polls.services import guests
 from commands.polls.services.voting.proxies import list_represented_members
-from commands.polls.views import chosen_time, letters, lists, minutes, public_calls, versions
+from commands.polls.views import chosen_time, letters, lists, public_calls, versions
 from commands.polls.views import details as views
 from commands.polls.views.closing import make_stop_series_button
 from commands.polls.views.heard import render_heard
@@ -44,7 +44,10 @@ from storage.engine import outbox
 from storage.groups import groups
 from storage.polls import interests, poll_series, polls, signatures
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus, VoteVisibility
+from storage.polls.states import PollStatus
+
+POLLS_PER_MESSAGE = 10
+SIGNATORIES_PER_MESSAGE = 25
 
 router = CommandRouter()
 
@@ -56,12 +59,12 @@ def show_poll(ctx: Context, command: ShowPoll) -> Reply:
     A call to the public is always shown in full.
     """
     if command.poll.is_open_call:
-        return show_public_call(ctx, command.poll)
+        return _show_public_call(ctx, command.poll)
     if not command.section:
         return _show_details(ctx, command.poll)
     if command.section is PollSectionChoice.CALENDAR:
         return _show_calendar_file(ctx, command.poll)
-    blocks = _SECTION_RENDERERS[command.section](ctx, command)
+    blocks = SECTION_RENDERERS[command.section](ctx, command)
     locale = ctx.group.locale if command.section is PollSectionChoice.MINUTES else UNSET_LOCALE
     return Reply(blocks, locale=locale, modal_title=verbatim_text(command.poll.question))
 
@@ -104,7 +107,7 @@ def _render_ballot(ctx: Context, poll: Poll) -> list[Part]:
     """Render a poll's items, and the controls for voting if the caller has no card to vote on."""
     parts: list[Part] = []
     if poll.item_count:
-        parts.append(item_report.render_item_list(ctx, poll, 1))
+        parts.append(sections.render_item_list(ctx, poll, 1))
     if amendment := find_amendment(ctx, poll, find_own_voter(ctx, poll)):
         if not versions.fits_in_notification(amendment.passages):  # A shorter one is part of the caller's status.
             parts.append(versions.format_difference(amendment.passages))
@@ -155,105 +158,7 @@ def _find_card(ctx: Context, poll: Poll) -> MessageRef | None:
     )
 
 
-# Sections
-
-
-def _render_voters(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
-    poll = command.poll
-    _require_member(ctx)
-    if poll.is_draft:
-        raise permissions.make_poll_not_open_error(poll)
-    if poll.state == PollStatus.SCHEDULED:
-        raise CommandError(
-            Text(
-                "The list of eligible voters is fixed when voting opens ({opens}).",
-                opens=RelativeTime(poll.opens_at),
-            )
-        )
-    roll = voter_lists.get_roll_page(ctx.tx, poll, command.page)
-    return lists.render_voter_roll(poll, roll.voters, roll.non_voter_names, roll.recusals, roll.next_page)
-
-
-def _render_votes(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
-    poll = command.poll
-    _require_member(ctx)
-    if poll.is_draft:
-        raise permissions.make_poll_not_open_error(poll)
-    if poll.visibility == VoteVisibility.SECRET:
-        raise permission_denied_error(Text("This is a secret ballot, so no one in the group can see individual votes."))
-    if not can_show_named_votes(poll) and poll.state == PollStatus.CANCELLED:
-        raise CommandError(Text("This poll has been cancelled."))
-    if not can_show_named_votes(poll):
-        raise CommandError(
-            Text(
-                "Voters’ names will be shown when the poll closes ({closes}).",
-                closes=RelativeTime(poll.closes_at),
-            )
-        )
-    votes, next_page = voter_lists.get_vote_page(ctx.tx, poll, command.page)
-    return lists.render_named_votes(poll, votes, next_page)
-
-
-def _render_minutes(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
-    details = build_poll_details(ctx.tx, command.poll, ctx.group, public=ctx.is_outsider)
-    if details.outcome is None:
-        raise CommandError(Text("The summary for the minutes will be available after the poll closes."))
-    return (Quote(minutes.format_minutes_paragraph(details, details.outcome), is_copyable=True),)
-
-
-def _render_ballot_file(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
-    """Render the ballots of a ranked or scored poll as a file, so that any member can recount them."""
-    poll = command.poll
-    _require_member(ctx)
-    if poll.state != PollStatus.CLOSED:
-        raise CommandError(Text("The ballot file will be available after the poll closes."))
-    export = None if poll.item_count else find_ballot_export(ctx.tx, poll)
-    if export is None:
-        raise CommandError(Text("No ballot file is available for this poll."))
-    return lists.render_ballot_export(poll, export, command.page)
-
-
-def _render_items(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
-    blocks = item_report.render_item_list(ctx, command.poll, command.page)
-    if not blocks:
-        raise not_found_error(Text("There are no more items."))
-    return blocks
-
-
-def _render_objections(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
-    blocks = ctx.registry.entities["objection"].related_details["poll"](ctx, command.poll).blocks
-    return blocks or (Paragraph(Text("No objections have been raised.")),)
-
-
-def _render_version(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
-    for version in iter_versions(ctx, command.poll):
-        if version.number == command.page:
-            return versions.render_version(command.poll, version)
-    raise not_found_error(
-        Text("This version is not available. The latest is version {n}.", n=command.poll.version_number)
-    )
-
-
-_SECTION_RENDERERS = {
-    PollSectionChoice.VERSION: _render_version,
-    PollSectionChoice.VOTERS: _render_voters,
-    PollSectionChoice.VOTES: _render_votes,
-    PollSectionChoice.MINUTES: _render_minutes,
-    PollSectionChoice.OBJECTIONS: _render_objections,
-    PollSectionChoice.BALLOT_FILE: _render_ballot_file,
-    PollSectionChoice.ITEMS: _render_items,
-}
-
-
-def _require_member(ctx: Context) -> None:
-    if ctx.membership_or_none is None:
-        raise permission_denied_error(Text("Only members can view voters’ names."))
-
-
-SIGNATORIES_PER_MESSAGE = 25
-
-
-def show_public_call(ctx: Context, poll: Poll) -> Reply:
+def _show_public_call(ctx: Context, poll: Poll) -> Reply:
     """Show a call to the public in full."""
     details = build_poll_details(ctx.tx, poll, ctx.group, public=ctx.is_outsider)
     related = ctx.registry.collect_related_details(ctx, "poll", poll)
@@ -293,9 +198,6 @@ def _render_signatories(ctx: Context, details: PollDetails) -> Iterable[Block]:
         signatures.list_signature_removals(tx, poll.group_id, poll.short_id)
     )
     return blocks
-
-
-POLLS_PER_MESSAGE = 10
 
 
 @router.command()

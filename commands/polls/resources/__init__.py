@@ -20,7 +20,7 @@ from commands.polls.commands.opening import OpenConsensusOrPublicCall, OpenPoll
 from commands.polls.commands.viewing import ListPolls, ShowPoll
 from commands.polls.commands.voting import CastVote
 from commands.polls.resources import chosen_time, detail, lists, results, votes
-from commands.polls.resources.vote_request import VoteRequest
+from commands.polls.resources.votes import VoteRequest
 from commands.polls.schemas import PollFilters
 
 RESOURCES = (

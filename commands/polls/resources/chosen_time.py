@@ -16,7 +16,7 @@ from commands.common.context import Context
 from commands.polls import schemas
 from commands.polls.commands.viewing import ListPolls
 from commands.polls.domain.outbox_kinds import RESULT_EMAIL_KEY_PREFIX
-from commands.polls.selectors.chosen_times import find_calendar_url, find_time_chooser
+from commands.polls.selectors.agreed_times import find_calendar_url, find_time_chooser
 from commands.polls.selectors.voter_lists import can_see_votes
 from commands.polls.views.chosen_time import format_chosen_time, get_chosen_slot, make_calendar_event
 from storage.account import delivery_log

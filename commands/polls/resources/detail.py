@@ -1,11 +1,11 @@
-"""A single poll."""
+"""A single poll, with its versions and the viewer's vote."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import partial
-from typing import NamedTuple
+from itertools import islice
 
 from bot.blocks import Block, Button, ButtonStyle, Footnote, Paragraph
 from bot.domain.polls.methods import OBJECT
@@ -15,7 +15,7 @@ from bot.framework.feature import RelatedDetails
 from bot.framework.permissions import list_allowed_actions, list_unavailable_actions, make_button_filter
 from bot.framework.resources import make_action
 from bot.framework.visibility import is_entity_visible, is_short_id_visible
-from bot.i18n import LazyText, Text, verbatim_text
+from bot.i18n import LazyText, Text, to_text, verbatim_text
 from bot.rendering.phrases import format_name_or_placeholder, format_text_or_erased_placeholder
 from commands.common.context import Context
 from commands.polls import permissions, schemas
@@ -26,25 +26,32 @@ from commands.polls.commands.viewing import ShowPoll
 from commands.polls.commands.voting import CastVote
 from commands.polls.domain.ballots import list_choices
 from commands.polls.domain.details import CallerVote, PollDetails
-from commands.polls.resources import items, results, versions, votes
+from commands.polls.domain.versions import Passage
+from commands.polls.resources import items, results, votes
 from commands.polls.selectors import read_models
 from commands.polls.selectors.details import build_poll_details
-from commands.polls.selectors.follow_ups import list_follow_ups
 from commands.polls.selectors.forecasts import count_reminder_deliveries
 from commands.polls.selectors.own_vote import find_own_voter, get_caller_choice, get_caller_vote
 from commands.polls.selectors.reach import get_live_turnout
+from commands.polls.selectors.read_models import make_ballot
+from commands.polls.selectors.versions import MAX_VERSIONS_LISTED, find_amendment, iter_versions
+from commands.polls.selectors.voter_lists import list_follow_ups
 from commands.polls.services import guests
 from commands.polls.services.voting.proxies import list_represented_members
-from commands.polls.views import confirmations, conflicts, draws, edits, labels, letters, minutes
+from commands.polls.views import confirmations, conflicts, draws, edit_notices, labels, letters, minutes
 from commands.polls.views import details as views
 from commands.polls.views.card import make_vote_again_button
 from commands.polls.views.closing import make_stop_series_button
-from commands.polls.views.decision_rule import describe_proxy_votes, format_silence_notice
+from commands.polls.views.confirmations import format_vote
+from commands.polls.views.decision_rule import format_silence_notice
 from commands.polls.views.disclosure import explain_disclosure
 from commands.polls.views.elections import format_withdrawn_candidates
 from commands.polls.views.heard import FollowUp
+from commands.polls.views.labels import format_option
 from commands.polls.views.managing import render_reminder_deliveries
+from commands.polls.views.quorum import describe_proxy_votes
 from commands.polls.views.receipts import make_proxy_vote_buttons
+from commands.polls.views.versions import format_note, make_keep_button
 from commands.reminders.commands import AddReminder
 from storage.members.references import StakeholderGroupIndex, get_person_refs
 from storage.polls import interests, poll_series, polls, signatures, voter_rolls
@@ -68,7 +75,7 @@ def get_poll(ctx: Context, command: ShowPoll) -> schemas.Poll:
     summary = read_models.make_summary(ctx, groups, poll, details.outcome, turnout)
     manage_buttons = permissions.list_manage_buttons(ctx, poll)
     related = _collect_related_details(ctx, details)
-    series = _get_series(ctx, poll)
+    series, next_round = _get_series(ctx, poll)
     meeting_id = poll.meeting_short_id
     is_vote = not poll.is_open_call
     disclosure_note = explain_disclosure(poll, details.result) if details.result else None
@@ -84,15 +91,15 @@ def get_poll(ctx: Context, command: ShowPoll) -> schemas.Poll:
         ],
         version=poll.current_text_digest,
         version_number=poll.version_number,
-        versions=versions.list_versions(ctx, poll),
+        versions=list_versions(ctx, poll),
         consulted_groups=_list_consulted_groups(ctx, groups, poll),
         proposer=get_person_refs(ctx, [poll.proposer_number])[poll.proposer_number],
         ai_use=details.ai_use,
         parent_id=poll.short_id.partition(".")[0] if poll.parent_id else None,
         previous_poll_id=_find_previous_poll_id(ctx, poll),
         meeting_id=meeting_id if meeting_id and is_short_id_visible(ctx, meeting_id) else None,
-        series=series.schedule,
-        next_round_at=series.next_round.opens_at if series.next_round else None,
+        series=series,
+        next_round_at=next_round.opens_at if next_round else None,
         is_check_in=poll.is_check_in,
         is_about_office=bool(poll.participant_numbers),
         follow_ups=[_make_follow_up(ctx, entry) for entry in list_follow_ups(ctx, poll, turnout, manage_buttons)],
@@ -117,7 +124,7 @@ def get_poll(ctx: Context, command: ShowPoll) -> schemas.Poll:
             make_action(button, ctx.localize)
             for button in filter(make_button_filter(ctx), _list_buttons(ctx, details, related))
         ],
-        manage_actions=_list_manage_actions(ctx, poll, [*manage_buttons, *related.manage_buttons], series),
+        manage_actions=_list_manage_actions(ctx, poll, [*manage_buttons, *related.manage_buttons], next_round),
     )
 
 
@@ -150,19 +157,13 @@ def _collect_related_details(ctx: Context, details: PollDetails) -> RelatedDetai
     return ctx.registry.collect_related_details(ctx, "poll", details.poll, excluded)
 
 
-class _Series(NamedTuple):
-    """How a poll recurs. Both fields are None if it does not."""
-
-    schedule: SeriesDetails | None = None
-    next_round: Poll | None = None
-
-
-def _get_series(ctx: Context, poll: Poll) -> _Series:
+def _get_series(ctx: Context, poll: Poll) -> tuple[SeriesDetails | None, Poll | None]:
+    """Return how a poll recurs, and its next round."""
     if not get_annotations(ctx.tx, poll.id).is_recurring:
-        return _Series()
+        return None, None
     next_round = poll_series.find_scheduled_poll(ctx.tx, poll.id)
     recurrence = poll_series.find_recurrence(ctx.tx, (next_round or poll).id)
-    return _Series(make_series_details(recurrence.series) if recurrence else None, next_round)
+    return make_series_details(recurrence.series) if recurrence else None, next_round
 
 
 def _find_previous_poll_id(ctx: Context, poll: Poll) -> str | None:
@@ -184,10 +185,10 @@ def _make_comment_totals(details: PollDetails) -> schemas.CommentTotals | None:
     )
 
 
-def _list_manage_actions(ctx: Context, poll: Poll, buttons: list[Button], series: _Series) -> list[Action]:
+def _list_manage_actions(ctx: Context, poll: Poll, buttons: list[Button], next_round: Poll | None) -> list[Action]:
     """List a manager's actions, then those that an open poll refuses at the moment, and cancelling last."""
-    if series.next_round and permissions.can_manage_poll(ctx, poll):
-        buttons.append(make_stop_series_button(poll.group_id, series.next_round.key))
+    if next_round and permissions.can_manage_poll(ctx, poll):
+        buttons.append(make_stop_series_button(poll.group_id, next_round.key))
     actions = [
         make_action(button, ctx.localize, ButtonStyle.DANGER if button.path == CancelPoll.path else ButtonStyle.PLAIN)
         for button in buttons
@@ -243,7 +244,7 @@ def _make_own_vote(ctx: Context, details: PollDetails, own: CallerVote) -> schem
         notices = [status]
     is_open = poll.state == PollStatus.OPEN
     return schemas.OwnVote(
-        to_confirm=versions.find_vote_to_confirm(ctx, poll, voter),
+        to_confirm=find_vote_to_confirm(ctx, poll, voter),
         ballot=read_models.make_ballot(poll, get_caller_choice(ctx, poll, voter)) if is_open else None,
         reason=ctx.localize_optional(voter.reason) if voter and voter.has_voted else None,
         label=label,
@@ -280,7 +281,7 @@ def _iter_notes(ctx: Context, details: PollDetails) -> Iterator[LazyText]:
             yield by_proxy
         if details.poll.options and (withdrawn := format_withdrawn_candidates(details.candidates)):
             yield withdrawn
-    yield from _list_texts(edits.render_corrections(details.changes))
+    yield from _list_texts(edit_notices.render_corrections(details.changes))
     yield from _list_texts(conflicts.render_recusal_and_interest_summary(details))
     if ctx.is_coordinator and (reminders := render_reminder_deliveries(count_reminder_deliveries(ctx, details.poll))):
         yield from _list_texts([reminders])
@@ -367,3 +368,39 @@ def _make_signatures(ctx: Context, details: PollDetails) -> schemas.Signatures |
         viewer_has_signed=has_signed,
         actions=actions,
     )
+
+
+def list_versions(ctx: Context, poll: Poll) -> list[schemas.PollVersion]:
+    """List a poll's latest versions, newest first."""
+    return [
+        schemas.PollVersion(
+            number=version.number,
+            question=ctx.localize(to_text(version.wording.question)),
+            background=ctx.localize_optional(version.wording.text),
+            link=ctx.localize_optional(version.wording.link),
+            options=[ctx.localize(to_text(format_option(option))) for option in version.wording.options],
+            changes=_convert_passages(ctx, version.passages),
+        )
+        for version in islice(iter_versions(ctx, poll), MAX_VERSIONS_LISTED)
+    ]
+
+
+def find_vote_to_confirm(ctx: Context, poll: Poll, voter: Voter | None) -> schemas.VoteToConfirm | None:
+    """Return the viewer's outdated vote, if they can keep it."""
+    amendment = find_amendment(ctx, poll, voter)
+    if not (amendment and amendment.can_keep_vote and voter and voter.choice):
+        return None
+    return schemas.VoteToConfirm(
+        ballot=make_ballot(poll, voter.choice),
+        label=ctx.localize(to_text(format_vote(poll, voter.choice))),
+        changes=_convert_passages(ctx, amendment.passages),
+        notes=[ctx.localize(format_note(change)) for change in amendment.edits if change.reason],
+        keep=make_action(make_keep_button(poll), ctx.localize),
+    )
+
+
+def _convert_passages(ctx: Context, passages: Iterable[Passage]) -> list[list[schemas.TextSegment]]:
+    return [
+        [schemas.TextSegment(kind=kind, text=ctx.localize(to_text(text))) for kind, text in passage]
+        for passage in passages
+    ]

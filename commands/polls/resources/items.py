@@ -8,13 +8,9 @@ from bot.domain.polls.methods import NO
 from bot.i18n import verbatim_text
 from commands.common.context import Context
 from commands.polls import schemas
+from commands.polls.domain.counting.item_results import ScoreTotal, list_top_items, make_score_total
 from commands.polls.domain.details import PollDetails
 from commands.polls.domain.disclosure import list_small_groups
-from commands.polls.domain.item_scores import (
-    ScoreTotal,
-    list_top_items,
-    make_score_total,
-)
 from commands.polls.domain.outcome import PollOutcome
 from commands.polls.selectors.outcome import get_item_outcomes
 from commands.polls.selectors.read_models import make_outcome

@@ -27,10 +27,10 @@ from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.details import PollDetails
 from commands.polls.domain.events import scheduled_meeting_hook, time_slot_button_hook
 from commands.polls.domain.time_slots import find_time_slot_end, is_all_day_slot, parse_time_slot_option
-from commands.polls.permissions import require_can_choose_time
+from commands.polls.permissions.closing import require_can_choose_time
 from commands.polls.resources.chosen_time import make_chosen_time_details
 from commands.polls.schemas import Condition, ConditionKind, Position
-from commands.polls.selectors.ballot_files import find_ballot_export
+from commands.polls.selectors.counts import find_ballot_export
 from commands.polls.selectors.details import find_visible_result
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.selectors.read_models import make_choice

@@ -1,26 +1,30 @@
-"""Ballot papers and individual votes."""
+"""Ballot papers and individual votes. The API takes the same typed ballots that it returns."""
 
 from __future__ import annotations
 
-from collections.abc import Collection
-from typing import Literal, NamedTuple
+import re
+from collections.abc import Collection, Mapping
+from typing import Annotated, ClassVar, Literal, assert_never
+
+from pydantic import Field
 
 from bot.blocks import Button
 from bot.domain.polls.choices import format_option_key
-from bot.domain.polls.methods import ABSTAIN, OBJECT, BallotType, VotingMethod
-from bot.domain.schemas import PAGE_SIZE, Filters
-from bot.errors import permission_denied_error
+from bot.domain.polls.methods import ABSTAIN, NO, OBJECT, BallotType, VotingMethod
+from bot.domain.schemas import PAGE_SIZE, Filters, RequestBody, RequestPersonId, Schema
+from bot.errors import invalid_argument_error, permission_denied_error
 from bot.framework.resources import list_after_cursor, make_action
-from bot.i18n import LazyText, Plural, Text, verbatim_text
+from bot.i18n import Code, LazyText, Plural, Text, verbatim_text
 from commands.common.context import Context
 from commands.polls import permissions, schemas
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.ballots import list_choices
+from commands.polls.domain.counting.item_results import CONFLICT_OF_INTEREST_CHOICE, parse_item_score
 from commands.polls.domain.details import CallerVote, PollDetails
-from commands.polls.domain.item_scores import CONFLICT_OF_INTEREST_CHOICE, parse_item_score
 from commands.polls.domain.scores import list_ratings
+from commands.polls.domain.votes import WITHDRAW_CHOICE
 from commands.polls.schemas import Choice
-from commands.polls.selectors.ballot_files import MAX_EXPORTED_VOTES
+from commands.polls.selectors.counts import MAX_EXPORTED_VOTES
 from commands.polls.selectors.own_vote import find_own_voter
 from commands.polls.selectors.read_models import BALLOT_TYPES, get_vote_reason, make_choice, make_vote
 from commands.polls.selectors.voter_lists import can_see_votes
@@ -58,14 +62,14 @@ def make_ballot_paper(ctx: Context, details: PollDetails, own: CallerVote) -> sc
     may_take_part = ctx.membership_or_none is not None or poll.has_record_date
     if not (may_take_part and (permissions.can_vote(ctx, poll) or can_reclaim)):
         return None
-    answers = _get_item_answers(ctx, poll) if poll.item_count else _get_answers(ctx, details)
+    choices, shortcuts = _get_item_answers(ctx, poll) if poll.item_count else _get_answers(ctx, details)
     reason: Literal["optional", "required", "forbidden"] = poll.reason_policy.value
     if poll.visibility == VoteVisibility.SECRET:
         reason = "forbidden"
     return schemas.BallotPaper(
         type="items" if poll.item_count else BALLOT_TYPES.get(method, "choice"),
         version=poll.current_text_digest,
-        choices=answers.choices,
+        choices=choices,
         ratings=_list_rating_choices(ctx, poll),
         budget=details.rules.budget or None,
         max_choices=details.rules.max_choices or None,
@@ -74,18 +78,12 @@ def make_ballot_paper(ctx: Context, details: PollDetails, own: CallerVote) -> sc
         privacy_notice=ctx.localize(summarize_ballot_privacy(poll, details.group)),
         privacy_details=ctx.localize_optional(explain_ballot_privacy(poll, details.group)),
         submit=make_action(labels.make_vote_button(poll, Text("Submit vote")), ctx.localize),
-        shortcuts=[make_action(button, ctx.localize) for button in answers.shortcuts],
+        shortcuts=[make_action(button, ctx.localize) for button in shortcuts],
     )
 
 
-class _Answers(NamedTuple):
-    """What a ballot paper offers: the choices to mark, and the buttons that cast a whole vote at once."""
-
-    choices: list[Choice]
-    shortcuts: list[Button]
-
-
-def _get_answers(ctx: Context, details: PollDetails) -> _Answers:
+def _get_answers(ctx: Context, details: PollDetails) -> tuple[list[Choice], list[Button]]:
+    """Return the choices to mark, and the buttons that cast a whole vote at once."""
     poll = details.poll
     withdrawn = {
         format_option_key(entry.option_number - 1)
@@ -97,15 +95,15 @@ def _get_answers(ctx: Context, details: PollDetails) -> _Answers:
     if poll.method in BALLOT_TYPES and ABSTAIN in keys:  # It cannot be marked beside the options.
         keys.remove(ABSTAIN)
         shortcuts.append(labels.make_vote_button(poll, Text("Abstain"), choice=ABSTAIN))
-    return _Answers([make_choice(ctx, poll, key) for key in keys], shortcuts)
+    return [make_choice(ctx, poll, key) for key in keys], shortcuts
 
 
-def _get_item_answers(ctx: Context, parent: Poll) -> _Answers:
+def _get_item_answers(ctx: Context, parent: Poll) -> tuple[list[Choice], list[Button]]:
     if parent.is_scored:
-        return _Answers(_list_score_choices(ctx), [])
+        return _list_score_choices(ctx), []
     choices = [make_choice(ctx, parent, key) for key in list_choices(parent.rules, parent.options) if key != OBJECT]
     # A button without a choice only opens a form.
-    return _Answers(choices, [button for button in make_item_vote_buttons(parent) if "choice" in dict(button.values)])
+    return choices, [button for button in make_item_vote_buttons(parent) if "choice" in dict(button.values)]
 
 
 def _list_rating_choices(ctx: Context, poll: Poll) -> list[Choice]:
@@ -146,3 +144,63 @@ def _list_ballot_items(ctx: Context, parent: Poll) -> list[schemas.BallotItem]:
         for item in polls.list_poll_items(ctx.tx, parent.id)
         if item.item_number in current
     ]
+
+
+class VoteRequest(RequestBody):
+    """Cast, change or withdraw a vote."""
+
+    field_names: ClassVar[Mapping[str, str]] = {"choice": "ballot", "hash": "version", "for": "voter"}
+
+    ballot: schemas.Ballot | None
+    """Of the type that the poll's `ballot_paper` names, with the keys of its choices. Null withdraws the vote."""
+    reason: Annotated[str, Field(max_length=4000)] | None = None
+    version: Annotated[str, Field(max_length=100)] | None = None
+    """The `version` of the poll that the voter read. If its text has changed since, the vote is refused."""
+    voter: RequestPersonId | None = None
+    """The id of the member whose proxy the caller holds or, for a facilitator, who voted by phone or email."""
+
+    def to_arguments(self, current: Schema | None) -> dict[str, str]:
+        """Return the arguments of `poll vote`, or raise `CommandError` if the ballot does not suit the poll."""
+        assert isinstance(current, schemas.Poll)
+        return {
+            "choice": _format_ballot(self.ballot, current) if self.ballot else WITHDRAW_CHOICE,
+            "reason": self.reason or "",
+            "hash": self.version or "",
+            "for": f"#{self.voter}" if self.voter else "",
+        }
+
+
+def _format_ballot(ballot: schemas.Ballot, poll: schemas.Poll) -> str:
+    """Format a ballot as a voter would type it, so that the command validates it."""
+    expected = "choice" if poll.items or poll.parent_id else BALLOT_TYPES.get(poll.method, "choice")
+    is_abstention = isinstance(ballot, schemas.ChoiceBallot) and ballot.choice in (ABSTAIN, NO)
+    if ballot.type != expected and not is_abstention:
+        raise invalid_argument_error(
+            "ballot", Text("This poll takes a ballot of the type {type}.", type=Code(expected))
+        )
+    match ballot:
+        case schemas.ChoiceBallot():
+            return ballot.choice if poll.items else _join_keys("", [ballot.choice])
+        case schemas.ApprovalBallot():
+            return _join_keys("|", ballot.approved)
+        case schemas.RankingBallot():
+            return ">".join(_join_keys("=", tier) for tier in ballot.ranking or [[]])
+        case schemas.ScoresBallot():
+            return _format_ratings(ballot.scores)
+        case schemas.AvailabilityBallot():
+            return _format_ratings(ballot.availability)
+        case _:
+            assert_never(ballot)
+
+
+def _format_ratings(ratings: Mapping[str, object]) -> str:
+    pairs = [[key, str(rating)] for key, rating in ratings.items()]
+    return "|".join(_join_keys("=", pair) for pair in pairs or [[]])
+
+
+def _join_keys(separator: str, keys: list[str]) -> str:
+    """Join keys, after checking that none could be read as several, or as a withdrawal."""
+    if not keys or not all(re.fullmatch(r"#[0-9]+|(?!none$|withdraw$)[a-z0-9][a-z0-9-]*", key) for key in keys):
+        text = Text("Use the keys of the poll’s choices, such as {example}.", example=Code("#1"))
+        raise invalid_argument_error("ballot", text)
+    return separator.join(keys)

@@ -24,8 +24,11 @@ from storage.polls import participation, polls, voters
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus, VoteVisibility
 from storage.polls.voters import Voter, has_voted
+from storage.session import UnitOfWork
 
 _SHORT_ID_PATTERN = rf"(?i)(?:p[-\s]?)?([0-9]{{1,9}})((?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?)"
+MAX_OPEN_POLLS = 100
+"""The maximum number of polls that a group can have open at once."""
 
 
 def get_poll(ctx: Context, raw: str, *, is_key: bool) -> Poll:
@@ -149,3 +152,12 @@ def _make_awaiting_poll(ctx: Context, poll: Poll, voter: Voter) -> AwaitingPoll:
 
 def _is_edited(poll: Poll, voter: Voter) -> bool:
     return poll.corrected_at is not None or voter.changed_seq is not None
+
+
+def list_open_votable_polls(tx: UnitOfWork, group_id: int) -> list[Poll]:
+    """List a group's open polls in which members vote, leaving out calls to the public.
+
+    At most `MAX_OPEN_POLLS` polls are read.
+    """
+    open_polls = polls.list_polls(tx, group_id, PollStatus.OPEN, MAX_OPEN_POLLS)
+    return [poll for poll in open_polls if not poll.is_open_call]

@@ -18,8 +18,8 @@ from bot.domain.polls.thresholds import Threshold
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import join_sentences
 from commands.polls.domain import strictness
+from commands.polls.domain.counting.quorum import count_quorum, with_decision_quorum
 from commands.polls.domain.disclosure import can_keep_ballot_secret
-from commands.polls.domain.quorum import count_quorum, with_decision_quorum
 from commands.polls.selectors.charter_limits import (
     DEFAULT_REASON_POLICY,
     DEFAULT_VOTE_VISIBILITY,
@@ -27,16 +27,14 @@ from commands.polls.selectors.charter_limits import (
     get_poll_policy,
     list_unsupported_rules,
 )
-from commands.polls.selectors.quorum import count_quorum_base
-from commands.polls.selectors.roll_sizes import compute_current_roll_sizes
+from commands.polls.selectors.quorum import compute_current_roll_sizes, count_quorum_base
 from commands.polls.views import labels
-from commands.polls.views.decision_rule import (
-    describe_decision_rule,
+from commands.polls.views.decision_rule import describe_decision_rule, format_threshold_phrase
+from commands.polls.views.quorum import (
     describe_how_abstentions_count,
     describe_quorum_figures,
     describe_quorum_rules,
     format_roll_quorum_phrase,
-    format_threshold_phrase,
 )
 from storage.charters import charters
 from storage.polls.polls import Poll

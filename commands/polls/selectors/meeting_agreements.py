@@ -13,9 +13,9 @@ from bot.domain.members import NEW_MEMBER_PERIOD
 from bot.ids import ParticipantNumber
 from bot.parse.quorum import DEFAULT_QUORUM
 from commands.common.context import Context
+from commands.polls.domain.counting.quorum import with_decision_quorum
 from commands.polls.domain.events import meeting_attendance_hook
 from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
-from commands.polls.domain.quorum import with_decision_quorum
 from commands.polls.selectors.charter_limits import get_poll_policy
 from commands.polls.selectors.determination import (
     ConsensusEvidence,

@@ -12,7 +12,7 @@ from bot.i18n import LazyText
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.polls.domain.details import CallerVote
-from commands.polls.views import edits
+from commands.polls.views import edit_notices
 from storage.members import memberships
 from storage.polls import alternates, poll_changes, poll_items, secret_ballots, voters
 from storage.polls.polls import Poll
@@ -104,7 +104,9 @@ def describe_edits(ctx: Context, poll: Poll, seq: int, *, is_counted: bool) -> l
 
     `is_counted` says whether their vote still counts.
     """
-    return edits.format_edits_since(poll, poll_changes.list_changes(ctx.tx, poll.id), seq, vote_counts=is_counted)
+    return edit_notices.format_edits_since(
+        poll, poll_changes.list_changes(ctx.tx, poll.id), seq, vote_counts=is_counted
+    )
 
 
 def describe_edits_since_vote(ctx: Context, poll: Poll, voter: Voter | None) -> list[LazyText]:
@@ -125,7 +127,7 @@ def _describe_edits_to_secret_ballot(ctx: Context, poll: Poll, *, has_voted: boo
     if has_voted and poll.corrected_at and ctx.now - poll.corrected_at <= NEWS_PERIOD:
         changes = poll_changes.list_changes(ctx.tx, poll.id)
         corrections = [change for change in changes if change.kind == PollChangeKind.CORRECTED]
-        return edits.format_edits_since(poll, corrections, 0, vote_counts=True)
+        return edit_notices.format_edits_since(poll, corrections, 0, vote_counts=True)
     return []
 
 

@@ -15,12 +15,12 @@ from bot.rendering.disclosure_labels import format_capacity
 from bot.rendering.role_labels import format_stakeholder
 from commands.common.context import Context
 from commands.polls import schemas
+from commands.polls.domain.counting.silence import list_silent_rows
 from commands.polls.domain.details import has_ended
 from commands.polls.domain.outcome import PollOutcome, Silence
-from commands.polls.domain.silence import list_silent_rows
 from commands.polls.permissions import can_vote
 from commands.polls.schemas import Choice, OutcomeTone, PollState, PollSummary, Side
-from commands.polls.selectors.details import count_votes_by_poll, make_turnout_rows
+from commands.polls.selectors.counts import count_votes_by_poll, make_turnout_rows
 from commands.polls.selectors.outcome import list_outcomes
 from commands.polls.selectors.own_vote import find_own_voter, get_own_voters
 from commands.polls.selectors.reach import LiveTurnout

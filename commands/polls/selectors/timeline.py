@@ -12,7 +12,7 @@ from bot.rendering.phrases import format_name_or_placeholder
 from commands.common.context import Context
 from commands.polls.selectors.versions import MAX_VERSIONS_LISTED, iter_versions
 from commands.polls.selectors.voter_lists import can_see_votes, list_reasons
-from commands.polls.views.edits import format_restore_notice
+from commands.polls.views.edit_notices import format_restore_notice
 from commands.polls.views.heard import format_last_call
 from storage.objections.objections import Objection
 from storage.polls import interests, poll_changes

@@ -1,4 +1,4 @@
-"""Telling the proposer about a change to their poll, and reminding voters on request."""
+"""Telling the proposer about their poll, reminding voters on request, and refreshing its card."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from commands.polls.services.audit_log import log_poll_event
 from storage.account import change_notices, delivery_log, notifications
 from storage.audit_kinds import PollAudit
 from storage.engine import outbox
-from storage.polls import participation
+from storage.polls import participation, polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
@@ -46,3 +46,20 @@ def refresh_poll_card(tx: UnitOfWork, poll: Poll) -> None:
         poll: The poll whose card is out of date.
     """
     outbox.refresh_cards(tx, POLL_CARD_KIND, poll.key)
+
+
+def notify_proposer_if_all_voted(ctx: Context, poll: Poll) -> None:
+    """Notify the proposer if everyone has voted, so that they can close the poll.
+
+    The check runs once, at the end of the transaction.
+    """
+    tx = ctx.tx
+
+    def check() -> None:
+        if (
+            participation.has_everyone_voted(tx, poll, ctx.now)
+            and (proposer := polls.find_proposer_person_id(tx, poll)) is not None
+        ):
+            delivery_log.schedule_notification_planning(tx, proposer, ctx.now)
+
+    tx.defer_call((notify_proposer_if_all_voted, poll.id), check)

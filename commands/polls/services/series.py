@@ -12,7 +12,7 @@ from bot.parse.series import NO_DATE_LEFT_TEXT, edit_series
 from commands.common.context import Context
 from commands.polls.commands.editing import EditPollSeries
 from commands.polls.domain.changes import SeriesChange, SeriesEdited, SeriesSchedule
-from commands.polls.permissions import require_can_edit_series
+from commands.polls.permissions.editing import require_can_edit_series
 from commands.polls.selectors.charter_limits import DEFAULT_POLL_DURATION, get_poll_policy
 from commands.polls.services.closing.cancelling import end_as_canceled
 from commands.polls.services.editing.rescheduling import move_scheduled_poll

@@ -86,6 +86,3 @@ def render_recusals(recusal_list: Sequence[Recusal]) -> Iterable[Block]:
     if recusal_list:
         yield Paragraph(Text("Recusals and reasons:"))
         yield FieldList((recusal.name, recusal.reason or "–") for recusal in recusal_list)
-
-
-# Replies

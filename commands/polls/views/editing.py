@@ -21,14 +21,13 @@ from commands.polls.domain.changes import (
     AffectedVoters,
     EditConflict,
     EditPreview,
-    OptionHidden,
     OptionsAdded,
     OptionsRemoved,
     PollEdited,
 )
-from commands.polls.domain.quorum import count_quorum
+from commands.polls.domain.counting.quorum import count_quorum
 from commands.polls.domain.versions import Wording, supports_keeping_votes
-from commands.polls.views import edits, labels
+from commands.polls.views import edit_notices, labels
 from commands.polls.views.decision_rule import describe_quorum
 from commands.polls.views.versions import format_difference
 from commands.polls.views.vote_controls import render_vote_controls
@@ -62,7 +61,7 @@ def render_edit_preview(preview: EditPreview) -> Reply:
         format_difference(preview.wording.compare_with(Wording.from_poll(poll))),
     ]
     if preview.wording.options != poll.options and not poll.is_scored:
-        old, new = map(edits.format_quoted_options, (poll.options, preview.wording.options))
+        old, new = map(edit_notices.format_quoted_options, (poll.options, preview.wording.options))
         parts.append(Text("The options change from {old} to {new}.", old=old, new=new))
     if preview.invalidated_count:
         parts.append(Bold(_format_lost_votes(preview)))
@@ -124,7 +123,7 @@ def render_edit_conflict(conflict: EditConflict) -> Reply:
 
 def render_option_change(change: OptionsAdded | OptionsRemoved) -> Reply:
     """Confirm that options were added or removed. Whoever added one can vote for it at once."""
-    options = edits.format_quoted_options(change.options)
+    options = edit_notices.format_quoted_options(change.options)
     match change:
         case OptionsAdded():
             return Reply.from_parts(
@@ -141,9 +140,9 @@ def render_option_change(change: OptionsAdded | OptionsRemoved) -> Reply:
             )
 
 
-def render_option_hidden(hidden: OptionHidden, reason: str, undo: Sequence[Button]) -> Reply:
+def render_option_hidden(label: str, reason: str, undo: Sequence[Button]) -> Reply:
     """Confirm that the wording of a removed option is hidden."""
-    option = edits.format_quoted_options([hidden.label])
+    option = edit_notices.format_quoted_options([label])
     return Reply.from_parts(render_undoable_change(Text("Hidden:"), option, reason, undo))
 
 

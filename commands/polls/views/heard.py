@@ -18,8 +18,8 @@ from bot.i18n import Bold, LazyText, Plural, ShortDay, StakeholderName, Text, Te
 from bot.rendering.phrases import join_sentences, join_with_overflow_count
 from bot.rendering.role_labels import capitalize_first
 from commands.community.members.commands import ReinviteMember
+from commands.polls.domain.counting.silence import list_silent_groups, list_silent_rows
 from commands.polls.domain.outcome import PollOutcome, Silence
-from commands.polls.domain.silence import list_silent_groups, list_silent_rows
 from commands.polls.views import charts
 from storage.polls.participation import RollContact
 from storage.polls.polls import Poll

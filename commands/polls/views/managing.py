@@ -18,10 +18,10 @@ from commands.polls.domain.changes import (
     PollRescheduled,
     SeriesEdited,
     SeriesSchedule,
-    VoterRecused,
 )
 from commands.polls.views.card import format_slot_before_deadline_warning
 from commands.polls.views.confirmations import render_saved_reason_notice
+from storage.polls.alternates import AvailableAlternate
 from storage.polls.polls import Poll
 from storage.polls.states import VoteVisibility
 
@@ -99,15 +99,12 @@ def render_poll_reassigned(reassigned: PollReassigned) -> Reply:
     )
 
 
-def render_recusal(recused: VoterRecused) -> Reply:
+def render_recusal(objection_notice: LazyText | None, alternate: AvailableAlternate | None) -> Reply:
     """Confirm a recusal. The reply is stored, so it does not reveal whether the member had voted."""
-    alternate = None
-    if recused.alternate:
-        alternate = Text("Your alternate, {name}, will vote instead.", name=recused.alternate.name)
     return Reply.from_parts(
         Text("You have recused yourself from this poll. Any vote you had cast will not be counted."),
-        recused.objection_notice,
-        alternate,
+        objection_notice,
+        Text("Your alternate, {name}, will vote instead.", name=alternate.name) if alternate else None,
     )
 
 

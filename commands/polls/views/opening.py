@@ -17,7 +17,7 @@ from bot.rendering.phrases import join_lines, join_sentences
 from commands.common.delivery.forecast import Forecast
 from commands.polls.commands.closing import CancelPoll
 from commands.polls.commands.editing import EditPoll, ExtendPoll
-from commands.polls.domain.changes import CallPosted, NotEmailed, PollPosted
+from commands.polls.domain.changes import NotEmailed, PollPosted
 from commands.polls.domain.details import is_quick_poll
 from commands.polls.domain.periods import QuorumReduction
 from commands.polls.views import card, labels, lists
@@ -64,9 +64,9 @@ def render_voting_started(posted: PollPosted) -> Reply:
     )
 
 
-def render_call_posted(call: CallPosted, language: str) -> Reply:
+def render_call_posted(call: PollPosted, language: str) -> Reply:
     """Confirm a call like any other poll, and point out public comments that have no response."""
-    reply = render_poll_posted(call.posted, language)
+    reply = render_poll_posted(call, language)
     if call.unanswered is None:
         return reply
     return reply.followed_by(format_unanswered(call.unanswered.period), ButtonRow(call.unanswered.respond_buttons))

@@ -38,7 +38,7 @@ from commands.governance.objections.commands import ListComments, ObjectionKindC
 from commands.polls.domain.details import PollDetails
 from commands.polls.views import elections, labels, letters
 from commands.polls.views.details import list_background_fields
-from commands.polls.views.edits import format_restore_notice
+from commands.polls.views.edit_notices import format_restore_notice
 from commands.polls.views.labels import make_details_button
 from commands.polls.views.opening import format_public_opening_time
 from storage.objections.comments import CommentCounts

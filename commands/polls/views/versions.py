@@ -12,8 +12,7 @@ from bot.framework.calls import button_for
 from bot.i18n import Changed, LazyText, Quoted, Text, to_text
 from bot.rendering.phrases import format_name_or_placeholder, join_lines, join_sentences
 from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
-from commands.polls.domain.differences import Passage
-from commands.polls.domain.versions import Amendment, Version
+from commands.polls.domain.versions import Amendment, Passage, Version
 from commands.polls.domain.votes import KEEP_CURRENT_VOTE_CHOICE
 from commands.polls.views import labels
 from storage.polls.poll_changes import PollChange

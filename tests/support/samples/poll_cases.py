@@ -18,7 +18,7 @@ from bot.domain.polls.methods import ABSTAIN, AGREE, NO, OBJECT, STAND_ASIDE, YE
 from bot.domain.polls.poll_rules import PollRules, RollSize
 from bot.domain.polls.results import BallotCount, PollResult
 from bot.domain.polls.thresholds import Threshold, ThresholdBase
-from commands.polls.domain.counting import count_poll
+from commands.polls.domain.counting.verdict import count_poll
 from storage.db.base import PydanticJson
 
 PUBLISHED_DATA_DIR = Path(__file__).parents[2] / "data" / "published"

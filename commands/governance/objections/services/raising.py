@@ -33,8 +33,8 @@ from commands.polls.selectors.own_vote import (
     is_objection_a_vote,
 )
 from commands.polls.services import guests
+from commands.polls.services.alternates import reclaim_vote_from_alternate
 from commands.polls.services.editing.deadlines import postpone_deadline_for_objection
-from commands.polls.services.roll.eligibility import reclaim_vote_from_alternate
 from commands.polls.services.voting.objections import cast_objection_vote
 from commands.polls.views.confirmations import format_objector_vote
 from storage import audit

@@ -9,8 +9,8 @@ from commands.governance.objections import permissions
 from commands.governance.objections.domain import Settlement
 from commands.governance.objections.services import anonymous, responding
 from commands.polls.selectors.own_vote import is_objection_a_vote
+from commands.polls.services.alternates import reclaim_vote_from_alternate
 from commands.polls.services.editing.deadlines import postpone_deadline_for_objection
-from commands.polls.services.roll.eligibility import reclaim_vote_from_alternate
 from commands.polls.services.voting.objections import cast_objection_vote, withdraw_objection_vote
 from storage import audit
 from storage.account import change_notices, delivery_log, notifications

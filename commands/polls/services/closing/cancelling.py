@@ -18,9 +18,8 @@ from commands.common.delivery.forecast import make_forecast
 from commands.polls.commands.closing import CancelPoll
 from commands.polls.domain.changes import Cancellation, ItemCanceled, PollCanceled, PostingUndone
 from commands.polls.domain.outbox_kinds import FINALIZE_CANCELLATION_JOB, OPEN_POLL_JOB
-from commands.polls.selectors import result_facts
-from commands.polls.selectors.batches import needs_batched_count
-from commands.polls.selectors.details import compute_result
+from commands.polls.selectors import audit_facts
+from commands.polls.selectors.counts import compute_result, needs_batched_count
 from commands.polls.services import multipart, vote_invalidation
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing.close import end_poll
@@ -71,7 +70,7 @@ def end_as_canceled(ctx: Context, poll: Poll, kind: PollChangeKind, reason: str 
     member_facts: dict[str, AuditValue] = {}
     if poll.visibility == VoteVisibility.OPEN and ballots.has_ballots(tx, poll.id) and not needs_batched_count(poll):
         result = compute_result(tx, poll, objections.summarize_objections(tx, poll.id))
-        member_facts["tally"] = result_facts.make_full_result_facts(result)
+        member_facts["tally"] = audit_facts.make_full_result_facts(result)
     seq = log_poll_event(
         ctx,
         poll,
@@ -105,7 +104,7 @@ def finalize_cancellation(ctx: Context, poll: Poll) -> None:
             poll,
             PollAudit.COUNTED,
             None,
-            member_facts={"tally": result_facts.make_full_result_facts(result)},
+            member_facts={"tally": audit_facts.make_full_result_facts(result)},
         )
 
 

@@ -15,14 +15,13 @@ from commands.common.context import Context
 from commands.polls.domain.changes import CountPending
 from commands.polls.domain.details import PollDetails
 from commands.polls.domain.time_slots import select_time_slot
-from commands.polls.selectors import result_facts
-from commands.polls.selectors.added_options import has_changed_options
-from commands.polls.selectors.batches import needs_batched_count
-from commands.polls.selectors.details import build_poll_details, compute_final_result
+from commands.polls.selectors import audit_facts
+from commands.polls.selectors.counts import compute_final_result, needs_batched_count
+from commands.polls.selectors.details import build_poll_details
+from commands.polls.selectors.versions import has_changed_options
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing import binding_polls
-from commands.polls.services.closing.announcing import announce_result
-from commands.polls.services.closing.calendar_events import publish_chosen_time
+from commands.polls.services.closing.announcing import announce_result, publish_chosen_time
 from commands.polls.services.closing.items import stop_voting, tally_next_item_batch
 from commands.polls.services.closing.tie_breaking import store_tie_if_any
 from commands.polls.services.closing_jobs import cancel_closing_jobs
@@ -135,16 +134,16 @@ def _log_count(ctx: Context, poll: Poll, count: _FinalCount, actor: ParticipantN
         facts["options"] = list(poll.options)
     if count.chosen_slot_key:
         facts["chosen"] = count.chosen_slot_key
-    facts["outcome"] = result_facts.make_public_result_facts(count.result)
+    facts["outcome"] = audit_facts.make_public_result_facts(count.result)
     if count.objections.open_short_ids or count.objections.settled_short_ids:
         facts["objections"] = {
             "open": list(count.objections.open_short_ids),
             "settled": list(count.objections.settled_short_ids),
         }
-    member_facts: dict[str, AuditValue] = {"result": result_facts.make_full_result_facts(count.result)}
+    member_facts: dict[str, AuditValue] = {"result": audit_facts.make_full_result_facts(count.result)}
     if poll.item_count:
         member_facts["items"] = [
-            {"item": number, **result_facts.make_full_result_facts(result)}
+            {"item": number, **audit_facts.make_full_result_facts(result)}
             for number, result in poll_items.list_item_results(ctx.tx, poll.id)
         ]
     log_poll_event(ctx, poll, PollAudit.CLOSED, actor, facts, member_facts=member_facts)

@@ -19,13 +19,14 @@ from bot.parse.draw_sources import are_numbers_of_announced_sources, parse_sourc
 from commands.common.context import Context
 from commands.polls.commands.managing import BreakTie
 from commands.polls.domain.changes import DrawAnnounced
+from commands.polls.domain.counting.draws import apply_draw, list_draw_option_keys
+from commands.polls.domain.counting.totals import count_rankings
 from commands.polls.domain.details import PollDetails, is_quick_poll
-from commands.polls.domain.draws import apply_draw, list_draw_option_keys
 from commands.polls.domain.outbox_kinds import BREAK_TIE_JOB, DRAW_MESSAGE_KIND
-from commands.polls.domain.totals import count_rankings
-from commands.polls.permissions import get_unbroken_tie
-from commands.polls.selectors import result_facts
-from commands.polls.selectors.details import build_poll_details, iter_ballot_counts
+from commands.polls.permissions.closing import get_unbroken_tie
+from commands.polls.selectors import audit_facts
+from commands.polls.selectors.counts import iter_ballot_counts
+from commands.polls.selectors.details import build_poll_details
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing import binding_polls
 from storage.audit_kinds import PollAudit
@@ -123,9 +124,9 @@ def _break_tie(
         "values": list(numbers),
         "key": make_draw_key(numbers),
         "picks": list(picks),
-        "outcome": result_facts.make_public_result_facts(result),
+        "outcome": audit_facts.make_public_result_facts(result),
     }
-    member_facts: dict[str, AuditValue] = {"result": result_facts.make_full_result_facts(result)}
+    member_facts: dict[str, AuditValue] = {"result": audit_facts.make_full_result_facts(result)}
     log_poll_event(ctx, poll, PollAudit.DRAWN, actor, facts, member_facts=member_facts)
     tie.draw_values = numbers
     tie.drawn_order = drawn_order

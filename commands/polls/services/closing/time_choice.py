@@ -12,10 +12,9 @@ from commands.polls.domain.changes import ChosenTime, TimeChosen
 from commands.polls.domain.events import TimeChoiceUndone, scheduled_meeting_hook
 from commands.polls.domain.time_slots import parse_time_slot_option, select_time_slot
 from commands.polls.permissions import require_can_manage
-from commands.polls.selectors.chosen_times import forecast_chosen_time
+from commands.polls.selectors.agreed_times import forecast_chosen_time
 from commands.polls.services.audit_log import log_poll_event
-from commands.polls.services.closing.announcing import announce_changed_outcome
-from commands.polls.services.closing.calendar_events import mark_event_changed, publish_chosen_time
+from commands.polls.services.closing.announcing import announce_changed_outcome, mark_event_changed, publish_chosen_time
 from commands.polls.services.closing.close import close_poll
 from commands.polls.services.closing.reopening import withdraw_result
 from commands.polls.services.opening.time_options import match_time_options

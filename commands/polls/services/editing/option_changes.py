@@ -1,4 +1,4 @@
-"""Adding and removing the options of an informal poll, without discarding the votes for its other options."""
+"""Adding, removing and hiding options of an informal poll, without discarding the votes for its other options."""
 
 from __future__ import annotations
 
@@ -10,25 +10,36 @@ from bot.domain.polls.choices import parse_option_key, renumber_choice
 from bot.domain.polls.edits import PollEdit
 from bot.domain.polls.methods import ABSTAIN, VotingMethod
 from bot.domain.polls.poll_rules import PollRules
-from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error, require_valid_fields
+from bot.errors import (
+    CommandError,
+    ErrorCode,
+    FieldError,
+    invalid_argument_error,
+    permission_denied_error,
+    require_valid_fields,
+)
 from bot.framework.feature import passes_guard
 from bot.i18n import Text
+from commands.common import moderation
 from commands.common.context import Context
 from commands.polls import permissions
-from commands.polls.commands.editing import AddPollOption, RemovePollOption
-from commands.polls.domain.changes import OptionsAdded, OptionsRemoved
+from commands.polls.commands.editing import AddPollOption, HidePollOption, RemovePollOption
+from commands.polls.domain.changes import HiddenOption, OptionsAdded, OptionsRemoved
 from commands.polls.domain.options import InvalidChoiceError, is_reserved_label, list_matching_option_keys, parse_option
+from commands.polls.permissions import editing
 from commands.polls.selectors.forecasts import forecast_edit
+from commands.polls.selectors.versions import AddedOption, list_hideable_options
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.opening.method_options import check_choice_limit
 from commands.polls.services.opening.recurring import find_next_round
 from commands.polls.services.opening.validation import check_poll_options, convert_options_to_stored_form
 from commands.polls.services.vote_invalidation import compute_text_versions
-from commands.polls.views import confirmations, labels
+from commands.polls.views import confirmations, edit_notices, labels
+from storage import audit
 from storage.account import delivery_log
 from storage.audit_kinds import PollAudit
 from storage.db.base import copy_row
-from storage.polls import ballots, poll_changes
+from storage.polls import ballots, poll_changes, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
 from storage.session import UnitOfWork
@@ -118,11 +129,11 @@ def check_options(rules: PollRules, options: tuple[str, ...], *, field: str) -> 
 def can_keep_votes(ctx: Context, poll: Poll, options: tuple[str, ...]) -> bool:
     """Return whether `change_options` applies: the caller only adds or only removes options, and may do so."""
     if _is_appended(poll, options):
-        return passes_guard(permissions.require_can_add_option, ctx, poll)
+        return passes_guard(editing.require_can_add_option, ctx, poll)
     shorter, longer = sorted((poll.options, options), key=len)
     keeps_order = tuple(option for option in longer if option in shorter) == shorter
     # Ballots must be renumbered, as for a removal.
-    return keeps_order and passes_guard(permissions.require_can_remove_option, ctx, poll)
+    return keeps_order and passes_guard(editing.require_can_remove_option, ctx, poll)
 
 
 def _is_appended(poll: Poll, options: tuple[str, ...]) -> bool:
@@ -197,3 +208,43 @@ def _ask_to_vote_again(ctx: Context, poll: Poll, edited: Poll, seq: int) -> int:
     ballots.mark_voters_affected_by_edit(ctx.tx, poll.id, poll.id, before, after, seq, needs_new_vote=False)
     delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now)
     return len(person_ids)
+
+
+def hide_option(ctx: Context, command: HidePollOption) -> tuple[str, HiddenOption]:
+    """Stop quoting a removed option to those who had chosen it. No ballot or result changes.
+
+    Return its label and the state for Undo.
+    """
+    poll = command.poll
+    option = _get_hideable_option(ctx, poll, command.option)
+    facts = audit.make_affected_facts(ctx, [option.author_number])
+    seq = moderation.record_hiding(
+        ctx,
+        PollAudit.OPTION_HIDDEN,
+        poll,
+        facts,
+        author_number=option.author_number,
+        title=poll.question,
+        reason=command.reason,
+    )
+    edit = PollEdit(hidden_option=option.label)
+    poll_changes.add_change(ctx.tx, poll, seq, PollChangeKind.OPTION_HIDDEN, ctx.membership.participant_number, edit)
+    return option.label, HiddenOption(poll.key, option.author_number, seq)
+
+
+def undo_hide_option(ctx: Context, saved: HiddenOption) -> None:
+    """Stop hiding the wording of an option, which stays removed."""
+    if saved.author_number != ctx.membership.participant_number and not ctx.membership.can_facilitate:
+        raise permission_denied_error(edit_notices.OPTION_NOT_HIDEABLE_ERROR)
+    poll = polls.get_by_key(ctx.tx, saved.poll_key)
+    moderation.record_unhiding(
+        ctx, PollAudit.OPTION_UNHIDDEN, poll, author_number=saved.author_number, hiding_seq=saved.seq
+    )
+    poll_changes.delete_change(ctx.tx, poll.id, saved.seq)
+
+
+def _get_hideable_option(ctx: Context, poll: Poll, text: str) -> AddedOption:
+    for option in list_hideable_options(ctx, poll):
+        if text == option.key or list_matching_option_keys([option.label], text):
+            return option
+    raise invalid_argument_error("option", edit_notices.OPTION_NOT_HIDEABLE_ERROR)

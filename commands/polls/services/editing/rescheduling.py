@@ -16,7 +16,7 @@ from commands.polls.commands.editing import ReschedulePoll
 from commands.polls.domain.changes import PollRescheduled, ScheduleChange
 from commands.polls.domain.outbox_kinds import OPEN_POLL_JOB
 from commands.polls.domain.time_slots import parse_time_slot_option
-from commands.polls.permissions import require_can_reschedule
+from commands.polls.permissions.editing import require_can_reschedule
 from commands.polls.selectors import charter_limits
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.notices import notify_proposer

@@ -12,11 +12,11 @@ from bot.rendering.reply_json import serialize_reply
 from commands.common.context import Context
 from commands.polls.domain.outbox_kinds import OPEN_POLL_JOB, POLL_CARD_KIND
 from commands.polls.selectors import charter_limits
+from commands.polls.selectors.audit_facts import make_poll_audit_facts
 from commands.polls.selectors.charter_limits import CharterLimits
 from commands.polls.selectors.outcome import get_outcome
-from commands.polls.selectors.roll_sizes import count_independent_voters
+from commands.polls.selectors.quorum import count_independent_voters
 from commands.polls.services.audit_log import log_poll_event
-from commands.polls.services.opening.audit_facts import make_poll_audit_facts
 from commands.polls.views.closing import render_restart_offer
 from storage.account import change_notices, notifications
 from storage.audit_kinds import PollAudit

@@ -6,27 +6,28 @@ from bot.domain.audit_chain import AuditValue
 from bot.domain.polls.methods import OBJECT
 from bot.domain.polls.poll_rules import remove_voter_from_sizes, substitute_alternate_in_sizes
 from bot.errors import CommandError
+from bot.i18n import LazyText
 from commands.common.context import Context
-from commands.polls.domain.changes import VoterRecused
 from commands.polls.selectors.own_vote import find_own_voter, get_own_voters
+from commands.polls.services.alternates import reclaim_vote_from_alternate
 from commands.polls.services.audit_log import log_poll_event
-from commands.polls.services.roll.eligibility import reclaim_vote_from_alternate
 from commands.polls.services.voting.ballot_box import remove_vote, update_objection, update_parent_ballot
 from commands.polls.services.voting.proxies import void_proxy_votes
 from commands.polls.views.labels import RECUSED_NOTICE
 from storage.account import delivery_log
 from storage.audit_kinds import BallotAudit, PollAudit
 from storage.polls import alternates, poll_items, polls, voter_rolls
+from storage.polls.alternates import AvailableAlternate
 from storage.polls.polls import Poll
 from storage.polls.states import ExclusionReason
 from storage.polls.voters import Voter
 
 
-def recuse_from_poll(ctx: Context, poll: Poll, reason: str) -> VoterRecused:
+def recuse_from_poll(ctx: Context, poll: Poll, reason: str) -> tuple[LazyText | None, AvailableAlternate | None]:
     """Remove the caller from a poll's roll, quorum and threshold, and void the votes that they cast.
 
     An alternate who was named before the poll opened takes over. A recusal cannot be undone, because a
-    returning voter would know more than the others.
+    returning voter would know more than the others. Return what became of their objection, and the alternate.
     """
     tx = ctx.tx
     voter = find_own_voter(ctx, poll) or reclaim_vote_from_alternate(ctx, poll)
@@ -60,7 +61,7 @@ def recuse_from_poll(ctx: Context, poll: Poll, reason: str) -> VoterRecused:
     if alternate is not None:
         alternates.add_alternate(tx, poll, alternate)
         delivery_log.schedule_notification_planning(tx, alternate.person_id, ctx.now)
-    return VoterRecused(objection, alternate)
+    return objection, alternate
 
 
 def _void_votes(ctx: Context, poll: Poll, voter: Voter) -> None:

@@ -20,8 +20,8 @@ from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import join_sentences
 from commands.governance.charters.selectors import load_presets
 from commands.polls.domain.ballots import list_choices
-from commands.polls.domain.counting import count_poll
-from commands.polls.domain.quorum import count_quorum, with_decision_quorum
+from commands.polls.domain.counting.quorum import count_quorum, with_decision_quorum
+from commands.polls.domain.counting.verdict import count_poll
 from commands.polls.views.decision_rule import format_silence_notice, summarize_decision_rule
 
 POLICIES = {

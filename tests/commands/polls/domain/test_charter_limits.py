@@ -17,9 +17,9 @@ from bot.domain.polls.results import BallotCount, PollResult
 from bot.domain.polls.thresholds import Threshold
 from bot.domain.polls.verdict import ResultReason
 from commands.governance.charters.selectors import load_presets
-from commands.polls.domain.affiliation_caps import apportion_votes
-from commands.polls.domain.counting import count_poll
-from commands.polls.domain.elections import count_election
+from commands.polls.domain.counting.elections import count_election
+from commands.polls.domain.counting.totals import apportion_votes
+from commands.polls.domain.counting.verdict import count_poll
 from commands.polls.domain.strictness import list_weaker_rules
 from tests.support.samples.poll_cases import count_motion, load_examples, make_counts, make_roll
 

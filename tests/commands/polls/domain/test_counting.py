@@ -23,7 +23,7 @@ from bot.domain.polls.thresholds import (
     parse_share,
 )
 from bot.domain.polls.verdict import ResultReason
-from commands.polls.domain.counting import count_poll
+from commands.polls.domain.counting.verdict import count_poll
 from commands.polls.domain.strictness import list_weaker_rules
 from tests.support.samples.poll_cases import (
     BASIC_METHODS,

@@ -16,7 +16,10 @@ from bot.domain.polls.poll_rules import PollRules, RollSize
 from bot.domain.polls.results import BallotCount, PollResult
 from bot.domain.polls.thresholds import MAJORITY, Threshold
 from bot.domain.polls.verdict import ResultReason
-from commands.polls.domain.counting import count_poll
+from commands.polls.domain.counting.draws import list_draw_option_keys
+from commands.polls.domain.counting.quorum import NO_QUORUM_EXCLUSIONS
+from commands.polls.domain.counting.silence import UnnotifiedVoter, list_silent_groups, withhold_decision
+from commands.polls.domain.counting.verdict import count_poll
 from commands.polls.domain.disclosure import (
     MIN_VOTES_FOR_ANONYMITY,
     can_keep_ballot_secret,
@@ -24,10 +27,6 @@ from commands.polls.domain.disclosure import (
     disclose_to_public,
     list_small_groups,
 )
-from commands.polls.domain.draws import list_draw_option_keys
-from commands.polls.domain.quorum import NO_QUORUM_EXCLUSIONS
-from commands.polls.domain.reach import UnnotifiedVoter
-from commands.polls.domain.silence import list_silent_groups, withhold_decision
 from tests.support.samples.poll_cases import OPTIONS, make_counts, make_roll, rules_strategy
 
 SECRET = PollRules(VotingMethod.VOTE, is_secret=True)

@@ -16,9 +16,9 @@ from bot.domain.polls.poll_rules import PollRules, RollSize, TallyMethod
 from bot.domain.polls.results import BallotCount, PollResult
 from bot.domain.polls.thresholds import Threshold
 from bot.domain.random_draw import draw_random_order
-from commands.polls.domain.counting import count_poll
-from commands.polls.domain.draws import apply_draw, list_draw_option_keys, needs_determination_by_person
-from commands.polls.domain.totals import count_rankings
+from commands.polls.domain.counting.draws import apply_draw, list_draw_option_keys, needs_determination_by_person
+from commands.polls.domain.counting.totals import count_rankings
+from commands.polls.domain.counting.verdict import count_poll
 from commands.polls.tally.elections import BallotSet, RankedBallot
 from commands.polls.tally.methods import count_by_rule
 from tests.support.samples.poll_cases import OPTIONS, make_counts, make_roll

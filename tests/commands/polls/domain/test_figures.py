@@ -15,12 +15,10 @@ from bot.domain.polls.results import Reach, ResultRow
 from bot.domain.polls.thresholds import MAJORITY, Threshold
 from bot.domain.polls.verdict import ResultReason, Verdict
 from commands.polls.domain import disclosure
-from commands.polls.domain.counting import count_poll
-from commands.polls.domain.item_results import summarize_item_results
-from commands.polls.domain.item_scores import ScoreTotal, make_score_total
-from commands.polls.domain.quorum import QuorumExclusions, calculate_default_reduced_quorum
-from commands.polls.domain.reach import UnnotifiedVoter, add_reach
-from commands.polls.domain.silence import withhold_decision
+from commands.polls.domain.counting.item_results import ScoreTotal, make_score_total, summarize_item_results
+from commands.polls.domain.counting.quorum import QuorumExclusions, calculate_default_reduced_quorum
+from commands.polls.domain.counting.silence import UnnotifiedVoter, add_reach, withhold_decision
+from commands.polls.domain.counting.verdict import count_poll
 from tests.support.samples.poll_cases import OPTIONS, count_motion, make_counts, make_roll
 
 VOTE = PollRules(VotingMethod.VOTE)

@@ -8,8 +8,12 @@ from bot.domain.polls.choices import ALL_LOWEST_RATINGS_CHOICE
 from bot.domain.polls.methods import ABSTAIN, VotingMethod
 from bot.domain.polls.poll_rules import PollRules
 from bot.domain.polls.results import PollResult, ResultRow
-from commands.polls.domain.item_results import summarize_item_results
-from commands.polls.domain.item_scores import ScoreTotal, list_top_items, make_score_total
+from commands.polls.domain.counting.item_results import (
+    ScoreTotal,
+    list_top_items,
+    make_score_total,
+    summarize_item_results,
+)
 from tests.support.samples.poll_cases import count_motion, make_roll
 
 RULES = PollRules(VotingMethod.VOTE)

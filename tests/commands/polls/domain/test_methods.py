@@ -25,14 +25,14 @@ from bot.domain.polls.results import BallotCount, PollResult, ResultRow
 from bot.domain.polls.thresholds import Threshold, ThresholdBase
 from bot.domain.polls.verdict import ResultReason
 from commands.polls.domain.ballots import list_choices, parse_choice
-from commands.polls.domain.counting import count_poll
+from commands.polls.domain.counting.verdict import count_poll
 from commands.polls.domain.options import (
     ChoiceErrorCode,
     InvalidChoiceError,
     InvalidOptionsError,
     validate_options,
 )
-from commands.polls.selectors import result_facts
+from commands.polls.selectors import audit_facts
 from tests.support.samples.poll_cases import BASIC_METHODS, load_examples, make_roll, store_and_load_result
 
 CITIES = ("Geneva", "Nairobi", "Montevideo")
@@ -199,7 +199,7 @@ def test_result_and_rules_round_trip_through_json(
     rows = [BallotCount(group, choice, 1) for group, choice in draw_ballots(data, method)]
     result = count_poll(rules, make_options(method), GROUPS, rows)
     assert store_and_load_result(result) == result
-    assert to_canonical_json(result_facts.make_full_result_facts(result))
+    assert to_canonical_json(audit_facts.make_full_result_facts(result))
     assert PollRules.from_json(rules.to_json()) == rules
 
 

@@ -16,15 +16,15 @@ from bot.domain.polls.poll_rules import PollRules
 from bot.domain.polls.thresholds import MAJORITY, Threshold
 from bot.domain.polls.verdict import ResultReason
 from commands.governance.charters.selectors import load_presets
-from commands.polls.domain.counting import count_poll
-from commands.polls.domain.early_close import is_result_certain
-from commands.polls.domain.quorum import (
+from commands.polls.domain.counting.certainty import is_result_certain
+from commands.polls.domain.counting.quorum import (
     NO_QUORUM_EXCLUSIONS,
     QuorumExclusions,
     calculate_effective_quorum,
     with_decision_quorum,
 )
-from commands.polls.domain.working_time import WorkingCalendar
+from commands.polls.domain.counting.verdict import count_poll
+from commands.polls.domain.periods import WorkingCalendar
 from tests.support.samples.poll_cases import make_counts, make_roll
 
 DEFAULT_RULE = parse_quorum_rule("1/2, or the usual number after 3 days")

@@ -15,7 +15,7 @@ from bot.domain.polls.poll_rules import (
 )
 from bot.domain.polls.results import BallotCount
 from bot.domain.polls.thresholds import Threshold
-from commands.polls.domain.counting import count_poll
+from commands.polls.domain.counting.verdict import count_poll
 from tests.support.samples.poll_cases import make_roll
 
 

@@ -9,8 +9,8 @@ from bot.domain.polls.poll_rules import PollRules, RollSize, sum_roll_sizes
 from bot.domain.polls.results import BallotCount
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import join_sentences
-from commands.polls.domain.counting import count_poll
-from commands.polls.domain.quorum import count_quorum
+from commands.polls.domain.counting.quorum import count_quorum
+from commands.polls.domain.counting.verdict import count_poll
 from commands.polls.views.decision_rule import describe_decision_rule, format_silence_notice, summarize_decision_rule
 
 ROLL = (RollSize("government", 6, 6), RollSize("business", 2, 2))

@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 
 from bot.domain.audit_chain import to_canonical_json
 from bot.domain.polls.poll_rules import PollRules, RollSize
-from commands.polls.domain.counting import count_poll
-from commands.polls.selectors import result_facts
+from commands.polls.domain.counting.verdict import count_poll
+from commands.polls.selectors import audit_facts
 from tests.support.samples.poll_cases import (
     OPTIONS,
     aggregate_ballots,
@@ -31,4 +31,4 @@ def test_result_round_trips_through_json(
         rules, options, voter_roll, aggregate_ballots(data.draw(ballots_strategy(rules.method, voter_roll)))
     )
     assert store_and_load_result(result) == result
-    assert to_canonical_json(result_facts.make_full_result_facts(result))
+    assert to_canonical_json(audit_facts.make_full_result_facts(result))

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from bot.domain.polls.methods import VotingMethod
 from bot.domain.polls.poll_rules import PollRules
 from bot.domain.polls.results import BallotCount, PollResult
-from commands.polls.domain.counting import count_poll
+from commands.polls.domain.counting.verdict import count_poll
 from commands.polls.domain.time_slots import AvailabilityResponse, is_night_time, suggest_meeting_time
 from tests.support.samples.poll_cases import make_roll
 

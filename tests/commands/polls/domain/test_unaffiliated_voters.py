@@ -11,7 +11,7 @@ from bot.domain.polls.methods import ABSTAIN, NO, YES, VotingMethod
 from bot.domain.polls.poll_rules import PollRules, RollSize
 from bot.domain.polls.results import BallotCount
 from bot.domain.polls.thresholds import MAJORITY
-from commands.polls.domain.counting import count_poll
+from commands.polls.domain.counting.verdict import count_poll
 from tests.support.samples.poll_cases import aggregate_ballots, ballots_strategy, roll_strategy, rules_strategy
 
 GROUPED = PollRules(VotingMethod.VOTE, stakeholder_threshold=MAJORITY, stakeholder_quorum_share=Fraction(1, 2))

@@ -12,7 +12,7 @@ from bot.domain.polls.poll_rules import PollRules, RollSize
 from bot.domain.polls.results import BallotCount, ObjectionCounts
 from bot.domain.polls.thresholds import MAJORITY, Threshold
 from bot.domain.polls.verdict import ResultReason, Verdict
-from commands.polls.domain.counting import count_poll
+from commands.polls.domain.counting.verdict import count_poll
 from tests.support.samples.poll_cases import make_counts, make_roll
 
 CITIES = ("Nairobi", "Geneva", "Lima")

@@ -1,0 +1,118 @@
+"""The effect on a poll when a member leaves or is removed.
+
+The poll no longer waits for their vote. A vote that they already cast still counts, because a channel's
+moderator could otherwise remove votes.
+"""
+
+from __future__ import annotations
+
+from fractions import Fraction
+from typing import Final
+
+from bot.blocks import Block
+from bot.domain.polls.poll_rules import PollRules, RollSize, remove_voter_from_sizes, sum_roll_sizes
+from bot.framework.events import MembersRemoved
+from bot.framework.feature import RelatedDetails
+from bot.framework.member_events import MemberDeactivated
+from bot.ids import ParticipantNumber
+from commands.common.context import Context
+from commands.polls.selectors.finding import list_open_votable_polls
+from commands.polls.selectors.outcome import get_outcome
+from commands.polls.services import notices
+from commands.polls.services.audit_log import log_poll_event
+from commands.polls.services.closing.cancelling import end_as_canceled
+from commands.polls.services.editing.lost_votes import remove_voters
+from commands.polls.views.closing import render_result_with_removed_voters
+from storage.audit_kinds import PollAudit
+from storage.members import memberships
+from storage.polls import alternates, participation, polls, voter_rolls, voters
+from storage.polls.polls import Poll
+from storage.polls.states import ExclusionReason, PollChangeKind
+from storage.session import UnitOfWork
+
+MIN_QUORUM_SHARE_AFTER_DEPARTURES: Final = Fraction(2, 3)
+"""The share of its original quorum that a poll needs however many voters leave."""
+_MAX_REPORTED_POLLS = 5
+"""The number of closed polls that are reported to the coordinator."""
+
+
+def exclude_departed_voter(ctx: Context, event: MemberDeactivated) -> None:
+    """Stop waiting for a deactivated member in the group's open polls, and log their departure.
+
+    If they have not voted, the roll shrinks too, unless that would lower the quorum too far. A member who
+    only lost their platform role stays in votes on an office or on the rules.
+    """
+    tx = ctx.tx
+    number = event.participant_number
+    membership = memberships.find_by_number(tx, ctx.group.id, number)
+    for poll in list_open_votable_polls(tx, ctx.group.id):
+        if poll.has_record_date and membership is not None and membership.has_lost_platform_role:
+            continue  # Others give and take platform roles, so such a roll ignores them.
+        roll_entry = voter_rolls.find_by_number(tx, poll.id, number)
+        membership_id = voter_rolls.find_voting_membership_id(tx, poll.id, number)
+        if roll_entry is None or membership_id is None:
+            continue
+        is_awaited = participation.has_not_taken_part(tx, poll.id, number)
+        roll = remove_voter_from_sizes(poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available)
+        still_counts = not is_awaited or not _keeps_min_quorum(tx, poll, sum(size.eligible_count for size in roll))
+        if not still_counts:
+            poll.roll_sizes = roll
+        seq = log_poll_event(ctx, poll, PollAudit.VOTER_DEPARTED, None, {"participant": number})
+        alternates.exclude_voter(
+            tx,
+            poll.id,
+            membership_id,
+            ExclusionReason.LEFT_STILL_COUNTED if still_counts else ExclusionReason.LEFT_UNCOUNTED,
+            seq,
+        )
+        notices.notify_proposer_if_all_voted(ctx, poll)
+
+
+def _keeps_min_quorum(tx: UnitOfWork, poll: Poll, voters: int) -> bool:
+    """Return whether a poll with this many voters still needs two thirds of its original quorum."""
+    rules = poll.rules
+    roll = sum_roll_sizes(poll.roll_sizes)
+    away = roll.eligible_count - roll.available_count
+    original_voters = roll.eligible_count + alternates.count_uncounted_departed_voters(tx, poll.id)
+    return _count_needed(rules, voters, away) >= MIN_QUORUM_SHARE_AFTER_DEPARTURES * _count_needed(
+        rules, original_voters, away
+    )
+
+
+def _count_needed(rules: PollRules, voters: int, away: int) -> int:
+    return max(min(voters, rules.decision_quorum), rules.count_result_quorum(RollSize("", voters, voters - away)))
+
+
+def handle_removed_members(ctx: Context, event: MembersRemoved) -> None:
+    """Cancel removed members' polls and void their open votes, as far as the coordinator asked for it.
+
+    Polls whose result another feature carries out are never cancelled, and a roll with a record date is frozen.
+    """
+    if event.should_cancel_posts:
+        for participant in event.participant_numbers:
+            for poll in polls.list_unfinished_by_proposer(ctx.tx, ctx.group.id, participant):
+                # A poll with a purpose continues.
+                if not poll.purpose:
+                    end_as_canceled(ctx, poll, PollChangeKind.CANCELLED)
+    if event.were_never_eligible:
+        for poll in list_open_votable_polls(ctx.tx, ctx.group.id):
+            if not poll.has_record_date:
+                remove_voters(ctx, poll, event.participant_numbers)
+
+
+def render_decisions_with_removed_voters(ctx: Context, participants: tuple[ParticipantNumber, ...]) -> RelatedDetails:
+    """Render the latest polls that passed with votes of the removed participants.
+
+    Those outcomes stand, so the coordinator is offered to ask each question again.
+    """
+    polls_by_id = {
+        poll.id: poll
+        for participant in participants
+        for poll in voters.list_closed_voted_in_by_participant(ctx.tx, ctx.group.id, participant, _MAX_REPORTED_POLLS)
+    }
+    blocks: list[Block] = []
+    for poll in sorted(polls_by_id.values(), key=lambda poll: -poll.number)[:_MAX_REPORTED_POLLS]:
+        outcome = get_outcome(ctx.tx, poll)
+        if outcome.is_adopted:
+            blocks += render_result_with_removed_voters(poll, outcome)
+    return RelatedDetails(tuple(blocks))

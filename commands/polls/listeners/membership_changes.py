@@ -1,0 +1,200 @@
+"""The effect on voter rolls when members join, return, claim a membership or choose a stakeholder group."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from itertools import product
+
+from bot.domain.audit_chain import AuditValue
+from bot.domain.members import GroupStatus
+from bot.domain.polls.poll_rules import add_voter_to_sizes, remove_voter_from_sizes
+from bot.framework.events import MembersChanged, PlaceholderMembershipClaimed
+from bot.framework.member_events import StakeholderChosen
+from bot.i18n import LazyText, Plural, StakeholderName, Text
+from bot.ids import ParticipantNumber
+from bot.rendering.phrases import join_lines
+from commands.common.context import Context
+from commands.polls.selectors.counts import get_ballot_secret
+from commands.polls.selectors.finding import list_open_votable_polls
+from commands.polls.selectors.quorum import apply_decision_quorum, get_question_opened_or_edited_at
+from commands.polls.services import notices
+from commands.polls.services.alternates import restore_votes_from_alternates
+from commands.polls.services.audit_log import log_poll_event
+from storage.account import erased_accounts, linking
+from storage.audit_kinds import PollAudit
+from storage.members import memberships
+from storage.objections import objections
+from storage.polls import alternates, ballots, poll_items, secret_ballots, voter_rolls, voters
+from storage.polls.polls import Poll
+from storage.polls.states import ExclusionReason
+from storage.session import UnitOfWork
+
+
+def update_rolls_after_member_change(ctx: Context, event: MembersChanged) -> LazyText | None:
+    """Update the open polls after members joined, returned or changed their absence.
+
+    Return a notice if the caller votes for themselves again.
+    """
+    restore_returned_voters(ctx, event.participant_numbers)
+    open_polls = list_open_votable_polls(ctx.tx, ctx.group.id)
+    if ctx.group.status is GroupStatus.FORMING:
+        _admit_new_voters(ctx, event, open_polls)
+    returned = restore_votes_from_alternates(ctx, ctx.group.id)
+    # The last awaited voter may now be away.
+    for poll in open_polls:
+        notices.notify_proposer_if_all_voted(ctx, poll)
+    own_count = sum(member.person_id == ctx.person.id for member in returned)
+    if not own_count:
+        return None
+    return Plural(
+        "Your alternate no longer votes for you in {n} open poll. You can now cast your own vote.",
+        "Your alternate no longer votes for you in {n} open polls. You can now cast your own vote.",
+        n=own_count,
+    )
+
+
+def _admit_new_voters(ctx: Context, event: MembersChanged, candidates: Iterable[Poll]) -> None:
+    """Add new members to the rolls of open polls, in a group whose first poll has not closed yet.
+
+    A vote with a record date admits nobody. People whose data was erased are never added, because they may have
+    voted already.
+    """
+    tx = ctx.tx
+    group = ctx.group
+    open_polls = [
+        poll
+        for poll in candidates
+        if not poll.has_record_date and (event.joined_server_at is None or event.joined_server_at <= poll.opens_at)
+    ]
+    if not open_polls:
+        return
+    newcomers = [
+        membership
+        for number in event.participant_numbers
+        if (membership := memberships.find_by_number(tx, group.id, number)) is not None
+        and not erased_accounts.filter_erased_accounts(tx, linking.list_participant_accounts(tx, group.id, number))
+    ]
+    for poll in open_polls:
+        period = (poll.opens_at, poll.closes_at)
+        admitted = []
+        sizes = poll.roll_sizes
+        for membership in newcomers:
+            if _is_delegation_full(tx, poll, membership.affiliation):
+                continue
+            roll_entry = voter_rolls.add_to_roll(tx, poll.id, group.id, *period, membership.participant_number)
+            if roll_entry is None:
+                continue
+            admitted.append(roll_entry)
+            sizes = add_voter_to_sizes(sizes, roll_entry.stakeholder, available=roll_entry.is_available)
+        if not admitted:
+            continue
+        rules = apply_decision_quorum(tx, poll, *period, get_question_opened_or_edited_at(poll))
+        poll.roll_sizes = sizes
+        poll.rules = rules
+        participants: list[AuditValue] = [
+            {"participant": roll_entry.number, "stakeholder": roll_entry.stakeholder} for roll_entry in admitted
+        ]
+        log_poll_event(
+            ctx, poll, PollAudit.VOTERS_ADMITTED, None, {"participants": participants, "rules": rules.to_json()}
+        )
+
+
+def _is_delegation_full(tx: UnitOfWork, poll: Poll, affiliation: str) -> bool:
+    """Return whether another voter would put an organisation over the cap, which a secret count cannot apply."""
+    rules = poll.rules
+    cap = rules.max_votes_per_affiliation
+    if not (rules.is_secret and cap):
+        return False
+    return voter_rolls.count_entries_with_affiliation(tx, poll.id, affiliation) >= cap
+
+
+def restore_returned_voters(ctx: Context, numbers: Sequence[ParticipantNumber]) -> None:
+    """Let participants who left and came back vote, or change their vote, in the open polls."""
+    tx = ctx.tx
+    departed_voters = alternates.get_departed_voters(tx, ctx.group.id, numbers)
+    if not departed_voters:
+        return
+    for poll, number in product(list_open_votable_polls(tx, ctx.group.id), numbers):
+        departed = departed_voters.pop((poll.id, number), None)
+        membership = memberships.find_by_number(tx, ctx.group.id, number) if departed else None
+        if departed is None or membership is None or not membership.is_active:
+            continue
+        roll_entry = voter_rolls.find_by_number(tx, poll.id, number)
+        assert roll_entry is not None, "a departed voter stays on the roll"
+        if departed.exclusion == ExclusionReason.LEFT_UNCOUNTED:
+            roll = add_voter_to_sizes(poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available)
+            poll.roll_sizes = roll
+        alternates.clear_voter_exclusion(tx, poll.id, departed.membership_id)
+        log_poll_event(ctx, poll, PollAudit.VOTER_RETURNED, None, {"participant": number})
+
+
+def merge_roll_entries_after_claim(ctx: Context, event: PlaceholderMembershipClaimed) -> None:
+    """Merge two roll entries of one person after they claimed a membership, keeping the vote that they cast."""
+    tx = ctx.tx
+    for poll in list_open_votable_polls(tx, ctx.group.id):
+        old = voters.find_for_participant(tx, poll.id, event.old_participant_number)
+        new = voters.find_for_participant(tx, poll.id, event.new_participant_number)
+        roll_entry = voter_rolls.find_by_number(tx, poll.id, event.old_participant_number)
+        if old is None or new is None or roll_entry is None:
+            continue
+        if old.has_voted_secretly:
+            secret = get_ballot_secret(tx, poll.id)
+            secret_ballots.move_secret_ballot(
+                tx, poll.id, secret, old.membership_id, new.membership_id, ctx.generate_key()
+            )
+        elif old.choice is not None:
+            # A facilitator may have entered a vote for the new membership.
+            ballots.delete_ballot(tx, poll.id, new.membership_id)
+            alternates.move_ballot_to_represented_member(
+                tx, poll.id, old.membership_id, new.membership_id, entered_by=None
+            )
+        if poll.item_count:
+            poll_items.move_item_recusals(tx, poll.id, old.membership_id, new.membership_id, new.participant_number)
+            poll_items.delete_recused_ballots(tx, poll.id, new.membership_id)
+            poll_items.move_item_ballots(tx, poll.id, old.membership_id, new.membership_id, entered_by=None)
+            poll_items.delete_voter_ballots_and_recusals(tx, poll.id, old.membership_id)
+        objections.transfer_from_alternate(tx, poll.id, event.old_participant_number, event.new_participant_number)
+        voter_rolls.remove_from_roll(tx, poll.id, old.membership_id)
+        roll = remove_voter_from_sizes(poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available)
+        poll.roll_sizes = roll
+        log_poll_event(
+            ctx,
+            poll,
+            PollAudit.VOTERS_MERGED,
+            None,
+            {"participant": event.new_participant_number, "previous": event.old_participant_number},
+        )
+
+
+def move_voter_to_stakeholder(ctx: Context, event: StakeholderChosen) -> LazyText | None:
+    """Count a member's votes in open polls for the stakeholder group that they have chosen.
+
+    Return a notice about the polls that are unchanged because they opened before the member had the role.
+    """
+    tx = ctx.tx
+    stakeholder = event.stakeholder
+    unchanged = []
+    for poll in list_open_votable_polls(tx, ctx.group.id):
+        roll_entry = voter_rolls.find_by_number(tx, poll.id, event.participant_number)
+        if roll_entry is None or voter_rolls.find_voting_membership_id(tx, poll.id, event.participant_number) is None:
+            continue
+        if roll_entry.stakeholder == stakeholder:
+            continue
+        is_fixed = poll.has_record_date or ctx.group.status is not GroupStatus.FORMING
+        if is_fixed and event.platform_role_name not in roll_entry.platform_role_ids:
+            unchanged.append(
+                Text(
+                    "In {poll}, your stakeholder group is still {stakeholder}, because that poll opened"
+                    " before you were given this role.",
+                    poll=poll.short_id,
+                    stakeholder=StakeholderName(roll_entry.stakeholder),
+                )
+            )
+            continue
+        roll = remove_voter_from_sizes(poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available)
+        roll = add_voter_to_sizes(roll, stakeholder, available=roll_entry.is_available)
+        roll_entry.stakeholder = stakeholder
+        poll.roll_sizes = roll
+        facts: dict[str, AuditValue] = {"participant": event.participant_number, "stakeholder": stakeholder}
+        log_poll_event(ctx, poll, PollAudit.STAKEHOLDER_CHANGED, None, facts)
+    return join_lines(*unchanged) if unchanged else None

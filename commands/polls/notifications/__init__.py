@@ -1,0 +1,1 @@
+"""Channel messages and inbox items about polls."""

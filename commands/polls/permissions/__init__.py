@@ -1,0 +1,385 @@
+"""Who may vote in a poll and who manages it. Handlers, menus and autocomplete share these guards."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from datetime import datetime, timedelta
+from functools import partial
+
+from bot.blocks import Button
+from bot.contracts.auth import AuthLevel
+from bot.domain.disclosures import DisclosureQuestion
+from bot.domain.polls.methods import VotingMethod
+from bot.errors import CommandError, FormRequired, invalid_argument_error, permission_denied_error
+from bot.framework.calls import Call, button_for
+from bot.framework.commands import Menu
+from bot.framework.payloads import ENTITY_KEY_PREFIX
+from bot.framework.permissions import can_use_command, require_auth_level
+from bot.framework.signature import get_signature
+from bot.i18n import Code, LazyText, RelativeTime, ShortDateTime, ShortDay, Text
+from bot.ids import ParticipantNumber
+from commands.common.context import Context
+from commands.community.groups.commands import UpdateGroupSettings
+from commands.governance.disclosures.buttons import make_disclose_button
+from commands.governance.objections.commands import ObjectionKindChoice, RaiseObjection
+from commands.polls.commands.closing import CancelPoll, ChoosePollTime, ClosePoll, ReopenPoll
+from commands.polls.commands.editing import (
+    AddPollOption,
+    EditPoll,
+    EditPollSeries,
+    ExtendPoll,
+    HidePollOption,
+    RemovePollOption,
+    ReschedulePoll,
+    StartPoll,
+)
+from commands.polls.commands.managing import BreakTie, ReassignPoll, RemindVoters
+from commands.polls.commands.opening import OpenPoll
+from commands.polls.commands.viewing import ShowPoll
+from commands.polls.commands.voting import CastVote, SignLetter
+from commands.polls.selectors.outcome import get_outcome
+from commands.polls.selectors.own_vote import find_own_voter
+from commands.polls.views import confirmations
+from commands.polls.views.drafts import format_opening, make_reader_buttons
+from commands.polls.views.elections import make_nominate_button
+from commands.polls.views.labels import (
+    DELEGATED_VOTE_IS_FINAL_NOTICE,
+    RECUSED_NOTICE,
+    make_consensus_call_button,
+    make_details_button,
+    make_follow_up_poll_button,
+)
+from storage.db.base import format_short_id
+from storage.polls import (
+    alternates,
+    interests,
+    office_votes,
+    participation,
+    polls,
+    secret_ballots,
+)
+from storage.polls.polls import Poll
+from storage.polls.states import ExclusionReason, PollStatus
+from storage.polls.voters import Voter
+from storage.session import UnitOfWork
+
+_MANAGE_MENU_COMMANDS = (
+    StartPoll,
+    EditPoll,
+    AddPollOption,
+    RemovePollOption,
+    HidePollOption,
+    EditPollSeries,
+    ReschedulePoll,
+    ExtendPoll,
+    ChoosePollTime,
+    ClosePoll,
+    ReopenPoll,
+    RemindVoters,
+    ReassignPoll,
+    CancelPoll,
+    BreakTie,
+)
+"""The commands in the menu "Manage this poll", in order."""
+MIN_REMINDER_INTERVAL = timedelta(hours=24)
+"""The minimum time between two reminders of the same poll."""
+
+
+def can_manage_poll(ctx: Context, poll: Poll) -> bool:
+    """Return whether the caller is the poll's proposer or a facilitator."""
+    membership = ctx.membership_or_none
+    return membership is not None and (
+        membership.participant_number == poll.proposer_number or membership.can_facilitate
+    )
+
+
+def require_can_manage(ctx: Context, poll: Poll) -> None:
+    """Check that the caller may manage a poll, as its proposer or as a facilitator.
+
+    Only the proposer manages a poll whose result a feature carries out, so that no facilitator can hold it up.
+
+    Raises:
+        CommandError: The caller is not a manager of the poll or, except in an undo, is not impartial.
+    """
+    if not can_manage_poll(ctx, poll):
+        name = poll.proposer.name
+        raise permission_denied_error(Text("Only {name} or a facilitator can change this poll.", name=name))
+    if ctx.membership.participant_number != poll.proposer_number and poll.purpose:
+        name = poll.proposer.name
+        raise permission_denied_error(Text("Only {name}, who proposed this poll, can change it.", name=name))
+    if not ctx.is_undo:
+        require_impartial(ctx, poll)
+
+
+def is_candidate_or_subject(tx: UnitOfWork, poll: Poll, participant: ParticipantNumber) -> bool:
+    """Return whether a participant is a candidate in a vote about an office, or its subject."""
+    if not office_votes.is_about_office(poll):
+        return False
+    return (
+        participant in poll.participant_numbers
+        or participant in office_votes.get_office_vote(tx, poll).affected_participant_numbers
+    )
+
+
+def require_impartial(ctx: Context, poll: Poll) -> None:
+    """Check that the caller is neither a candidate in a poll nor its subject.
+
+    Raises:
+        CommandError: They are, or the poll is about an office and a candidate could hold their link or token.
+    """
+    if office_votes.is_about_office(poll):
+        require_auth_level(ctx, AuthLevel.LINK)
+    if ctx.membership_or_none is not None and is_candidate_or_subject(ctx.tx, poll, ctx.membership.participant_number):
+        text = Text("You cannot manage this vote because you are the subject of it.")
+        raise permission_denied_error(text, make_details_button(poll))
+
+
+def require_not_election_or_recall(poll: Poll) -> None:
+    """Check that a poll's schedule and management can be changed.
+
+    Raises:
+        CommandError: It is a vote about an office, for which both are fixed when it opens.
+    """
+    if office_votes.is_about_office(poll):
+        text = Text(
+            "An election or recall cannot be changed after it has been announced. If it does not succeed,"
+            " you can start a new one."
+        )
+        raise permission_denied_error(text, make_details_button(poll))
+
+
+def require_not_multipart_item(poll: Poll) -> None:
+    """Check that a poll is not an item, because items share the schedule of their parent."""
+    if poll.parent_id is not None:
+        raise CommandError(
+            Text(
+                "All items in a poll open and close together. Enter the ID of the whole poll ({poll})"
+                " instead of a single item.",
+                poll=Code(format_short_id("P", poll.number)),
+            )
+        )
+
+
+def require_poll_open(poll: Poll, now: datetime) -> None:
+    """Check that a poll accepts votes at a given time.
+
+    Args:
+        poll: The poll to check.
+        now: The time, timezone-aware. The deadline applies even if the closing job has not run yet.
+
+    Raises:
+        CommandError: The poll has not opened, was cancelled, or is past its deadline.
+    """
+    if poll.state != PollStatus.OPEN or now >= poll.closes_at:
+        raise make_poll_not_open_error(poll)
+
+
+def require_votable_method(poll: Poll) -> None:
+    """Check that a poll is a vote, and not a call for nominations, comments or signatures."""
+    if poll.method == VotingMethod.NOMINATIONS:
+        raise make_nomination_period_error(poll)
+    if poll.is_open_call:
+        comment = button_for(
+            Text("Comment"), partial(RaiseObjection, poll=poll, kind=ObjectionKindChoice.COMMENT), poll.group_id
+        )
+        if poll.method == VotingMethod.SIGNATURES:
+            sign = button_for(Text("Sign"), partial(SignLetter, poll=poll), poll.group_id)
+            raise CommandError(Text("This is a sign-on letter, not a vote. Anyone can sign it."), buttons=(sign,))
+        raise CommandError(Text("This is a public comment period, not a vote. Anyone can comment."), buttons=(comment,))
+
+
+def make_nomination_period_error(nominations: Poll) -> CommandError:
+    """Return the error for an attempt to vote on or sign a call for nominations."""
+    if nominations.state != PollStatus.OPEN:
+        return make_poll_not_open_error(nominations)
+    text = Text("Nominations close {closes}. Voting opens after that.", closes=ShortDateTime(nominations.closes_at))
+    return CommandError(text, buttons=(make_nominate_button(nominations),))
+
+
+def make_poll_not_open_error(poll: Poll) -> CommandError:
+    """Return the error that explains why a poll is not open: it is scheduled, cancelled or closed."""
+    if poll.is_draft and poll.state == PollStatus.SCHEDULED:
+        text = Text("This is a draft, so voting has not started. You can comment on it.")
+        return CommandError(text, buttons=make_reader_buttons(poll))
+    if poll.state == PollStatus.SCHEDULED:
+        return CommandError(format_opening(poll))
+    if poll.state == PollStatus.CANCELLED:
+        details = make_details_button(poll)
+        return CommandError(Text("This poll has been cancelled."), buttons=(details,))
+    closed_at = min(poll.ended_at or poll.closes_at, poll.closes_at)
+    show = button_for(Text("View result"), partial(ShowPoll, poll=poll), poll.group_id)
+    return CommandError(
+        Text("This poll is no longer open. It closed {closed}.", closed=RelativeTime(closed_at)),
+        buttons=(show,),
+    )
+
+
+def require_can_edit(ctx: Context, poll: Poll) -> None:
+    """Check that a poll is scheduled or open, and that the caller may manage it."""
+    if poll.state != PollStatus.SCHEDULED:
+        require_poll_open(poll, ctx.now)
+    require_can_manage(ctx, poll)
+
+
+def can_vote(ctx: Context, poll: Poll) -> bool:
+    """Return whether a poll is open and the caller, for whom it was loaded, is on its roll."""
+    return poll.state == PollStatus.OPEN and ctx.now < poll.closes_at and find_own_voter(ctx, poll) is not None
+
+
+def can_former_member_open_ballot(ctx: Context, path: str) -> bool:
+    """Return whether a former member asks for the page of an open vote with a record date that they can vote in."""
+    if path != ShowPoll.path or not ctx.is_web_page_request or ctx.group_or_none is None or ctx.person.id is None:
+        return False
+    key = ctx.request.arguments.get("poll", "").removeprefix(ENTITY_KEY_PREFIX)
+    poll = polls.find_by_key(ctx.tx, ctx.group.id, key)
+    return poll is not None and poll.has_record_date and can_vote(ctx, poll)
+
+
+def can_repeat_poll(ctx: Context, poll: Poll) -> bool:
+    """Return whether a poll has ended, so that it can be suggested for asking again."""
+    return poll.state in (PollStatus.CLOSED, PollStatus.CANCELLED)
+
+
+def list_manage_buttons(ctx: Context, poll: Poll) -> tuple[Button, ...]:
+    """List a button for each management command that the caller can currently run on a poll.
+
+    For a closed poll without a purpose, a button to ask again or to ask the members comes first.
+    """
+    if not can_manage_poll(ctx, poll):
+        return ()
+    buttons = []
+    if poll.state == PollStatus.CLOSED and not poll.purpose and can_use_command(ctx, get_signature(OpenPoll)):
+        if poll.is_open_call:
+            buttons.append(make_consensus_call_button(poll))
+        else:
+            buttons.append(make_follow_up_poll_button(poll, get_outcome(ctx.tx, poll)))
+    own_paths = [command.path for command in _MANAGE_MENU_COMMANDS]
+    for path in (*own_paths, *ctx.registry.list_menu_paths(Menu.POLL)):
+        handler = ctx.registry.commands[path]
+        if handler.is_applicable_to_entity(ctx, "poll", poll) and can_use_command(ctx, get_signature(handler.command)):
+            # Editing and cancelling have no required argument, so they would run without a form.
+            open_form = handler.command in (StartPoll, EditPoll, EditPollSeries, CancelPoll)
+            label = handler.command.title or handler.command.description
+            if handler.command is ChoosePollTime and poll.has_event:
+                label = Text("Change time")
+            call: Call = handler.command
+            buttons.append(button_for(label, partial(call, poll=poll), poll.group_id, open_form=open_form))
+    return tuple(buttons)
+
+
+def make_invalid_vote_error(ctx: Context, explanation: LazyText) -> Exception:
+    """Return what to raise for an invalid vote. A typed vote opens the ballot, with the explanation on it."""
+    error = invalid_argument_error("choice", explanation)
+    return FormRequired(CastVote.path, errors=error.field_errors) if ctx.is_typed_command else error
+
+
+def require_can_remind(ctx: Context, poll: Poll) -> None:
+    """Check that the caller may remind the voters.
+
+    Raises:
+        CommandError: They do not manage the poll, it is not an open vote, it is an item, the last reminder
+            was within `MIN_REMINDER_INTERVAL`, or everyone has voted.
+    """
+    require_votable_method(poll)
+    require_poll_open(poll, ctx.now)
+    require_not_multipart_item(poll)
+    require_can_manage(ctx, poll)
+    if poll.posting.reminded_at is not None and ctx.now - poll.posting.reminded_at < MIN_REMINDER_INTERVAL:
+        raise CommandError(
+            confirmations.format_reminder_cooldown(
+                poll.posting.reminded_at, poll.posting.reminded_at + MIN_REMINDER_INTERVAL
+            )
+        )
+    if participation.has_everyone_voted(ctx.tx, poll, ctx.now):
+        raise CommandError(Text("Everyone has voted."))
+
+
+def require_can_reassign(ctx: Context, poll: Poll) -> None:
+    """Check that the caller may manage a scheduled or open poll, and that it is not about an office."""
+    require_can_edit(ctx, poll)
+    require_not_election_or_recall(poll)
+
+
+def require_can_recuse(ctx: Context, poll: Poll) -> None:
+    """Check that the caller has a vote to give up in an open poll, even if their alternate now holds it."""
+    tx = ctx.tx
+    if poll.state == PollStatus.SCHEDULED:
+        declare = make_disclose_button(DisclosureQuestion.INTEREST, poll.group_id, poll.key)
+        raise CommandError(format_opening(poll), buttons=(declare,))
+    require_poll_open(poll, ctx.now)
+    require_delegated_vote_allowed(ctx, poll)
+    if find_own_voter(ctx, poll) is None and not alternates.is_replaced_by_alternate(tx, poll, ctx.person.id):
+        non_voter = alternates.find_excluded_voter(tx, poll.id, ctx.person.id) if ctx.person.id else None
+        if non_voter is not None and non_voter.exclusion == ExclusionReason.RECUSED:
+            raise CommandError(RECUSED_NOTICE)
+        declare = make_disclose_button(DisclosureQuestion.INTEREST, poll.group_id, poll.key)
+        raise permission_denied_error(
+            Text("You are not eligible to vote in this poll, so you do not need to recuse yourself."), declare
+        )
+
+
+def require_delegated_vote_allowed(ctx: Context, poll: Poll) -> None:
+    """Check the limits on voting through a coordinator's link, before a vote is cast, withdrawn or recused.
+
+    A secret vote cast that way is final. The coordinator therefore cannot replace it, and cannot vote first without
+    the member finding out.
+
+    Raises:
+        CommandError: The caller's vote is final, or the poll is on an office or the rules, in which every coordinator
+            has a stake.
+    """
+    voter = find_own_voter(ctx, poll)
+    if voter and voter.has_voted_secretly and secret_ballots.has_final_ballot(ctx.tx, poll.id, voter.membership_id):
+        advice = Text("If you did not cast this vote yourself, please inform the group.")
+        counted = Text(
+            "{notice} {sentence}",
+            notice=Text("Your secret vote has been recorded."),
+            sentence=DELEGATED_VOTE_IS_FINAL_NOTICE,
+        )
+        raise permission_denied_error(Text("{notice} {sentence}", notice=counted, sentence=advice))
+    if poll.participant_numbers and ctx.auth_level is AuthLevel.DELEGATED:
+        text = Text(
+            "You cannot vote in an election or recall through a link from a coordinator, because they"
+            " could use it to vote as you. For future votes, ask a coordinator to add your email address."
+        )
+        raise permission_denied_error(text)
+    if poll.has_record_date and ctx.auth_level is AuthLevel.DELEGATED:
+        text = Text(
+            "You cannot vote on the decision rules through a link from a coordinator, because they could use"
+            " it to vote as you. For future votes, ask a coordinator to add your email address."
+        )
+        raise permission_denied_error(text)
+
+
+def require_can_score_and_list_conflicts(tx: UnitOfWork, poll: Poll, voter: Voter) -> Collection[str]:
+    """Return the numbers of the items that a voter may not score because they declared an interest.
+
+    Such a voter is on the roll only if they declared the interest before the poll opened.
+
+    Raises:
+        CommandError: Their interest is in this item, or in the whole poll.
+    """
+    if not poll.is_scored:
+        return ()
+    conflicted = interests.list_conflicted_poll_item_numbers(tx, poll.parent_id or poll.id, voter.participant_number)
+    if "" in conflicted or poll.item_number in conflicted:
+        raise permission_denied_error(Text("You cannot score a proposal in which you have a conflict of interest."))
+    return conflicted
+
+
+def require_public_group(ctx: Context) -> None:
+    """Check that the group is already public, because a call to the public needs a page that anyone can read."""
+    public_from = ctx.group.public_from
+    if public_from is None:
+        button = button_for(Text("Make group public"), partial(UpdateGroupSettings, public=True), ctx.group.id)
+        text = Text(
+            "This group is not public. It needs a public page before you can invite public comments or signatures."
+        )
+        raise CommandError(text, buttons=(button,))
+    if public_from > ctx.now:
+        raise CommandError(
+            Text(
+                "This group becomes public on {day}. You can invite public input from that date.",
+                day=ShortDay(public_from),
+            )
+        )

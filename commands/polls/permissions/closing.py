@@ -1,0 +1,186 @@
+"""Who may close, cancel or reopen a poll or break its tie, and when."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime, timedelta
+
+from bot.domain.polls.methods import VotingMethod
+from bot.errors import CommandError, permission_denied_error
+from bot.framework.buttons import undo_expired_error
+from bot.framework.undo import UNDO_PERIOD, UNDO_PERIOD_PASSED
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.polls.domain.details import is_informal, is_quick_poll
+from commands.polls.permissions import (
+    make_poll_not_open_error,
+    require_can_edit,
+    require_can_manage,
+    require_impartial,
+    require_not_election_or_recall,
+    require_not_multipart_item,
+    require_poll_open,
+)
+from commands.polls.selectors.closing_time import is_owed_more_time, require_can_close_early
+from commands.polls.views.labels import make_details_button, make_repeat_poll_button
+from storage.offices import elections
+from storage.polls import ballots, binding_polls, office_votes, poll_changes, poll_series, polls, ties
+from storage.polls.poll_changes import PollChange
+from storage.polls.polls import Poll
+from storage.polls.states import PollChangeKind, PollStatus, VoteVisibility
+from storage.polls.ties import PollTie
+
+
+def require_can_close(ctx: Context, poll: Poll) -> None:
+    """Check that the caller may close a poll now.
+
+    Raises:
+        CommandError: They do not manage it, it is not open, it is an item, its deadline is still ahead
+            and `require_can_close_early` refuses, or its deadline is about to be extended.
+    """
+    if poll.state != PollStatus.OPEN:
+        raise make_poll_not_open_error(poll)
+    require_not_multipart_item(poll)
+    require_can_manage(ctx, poll)
+    if ctx.now < poll.closes_at:
+        require_can_close_early(ctx, poll)
+    elif is_owed_more_time(ctx, poll):
+        text = Text("This poll cannot be closed yet, because some members are owed more time. It will close by itself.")
+        raise CommandError(text, buttons=(make_details_button(poll),))
+
+
+def require_can_close_sole_open_poll(ctx: Context) -> None:
+    """Check, for `/poll close` without arguments, that the caller can close the group's only open poll.
+
+    Nothing is checked unless the caller is a member and exactly one poll is open.
+
+    Raises:
+        CommandError: The caller cannot close that poll now. The message says why.
+    """
+    if ctx.group_or_none is None or ctx.membership_or_none is None:
+        return
+    open_polls = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, 2)
+    if len(open_polls) == 1:
+        require_can_close(ctx, open_polls[0])
+
+
+def require_can_choose_time(ctx: Context, poll: Poll) -> None:
+    """Check that the caller manages a non-binding scheduling poll that is open, or whose event can be moved."""
+    if poll.method != VotingMethod.AVAILABILITY:
+        raise CommandError(Text("This is not a scheduling poll."))
+    if not poll.has_event:
+        require_poll_open(poll, ctx.now)
+    require_can_manage(ctx, poll)
+    if poll.is_binding:
+        raise CommandError(Text("This poll is binding, so the votes decide the time."))
+
+
+def require_can_cancel(ctx: Context, poll: Poll) -> None:
+    """Check that the caller can cancel a poll.
+
+    Raises:
+        CommandError: They do not manage it or are not impartial, it is over, or it is an election or
+            another vote about an office that has a candidate or a ballot.
+    """
+    require_can_edit(ctx, poll)
+    if not office_votes.is_about_office(poll):
+        return
+    has_candidates = any(candidate.is_standing for candidate in elections.list_candidates_for_poll(ctx.tx, poll))
+    if poll.purpose == elections.ELECTION_BINDING_POLL_KIND or has_candidates or ballots.has_ballots(ctx.tx, poll.id):
+        text = Text(
+            "An election or recall cannot be cancelled once a candidate has been nominated or a vote has been cast."
+        )
+        raise permission_denied_error(text, make_details_button(poll))
+    if ctx.is_undo and ctx.now - poll.opens_at >= UNDO_PERIOD:
+        require_impartial(ctx, poll)
+
+
+def require_can_reopen(ctx: Context, poll: Poll) -> None:
+    """Check that the caller manages a poll that can be reopened: a closed informal one, or one just cancelled."""
+    require_can_manage(ctx, poll)
+    require_not_election_or_recall(poll)
+    if poll.state == PollStatus.CLOSED:
+        _require_close_reversible(ctx, poll)
+    else:
+        _require_cancellation_reversible(ctx, poll)
+
+
+def _require_close_reversible(ctx: Context, poll: Poll) -> None:
+    """Check that nothing rests on a closed poll's result, and that it still has its votes."""
+    is_single_vote = poll.method.traits.is_decided_by_count and not (poll.item_count or poll.item_number)
+    if not (is_informal(poll) and is_single_vote) or poll.is_check_in or ties.find_tie(ctx.tx, poll.id):
+        text = Text("The result of this poll is final. To vote again, repeat the poll.")
+    elif poll.visibility == VoteVisibility.SECRET:
+        text = Text("A secret ballot cannot be reopened, because only its result is kept. Open a new poll instead.")
+    else:
+        return
+    raise CommandError(text, buttons=(make_repeat_poll_button(poll),))
+
+
+def _require_cancellation_reversible(ctx: Context, poll: Poll) -> None:
+    """Check that a poll's cancellation can be undone.
+
+    Raises:
+        CommandError: Its parent has ended, it was not cancelled by a person, the undo period has passed, too little
+            time is left to vote, or another poll on the same subject has opened.
+    """
+    if poll.state == PollStatus.OPEN:
+        raise CommandError(Text("This poll is already open."))
+    if poll.parent_id is not None and (parent := polls.get_parent_poll(ctx.tx, poll)).state != PollStatus.SCHEDULED:
+        require_poll_open(parent, ctx.now)
+    if not poll.has_opened and poll_series.was_cancelled_by_holiday(ctx.tx, poll.id):
+        raise CommandError(
+            Text("The group’s pause cancelled this round. Its series continues by itself if the pause ends early.")
+        )
+    changes = poll_changes.list_changes(ctx.tx, poll.id)
+    kinds = {change.kind for change in changes}
+    if poll.state != PollStatus.CANCELLED or kinds.isdisjoint((PollChangeKind.CANCELLED, PollChangeKind.UNDONE)):
+        raise CommandError(Text("This poll has not been cancelled."), buttons=(make_repeat_poll_button(poll),))
+    if not poll.is_draft and ctx.now >= poll.closes_at:
+        raise undo_expired_error(
+            Text("The extension cannot be undone, because the original deadline has passed."),
+            make_repeat_poll_button(poll),
+        )
+    if poll.ended_at is None or ctx.now - poll.ended_at >= UNDO_PERIOD:
+        raise undo_expired_error(UNDO_PERIOD_PASSED, make_repeat_poll_button(poll))
+    # Otherwise a proposer could hide a poll until it is too late to object.
+    if not poll.is_draft and poll.closes_at - ctx.now < _sum_cancelled_time(changes, ctx.now):
+        raise undo_expired_error(
+            Text("This poll cannot be reopened, because there is not enough time left to vote."),
+            make_repeat_poll_button(poll),
+        )
+    if poll.purpose and binding_polls.find_conflicting_poll(
+        ctx.tx, poll.group_id, poll.purpose, poll.get_motion().amended_item_id
+    ):
+        raise undo_expired_error(
+            Text("This poll cannot be reopened, because another poll on the same subject has been opened.")
+        )
+
+
+def _sum_cancelled_time(changes: Sequence[PollChange], now: datetime) -> timedelta:
+    """Return the total time for which a poll was cancelled, over all of its cancellations."""
+    cancelled_times = [
+        change.created_at for change in changes if change.kind in (PollChangeKind.CANCELLED, PollChangeKind.UNDONE)
+    ]
+    reopened_times = [change.created_at for change in changes if change.kind == PollChangeKind.REOPENED]
+    pairs = zip(reversed(cancelled_times), reversed([*reopened_times, now]), strict=False)
+    return sum((until - since for since, until in pairs), timedelta())
+
+
+def get_unbroken_tie(ctx: Context, poll: Poll) -> PollTie:
+    """Return the tie in which a poll ended, for the caller to break.
+
+    Raises:
+        CommandError: The poll has no unbroken tie, or the caller is not impartial.
+    """
+    if poll.state != PollStatus.CLOSED:
+        raise CommandError(Text("This poll has not closed yet, so there is no tie to break."))
+    if is_quick_poll(poll):
+        raise CommandError(Text("A quick poll has no tie-break."), buttons=(make_repeat_poll_button(poll),))
+    tie = ties.find_tie(ctx.tx, poll.id)
+    if tie is None:
+        raise CommandError(Text("This poll did not end in a tie."))
+    if tie.drawn_order:
+        raise CommandError(Text("This tie has already been broken."))
+    require_impartial(ctx, poll)
+    return tie

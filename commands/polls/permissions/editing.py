@@ -1,0 +1,177 @@
+"""Who may change a poll's texts, options and dates, and when."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from bot.errors import CommandError, permission_denied_error
+from bot.framework.calls import button_for
+from bot.framework.undo import UNDO_PERIOD
+from bot.i18n import ShortDateTime, Text
+from commands.common.context import Context
+from commands.polls.commands.editing import EditPoll, EditPollSeries, ExtendPoll, ReschedulePoll
+from commands.polls.domain.details import is_informal
+from commands.polls.permissions import (
+    can_vote,
+    require_can_edit,
+    require_can_manage,
+    require_not_election_or_recall,
+    require_not_multipart_item,
+    require_poll_open,
+)
+from commands.polls.selectors.versions import list_hideable_options
+from commands.polls.views import edit_notices
+from commands.polls.views.drafts import format_opening, make_start_button
+from commands.polls.views.labels import make_details_button
+from storage.offices import elections
+from storage.polls import ballots, poll_series
+from storage.polls.annotations import get_annotations
+from storage.polls.poll_series import PollRecurrence
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus, VoteVisibility
+
+
+def require_can_reword(ctx: Context, poll: Poll) -> None:
+    """Check that the caller may change the wording of a poll.
+
+    Args:
+        ctx: The caller's context.
+        poll: The poll or item to edit.
+
+    Raises:
+        CommandError: The caller cannot edit the poll, or its wording is fixed, because it states what will
+            be carried out or because the minutes record that a meeting agreed on it.
+    """
+    require_can_edit(ctx, poll)
+    if poll.purpose:
+        raise CommandError(
+            Text(
+                "This question cannot be edited, because it describes what Convenor will do automatically"
+                " after the vote. Cancel the poll and create a new one."
+            )
+        )
+    if poll.meeting_short_id and ctx.now - poll.opens_at >= UNDO_PERIOD:
+        raise CommandError(
+            Text("This wording was agreed in a meeting. To change it, cancel the poll and create a new one.")
+        )
+
+
+def require_changeable_options(ctx: Context, poll: Poll) -> None:
+    """Check that a poll is open and informal, and has its own options."""
+    require_poll_open(poll, ctx.now)
+    if poll.is_scored or not poll.method.has_custom_options:
+        raise CommandError(Text("This poll has fixed options. To use different ones, cancel it and create a new poll."))
+    if not is_informal(poll):
+        text = Text(
+            "This poll can lead to a decision, so its options change only if the poll is edited and everyone"
+            " votes again."
+        )
+        raise CommandError(text)
+
+
+def require_can_add_option(ctx: Context, poll: Poll) -> None:
+    """Check that a poll's options can change, and that the caller manages it or is a voter who may add one."""
+    require_changeable_options(ctx, poll)
+    if not (poll.rules.voters_add_options and can_vote(ctx, poll)):
+        require_can_manage(ctx, poll)
+
+
+def require_can_remove_option(ctx: Context, poll: Poll) -> None:
+    """Check that the caller manages a poll whose options can change, and that no secret vote has been cast."""
+    require_changeable_options(ctx, poll)
+    require_can_manage(ctx, poll)
+    if poll.visibility == VoteVisibility.SECRET and ballots.has_ballots(ctx.tx, poll.id):
+        text = Text(
+            "Asking only the voters of one option to vote again would reveal their secret votes. Edit the poll"
+            " instead, so that everyone votes again."
+        )
+        edit = button_for(Text("Edit"), partial(EditPoll, poll=poll), poll.group_id, open_form=True)
+        raise CommandError(text, buttons=(edit,))
+
+
+def require_can_hide_option(ctx: Context, poll: Poll) -> None:
+    """Check that a poll has a removed option that the caller may hide. The poll may have ended."""
+    if not list_hideable_options(ctx, poll):
+        raise CommandError(edit_notices.OPTION_NOT_HIDEABLE_ERROR)
+
+
+def require_can_extend(ctx: Context, poll: Poll) -> None:
+    """Check that the caller may extend a poll.
+
+    Raises:
+        CommandError: They do not manage it, or it is not open, is an item, is a vote on an office or on the rules,
+            is a call for nominations with a candidate for each seat, or was already extended.
+    """
+    if poll.state == PollStatus.SCHEDULED:
+        move = button_for(Text("Change opening date"), partial(ReschedulePoll, poll=poll), poll.group_id)
+        raise CommandError(format_opening(poll), buttons=(make_start_button(poll) if poll.is_draft else move,))
+    require_poll_open(poll, ctx.now)
+    require_not_multipart_item(poll)
+    require_can_manage(ctx, poll)
+    if poll.purpose == elections.NOMINATION_BINDING_POLL_KIND:
+        _require_too_few_candidates(ctx, poll)
+    else:
+        require_not_election_or_recall(poll)
+    if poll.has_record_date:
+        raise permission_denied_error(
+            Text(
+                "A vote on the decision rules cannot be extended, because other proposals have to wait for it."
+                " If it does not pass, any member can propose the rules again."
+            )
+        )
+    if poll.is_extended:
+        raise CommandError(Text("This poll has already been extended and cannot be extended again."))
+
+
+def _require_too_few_candidates(ctx: Context, nominations: Poll) -> None:
+    election = elections.get_for_poll(ctx.tx, nominations)
+    candidates = elections.list_candidates(ctx.tx, election.id)
+    if sum(candidate.is_standing for candidate in candidates) >= election.seat_count:
+        text = Text(
+            "An election cannot be changed once there is a candidate for each seat. Nominations close {closes}.",
+            closes=ShortDateTime(nominations.closes_at),
+        )
+        raise permission_denied_error(text, make_details_button(nominations))
+
+
+def require_can_start(ctx: Context, poll: Poll) -> None:
+    """Check that the caller manages a draft."""
+    require_can_edit(ctx, poll)
+    require_not_multipart_item(poll)
+    if poll.state == PollStatus.OPEN:
+        raise CommandError(Text("Voting has already started."), buttons=(make_details_button(poll),))
+    if not poll.is_draft:
+        move = button_for(Text("Change opening date"), partial(ReschedulePoll, poll=poll), poll.group_id)
+        raise CommandError(format_opening(poll), buttons=(move,))
+
+
+def require_can_reschedule(ctx: Context, poll: Poll) -> None:
+    """Check that the caller manages a poll that has yet to open, and that no series sets its dates."""
+    require_can_edit(ctx, poll)
+    require_not_multipart_item(poll)
+    require_not_election_or_recall(poll)
+    if poll.is_draft:
+        text = Text("A draft has no opening date. Start voting when it is ready.")
+        raise CommandError(text, buttons=(make_start_button(poll),))
+    if poll.state != PollStatus.SCHEDULED:
+        extend = button_for(Text("Extend deadline"), partial(ExtendPoll, poll=poll), poll.group_id)
+        raise CommandError(Text("This poll has already opened, so only its deadline can be moved."), buttons=(extend,))
+    if poll_series.find_recurrence(ctx.tx, poll.id):
+        edit = button_for(Text("Edit series"), partial(EditPollSeries, poll=poll), poll.group_id, open_form=True)
+        raise CommandError(Text("This poll repeats. To change when it opens, edit its series."), buttons=(edit,))
+
+
+def require_can_edit_series(ctx: Context, poll: Poll) -> PollRecurrence:
+    """Check that the caller manages the series of any round, and return the recurrence of its scheduled round.
+
+    Raises:
+        CommandError: The caller does not manage the poll, or no further round is scheduled.
+    """
+    require_can_manage(ctx, poll)
+    if not get_annotations(ctx.tx, poll.id).is_recurring:
+        raise CommandError(Text("This poll does not repeat. To repeat it, create a new poll with a schedule."))
+    scheduled = poll if poll.state == PollStatus.SCHEDULED else poll_series.find_scheduled_poll(ctx.tx, poll.id)
+    recurrence = poll_series.find_recurrence(ctx.tx, scheduled.id) if scheduled else None
+    if recurrence is None:
+        raise CommandError(Text("This poll has no further rounds. To repeat it, create a new poll with a schedule."))
+    return recurrence

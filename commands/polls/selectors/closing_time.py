@@ -1,0 +1,215 @@
+"""Whether a poll may close before its deadline, or must stay open after it."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from functools import partial
+
+from bot.domain.polls.methods import OBJECT
+from bot.errors import CommandError
+from bot.framework.calls import button_for
+from bot.i18n import Plural, RelativeTime, ShortDateTime, Text
+from commands.common.context import Context
+from commands.polls.commands.closing import CancelPoll
+from commands.polls.domain.details import is_informal
+from commands.polls.domain.periods import (
+    MIN_TIME_OPEN_AFTER_LOST_VOTES,
+    MIN_TIME_OPEN_AFTER_VOTER_REMOVAL,
+    get_poll_calendar,
+)
+from commands.polls.selectors.charter_limits import format_rule_source, get_min_time_open_after_edit
+from commands.polls.selectors.counts import (
+    count_people_who_voted,
+    is_poll_result_certain,
+    list_awaited_groups,
+    needs_batched_count,
+)
+from commands.polls.views.heard import format_groups
+from commands.polls.views.labels import make_details_button
+from storage import audit
+from storage.audit_kinds import PollAudit
+from storage.charters import charters
+from storage.members import people
+from storage.objections import objections
+from storage.polls import interruptions, participation, poll_changes, polls
+from storage.polls.polls import Poll
+from storage.polls.states import PollChangeKind, VoteVisibility
+from storage.services import outages
+
+MIN_TIME_OPEN_BEFORE_EARLY_CLOSE = timedelta(days=1)
+"""How long a poll stays open while votes are missing, even if its result is certain."""
+MAX_OUTAGE_WAIT = timedelta(days=7)
+"""How long a count waits for an outage to end. Without a limit, disabling the bot would stop every decision."""
+
+
+def require_can_close_early(ctx: Context, poll: Poll) -> None:
+    """Check that an open poll may close before its deadline.
+
+    An informal poll may close at any time, unless it is secret. Calls to the public and polls whose result a feature
+    carries out never close early.
+
+    Raises:
+        CommandError: The poll has to stay open. The message says why.
+    """
+    if is_informal(poll) and poll.visibility != VoteVisibility.SECRET:
+        return
+    if poll.purpose:
+        text = Text(
+            "This poll cannot be closed early because its result is applied automatically. It closes {closes}.",
+            closes=RelativeTime(poll.closes_at),
+        )
+        raise CommandError(text)
+    if poll.is_open_call:
+        text = Text(
+            "Anyone can take part in this poll until {closes}. Because it is public, it can be cancelled"
+            " but not closed early.",
+            closes=ShortDateTime(poll.closes_at),
+        )
+        raise CommandError(
+            text,
+            buttons=(button_for(Text("Cancel poll"), partial(CancelPoll, poll=poll), poll.group_id, open_form=True),),
+        )
+    # This comes first, because the other refusals depend on the tally.
+    if unheard := list_awaited_groups(ctx.tx, poll):
+        text = Text(
+            "This poll cannot be closed early, because no one in {groups} has voted. It closes {closes}.",
+            groups=format_groups(unheard),
+            closes=RelativeTime(poll.closes_at),
+        )
+        raise CommandError(text)
+    _require_settled_result(ctx, poll)
+    _require_time_to_review_changes(ctx, poll)
+    _require_min_duration(ctx, poll)
+
+
+def _require_settled_result(ctx: Context, poll: Poll) -> None:
+    """Check that no missing vote could change the result, and that no objection blocks it or awaits a response.
+
+    All votes are needed on the first day, while an objection is open, and in a poll that is counted in batches.
+    """
+    tx = ctx.tx
+    objection_summary = objections.summarize_objections(tx, poll.id)
+    pending_count = participation.count_awaited_voters(tx, poll.id, ctx.now, poll.closes_at)
+    is_early = ctx.now - poll.opens_at < MIN_TIME_OPEN_BEFORE_EARLY_CLOSE
+    if pending_count and (
+        is_early
+        or objection_summary.open_short_ids
+        or needs_batched_count(poll)
+        or not is_poll_result_certain(tx, poll)
+    ):
+        raise CommandError(
+            Plural(
+                "{n} person has not voted yet. This poll closes {closes}.",
+                "{n} people have not voted yet. This poll closes {closes}.",
+                n=pending_count,
+                closes=RelativeTime(poll.closes_at),
+            )
+        )
+    if objection_summary.unanswered_short_ids or (
+        objection_summary.open_short_ids and OBJECT in poll.rules.method.traits.blocking_choices
+    ):
+        text = Text(
+            "This poll cannot be closed early while an objection is open. It closes {closes}.",
+            closes=RelativeTime(poll.closes_at),
+        )
+        raise CommandError(text, buttons=(make_details_button(poll),))
+
+
+def _require_min_duration(ctx: Context, poll: Poll) -> None:
+    """Check that a poll has been open for as long as its charter requires."""
+    poll_charter = charters.get_poll_charter(ctx.tx, poll.id)
+    charter = poll_charter.charter.rules
+    minimum = charter.get_policy(poll_charter.poll_kind).min_duration if poll_charter.is_binding_on_poll else None
+    if minimum and ctx.now - poll.opens_at < minimum:
+        earliest = ShortDateTime(poll.opens_at + minimum)
+        citation = format_rule_source(charter, "min_duration", poll_charter.poll_kind)
+        text = Text(
+            "The decision rules require this poll to stay open until {earliest} ({source}).",
+            earliest=earliest,
+            source=citation,
+        )
+        raise CommandError(text)
+
+
+def _require_time_to_review_changes(ctx: Context, poll: Poll) -> None:
+    """Check that voters have had time to see a restore, a correction, a removal of voters or a changed item."""
+    if poll.restore:
+        calendar = get_poll_calendar(people.get_group(ctx.tx, poll.group_id), poll)
+        until = calendar.add(poll.restore.restored_at, MIN_TIME_OPEN_AFTER_LOST_VOTES)
+        if ctx.now < until:
+            text = Text(
+                "This poll was restored from a backup. Voters have until {until} to check their votes.",
+                until=ShortDateTime(until),
+            )
+            raise CommandError(text)
+    if poll.corrected_at is not None and ctx.now < (
+        until := poll.corrected_at + get_min_time_open_after_edit(ctx.tx, poll)
+    ):
+        text = Text(
+            "The spelling in this poll has been corrected. Voters have until {until} to review the correction.",
+            until=ShortDateTime(until),
+        )
+        raise CommandError(text)
+    if poll.visibility == VoteVisibility.SECRET:
+        _require_time_after_recount(ctx, poll)
+    if poll.item_count and poll.rules.silence_is_assent:
+        _require_time_to_read_items(ctx, poll)
+
+
+def _require_time_after_recount(ctx: Context, poll: Poll) -> None:
+    """Check that a day has passed since voters were removed from a secret poll.
+
+    Otherwise a coordinator could learn someone's vote by removing the others and closing at once.
+    """
+    recount = audit.find_latest_of_kind(ctx.tx, poll.group_id, poll.short_id, PollAudit.RECOUNTED)
+    if recount is not None and ctx.now < (until := recount.created_at + MIN_TIME_OPEN_AFTER_VOTER_REMOVAL):
+        text = Text(
+            "This secret ballot must stay open until {until}, because some voters were removed. This"
+            " gives the remaining voters time to review their votes.",
+            until=ShortDateTime(until),
+        )
+        raise CommandError(text)
+
+
+def _require_time_to_read_items(ctx: Context, parent: Poll) -> None:
+    """Check that voters have had time to see every item that was edited or reopened.
+
+    Someone who voted on the other items agrees to such an item by silence.
+    """
+    tx = ctx.tx
+    reading_time = get_min_time_open_after_edit(tx, parent)
+    for item in polls.list_poll_items(tx, parent.id):
+        reopened_times = (
+            change.created_at
+            for change in poll_changes.list_changes(tx, item.id)
+            if change.kind == PollChangeKind.REOPENED
+        )
+        since = max(filter(None, (item.edited_at, *reopened_times)), default=None)
+        if item.ended_at or since is None or ctx.now >= since + reading_time:
+            continue
+        if needs_batched_count(parent) or count_people_who_voted(tx, item) < count_people_who_voted(tx, parent):
+            until = ShortDateTime(min(since + reading_time, parent.closes_at))
+            text = Text(
+                "Item {item} has changed. Voters have until {until} to review it.",
+                item=item.item_number,
+                until=until,
+            )
+            raise CommandError(text)
+
+
+def find_end_of_wait(ctx: Context, poll: Poll) -> datetime | None:
+    """Return until when a poll's count waits for its group's platform, or None if it does not wait."""
+    # A platform that was lost long before the poll opened must not hold up every poll that follows.
+    earliest = poll.opens_at - MAX_OUTAGE_WAIT
+    if not poll.is_binding or not outages.affects_group(ctx.tx, poll.group_id, earliest, poll.closes_at):
+        return None
+    limit = interruptions.find_recall_delay_limit(ctx.tx, poll)
+    until = poll.closes_at + (MAX_OUTAGE_WAIT if limit is None else limit)
+    return until if ctx.now < until else None
+
+
+def is_owed_more_time(ctx: Context, poll: Poll) -> bool:
+    """Return whether the closing job may yet extend a poll, for an outage or for a last call."""
+    if poll.interrupted_at or find_end_of_wait(ctx, poll):
+        return True
+    return poll.last_call is None and bool(list_awaited_groups(ctx.tx, poll))

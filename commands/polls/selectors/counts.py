@@ -1,0 +1,270 @@
+"""Reading a poll's ballots for its result, its turnout or a recount."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from typing import Final
+from zoneinfo import ZoneInfo
+
+from bot.domain.polls.methods import VotingMethod
+from bot.domain.polls.poll_rules import PollRules, TallyMethod, sum_roll_sizes
+from bot.domain.polls.results import BallotCount, ObjectionCounts, PollResult, ResultRow
+from bot.errors import CommandError, ErrorCode
+from bot.i18n import Text
+from commands.polls.domain.counting.ballot_export import BallotExport, export_ballots
+from commands.polls.domain.counting.certainty import is_result_certain
+from commands.polls.domain.counting.elections import list_pairwise_results
+from commands.polls.domain.counting.item_results import summarize_item_results
+from commands.polls.domain.counting.quorum import NO_QUORUM_EXCLUSIONS
+from commands.polls.domain.counting.silence import UnnotifiedVoter, add_reach, list_silent_groups, withhold_decision
+from commands.polls.domain.counting.totals import count_rankings
+from commands.polls.domain.counting.verdict import count_poll, list_implied_votes
+from commands.polls.domain.disclosure import disclose_to_members, disclose_turnout_to_public
+from commands.polls.domain.time_slots import AvailabilityResponse, suggest_meeting_time
+from commands.polls.selectors.outcome import get_outcome
+from commands.polls.selectors.quorum import count_quorum_exclusions
+from commands.polls.selectors.reach import find_roll_reach, list_groups_preventing_decision
+from storage.members import people
+from storage.objections import objections
+from storage.objections.objections import PollObjections
+from storage.polls import ballots, poll_items, polls, secret_ballots, ties
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus, VoteVisibility
+from storage.session import UnitOfWork
+
+VOTES_PER_BATCH: Final = 10_000
+"""The number of votes on items that one transaction reads."""
+MAX_EXPORTED_VOTES = 100_000
+
+
+def compute_final_result(tx: UnitOfWork, poll: Poll, objection_summary: PollObjections, now: datetime) -> PollResult:
+    """Count a poll that is closing, with who was notified of it. That can leave a proposal without a decision."""
+    reach = find_roll_reach(tx, poll, now)
+    result = compute_result(tx, poll, objection_summary, reach.list_unnotified(is_final=True) if reach else None)
+    if reach is None:
+        return result
+    overall, *by_group = map(reach.add_outdated_votes, (result.overall_row, *result.stakeholder_rows))
+    result = replace(result, overall_row=overall, stakeholder_rows=tuple(by_group))
+    if poll.rules.has_last_call and not poll.item_count:
+        return withhold_decision(result, list_groups_preventing_decision(tx, poll, result, reach))
+    return result
+
+
+def compute_result(
+    tx: UnitOfWork, poll: Poll, objection_summary: PollObjections, unnotified: Sequence[UnnotifiedVoter] | None = None
+) -> PollResult:
+    """Count a poll's current votes and objections under its rules, and return what members may know."""
+    rules = poll.rules
+    if poll.item_count:
+        result = _compute_multipart_result(tx, poll, rules, objection_summary)
+        if unnotified is None:
+            return result
+        overall, *by_group = (
+            add_reach(row, unnotified, is_secret=False) for row in (result.overall_row, *result.stakeholder_rows)
+        )
+        return replace(result, overall_row=overall, stakeholder_rows=tuple(by_group))
+    counts = tuple(iter_ballot_counts(tx, poll, rules))
+    digest = ""
+    if poll.visibility != VoteVisibility.SECRET:
+        digest = ballots.compute_count_digest(
+            (count.stakeholder_name, count.choice, count.ballot_count) for count in counts
+        )
+    if objection_summary.objector_numbers and poll.visibility != VoteVisibility.SECRET:
+        rows = ballots.list_participant_votes(tx, poll.id, objection_summary.objector_numbers)
+        counts += list_implied_votes(rules.method, (BallotCount(*row) for row in rows))
+    objection_counts = ObjectionCounts(
+        len(objection_summary.open_short_ids),
+        objection_summary.resolved_count,
+        len(objection_summary.overruled_short_ids),
+    )
+    exclusions = (
+        count_quorum_exclusions(tx, poll, objection_summary)
+        if rules.decision_quorum or rules.max_proxies
+        else NO_QUORUM_EXCLUSIONS
+    )
+    if rules.is_secret:
+        exclusions = replace(exclusions, delegated_counts=secret_ballots.count_final_ballots(tx, poll.id))
+    result = count_poll(
+        rules, poll.options, poll.roll_sizes, counts, objection_counts, exclusions, unnotified=unnotified
+    )
+    result = replace(result, ballot_digest=digest)
+    if poll.participant_numbers and rules.tally_method is TallyMethod.SCHULZE:
+        result = replace(
+            result, pairwise_results=list_pairwise_results(rules, poll.options, count_rankings(rules, counts))
+        )
+    result = _add_suggested_time(tx, poll, rules, result)
+    return disclose_to_members(result, rules, is_about_office=bool(poll.participant_numbers))
+
+
+def _compute_multipart_result(
+    tx: UnitOfWork, parent: Poll, rules: PollRules, objection_summary: PollObjections
+) -> PollResult:
+    """Combine the final or interim results of the items that were not cancelled."""
+    items = [item for item in polls.list_poll_items(tx, parent.id) if item.state != PollStatus.CANCELLED]
+    results = {
+        item.item_number: item.result or compute_result(tx, item, objection_summary.filter_by_item(item.id))
+        for item in items
+    }
+    voted = count_votes_by_stakeholder(tx, parent, objection_summary)
+    # The parent's turnout is never lower than that of an item.
+    for row in (row for result in results.values() for row in result.stakeholder_rows):
+        voted[row.stakeholder_name or ""] = max(voted.get(row.stakeholder_name or "", 0), row.voted_count)
+    return summarize_item_results(rules.method, parent.roll_sizes, voted, results, [item.question for item in items])
+
+
+def _add_suggested_time(tx: UnitOfWork, poll: Poll, rules: PollRules, result: PollResult) -> PollResult:
+    """Add the suggested time to the result of an availability poll. Other results are returned unchanged.
+
+    The suggestion depends on the voters' time zones as well as on their votes.
+    """
+    if rules.method is not VotingMethod.AVAILABILITY:
+        return result
+    group_timezone = people.get_group(tx, poll.group_id).timezone
+    responses = (
+        AvailabilityResponse(region, own_timezone or group_timezone, choice)
+        for region, own_timezone, choice in ballots.list_regional_votes(tx, poll.id)
+    )
+    return suggest_meeting_time(
+        result, poll.options, responses, lambda instant, timezone: instant.astimezone(ZoneInfo(timezone))
+    )
+
+
+def iter_ballot_counts(tx: UnitOfWork, poll: Poll, rules: PollRules) -> Iterator[BallotCount]:
+    """Iterate over the counted ballots, grouped by choice and stakeholder group, and by affiliation if capped.
+
+    The ballots of a secret poll can be read only while it is open.
+    """
+    if poll.visibility == VoteVisibility.SECRET:
+        secret = get_ballot_secret(tx, poll.id)
+        counts = Counter(secret_ballots.iter_choices(tx, poll.id, secret))
+        return (BallotCount(*choice, number) for choice, number in counts.items())
+    count_ballots = ballots.count_votes_by_affiliation if rules.max_votes_per_affiliation else ballots.count_votes
+    return (BallotCount(*row) for row in count_ballots(tx, poll.id))
+
+
+def is_poll_result_certain(tx: UnitOfWork, poll: Poll) -> bool:
+    """Return whether the missing votes cannot change the result. Always false for a secret poll."""
+    rules = poll.rules
+    # Saying that the result is certain would reveal how people voted.
+    if poll.visibility == VoteVisibility.SECRET:
+        return False
+    if poll.item_count:
+        return all(
+            is_poll_result_certain(tx, item)
+            for item in polls.list_poll_items(tx, poll.id)
+            if item.state == PollStatus.OPEN
+        )
+    counts = tuple(iter_ballot_counts(tx, poll, rules))
+    exclusions = count_quorum_exclusions(tx, poll, PollObjections())
+    return is_result_certain(rules, poll.options, poll.roll_sizes, counts, exclusions)
+
+
+def count_voters_on_roll(poll: Poll) -> int:
+    """Count the people who can vote in a poll."""
+    return sum_roll_sizes(poll.roll_sizes).eligible_count
+
+
+def count_people_who_voted(tx: UnitOfWork, poll: Poll) -> int:
+    """Count the people who have voted in a poll or object to it."""
+    return sum(count_votes_by_stakeholder(tx, poll, objections.summarize_objections(tx, poll.id)).values())
+
+
+def count_votes_by_stakeholder(tx: UnitOfWork, poll: Poll, objection_summary: PollObjections) -> dict[str, int]:
+    """Count the voters in each stakeholder group, including those who object without having voted."""
+    secret = poll.visibility == VoteVisibility.SECRET
+    counts = (
+        poll_items.count_item_turnout(tx, poll.id)
+        if poll.item_count
+        else ballots.count_turnout(tx, poll.id, secret=secret)
+    )
+    if objection_summary.objector_numbers and not secret:
+        _add_objectors(counts, ballots.list_participant_votes(tx, poll.id, objection_summary.objector_numbers))
+    return counts
+
+
+def count_votes_by_poll(tx: UnitOfWork, open_polls: Sequence[Poll]) -> dict[int, dict[str, int]]:
+    """Count voters as `count_votes_by_stakeholder` does, for a list of top-level polls of one group."""
+    is_secret = {poll.id: poll.visibility == VoteVisibility.SECRET for poll in open_polls}
+    counts = poll_items.count_item_turnout_by_poll(tx, [poll.id for poll in open_polls if poll.item_count])
+    counts |= ballots.count_turnout_by_poll(tx, {key: is_secret[key] for key in is_secret if key not in counts})
+    named = [poll for poll in open_polls if not is_secret[poll.id]]
+    summaries = objections.summarize_objections_by_poll(tx, named) if named else {}
+    objectors = {key: summary.objector_numbers for key, summary in summaries.items() if summary.objector_numbers}
+    for poll_id, votes in ballots.list_participant_votes_by_poll(tx, objectors).items():
+        _add_objectors(counts[poll_id], votes)
+    return counts
+
+
+def _add_objectors(counts: dict[str, int], objector_votes: Iterable[ballots.VoteCount]) -> None:
+    for stakeholder, choice, *_ in objector_votes:
+        counts[stakeholder] = counts.get(stakeholder, 0) + (not choice)
+
+
+def make_turnout_rows(
+    poll: Poll, vote_counts: Mapping[str, int], proxy_counts: Mapping[str, int], *, public: bool
+) -> tuple[ResultRow, ...]:
+    """Build the turnout of a poll without a visible result, from counts by the name of each stakeholder group."""
+    rows = tuple(
+        ResultRow(
+            size.stakeholder_name,
+            size.eligible_count,
+            size.available_count,
+            vote_counts.get(size.stakeholder_name, 0),
+            proxy_count=proxy_counts.get(size.stakeholder_name, 0),
+        )
+        for size in poll.roll_sizes
+    )
+    return disclose_turnout_to_public(rows) if public else rows
+
+
+def list_awaited_groups(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
+    """List the stakeholder groups that have not been heard, if the poll's rules wait for them."""
+    if not poll.rules.has_last_call:
+        return ()
+    counts = count_votes_by_stakeholder(tx, poll, objections.summarize_objections(tx, poll.id))
+    return list_silent_groups(make_turnout_rows(poll, counts, {}, public=False))
+
+
+def get_item_batch_size(parent: Poll) -> int:
+    """Return how many items of a poll can be counted in one transaction."""
+    return max(1, VOTES_PER_BATCH // max(1, count_voters_on_roll(parent)))
+
+
+def needs_batched_count(poll: Poll) -> bool:
+    """Return whether a poll has too many items and voters to be counted in one transaction."""
+    return poll.item_count > get_item_batch_size(poll)
+
+
+def get_ballot_secret(tx: UnitOfWork, poll_id: int) -> str:
+    """Return the secret of an open poll.
+
+    Raises:
+        CommandError: The secret is missing. It will soon be restored, or everyone will be asked to vote again.
+    """
+    secret = secret_ballots.find_secret(tx, poll_id)
+    if secret is None:
+        raise CommandError(
+            Text("Votes cannot be accepted in this secret ballot at the moment. Please try again in a minute."),
+            ErrorCode.BUSY,
+        )
+    return secret
+
+
+def find_ballot_export(tx: UnitOfWork, poll: Poll) -> BallotExport | None:
+    """Export a closed poll's ballots for a member, or return None if they cannot be recounted."""
+    if poll.visibility == VoteVisibility.SECRET:
+        result = get_outcome(tx, poll).result
+        published_ballots = result.published_ballots if result else ()
+        votes = [("", choice, number) for choice, number in published_ballots]
+    else:
+        named_votes = ballots.list_named_votes(tx, poll.id, 0, MAX_EXPORTED_VOTES)
+        votes = [
+            (f"{vote.name} [{vote.capacity}]" if vote.capacity else vote.name, vote.choice, 1) for vote in named_votes
+        ]
+    tie = ties.find_tie(tx, poll.id)
+    sources = tie.draw_values if tie is not None else ()
+    voters = sum_roll_sizes(poll.roll_sizes).eligible_count
+    return export_ballots(poll.short_id, poll.question, poll.options, poll.rules, voters, votes, sources)

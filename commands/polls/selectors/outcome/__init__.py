@@ -1,0 +1,245 @@
+"""The single source of a poll's outcome.
+
+Cards, lists, digests, minutes, pages and emails all show a `PollOutcome`, or only its label. A test and an
+import contract stop them from reading stored results or decisions themselves.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from functools import cached_property
+
+from bot.blocks import Button, ButtonRow, Paragraph
+from bot.domain.polls.methods import VotingMethod
+from bot.domain.polls.results import PollResult
+from bot.i18n import LazyText
+from bot.ids import ParticipantNumber
+from bot.rendering.reply_json import deserialize_reply
+from commands.polls.domain.details import has_ended
+from commands.polls.domain.disclosure import disclose_to_public
+from commands.polls.domain.outcome import PollOutcome
+from commands.polls.selectors.determination import list_casting_vote_options, list_outcome_determiners
+from commands.polls.selectors.outcome import counted, multipart, status
+from commands.polls.views.heard import add_silence
+from storage import audit
+from storage.audit_kinds import DecisionAudit, PollAudit
+from storage.decisions import appeals
+from storage.decisions.appeals import AppealStatus
+from storage.decisions.decisions import Decision, DecisionStatus
+from storage.objections import comments
+from storage.offices import elections
+from storage.polls import closed, poll_changes, signatures
+from storage.polls.closed import EndedPoll
+from storage.polls.poll_changes import PollChange
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
+
+
+@dataclass
+class _Sources:
+    """What the outcomes of some polls depend on. Each kind is loaded for all of them, when it is first needed."""
+
+    tx: UnitOfWork
+    rows: Sequence[EndedPoll]
+    names_determiner: bool
+    """Whether a pending outcome names the facilitator who will determine it, which takes several statements."""
+
+    @cached_property
+    def changes(self) -> dict[int, list[PollChange]]:
+        cancelled = [row.poll for row in self.rows if row.poll.state == PollStatus.CANCELLED]
+        ids = {poll_id for poll in cancelled for poll_id in (poll.id, poll.parent_id or poll.id)}
+        return poll_changes.list_changes_by_poll(self.tx, ids)
+
+    @cached_property
+    def signature_counts(self) -> dict[int, signatures.SignatureCounts]:
+        ids = [row.poll.id for row in self.rows if row.poll.method == VotingMethod.SIGNATURES]
+        return signatures.count_signatures_by_poll(self.tx, ids)
+
+    @cached_property
+    def comment_counts(self) -> dict[int, comments.CommentCounts]:
+        return comments.count_comments_by_poll(self.tx, [row.poll.id for row in self.rows if not row.poll.result])
+
+    @cached_property
+    def elections_by_id(self) -> dict[int, tuple[elections.Election, list[elections.Candidate]]]:
+        motions = (row.poll.get_motion() for row in self.rows if row.poll.purpose)
+        return elections.list_with_candidates(self.tx, {motion.election_id for motion in motions if motion.election_id})
+
+    @cached_property
+    def appeal_cases(self) -> list[appeals.AppealCase]:
+        return appeals.list_for_decisions(self.tx, [row.decision.id for row in self.rows if row.decision])
+
+    @cached_property
+    def items(self) -> _Sources:
+        items = closed.list_items_of_polls(self.tx, [row.poll.id for row in self.rows if row.poll.item_count])
+        return _Sources(self.tx, items, names_determiner=False)
+
+
+def get_outcome(tx: UnitOfWork, poll: Poll | EndedPoll, *, public: bool = False) -> PollOutcome:
+    """Return the outcome of a poll or item that has ended.
+
+    Args:
+        tx: The unit of work.
+        poll: The poll, or its row from `storage.polls.closed`, which saves a query.
+        public: Whether the viewer is outside the group. Small stakeholder groups are then combined.
+
+    Returns:
+        The outcome, taking account of determinations, appeals and later decisions.
+    """
+    row = poll if isinstance(poll, EndedPoll) else closed.get_ended_poll(tx, poll.id)
+    return _get_current_outcome(_Sources(tx, [row], names_determiner=True), row, public=public)
+
+
+def list_outcomes(tx: UnitOfWork, rows: Sequence[EndedPoll], *, public: bool) -> dict[int, PollOutcome]:
+    """Return the outcomes for a list of ended polls, by poll id, without a statement for each.
+
+    They do not say which facilitator will determine an outcome, because that takes several statements.
+    """
+    sources = _Sources(tx, rows, names_determiner=False)
+    return {row.poll.id: _get_current_outcome(sources, row, public=public) for row in rows}
+
+
+def _get_current_outcome(sources: _Sources, row: EndedPoll, *, public: bool) -> PollOutcome:
+    outcome = _get_original_outcome(sources, row, public=public)
+    decision = row.decision
+    if row.poll.purpose and row.poll.get_motion().failure:
+        outcome = counted.mark_not_carried_out(outcome, load_execution_failure(row.poll)[0])
+    if outcome.result and row.poll.state == PollStatus.CLOSED:
+        outcome = add_silence(outcome, row.poll, outcome.result)
+    if decision is not None and decision.state == DecisionStatus.SUPERSEDED:
+        outcome = status.make_superseded_outcome(outcome, decision)
+    return outcome
+
+
+def load_execution_failure(poll: Poll) -> tuple[LazyText, tuple[Button, ...]]:
+    """Return why a poll's result could not be carried out, and the buttons for its proposer."""
+    failure = poll.get_motion().failure
+    assert failure is not None, "the result could not be carried out"
+    paragraph, button_row = deserialize_reply(failure).blocks
+    assert isinstance(paragraph, Paragraph)
+    assert isinstance(button_row, ButtonRow)
+    return paragraph.text, button_row.buttons
+
+
+def get_item_outcomes(tx: UnitOfWork, parent: Poll, *, public: bool = False) -> dict[str, PollOutcome]:
+    """Return the outcome of each item that has ended, by item number."""
+    rows = closed.list_poll_items_with_decisions(tx, parent.id)
+    ended = [row for row in rows if has_ended(row.poll)]
+    outcomes = list_outcomes(tx, ended, public=public)
+    return {row.poll.item_number: outcomes[row.poll.id] for row in ended}
+
+
+def get_outcomes_by_poll_id(
+    tx: UnitOfWork, listed_polls: Iterable[Poll], *, public: bool = False
+) -> dict[int, PollOutcome]:
+    """Return the outcome of each given poll that has ended, by poll id, as `list_outcomes` does."""
+    rows = closed.list_by_ids(tx, [poll.id for poll in listed_polls if has_ended(poll)])
+    return list_outcomes(tx, rows, public=public)
+
+
+def load_visible_result(poll: Poll, *, public: bool) -> PollResult | None:
+    """Return a poll's stored result as the viewer may see it, or None if it has none. This runs no query."""
+    if not poll.result:
+        return None
+    return disclose_to_public(poll.result) if public else poll.result
+
+
+def _get_original_outcome(sources: _Sources, row: EndedPoll, *, public: bool) -> PollOutcome:
+    """Return a poll's outcome, ignoring any later decision that superseded it."""
+    poll, _, decision = row
+    visible = load_visible_result(poll, public=public)
+    if poll.state == PollStatus.CANCELLED:
+        outcome = status.make_canceled_outcome(sources.changes[poll.id] or sources.changes[poll.parent_id or poll.id])
+    elif visible is None:
+        outcome = _get_public_call_outcome(sources, poll)
+    else:
+        outcome = _get_vote_outcome(sources, row, visible, public=public)
+    if visible is not None:
+        outcome = counted.note_single_stakeholder_group(outcome, poll, visible)
+    if poll.purpose == elections.ELECTION_BINDING_POLL_KIND:
+        outcome = counted.make_election_outcome(outcome, *sources.elections_by_id[poll.get_motion().get_election_id()])
+    return replace(outcome, result=visible, decision_short_id=decision.short_id if decision else "")
+
+
+def _get_vote_outcome(sources: _Sources, row: EndedPoll, visible: PollResult, *, public: bool) -> PollOutcome:
+    """Return the outcome of a counted vote. It follows from the count, unless a person determines it."""
+    poll, due_at, decision = row
+    determination = decision if decision and decision.is_declared else None
+    if poll.is_check_in and not poll.is_scored:
+        return counted.make_check_in_outcome(poll, visible)
+    if due_at is not None:
+        return _get_pending_outcome(sources, poll, visible, due_at)
+    if poll.item_count and (determination or not poll.is_scored):
+        return _get_multipart_outcome(sources, row, public=public)
+    if determination:
+        return _get_determined_outcome(sources, determination)
+    return counted.make_outcome_from_vote_count(poll, visible)
+
+
+def _get_pending_outcome(sources: _Sources, poll: Poll, visible: PollResult, due_at: datetime) -> PollOutcome:
+    """Say who has yet to determine the outcome, and by when."""
+    name = ""
+    if sources.names_determiner and not poll.item_number:
+        determiners = list_outcome_determiners(sources.tx, poll)
+        if len(determiners) == 1:
+            name = determiners[0].name
+    tie = counted.make_outcome_from_vote_count(poll, visible).explanation if list_casting_vote_options(poll) else None
+    outcome = status.make_awaiting_determination_outcome(name, due_at, tie)
+    return counted.add_reply_count(outcome, visible) if poll.meeting_short_id else outcome
+
+
+def _get_public_call_outcome(sources: _Sources, poll: Poll) -> PollOutcome:
+    """Return the outcome of a call for nominations, signatures or comments, which has no count."""
+    if poll.method == VotingMethod.NOMINATIONS:
+        return counted.make_nomination_outcome(sources.elections_by_id[poll.get_motion().get_election_id()][1])
+    if poll.method == VotingMethod.SIGNATURES:
+        return counted.make_letter_outcome(sources.signature_counts[poll.id])
+    return counted.make_comment_period_outcome(sources.comment_counts[poll.id])
+
+
+def _get_multipart_outcome(sources: _Sources, row: EndedPoll, *, public: bool) -> PollOutcome:
+    """Summarise the outcomes of the items, because a multipart poll has none of its own."""
+    is_superseded = row.decision is not None and row.decision.state == DecisionStatus.SUPERSEDED
+    get_item_outcome = _get_original_outcome if is_superseded else _get_current_outcome
+    item_outcomes = {
+        item.poll.item_number: get_item_outcome(sources.items, item, public=public)
+        for item in sources.items.rows
+        if item.poll.parent_id == row.poll.id
+    }
+    outcome = multipart.combine_item_outcomes(row.poll, item_outcomes)
+    if row.decision is None or not row.decision.is_declared:
+        return outcome
+    return status.add_multipart_determination(outcome, row.decision, [*item_outcomes.values()])
+
+
+def _get_determined_outcome(sources: _Sources, decision: Decision) -> PollOutcome:
+    if decision.state == DecisionStatus.IN_FORCE and decision.changed_seq == decision.rationale_seq:
+        return status.make_determined_outcome(decision, [], 0)  # It has never been appealed.
+    cases = [case for case in sources.appeal_cases if case.decision_id == decision.id]
+    if decision.state == DecisionStatus.SET_ASIDE:
+        upheld = [case for case in cases if case.state is appeals.AppealStatus.SET_ASIDE]
+        return status.make_set_aside_outcome(decision, upheld[-1])
+    rows = appeals.filter_current_cases(cases)
+    gathering = next((appeal for appeal in reversed(rows) if appeal.state == AppealStatus.GATHERING_SUPPORT), None)
+    supporters = 1 + len(appeals.list_case_supporters(sources.tx, gathering.id)) if gathering else 0
+    return status.make_determined_outcome(decision, rows, supporters)
+
+
+_RESULT_AUDIT_KINDS = (
+    PollAudit.CLOSED,
+    DecisionAudit.DETERMINED,
+    DecisionAudit.CHALLENGE_ANSWERED,
+    DecisionAudit.APPEAL_DECIDED,
+    DecisionAudit.SUPERSEDED,
+)
+
+
+def get_result_sender_numbers(tx: UnitOfWork, ended_polls: Sequence[EndedPoll]) -> dict[int, ParticipantNumber | None]:
+    """Return who closed each poll or last settled its outcome, by poll id. It is None if the deadline did."""
+    poll_ids = {(ended.poll.group_id, ended.poll.short_id): ended.poll.id for ended in ended_polls}
+    poll_ids |= {
+        (ended.poll.group_id, ended.decision.short_id): ended.poll.id for ended in ended_polls if ended.decision
+    }
+    return {poll_ids[subject]: actor for subject, actor in audit.list_actors(tx, poll_ids, _RESULT_AUDIT_KINDS)}

@@ -1,0 +1,181 @@
+"""Outcomes that follow from a count of votes, comments, signatures or candidates."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from operator import attrgetter
+
+from bot.blocks import Tone
+from bot.domain.polls.methods import VotingMethod
+from bot.domain.polls.results import PollResult
+from bot.i18n import LazyText, Plural, StakeholderName, Text, join_and
+from bot.rendering.phrases import format_participant, join_sentences
+from bot.rendering.role_labels import format_role, with_term_end
+from commands.polls.domain.outcome import PollOutcome
+from commands.polls.views import labels, letters
+from commands.polls.views.quorum import describe_proxy_votes
+from commands.polls.views.result import format_option_totals, make_base_outcome
+from storage.objections.comments import CommentCounts
+from storage.offices.elections import Candidate, CandidateStatus, Election
+from storage.offices.seat_limits import SeatLimitKind
+from storage.polls.polls import Poll
+from storage.polls.signatures import SignatureCounts
+
+MAX_CHOICES_IN_CHECK_IN_OUTCOME = 4
+"""The most choices that the outcome of a check-in names."""
+
+
+def make_outcome_from_vote_count(poll: Poll, result: PollResult) -> PollOutcome:
+    """Build a poll's outcome from its count alone.
+
+    Use `get_outcome` for display, because it also reflects later determinations and appeals.
+    """
+    outcome = make_base_outcome(poll, result)
+    if by_proxy := describe_proxy_votes(result.overall_row.proxy_count):
+        outcome = replace(outcome, explanation=join_sentences(outcome.explanation, by_proxy))
+    if result.was_vote_restarted:
+        return replace(outcome, label=Text("{word} (after a repeat vote)", word=outcome.label))
+    if poll.restore:
+        return replace(outcome, label=Text("{word} (after a server failure)", word=outcome.label))
+    return outcome
+
+
+def mark_not_carried_out(outcome: PollOutcome, explanation: LazyText) -> PollOutcome:
+    """Return an outcome with the explanation of why its result could not be carried out."""
+    label = Text("{word}, but not applied", word=outcome.label) if outcome.is_adopted else outcome.label
+    return replace(
+        outcome,
+        label=label,
+        explanation=join_sentences(outcome.explanation, explanation),
+        tone=Tone.WARNING,
+    )
+
+
+def note_single_stakeholder_group(outcome: PollOutcome, poll: Poll, result: PollResult) -> PollOutcome:
+    """Add a note if a poll that needs support in each stakeholder group passed with the votes of only one."""
+    names = [name for row in result.stakeholder_rows if row.voted_count for name in row.stakeholder_names if name]
+    if any(row.combined_names and row.voted_count for row in result.stakeholder_rows):
+        return outcome
+    if not (outcome.is_adopted and len(names) == 1 and poll.rules.stakeholder_threshold):
+        return outcome
+    note = Text("Only one stakeholder group voted: {group}.", group=StakeholderName(names[0]))
+    return replace(outcome, explanation=join_sentences(outcome.explanation, note))
+
+
+def add_reply_count(outcome: PollOutcome, result: PollResult) -> PollOutcome:
+    """Begin an outcome's explanation with the number of members who replied."""
+    overall = result.overall_row
+    replied = Text("{voted} of {seats} members replied.", voted=overall.voted_count, seats=overall.eligible_count)
+    return replace(outcome, explanation=join_sentences(replied, outcome.explanation))
+
+
+def make_check_in_outcome(poll: Poll, result: PollResult) -> PollOutcome:
+    """Build the outcome of a check-in, which gives totals but no winner: "Well 5, Slowly 3".
+
+    It gives only the turnout if nobody voted, the counts are withheld, or the check-in is a hum.
+    """
+    overall = result.overall_row
+    if not overall.voted_count:
+        return PollOutcome(Text("Closed"), Text("No votes were cast."))
+    counts = sorted((count for count in overall.totals_by_choice if count[1]), key=lambda count: -count[1])
+    if result.method is VotingMethod.HUM or not counts:
+        return PollOutcome(
+            Text("Closed"),
+            Text("{voted} of {seats} members voted.", voted=overall.voted_count, seats=overall.eligible_count),
+        )
+    totals = format_option_totals(poll.options, counts, MAX_CHOICES_IN_CHECK_IN_OUTCOME, labels.format_button_label)
+    return PollOutcome(Text("Closed"), Text("{options}.", options=totals))
+
+
+def make_comment_period_outcome(counts: CommentCounts) -> PollOutcome:
+    """Build the outcome of a public comment period, which is complete once every comment has a response."""
+    if counts.unanswered_count:
+        pending = Plural(
+            "{n} comment is awaiting a response.",
+            "{n} comments are awaiting a response.",
+            n=counts.unanswered_count,
+        )
+        return PollOutcome(Text("Closed"), pending, Tone.WARNING)
+    if counts.comment_count:
+        answered = Plural(
+            "{n} comment was submitted and has received a response.",
+            "{n} comments were submitted, and all have received a response.",
+            n=counts.comment_count,
+        )
+        return PollOutcome(Text("Responses published", context="call for comments"), answered, Tone.SUCCESS)
+    return PollOutcome(Text("Closed"), Text("No comments were received."), Tone.SUCCESS)
+
+
+def make_letter_outcome(signatures: SignatureCounts) -> PollOutcome:
+    """Build the outcome of a closed sign-on letter, which counts its signatures."""
+    return PollOutcome(Text("Closed"), letters.format_signature_count(signatures), Tone.SUCCESS)
+
+
+def make_nomination_outcome(candidates: Sequence[Candidate]) -> PollOutcome:
+    """Build the outcome of a closed nomination period, which names the candidates on the ballot."""
+    if names := [format_participant(candidate.participant) for candidate in candidates if candidate.option_number]:
+        label = Plural("{n} candidate was nominated:", "{n} candidates were nominated:", n=len(names))
+        return PollOutcome(Text("Closed"), Text("{label} {names}.", label=label, names=join_and(*names)), Tone.SUCCESS)
+    return PollOutcome(Text("Closed"), Text("No election was held."))
+
+
+def make_election_outcome(
+    vote_outcome: PollOutcome, election: Election, candidates: Sequence[Candidate]
+) -> PollOutcome:
+    """Build the outcome that says who was elected, or that nobody was, even if the ballot was a yes/no question.
+
+    It also gives the role, any seat limits, vacant seats and outgoing holders. The vote's own outcome is
+    returned unchanged if it adopted nothing.
+    """
+    if not vote_outcome.is_adopted:
+        return vote_outcome
+    elected = sorted(
+        (candidate for candidate in candidates if candidate.status == CandidateStatus.ELECTED),
+        key=attrgetter("rank"),
+    )
+    if not elected:
+        return PollOutcome(Text("No one was elected"), Text("Voting has ended."), Tone.FAILURE, is_adopted=False)
+    sentences: list[LazyText] = [
+        Text("Role: {role}.", role=with_term_end(format_role(election.role), election.term_ends_at))
+    ]
+    sentences += (_explain_limit(candidate) for candidate in candidates if candidate.was_passed_over)
+    if (vacant := election.seat_count - len(elected)) > 0:
+        sentences.append(Plural("{n} seat remains vacant.", "{n} seats remain vacant.", n=vacant))
+    if outgoing := [format_participant(candidate.participant) for candidate in candidates if candidate.has_term_ended]:
+        sentences.append(
+            Plural(
+                "Thank you, {names}. Your term has ended.",
+                "Thank you, {names}. Your terms have ended.",
+                n=len(outgoing),
+                names=join_and(*outgoing),
+            )
+        )
+    label = Text(
+        "Elected: {options}",
+        options=join_and(*(format_participant(candidate.participant) for candidate in elected)),
+    )
+    return replace(
+        vote_outcome,
+        label=label,
+        explanation=join_sentences(*sentences),
+        is_label_clear_without_question=True,
+    )
+
+
+def _explain_limit(candidate: Candidate) -> LazyText:
+    name = format_participant(candidate.participant)
+    if candidate.blocking_seat_limit == SeatLimitKind.ORGANIZATION and candidate.organization:
+        assert candidate.blocking_seat_count is not None, "it is stored with the limit"
+        return Plural(
+            "{name} was not elected because {organisation} has reached its limit of {n} seat.",
+            "{name} was not elected because {organisation} has reached its limit of {n} seats.",
+            n=candidate.blocking_seat_count,
+            name=name,
+            organisation=candidate.organization,
+        )
+    if candidate.blocking_seat_limit == SeatLimitKind.STAKEHOLDER_GROUP:
+        return Text("{name} was not elected because their stakeholder group has reached its seat limit.", name=name)
+    if candidate.blocking_seat_limit == SeatLimitKind.REGION:
+        return Text("{name} was not elected because their region has reached its seat limit.", name=name)
+    return Text("{name} was not elected because a seat limit had been reached.", name=name)

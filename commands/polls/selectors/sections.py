@@ -1,0 +1,124 @@
+"""The sections of `/poll show`. Each checks that the caller may see it, and reads what its view needs."""
+
+from __future__ import annotations
+
+from bot.blocks import Block, Paragraph, Quote
+from bot.errors import CommandError, not_found_error, permission_denied_error
+from bot.i18n import RelativeTime, Text
+from commands.common.context import Context
+from commands.polls import permissions
+from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
+from commands.polls.selectors import voter_lists
+from commands.polls.selectors.counts import find_ballot_export
+from commands.polls.selectors.details import build_poll_details, can_show_named_votes
+from commands.polls.selectors.outcome import get_item_outcomes
+from commands.polls.selectors.versions import iter_versions
+from commands.polls.views import lists, minutes, versions
+from commands.polls.views.items import ITEMS_PER_PAGE, render_item_page
+from storage.polls import polls
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus, VoteVisibility
+
+
+def _render_voters(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
+    poll = command.poll
+    _require_member(ctx)
+    if poll.is_draft:
+        raise permissions.make_poll_not_open_error(poll)
+    if poll.state == PollStatus.SCHEDULED:
+        raise CommandError(
+            Text(
+                "The list of eligible voters is fixed when voting opens ({opens}).",
+                opens=RelativeTime(poll.opens_at),
+            )
+        )
+    roll = voter_lists.get_roll_page(ctx.tx, poll, command.page)
+    return lists.render_voter_roll(poll, roll.voters, roll.non_voter_names, roll.recusals, roll.next_page)
+
+
+def _render_votes(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
+    poll = command.poll
+    _require_member(ctx)
+    if poll.is_draft:
+        raise permissions.make_poll_not_open_error(poll)
+    if poll.visibility == VoteVisibility.SECRET:
+        raise permission_denied_error(Text("This is a secret ballot, so no one in the group can see individual votes."))
+    if not can_show_named_votes(poll) and poll.state == PollStatus.CANCELLED:
+        raise CommandError(Text("This poll has been cancelled."))
+    if not can_show_named_votes(poll):
+        raise CommandError(
+            Text(
+                "Voters’ names will be shown when the poll closes ({closes}).",
+                closes=RelativeTime(poll.closes_at),
+            )
+        )
+    votes, next_page = voter_lists.get_vote_page(ctx.tx, poll, command.page)
+    return lists.render_named_votes(poll, votes, next_page)
+
+
+def _render_minutes(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
+    details = build_poll_details(ctx.tx, command.poll, ctx.group, public=ctx.is_outsider)
+    if details.outcome is None:
+        raise CommandError(Text("The summary for the minutes will be available after the poll closes."))
+    return (Quote(minutes.format_minutes_paragraph(details, details.outcome), is_copyable=True),)
+
+
+def _render_ballot_file(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
+    """Render the ballots of a ranked or scored poll as a file, so that any member can recount them."""
+    poll = command.poll
+    _require_member(ctx)
+    if poll.state != PollStatus.CLOSED:
+        raise CommandError(Text("The ballot file will be available after the poll closes."))
+    export = None if poll.item_count else find_ballot_export(ctx.tx, poll)
+    if export is None:
+        raise CommandError(Text("No ballot file is available for this poll."))
+    return lists.render_ballot_export(poll, export, command.page)
+
+
+def _render_items(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
+    blocks = render_item_list(ctx, command.poll, command.page)
+    if not blocks:
+        raise not_found_error(Text("There are no more items."))
+    return blocks
+
+
+def _render_objections(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
+    blocks = ctx.registry.entities["objection"].related_details["poll"](ctx, command.poll).blocks
+    return blocks or (Paragraph(Text("No objections have been raised.")),)
+
+
+def _render_version(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
+    for version in iter_versions(ctx, command.poll):
+        if version.number == command.page:
+            return versions.render_version(command.poll, version)
+    raise not_found_error(
+        Text("This version is not available. The latest is version {n}.", n=command.poll.version_number)
+    )
+
+
+SECTION_RENDERERS = {
+    PollSectionChoice.VERSION: _render_version,
+    PollSectionChoice.VOTERS: _render_voters,
+    PollSectionChoice.VOTES: _render_votes,
+    PollSectionChoice.MINUTES: _render_minutes,
+    PollSectionChoice.OBJECTIONS: _render_objections,
+    PollSectionChoice.BALLOT_FILE: _render_ballot_file,
+    PollSectionChoice.ITEMS: _render_items,
+}
+
+
+def _require_member(ctx: Context) -> None:
+    if ctx.membership_or_none is None:
+        raise permission_denied_error(Text("Only members can view voters’ names."))
+
+
+def render_item_list(ctx: Context, parent: Poll, page: int) -> tuple[Block, ...]:
+    """Render one page of a poll's items. The result is empty beyond the last page."""
+    tx = ctx.tx
+    start = (page - 1) * ITEMS_PER_PAGE
+    items = polls.list_poll_items(tx, parent.id)
+    labels = {number: outcome.label for number, outcome in get_item_outcomes(tx, parent).items()}
+    page_items = [(item, labels.get(item.item_number)) for item in items[start : start + ITEMS_PER_PAGE]]
+    if not page_items:
+        return ()
+    return render_item_page(parent, page_items, page, has_more=len(items) > start + ITEMS_PER_PAGE)

@@ -1,0 +1,63 @@
+"""The automatic extensions for members who could not act or were not heard. The tally plays no part in them."""
+
+from __future__ import annotations
+
+from bot.domain.audit_chain import AuditValue
+from bot.domain.polls.poll_rules import LastCall
+from commands.common.context import Context
+from commands.polls.domain.counting.silence import LAST_CALL_PERIOD
+from commands.polls.domain.outbox_kinds import CLOSE_POLL_JOB, NEW_DEADLINE_MESSAGE_KIND
+from commands.polls.domain.periods import get_poll_calendar
+from commands.polls.selectors.closing_time import find_end_of_wait
+from commands.polls.selectors.counts import list_awaited_groups
+from commands.polls.services.audit_log import log_poll_event
+from commands.polls.services.editing.deadlines import add_working_time, move_deadline
+from storage.audit_kinds import PollAudit
+from storage.engine import outbox
+from storage.groups import groups
+from storage.members import people
+from storage.polls import poll_changes
+from storage.polls.polls import Poll
+from storage.polls.states import PollChangeKind
+
+
+def start_last_call(ctx: Context, poll: Poll) -> bool:
+    """Extend a poll that has reached its deadline with a stakeholder group unheard, and return whether it did."""
+    if poll.last_call or not (names := list_awaited_groups(ctx.tx, poll)):
+        return False
+    until = add_working_time(ctx, poll, ctx.now, LAST_CALL_PERIOD)
+    poll.last_call = LastCall(names, until)
+    facts = move_deadline(ctx, poll, until)
+    unheard: dict[str, AuditValue] = {"stakeholders": list(names)}
+    log_poll_event(ctx, poll, PollAudit.LAST_CALL, None, facts, member_facts=unheard, change=PollChangeKind.LAST_CALL)
+    return True
+
+
+def wait_for_platform(ctx: Context, poll: Poll) -> bool:
+    """Put off the count of a binding poll while its group's platform is unavailable, and return whether it did."""
+    until = find_end_of_wait(ctx, poll)
+    if until is None:
+        return False
+    CLOSE_POLL_JOB.schedule(ctx.tx, poll, until)
+    return True
+
+
+def restore_lost_time(ctx: Context, poll: Poll) -> None:
+    """Give a poll back any working time that an outage took, and announce its new deadline."""
+    if poll.interrupted_at is None:
+        return
+    tx = ctx.tx
+    # Outages can overlap, and no time is given back twice.
+    changes = poll_changes.list_changes(tx, poll.id)
+    restored = (change.created_at for change in changes if change.kind is PollChangeKind.TIME_RESTORED)
+    since = max(poll.interrupted_at, poll.opens_at, *restored).replace(second=0, microsecond=0)
+    poll.interrupted_at = None
+    outbox.reschedule_cards(tx, poll.key, ctx.now)
+    calendar = get_poll_calendar(people.get_group(tx, poll.group_id), poll)
+    lost = calendar.measure(since, min(ctx.now, poll.closes_at).replace(second=0, microsecond=0))
+    if not lost:
+        return
+    facts = move_deadline(ctx, poll, calendar.add(max(ctx.now, poll.closes_at), lost), adds_voting_time=False)
+    log_poll_event(ctx, poll, PollAudit.TIME_RESTORED, None, facts, change=PollChangeKind.TIME_RESTORED)
+    for channel in groups.list_channel_addresses(tx, poll.group_id):
+        outbox.enqueue_message(tx, NEW_DEADLINE_MESSAGE_KIND, poll.key, channel, ctx.now)

@@ -1,0 +1,101 @@
+"""Continuing a poll after ballots were lost, or after voters who never belonged on its roll are removed."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from bot.domain.audit_chain import AuditValue
+from bot.domain.polls.poll_rules import PollRestore, remove_voter_from_sizes
+from bot.i18n import Bold, ShortDateTime, Text
+from bot.ids import ParticipantNumber
+from bot.rendering.phrases import ensure_full_stop, join_sentences
+from bot.rendering.reply_json import serialize_text
+from commands.common.context import Context
+from commands.polls.domain.periods import MIN_TIME_OPEN_AFTER_LOST_VOTES, MIN_TIME_OPEN_AFTER_VOTER_REMOVAL
+from commands.polls.services.audit_log import log_poll_event
+from commands.polls.services.editing.deadlines import keep_open_for
+from commands.polls.services.voting.ballot_box import remove_vote
+from commands.polls.services.voting.proxies import void_proxy_votes
+from commands.polls.views.edit_notices import format_restore_notice
+from storage.account import change_notices, delivery_log
+from storage.audit_kinds import BallotAudit, PollAudit
+from storage.members import memberships
+from storage.polls import alternates, ballots, participation, poll_items, secret_ballots, voter_rolls, voters
+from storage.polls.polls import Poll
+from storage.polls.states import PollChangeKind, VoteVisibility
+
+
+def resume_poll(ctx: Context, poll: Poll, backup_made_at: datetime) -> None:
+    """Keep a restored poll's named votes or submissions, extend it if necessary, and ask people to check theirs.
+
+    A secret ballot starts again, even if a snapshot has kept its key. It may have been counted since the backup, and
+    the difference between the two counts would reveal the votes that were lost.
+    """
+    poll.restore = PollRestore(backup_made_at, ctx.now)
+    if poll.visibility == VoteVisibility.SECRET:
+        restart_secret_ballot(ctx, poll)
+        return
+    facts = keep_open_for(ctx, poll, MIN_TIME_OPEN_AFTER_LOST_VOTES)
+    seq = log_poll_event(ctx, poll, PollAudit.RESUMED, None, facts)
+    if poll.is_open_call:
+        _notify_members(ctx, poll, seq)
+    else:
+        ballots.mark_ballots_to_check(ctx.tx, poll.id, seq)
+        _notify_roll(ctx, poll)
+
+
+def restart_secret_ballot(ctx: Context, poll: Poll) -> None:
+    """Delete a secret poll's ballots, extend it if necessary, and ask its voters to vote again."""
+    facts = keep_open_for(ctx, poll, MIN_TIME_OPEN_AFTER_LOST_VOTES)
+    secret_ballots.restart_with_new_secret(ctx.tx, poll.id, ctx.generate_key())
+    log_poll_event(ctx, poll, PollAudit.RESTARTED, None, facts, change=PollChangeKind.RENEWED)
+    _notify_roll(ctx, poll)
+
+
+def _notify_members(ctx: Context, poll: Poll, seq: int) -> None:
+    """Tell every member of the loss, because nothing records whose submissions it included."""
+    question = Bold(ensure_full_stop(poll.question))
+    deadline = Text("{question} Closes {time}.", question=question, time=ShortDateTime(poll.closes_at))
+    headline = serialize_text(join_sentences(deadline, format_restore_notice(poll)))
+    person_ids = memberships.list_active_person_ids(ctx.tx, poll.group_id)
+    change_notices.add_change_notice(ctx, seq, poll.question, person_ids, headline=headline, deadline=poll.closes_at)
+
+
+def _notify_roll(ctx: Context, poll: Poll) -> None:
+    person_ids = participation.list_roll_person_ids(ctx.tx, poll.id)
+    delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now, repeat=poll.key)
+
+
+def remove_voters(ctx: Context, poll: Poll, participants: tuple[ParticipantNumber, ...]) -> None:
+    """Remove participants and their votes from a poll, and give the other voters time to reconsider.
+
+    A secret vote is deleted unread, and the audit log does not say whether there was one.
+    """
+    tx = ctx.tx
+    roll = poll.roll_sizes
+    removed = list[AuditValue]()
+    replaced = {
+        member.alternate_membership_id: member for member in alternates.list_replaced_members(tx, ctx.group.id, ctx.now)
+    }
+    for participant in participants:
+        voter = voters.find_for_participant(tx, poll.id, participant)
+        roll_entry = voter_rolls.find_by_number(tx, poll.id, participant)
+        if voter is None or roll_entry is None:
+            continue
+        remove_vote(ctx, poll, voter, BallotAudit.VOIDED)
+        void_proxy_votes(ctx, poll, participant)
+        voter_rolls.remove_from_roll(tx, poll.id, voter.membership_id)
+        poll_items.delete_voter_ballots_and_recusals(tx, poll.id, voter.membership_id)
+        if voter.represented_participant_number and voter.membership_id in replaced:
+            # The member for whom they voted can vote again.
+            alternates.restore_absent_voter(tx, poll.id, replaced[voter.membership_id].membership_id)
+        else:
+            roll = remove_voter_from_sizes(roll, roll_entry.stakeholder, available=roll_entry.is_available)
+        removed.append(participant)
+    if not removed:
+        return
+    poll.roll_sizes = roll
+    facts = keep_open_for(ctx, poll, MIN_TIME_OPEN_AFTER_VOTER_REMOVAL)
+    log_poll_event(
+        ctx, poll, PollAudit.RECOUNTED, ctx.membership.participant_number, {"participants": removed, **facts}
+    )
