@@ -41,11 +41,12 @@ from commands.integrations.email_replies.commands import (
 )
 from commands.integrations.email_replies.notifications import queue_response
 from commands.polls.commands.voting import CastVote
+from commands.polls.domain.email_votes import parse_email_vote
 from commands.polls.domain.events import MailingListCommentReceived
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.selectors.own_vote import find_own_voter, get_own_voters
 from commands.polls.selectors.voting_facts import render_voting_facts
-from commands.polls.views.email_votes import format_email_choice, list_email_vote_choices, parse_email_reply
+from commands.polls.views.email_votes import format_email_choice, list_email_vote_choices
 from storage import disclosures
 from storage.account import revocations
 from storage.polls import polls
@@ -137,7 +138,7 @@ def _process_reply(ctx: Context, email: TrackedEmail, command: ReceiveReply) -> 
         return views.render_no_single_poll_response(), False
     ctx = _make_account_context(ctx, email.account, poll.group_id)
     with use_input_languages(ctx.locale.language, ctx.group.language):
-        parsed = parse_email_reply(poll, text)
+        parsed = parse_email_vote(poll.rules, poll.options, text)
         if (obstacle := _find_obstacle(ctx, email, poll)) is not None:
             return obstacle, False
         if command.sender:
@@ -282,7 +283,7 @@ def receive_mailing_list_comment(ctx: Context, command: ReceiveMailingListCommen
     if person_id is None:
         ctx = replace(ctx, person=replace(ctx.person, name=command.sender.partition("@")[0]))
     with use_input_languages(ctx.locale.language, ctx.group.language):
-        parsed = parse_email_reply(poll, command.text)
+        parsed = parse_email_vote(poll.rules, poll.options, command.text)
     voter = find_own_voter(ctx, poll)
     if parsed is not None and voter is not None:
         # This is not a comment even if they have voted. Otherwise a forged post would reveal who has voted.

@@ -203,6 +203,7 @@ def parse_ranking(options: Sequence[str], text: str) -> str:
     """Parse a ranking, best first, into a stored choice.
 
     A list separated by commas or `|` is also accepted as an order of preference.
+    `A > B = C` is stored as `#1>#2=#3`. Unranked options are ranked equal last (Debian Constitution, section A.5.1).
 
     Raises:
         InvalidChoiceError: The ranking is empty, has an unknown or repeated option, or combines options

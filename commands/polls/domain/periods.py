@@ -1,4 +1,7 @@
-"""The voting period: how long a poll stays open, and the working time in which that is measured."""
+"""The voting period: how long a poll stays open, and the working time in which that is measured.
+
+Working time excludes weekends and holidays. The weekend days are those of the time zone's country.
+"""
 
 from __future__ import annotations
 

@@ -35,7 +35,7 @@ def update_rolls_after_member_change(ctx: Context, event: MembersChanged) -> Laz
 
     Return a notice if the caller votes for themselves again.
     """
-    restore_returned_voters(ctx, event.participant_numbers)
+    _restore_returned_voters(ctx, event.participant_numbers)
     open_polls = list_open_votable_polls(ctx.tx, ctx.group.id)
     if ctx.group.status is GroupStatus.FORMING:
         _admit_new_voters(ctx, event, open_polls)
@@ -108,7 +108,7 @@ def _is_delegation_full(tx: UnitOfWork, poll: Poll, affiliation: str) -> bool:
     return voter_rolls.count_entries_with_affiliation(tx, poll.id, affiliation) >= cap
 
 
-def restore_returned_voters(ctx: Context, numbers: Sequence[ParticipantNumber]) -> None:
+def _restore_returned_voters(ctx: Context, numbers: Sequence[ParticipantNumber]) -> None:
     """Let participants who left and came back vote, or change their vote, in the open polls."""
     tx = ctx.tx
     departed_voters = alternates.get_departed_voters(tx, ctx.group.id, numbers)

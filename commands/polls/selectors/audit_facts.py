@@ -1,4 +1,7 @@
-"""What the audit log records about a new poll and about its result."""
+"""What the audit log records about a new poll and about its result.
+
+The result of a secret poll contains only what may be published.
+"""
 
 from __future__ import annotations
 

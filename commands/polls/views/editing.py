@@ -1,4 +1,4 @@
-"""Replies to the member who edits a poll's texts or options. What voters are told is in `edits`."""
+"""Replies to the member who edits a poll's texts or options. What voters are told is in `edit_notices`."""
 
 from __future__ import annotations
 

@@ -6,7 +6,7 @@ from bot.blocks import Button
 from bot.domain.polls.choices import names_option, parse_option_key
 from bot.i18n import LazyText, Text
 from commands.polls.domain.ballots import list_choices
-from commands.polls.domain.email_votes import list_email_choices, parse_email_vote
+from commands.polls.domain.email_votes import list_email_choices
 from commands.polls.views import labels
 from commands.polls.views.vote_controls import BALLOT_FORM_PROMPTS
 from storage.polls.polls import Poll
@@ -42,19 +42,6 @@ def make_answer_buttons(poll: Poll) -> tuple[Button, ...]:
         labels.make_vote_button(poll, labels.format_button_label(poll.options, choice), choice=choice)
         for choice in list_choices(rules, poll.options)
     )
-
-
-def parse_email_reply(poll: Poll, text: str) -> tuple[str, str] | None:
-    """Parse a vote from the text of an email.
-
-    Args:
-        poll: The poll that the email replies to.
-        text: What the sender wrote. The choice must be in the first line.
-
-    Returns:
-        The choice in stored form and the reason, or None unless the text is unmistakably a vote.
-    """
-    return parse_email_vote(poll.rules, poll.options, text)
 
 
 def format_email_choice(poll: Poll, choice: str) -> LazyText:

@@ -159,6 +159,11 @@ def count_rankings(rules: PollRules, counts: Iterable[BallotCount]) -> tuple[tup
 def apply_affiliation_cap(rows: Iterable[BallotCount], cap: int) -> tuple[BallotCount, ...]:
     """Return the ballot counts with at most `cap` votes for each affiliation.
 
+    Examples are "one organisation, one vote" (W3C Process, section 5.2.3) and "no more than two with the same
+    affiliation" (IETF nominating committee, RFC 8713). Neither says whose votes count when colleagues disagree,
+    so the capped votes are apportioned among their choices by the Sainte-Laguë method. The order of voting is
+    irrelevant. Voters without an affiliation are not capped.
+
     A cap of 0 means no limit. Rows of affiliated voters are returned without their stakeholder group.
     """
     counts = tuple(rows)

@@ -28,7 +28,7 @@ def announce_result(tx: UnitOfWork, poll: Poll, now: datetime) -> None:
     """Queue a closing poll's result for every channel of its group, and schedule planning of emails about it.
 
     The message is delayed if other polls close soon. They share it if their cards are in the same thread.
-    `notifications.render_result_message` renders it when it is sent.
+    `render_result_message` renders it when it is sent.
     """
     channels = groups.list_channel_addresses(tx, poll.group_id)
     last_deadline = polls.find_latest_deadline(tx, poll.group_id, now + RESULT_BATCH_PERIOD)

@@ -106,7 +106,7 @@ def _freeze_roll(
 
 
 def _announce_opening(ctx: Context, poll: Poll, plan: OpeningPlan) -> None:
-    """Queue the poll's card for every channel. `notifications.render_poll_card` renders it when it is sent."""
+    """Queue the poll's card for every channel. `render_poll_card` renders it when it is sent."""
     tx = ctx.tx
     if poll.is_check_in:
         for previous in poll_series.list_earlier_polls(tx, poll.id, 1):
