@@ -20,6 +20,7 @@ class StorageErrorKind(StrEnum):
     READ_ONLY = "read_only"
     DISK_FULL = "disk_full"
     DISK_FAILURE = "disk_failure"
+    KEY_FILE_FAILURE = "key_file_failure"
     DAMAGED = "damaged"
     FOREIGN_DATABASE = "foreign_database"
     SCHEMA_TOO_NEW = "schema_too_new"
@@ -38,6 +39,8 @@ class StorageError(UnavailableError):
         super().__init__(message)
         self.kind = kind
         self.user_message = _USER_MESSAGES.get(kind)
+        self.is_outage = kind is not StorageErrorKind.KEY_FILE_FAILURE
+        """Whether unrelated transactions would fail too."""
 
 
 _USER_MESSAGES = {
@@ -48,6 +51,9 @@ _USER_MESSAGES = {
     StorageErrorKind.DISK_FAILURE: Text(
         "Your change could not be saved because of a disk error on the server. Existing data is safe."
         " Please try again later."
+    ),
+    StorageErrorKind.KEY_FILE_FAILURE: Text(
+        "The server cannot store secret votes safely at the moment. Nothing was changed. Please tell its operator."
     ),
     StorageErrorKind.READ_ONLY: Text(
         "Your change could not be saved because the database is read-only. Existing data is safe. Please"

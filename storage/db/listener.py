@@ -1,6 +1,6 @@
-"""PostgreSQL notifications that another instance has queued a job or a message.
+"""PostgreSQL notifications that another instance has queued work, or has added or deleted a poll's secret.
 
-They only save time: the scheduler's next periodic sweep would find the same work.
+They have no payload, and only save time: the scheduler's next periodic sweep would find the same changes.
 """
 
 from __future__ import annotations
@@ -20,6 +20,10 @@ if TYPE_CHECKING:
 
 log = logging.getLogger(__name__)
 
+WORK_CHANNEL = "convenor"
+SECRETS_CHANNEL = "convenor_secrets"
+_SECRET_POLLING_SECONDS = 1.0
+"""How often the secrets are synchronised behind a pooler, which drops notifications."""
 _MAX_RETRY_SECONDS = 30.0
 """The longest delay between attempts to reconnect, which equals the interval of the sweep."""
 
@@ -28,17 +32,24 @@ class PostgresNotifyListener:
     """A thread that waits for notifications and calls `callback` in the event loop.
 
     The argument is the process id of the sender's backend, or None if notifications may have been missed.
+    `sync_secrets` is called in the thread itself, whenever the secrets may have changed.
     The thread blocks on two sockets: the server's, and one on which it is told to stop.
     """
 
     def __init__(
-        self, database: Database, loop: asyncio.AbstractEventLoop, callback: Callable[[int | None], None]
+        self,
+        database: Database,
+        loop: asyncio.AbstractEventLoop,
+        callback: Callable[[int | None], None],
+        sync_secrets: Callable[[], None],
     ) -> None:
         self._database = database
         self._loop = loop
         self._callback = callback
+        self._sync_secrets = sync_secrets
         self._stop_receiver, self._stop_sender = socket.socketpair()
-        self._thread = threading.Thread(target=self._run, name="listener", daemon=True)
+        target = self._poll if database.is_behind_pooler else self._listen
+        self._thread = threading.Thread(target=target, name="listener", daemon=True)
         self._thread.start()
 
     def close(self) -> None:
@@ -48,7 +59,11 @@ class PostgresNotifyListener:
         self._stop_sender.close()
         self._stop_receiver.close()
 
-    def _run(self) -> None:
+    def _poll(self) -> None:
+        while not select.select([self._stop_receiver], [], [], _SECRET_POLLING_SECONDS)[0]:
+            self._sync_secrets()
+
+    def _listen(self) -> None:
         import psycopg
 
         delay = 1.0
@@ -58,7 +73,9 @@ class PostgresNotifyListener:
                 connection = self._database.connect(writes=False)
                 try:
                     connection.autocommit = True
-                    connection.execute("LISTEN convenor")
+                    connection.execute(f"LISTEN {SECRETS_CHANNEL}")
+                    connection.execute(f"LISTEN {WORK_CHANNEL}")
+                    self._sync_secrets()
                     if not is_first:
                         self._notify(None)
                     is_first = False
@@ -80,8 +97,11 @@ class PostgresNotifyListener:
             ready, _, _ = select.select([connection, self._stop_receiver], [], [])
             if self._stop_receiver in ready:
                 return
-            for pid in {notification.pid for notification in connection.notifies(timeout=0)}:
-                self._notify(pid)
+            for notification in set(connection.notifies(timeout=0)):
+                if notification.channel == SECRETS_CHANNEL:
+                    self._sync_secrets()
+                else:
+                    self._notify(notification.pid)
 
     def _notify(self, backend_pid: int | None) -> None:
         try:
