@@ -1,18 +1,22 @@
-"""Rules for changing a group's stakeholder groups, and for the URL slug of its web page."""
+"""Values and rules of a group's settings, stakeholder groups, page address, channels, holidays and checklist."""
 
 from __future__ import annotations
 
 import re
 import unicodedata
 from collections.abc import Callable, Mapping, Sequence
+from datetime import datetime
 from typing import Final
 
 from bot.addresses import ChannelRef
+from bot.blocks import Block, Button
+from bot.dates.series import Breaks
 from bot.domain.members import GroupProfile
 from bot.frozen import frozen
-from bot.i18n import Code, LazyText, Plural, Text
+from bot.i18n import Code, LazyText, Plural, Text, verbatim_text
 from bot.i18n.input_words import make_keyword_set
 from storage.groups.tables import StakeholderGroup
+from storage.offices.seat_limits import SeatLimit
 
 _NONE_KEYWORDS: Final = make_keyword_set("none no")
 """Input that means an empty list."""
@@ -167,3 +171,84 @@ def is_valid_page_slug(text: str) -> bool:
 def can_remove_channel(group: GroupProfile, channel: ChannelRef, channel_count: int) -> bool:
     """Return whether a group can do without one of its channels. Its page can take the place of a mailing list."""
     return channel_count > 1 or (channel.is_mailing_list and bool(group.slug))
+
+
+@frozen
+class GroupChannel:
+    """A channel of a group, as it is shown in lists and menus."""
+
+    channel_ref: ChannelRef
+    name: str
+    """The channel's name on its platform when it was added. It may be empty."""
+    button_key: str
+    """The identifier used in buttons, because an address may be too long for a payload."""
+
+    @property
+    def label(self) -> Text:
+        """The display name, such as "#wsis (Slack)", or the address of a mailing list."""
+        if self.channel_ref.is_mailing_list:
+            return verbatim_text(self.channel_ref.channel)
+        name = verbatim_text(f"#{self.name}") if self.name else Text("{channel}", channel=self.channel_ref)
+        return Text("{channel} ({platform})", channel=name, platform=self.channel_ref.platform.capitalize())
+
+
+@frozen
+class SettingsChange:
+    """The difference between a group's settings and the requested ones. A part that is None stays as it is."""
+
+    values: Mapping[str, tuple[str, str]]
+    """The new and the old value of each simple setting that changes, by the name of its parameter."""
+    stakeholder_plan: StakeholderChangePlan | None
+    seat_limits: list[SeatLimit] | None
+    page: tuple[str, datetime | None] | None
+    """The page's address, and the time from which it is public, if it is."""
+
+    @property
+    def has_only_values(self) -> bool:
+        """Whether nothing but simple settings changes."""
+        return self.stakeholder_plan is None and self.seat_limits is None and self.page is None
+
+
+@frozen
+class HolidayChange:
+    """What Undo needs to restore a group's holidays."""
+
+    before: Breaks
+    after: Breaks
+
+
+@frozen
+class HolidayUpdate:
+    """The days that have become holidays, or no longer are, and what follows from that."""
+
+    undo_state: HolidayChange
+    days: Breaks
+    is_added: bool
+    remaining: Breaks
+    """All holidays that are not over."""
+    effects: tuple[LazyText, ...]
+    delivery: tuple[Block, ...]
+    """The forecast of when members without a chat are told."""
+
+
+@frozen
+class ChecklistItem:
+    """One task, with the button that begins it."""
+
+    title: LazyText
+    description: LazyText
+    button: Button
+    is_done: bool
+
+
+@frozen
+class Checklist:
+    """The tasks of a new group. The first unfinished one has the primary button."""
+
+    introduction: LazyText
+    items: tuple[ChecklistItem, ...]
+
+    @property
+    def progress_label(self) -> Text:
+        """The number of finished tasks: "1 of 4 done"."""
+        return Text("{done} of {total} done", done=sum(item.is_done for item in self.items), total=len(self.items))

@@ -8,18 +8,18 @@ from bot.framework.events import ChannelAdded, GroupCreated
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Plural, Text
-from commands.community.groups import commands, holidays, notifications, permissions, resources, selectors
-from commands.community.groups.handlers import (
-    channels,
-    create,
-    greeting,
-    holiday,
-    mailing_lists,
-    manage,
-    modules,
-    settings,
-    show_and_close,
+from commands.community.groups import (
+    commands,
+    handlers,
+    jobs,
+    listeners,
+    notifications,
+    permissions,
+    resources,
+    selectors,
+    summaries,
 )
+from commands.community.groups.services import holidays
 from storage.audit_kinds import GroupAudit
 from storage.groups import dead_letters
 from storage.groups import modules as stored_modules
@@ -30,17 +30,7 @@ feature = Feature[UnitOfWork](
     name="group",
     description=Text("Groups: creation, channels and settings"),
     resources=resources.RESOURCES,
-    commands=collect_handlers(
-        manage.router,
-        create.router,
-        show_and_close.router,
-        settings.router,
-        channels.router,
-        modules.router,
-        mailing_lists.router,
-        holiday.router,
-        greeting.router,
-    ),
+    commands=collect_handlers(handlers.router),
     entity_lookups=(
         EntityLookup(
             commands.CHANNEL_ENTITY,
@@ -49,15 +39,15 @@ feature = Feature[UnitOfWork](
             selectors.format_channel_argument,
         ),
     ),
-    jobs=(handle_job(holidays.HOLIDAY_REMINDER_JOB, holidays.send_reminder),),
+    jobs=(handle_job(holidays.HOLIDAY_REMINDER_JOB, jobs.send_holiday_reminder),),
     listeners=(
-        listen_for(GroupCreated, greeting.refresh_greeting),
-        listen_for(ChannelAdded, greeting.refresh_greeting),
+        listen_for(GroupCreated, listeners.refresh_greeting),
+        listen_for(ChannelAdded, listeners.refresh_greeting),
     ),
     message_types=(
-        OutboxMessageType(greeting.GREETING_CARD, greeting.render_greeting_card),
-        OutboxMessageType(holidays.HOLIDAY_REMINDER_MESSAGE, holidays.render_reminder),
-        OutboxMessageType(holidays.HOLIDAYS_CHANGED_MESSAGE, holidays.render_announcement),
+        OutboxMessageType(notifications.GREETING_CARD, notifications.render_greeting_card),
+        OutboxMessageType(notifications.HOLIDAY_REMINDER_MESSAGE, notifications.render_holiday_reminder),
+        OutboxMessageType(notifications.HOLIDAYS_CHANGED_MESSAGE, notifications.render_holidays_changed),
         OutboxMessageType(
             notifications.CHANNEL_REMOVED_BY_ADMIN_MESSAGE_KIND, notifications.render_channel_removed_by_admin
         ),
@@ -71,7 +61,7 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(notifications.GROUP_CLOSED_MESSAGE, notifications.render_group_closed),
     ),
     hooks=(
-        hooks.group_page_section_hook(holidays.list_page_sections),
+        hooks.group_page_section_hook(summaries.list_page_sections),
         hooks.make_inbox_hook(
             notifications.list_platform_outage_inbox_items,
             notifications.list_delivery_failure_inbox_items,

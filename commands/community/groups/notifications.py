@@ -9,8 +9,10 @@ from typing import Final
 
 from bot.addresses import ChannelRef
 from bot.blocks import Button, Paragraph
-from bot.contracts.interactions import MessageContent, OptionalPermission
+from bot.contracts.interactions import MessageContent, OptionalPermission, UserLocale
+from bot.dates.series import Breaks, DayRange
 from bot.domain.delivery_log import Speed
+from bot.domain.members import GroupProfile
 from bot.framework.calls import button_for, unparsed
 from bot.framework.context import MessageContext
 from bot.framework.delivery_status import can_be_posted_again, explain_delivery_failure
@@ -18,9 +20,9 @@ from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, Text, verbatim_text
 from bot.rendering.phrases import join_lines
 from commands.common.context import Context
-from commands.community.groups import views
+from commands.community.groups import selectors
 from commands.community.groups.commands import ChannelChangeChoice, ManageChannels, ResendFailedMessages, ShowManageMenu
-from commands.community.groups.selectors import make_channel_button_key
+from commands.community.groups.views import configuration, overview
 from storage import audit
 from storage.audit import find_personal_value
 from storage.groups import dead_letters, groups, mailing_lists
@@ -41,6 +43,12 @@ VISIBILITY_CHANGED_MESSAGE = "group public"
 
 GROUP_CLOSED_MESSAGE = "group closed"
 """The notice that a group was closed. Its subject is "group id/audit entry number"."""
+GREETING_CARD: Final = "greeting"
+"""The card that greets a channel. Its subject is the channel's address, so a channel gets only one."""
+HOLIDAYS_CHANGED_MESSAGE: Final = "holidays changed"
+"""The announcement of a change of holidays. Its subject is "group id/audit entry number"."""
+HOLIDAY_REMINDER_MESSAGE: Final = "holiday reminder"
+"""The reminder on the last working day before a holiday. Its subject is "group id/first day/last day"."""
 
 
 def render_channel_removed_by_admin(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -105,7 +113,11 @@ def render_public_page_change_notice(context: MessageContext[UnitOfWork]) -> Mes
     if group is None:
         return None
     since = group.public_from
-    text = Text("This group no longer has a public page.") if since is None else views.format_public_page_notice(since)
+    text = (
+        Text("This group no longer has a public page.")
+        if since is None
+        else configuration.format_public_page_notice(since)
+    )
     return MessageContent((Paragraph(text),), group.locale)
 
 
@@ -115,7 +127,7 @@ def render_modules_changed(context: MessageContext[UnitOfWork]) -> MessageConten
     facts = audit.get_facts(context.tx, group_id, entry_number)
     if context.registry.modules.keys().isdisjoint([*facts["on"], *facts["off"]]):
         return None
-    text = views.format_module_changes(context.registry.modules, facts["on"], facts["off"])
+    text = configuration.format_module_changes(context.registry.modules, facts["on"], facts["off"])
     return MessageContent((Paragraph(text),), people.get_group(context.tx, group_id).locale)
 
 
@@ -125,7 +137,7 @@ def render_group_closed(context: MessageContext[UnitOfWork]) -> MessageContent:
     group = people.get_group(context.tx, group_id)
     reason = find_personal_value(context.tx, group_id, entry_number, "reason")
     reason_blocks = (Paragraph(verbatim_text(reason)),) if reason else ()
-    return MessageContent((Paragraph(views.format_closed_notice(group)), *reason_blocks), group.locale)
+    return MessageContent((Paragraph(overview.format_closed_notice(group)), *reason_blocks), group.locale)
 
 
 def list_delivery_failure_inbox_items(ctx: Context) -> Iterable[InboxItem]:
@@ -169,7 +181,7 @@ def list_missing_permission_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         and ctx.is_coordinator
         and ctx.tx.is_group_channel(group.id, ctx.request.channel.without_thread)
     ):
-        yield InboxItem(views.format_missing_permissions(missing), speed=Speed.DIGEST, web_link_target=None)
+        yield InboxItem(configuration.format_missing_permissions(missing), speed=Speed.DIGEST, web_link_target=None)
 
 
 def list_platform_outage_inbox_items(ctx: Context) -> Iterable[InboxItem]:
@@ -183,6 +195,42 @@ def list_platform_outage_inbox_items(ctx: Context) -> Iterable[InboxItem]:
 def _make_remove_button(group_id: int, channel: ChannelRef) -> Button:
     return button_for(
         Text("Remove this channel"),
-        partial(ManageChannels, change=ChannelChangeChoice.REMOVE, channel=unparsed(make_channel_button_key(channel))),
+        partial(
+            ManageChannels,
+            change=ChannelChangeChoice.REMOVE,
+            channel=unparsed(selectors.make_channel_button_key(channel)),
+        ),
         group_id,
     )
+
+
+def render_greeting_card(context: MessageContext[UnitOfWork]) -> MessageContent:
+    """Render the greeting, in the language of the channel's group if it has one."""
+    group = groups.find_by_channel(context.tx, context.address)
+    return MessageContent(
+        overview.render_greeting(group, is_private=False).blocks, group.locale if group else UserLocale()
+    )
+
+
+def render_holidays_changed(context: MessageContext[UnitOfWork]) -> MessageContent:
+    """Render a change of holidays for the group's channels."""
+    group_id, seq = map(int, context.subject.split("/"))
+    group = people.get_group(context.tx, group_id)
+    facts = audit.get_facts(context.tx, group_id, seq)
+    days = tuple(map(DayRange.deserialize, facts["days"]))
+    return _render_holiday_message(context, group, days, is_added=facts["value"] == "added")
+
+
+def render_holiday_reminder(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the reminder of a holiday, unless it has changed since."""
+    group_id, _, period = context.subject.partition("/")
+    group = people.get_group(context.tx, int(group_id))
+    days = DayRange.deserialize(period)
+    return _render_holiday_message(context, group, (days,), is_added=True) if days in group.holidays else None
+
+
+def _render_holiday_message(
+    context: MessageContext[UnitOfWork], group: GroupProfile, days: Breaks, *, is_added: bool
+) -> MessageContent:
+    texts = selectors.describe_holiday_change(context, group, days, is_added=is_added, has_titles=True)
+    return MessageContent(tuple(map(Paragraph, texts)), group.locale, notification_text=texts[0])

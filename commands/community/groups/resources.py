@@ -14,15 +14,8 @@ from bot.framework.permissions import list_allowed_actions, list_allowed_create_
 from bot.framework.resources import Mutation, Query, make_action
 from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
-from commands.community.groups import commands, schemas, views
-from commands.community.groups.checklist import find_checklist
-from commands.community.groups.domain import can_remove_channel
-from commands.community.groups.handlers import modules
-from commands.community.groups.handlers.seat_limits import format_seat_limits
-from commands.community.groups.holidays import (
-    list_holidays,
-)
-from commands.community.groups.selectors import list_group_channels
+from commands.community.groups import commands, domain, schemas, selectors
+from commands.community.groups.views import configuration
 from storage.groups import groups
 from storage.members.references import get_stakeholder_group_refs
 from storage.polls import voter_rolls
@@ -63,7 +56,7 @@ def get_group(ctx: Context, command: commands.ShowGroup) -> schemas.Group:
         voter_count=voters.total(),
         represented_stakeholder_group_count=sum(1 for name in voters if name),
         facilitator_names=activity.list_facilitator_names(ctx.tx, group.id),
-        holidays=make_breaks(list_holidays(ctx)),
+        holidays=make_breaks(selectors.list_holidays(ctx)),
         closed_at=group.last_audit_entry_at if group.status is GroupStatus.CLOSED else None,
     )
 
@@ -87,7 +80,7 @@ def get_overview(ctx: Context, command: commands.ShowGroup) -> schemas.GroupOver
 
 
 def _describe_checklist(ctx: Context) -> schemas.SetupChecklist | None:
-    checklist = find_checklist(ctx)
+    checklist = selectors.find_checklist(ctx)
     if checklist is None:
         return None
     hide = button_for(Text("Hide checklist"), partial(commands.UpdateGroupSettings, checklist=False), ctx.group.id)
@@ -140,7 +133,7 @@ def get_settings(ctx: Context, command: commands.ShowManageMenu) -> schemas.Grou
         "general": [button_for(Text("Change settings"), commands.UpdateGroupSettings, group.id, open_form=True)],
         "joining": [
             button_for(label, partial(commands.UpdateGroupSettings, joining=policy), group.id)
-            for policy, label in views.JOIN_POLICY_LABELS.items()
+            for policy, label in configuration.JOIN_POLICY_LABELS.items()
         ],
         "channels": [add_list] if ctx.web_links and ctx.web_links.can_send_email else [],
         "public": [
@@ -171,9 +164,9 @@ def get_settings(ctx: Context, command: commands.ShowManageMenu) -> schemas.Grou
 
 
 def _get_coordinator_settings(ctx: Context) -> schemas.CoordinatorSettings:
-    seat_limits = format_seat_limits(ctx)
+    seat_limits = selectors.format_seat_limits(ctx)
     channels = []
-    group_channels = list_group_channels(ctx)
+    group_channels = selectors.list_group_channels(ctx)
     for channel in group_channels:
         remove = button_for(
             Text("Remove"),
@@ -184,7 +177,7 @@ def _get_coordinator_settings(ctx: Context) -> schemas.CoordinatorSettings:
             ),
             ctx.group.id,
         )
-        buttons = [remove] if can_remove_channel(ctx.group, channel.channel_ref, len(group_channels)) else []
+        buttons = [remove] if domain.can_remove_channel(ctx.group, channel.channel_ref, len(group_channels)) else []
         channels.append(schemas.Channel(label=ctx.localize(channel.label), actions=list_allowed_actions(ctx, buttons)))
     return schemas.CoordinatorSettings(
         join_policy=ctx.group.join_policy,
@@ -196,7 +189,7 @@ def _get_coordinator_settings(ctx: Context) -> schemas.CoordinatorSettings:
 def list_modules(ctx: Context, command: commands.ShowManageMenu) -> SinglePage[schemas.GroupModule]:
     """List the optional modules, and whether each is switched on. Only members can read them."""
     return SinglePage[schemas.GroupModule](
-        items=[_describe_module(ctx, module) for module in modules.list_modules(ctx)]
+        items=[_describe_module(ctx, module) for module in selectors.list_modules(ctx)]
     )
 
 

@@ -1,26 +1,96 @@
-"""Finding and suggesting a group's channels."""
+"""Reading a group's channels, Manage menu, checklist, seat limits and holidays."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
+from functools import partial
 from hashlib import sha256
+from itertools import islice
+from typing import Final
 
 from bot.addresses import ChannelRef, fold_email_case, parse_email_address
+from bot.blocks import Button, ButtonStyle
 from bot.contracts.interactions import Suggestion
-from bot.errors import not_found_error
+from bot.dates.series import Breaks, format_day, list_remaining_breaks
+from bot.dates.timezones import to_local_date
+from bot.domain.members import GroupProfile, GroupStatus, MemberAccess, Role
+from bot.errors import CommandError, FieldError, not_found_error, permission_denied_error
+from bot.framework import hooks
+from bot.framework.calls import button_for
+from bot.framework.commands import Menu
+from bot.framework.context import MessageContext
+from bot.framework.error_replies import explain_required_role
 from bot.framework.feature import SuggestionFilter
-from bot.i18n import Text, join_and
+from bot.framework.modules import Module
+from bot.framework.permissions import list_menu_buttons, make_button_filter
+from bot.i18n import Code, LazyText, Plural, StakeholderName, Text, TextArg, join_and
+from bot.i18n.input_words import matches_any_translation
+from bot.rendering.phrases import format_charter_title
+from bot.rendering.truncation import truncate_text
 from commands.common.context import Context
+from commands.common.offices import office_holders, seat_limits
 from commands.community.groups.commands import ChannelChangeChoice
-from commands.community.groups.views import GroupChannel
+from commands.community.groups.domain import Checklist, ChecklistItem, GroupChannel
+from commands.community.groups.views import configuration
+from commands.community.members.commands import AddMembers, ImportMembers
+from commands.digests.commands import DEFAULT_RECURRENCE
+from commands.governance.charters.commands import ShowCharter
+from commands.polls.commands.opening import OpenPoll
+from commands.rotation.commands import CreateRotation
+from storage.charters import charters
+from storage.db.normalize import make_confusable_skeleton, normalize_name
 from storage.groups import groups
+from storage.groups.groups import JoinedGroup
+from storage.members import memberships
+from storage.offices.seat_limits import SeatLimit, SeatLimitKind, list_seat_limits
+from storage.services.setup_progress import SetupProgress, get_setup_progress
+from storage.session import UnitOfWork
 
 _CHANNEL_MENTION = r"<#([A-Za-z0-9]+)(?:\|[^<>]*)?>"
 """The markup in which chat platforms send a mention of a channel."""
 _KEY_LENGTH = 24
 """Hexadecimal digits of a channel's key. The key only has to be unique within one group."""
+_ADMINISTRATOR_COMMANDS = ("member list", "group channel")
+"""The commands with which a workspace administrator appoints a coordinator or frees a channel."""
+
+_LIMIT_PATTERN = re.compile(r"\s*(.+?)[\s:：=]*(\d{1,5})\s*([%％٪]?)\s*")
+_MAX_NAMES_OFFERED = 20
+MAX_LISTED_DATES: Final = 5
+MAX_TITLE_LENGTH: Final = 60
+
+
+def is_request_from_browser(ctx: Context) -> bool:
+    """Return whether the request comes from a platform on which groups have pages instead of channels."""
+    return ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
+
+
+def validate_group_name(ctx: Context, name: str, group_id: int | None = None) -> list[FieldError]:
+    """Return the errors in a group name, ignoring a clash with the group `group_id` itself.
+
+    Names are unique within a workspace, because they identify groups in direct messages.
+    """
+    normalized = normalize_name(name)
+    origin = ctx.request.channel
+    if not normalized:
+        return [FieldError("name", Text("The name must contain letters or numbers."))]
+    if make_confusable_skeleton(name) == "convenor":
+        return [FieldError("name", Text("This name could be confused with Convenor itself. Choose a different name."))]
+    same_name = groups.list_by_name_in_workspace(ctx.tx, origin.whole_workspace, normalized)
+    if any(group.id != group_id for group in same_name):
+        message = Text("A group called “{name}” already exists here. Choose a different name.", name=name)
+        return [FieldError("name", message)]
+    return []
+
+
+def list_modules(ctx: Context) -> list[Module]:
+    """List the installed modules, in the order of their titles in the caller's language."""
+    return sorted(ctx.registry.modules.values(), key=lambda module: ctx.localize(module.title))
+
+
+# Channels
 
 
 def list_group_channels(ctx: Context) -> list[GroupChannel]:
@@ -87,3 +157,194 @@ def format_channel_argument(channel: ChannelRef) -> str:
 def make_channel_button_key(channel: ChannelRef) -> str:
     """Return a short hash of a channel's address, which fits into a button's payload."""
     return sha256(str(channel).encode()).hexdigest()[:_KEY_LENGTH]
+
+
+# The Manage menu and the checklist
+
+
+def list_manage_buttons(ctx: Context) -> list[Button]:
+    """List the entries of the Manage menu, or raise `CommandError` if the caller may not open it."""
+    is_officer = _is_officer(ctx.membership_or_none)
+    if not is_officer and not office_holders.is_workspace_administrator(ctx):
+        raise permission_denied_error(explain_required_role(ctx, Role.FACILITATOR))
+    buttons = filter(make_button_filter(ctx), list_menu_buttons(ctx, Menu.MANAGE))
+    return [button for button in buttons if is_officer or button.path in _ADMINISTRATOR_COMMANDS]
+
+
+def list_managed_groups(ctx: Context) -> list[GroupProfile]:
+    """List the groups that the caller facilitates or coordinates."""
+    callers = groups.iter_caller_info_per_group(ctx.tx, ctx.account, ctx.person.id)
+    return [caller.group for caller in callers if caller.group is not None and _is_officer(caller.membership)]
+
+
+def _is_officer(membership: MemberAccess | None) -> bool:
+    return membership is not None and membership.can_facilitate
+
+
+def list_coordinated_groups(ctx: Context) -> list[JoinedGroup]:
+    """List the groups that the caller coordinates."""
+    own_groups = groups.list_joined_groups(ctx.tx, ctx.person.id) if ctx.person.id is not None else []
+    return [group for group in own_groups if group.is_coordinator]
+
+
+def find_checklist(ctx: Context) -> Checklist | None:
+    """Return the checklist for a coordinator of an open group, or None if it is complete or hidden."""
+    if not ctx.is_coordinator or ctx.group.status is GroupStatus.CLOSED:
+        return None
+    if groups.get_group_row(ctx.tx, ctx.group.id).checklist_hidden_at is not None:
+        return None
+    progress = get_setup_progress(ctx.tx, ctx.group.id)
+    items = _list_checklist_items(ctx, progress)
+    current = next((item for item in items if not item.is_done), None)
+    if current is None:
+        return None
+    items[items.index(current)] = replace(current, button=replace(current.button, style=ButtonStyle.PRIMARY))
+    introduction = Text("You are its coordinator.")
+    if progress.digest_series and progress.digest_series.recurrence == DEFAULT_RECURRENCE:
+        introduction = Text("You are its coordinator, and will receive a digest on Mondays.")
+    return Checklist(introduction, tuple(items))
+
+
+def _list_checklist_items(ctx: Context, progress: SetupProgress) -> list[ChecklistItem]:
+    group_id = ctx.group.id
+    title = format_charter_title(charters.get_current(ctx.tx, group_id).rules)
+    rules: LazyText = Text("{rules}.", rules=title)
+    turns = Text("Members take turns.")
+    if count := progress.stakeholder_group_count:
+        rules = Plural(
+            "{rules}, with {n} stakeholder group.", "{rules}, with {n} stakeholder groups.", n=count, rules=title
+        )
+        turns = Text("Stakeholder groups take turns.")
+    if ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
+        change = button_for(Text("Change"), ShowCharter, group_id)
+        invitation = Text("Paste names and email addresses. They need no account.")
+        invite = button_for(Text("Invite people"), ImportMembers, group_id)
+    else:
+        change = button_for(Text("Change rules"), ShowCharter, group_id)  # A chat has all buttons in one row.
+        invitation = Text("Choose them from this chat.")
+        invite = button_for(Text("Add people"), AddMembers, group_id)
+    return [
+        # No group is created without rules.
+        ChecklistItem(Text("Choose decision rules"), rules, change, is_done=True),
+        ChecklistItem(Text("Invite members"), invitation, invite, is_done=progress.has_members),
+        ChecklistItem(
+            Text("Ask your first question"),
+            Text("Make a decision, or find a time to meet."),
+            button_for(Text("New poll"), OpenPoll, group_id),
+            is_done=progress.has_poll,
+        ),
+        ChecklistItem(
+            Text("Share the facilitation"),
+            turns,
+            button_for(Text("New rotation"), CreateRotation, group_id),
+            is_done=progress.has_rotation,
+        ),
+    ]
+
+
+# Seat limits, such as "government 40%, region North 2, organisation 1"
+
+
+def parse_seat_limits(ctx: Context, raw: str, errors: list[FieldError]) -> list[SeatLimit]:
+    """Parse a list of limits, appending the first error to `errors`. The text "none" gives no limits."""
+    if matches_any_translation(raw, "none"):
+        return []
+    members = memberships.list_current(ctx.tx, ctx.group.id)
+    known = [limit.name for limit in list_seat_limits(ctx.tx, ctx.group.id) if not limit.stakeholder_id]
+    known += (member.region for member in members)
+    regions = {normalize_name(region): region for region in known if region}
+    try:
+        limits = [_parse_limit(ctx, item, regions) for item in re.split(r"[,;|，、،；؛]", raw) if item.strip()]
+    except CommandError as error:
+        errors.append(FieldError("seats", error.text))
+        return []
+    return [*{(limit.kind, normalize_name(limit.name)): limit for limit in limits}.values()]
+
+
+def _parse_limit(ctx: Context, item: str, regions: dict[str, str]) -> SeatLimit:
+    """Parse one limit. `regions` has the group's known regions by normalized name."""
+    match = _LIMIT_PATTERN.fullmatch(item)
+    if match is None or int(match[2]) < 1 or (match[3] and int(match[2]) > 100):
+        raise CommandError(
+            Text(
+                "Enter a name followed by a number (1 or more) or a percentage, for example {example}",
+                example=Code('seats:"government 40%, region North 2, organisation 1"'),
+            )
+        )
+    name = match[1].strip()
+    make_limit = partial(SeatLimit, maximum=int(match[2]), is_percentage=bool(match[3]))
+    stakeholders = groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)
+    # A part of its name is enough for a stakeholder group, so only the full name takes precedence.
+    if all(stakeholder.normalized_name != normalize_name(name) for stakeholder in stakeholders):
+        if matches_any_translation(name.casefold().replace("organiz", "organis"), "Organisation"):
+            return make_limit(SeatLimitKind.ORGANIZATION)
+        if region := regions.get(normalize_name(name)):
+            return make_limit(SeatLimitKind.REGION, name=region)
+        keyword, _, region = map(str.strip, name.partition(" "))
+        if normalize_name(region) and matches_any_translation(keyword, "Region"):
+            return make_limit(SeatLimitKind.REGION, name=regions.get(normalize_name(region), region))
+    try:
+        stakeholder = ctx.registry.entities["stakeholder"].get(ctx, name, is_key=False)
+    except CommandError as error:
+        names: list[TextArg] = [*(StakeholderName(known.name) for known in stakeholders), *regions.values()]
+        text = Text(
+            "“{name}” does not identify a stakeholder group or a member’s region. The known names are {names}."
+            " For a new region, enter {example}.",
+            name=name,
+            names=join_and(*names[:_MAX_NAMES_OFFERED], Code("organisation")),
+            example=Code(f"region {name} {make_limit(SeatLimitKind.REGION).format_maximum()}"),
+        )
+        raise CommandError(text) from error
+    return make_limit(SeatLimitKind.STAKEHOLDER_GROUP, name=stakeholder.name, stakeholder_id=stakeholder.id)
+
+
+def format_seat_limits(ctx: Context) -> LazyText | None:
+    """Format the group's seat limits for display, or return None if it has none."""
+    parts = [
+        Text("{option} {n}", option=seat_limits.format_name(limit), n=limit.format_maximum())
+        if limit.name
+        else Text("{n} per organisation", n=limit.format_maximum())
+        for limit in list_seat_limits(ctx.tx, ctx.group.id)
+    ]
+    return Text("{names}", names=join_and(*parts)) if parts else None
+
+
+def format_seat_limits_as_input(ctx: Context) -> str:
+    """Format the group's seat limits in the syntax that `parse_seat_limits` accepts."""
+    return ", ".join(
+        " ".join(filter(None, (None if limit.stakeholder_id else limit.kind, limit.name, limit.format_maximum())))
+        for limit in list_seat_limits(ctx.tx, ctx.group.id)
+    )
+
+
+# Holidays
+
+
+def list_holidays(ctx: Context) -> Breaks:
+    """List the group's holidays that are not over."""
+    return list_remaining_breaks(ctx.group.holidays, to_local_date(ctx.now, ctx.group.timezone))
+
+
+def describe_holiday_change(
+    ctx: Context | MessageContext[UnitOfWork], group: GroupProfile, days: Breaks, *, is_added: bool, has_titles: bool
+) -> list[LazyText]:
+    """Say that some days have become holidays, or no longer are, and which dates that drops or restores."""
+    return configuration.format_holiday_change(
+        days, list(_format_dates(ctx, group, days, has_titles=has_titles)), is_added=is_added
+    )
+
+
+def _format_dates(
+    ctx: Context | MessageContext[UnitOfWork], group: GroupProfile, days: Breaks, *, has_titles: bool
+) -> Iterator[LazyText]:
+    for list_series in ctx.registry.get_hooks(hooks.group_series_hook):
+        for entry in list_series(ctx.tx, group):
+            found = entry.series.iterate_days(days, max(ctx.now, entry.settled_until or ctx.now), entry.timezone)
+            dates = [format_day(day) for day in islice(found, MAX_LISTED_DATES + 1)]
+            name = entry.label
+            if has_titles and entry.title:
+                name = Text("{label}, “{title}”", label=name, title=truncate_text(entry.title, MAX_TITLE_LENGTH))
+            if len(dates) > MAX_LISTED_DATES:
+                yield Text("{name}: every date in this period, starting {day}.", name=name, day=dates[0])
+            elif dates:
+                yield Text("{name}: {days}.", name=name, days=join_and(*dates))

@@ -1,0 +1,321 @@
+"""The forms that create a group, and that change its settings, modules and channels."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from math import ceil
+from typing import Any
+
+from bot.addresses import ChannelRef
+from bot.contracts.arguments import join_list, split_list
+from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
+from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES, get_personal_timezone
+from bot.errors import CommandError, ErrorCode
+from bot.framework.calls import button_for
+from bot.framework.form_limits import MAX_CHECKBOXES
+from bot.framework.modules import Module
+from bot.i18n import StakeholderName, Text
+from bot.i18n.catalog import negotiate_language, translate_text
+from bot.parse import quorum
+from bot.parse.member_lists import PastedMemberList, make_column_field
+from bot.parse.preferences import prefill_locale_field
+from bot.rendering.role_labels import capitalize_first
+from commands.common.context import Context
+from commands.community.groups import domain, permissions, selectors
+from commands.community.groups.commands import (
+    DESCRIPTION_LABEL,
+    MAX_DESCRIPTION_LENGTH,
+    MAX_FIRST_POLL_QUESTION_LENGTH,
+    MAX_INVITEE_LIST_LENGTH,
+    TIMEZONE_CITY_HINT,
+    ChannelChangeChoice,
+    CharterPresetChoice,
+    CreateGroup,
+    UpdateGroupSettings,
+)
+from commands.community.groups.services import creation, settings
+from commands.community.groups.views import configuration
+from storage.groups import groups
+
+NO_STAKEHOLDER_GROUP = "-"
+"""The choice of a founder who represents no stakeholder group."""
+_ROLES_HINT = Text("Choose chat roles that only moderators can assign, or leave blank to let anyone join.")
+
+
+def customize_create_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Build the first or the second form for creating a group.
+
+    The first asks for the name, the rules, the quorum and, if the platform reports no time zone, a city.
+    The second asks for the stakeholder groups under balanced rules, and for a quorum that the menu does not
+    offer.
+    """
+    if selectors.is_request_from_browser(ctx):
+        permissions.require_can_create_on_web(ctx)
+        customize = _customize_web_confirmation if arguments.get("send") else _customize_web_form
+        return customize(ctx, arguments, form)
+    channel = arguments.get("channel", "")
+    if channel or not permissions.can_pick_channel(ctx):
+        permissions.require_available_channel(creation.use_picked_channel(ctx, channel))
+    name = arguments.get("name", "")
+    is_city_invalid = bool(ctx.request.arguments.get("zone")) and not arguments.get("zone")
+    # The second form can correct neither the name nor the city.
+    is_first_step_valid = bool(name) and not selectors.validate_group_name(ctx, name) and not is_city_invalid
+    raw_quorum = ctx.request.arguments.get("quorum", "")
+    quorum_fields = (
+        (quorum.make_custom_quorum_field(raw_quorum),) if quorum.needs_custom_quorum_field(raw_quorum) else ()
+    )
+    if (
+        is_first_step_valid
+        and arguments.get("rules") is CharterPresetChoice.BALANCED
+        and not arguments.get("stakeholders")
+    ):
+        return replace(form, title=Text("Stakeholder groups"), fields=(*_make_stakeholder_fields(ctx), *quorum_fields))
+    # If the quorum is valid, the error is in a field of the first form.
+    if is_first_step_valid and quorum_fields and arguments.get("quorum") in (None, quorum.CUSTOM_QUORUM_PLACEHOLDER):
+        return replace(form, fields=quorum_fields)
+    return replace(form, fields=tuple(_list_first_fields(ctx, arguments, form)))
+
+
+def _list_first_fields(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Iterator[FormField]:
+    if permissions.can_pick_channel(ctx):
+        yield FormField(
+            "channel", Text("Channel"), FieldType.CHANNEL, required=True, value=arguments.get("channel", "")
+        )
+    timezone = get_personal_timezone(ctx.person, ctx.request.platform_info)
+    omitted = ("quorum", "zone") if timezone else ("quorum",)
+    yield from (_prefill_field(ctx, field) for field in form.fields if field.name not in omitted)
+    yield _make_quorum_field(ctx, arguments)
+    if ctx.request.platform_info.has_role_picker:
+        yield FormField("stakeholders roles", Text("Who can vote?"), FieldType.ROLES, hint=_ROLES_HINT)
+
+
+def _make_quorum_field(ctx: Context, arguments: Mapping[str, Any]) -> FormField:
+    raw_quorum = ctx.request.arguments.get("quorum", "")
+    if quorum.needs_custom_quorum_field(raw_quorum):
+        return quorum.make_custom_quorum_field(raw_quorum)
+    return quorum.make_quorum_menu_field(arguments.get("quorum"))
+
+
+def _prefill_field(ctx: Context, field: FormField) -> FormField:
+    match field.name:
+        case "name":
+            return replace(
+                field,
+                value=field.value or _suggest_group_name(ctx.request.channel, ctx.request.platform_info.channel_name),
+            )
+        case "rules":
+            return replace(field, value=field.value or CharterPresetChoice.MAJORITY.value, required=True)
+        case _:
+            return replace(field, required=True, hint=TIMEZONE_CITY_HINT)
+
+
+def _suggest_group_name(origin: ChannelRef, channel_name: str) -> str:
+    """Derive a group name from a channel's name, such as "Wsis follow up" from #wsis-follow-up."""
+    words = channel_name.replace("-", " ").replace("_", " ").strip()
+    return "" if origin.is_private else capitalize_first(words)
+
+
+def _make_stakeholder_fields(ctx: Context) -> tuple[FormField, ...]:
+    language = negotiate_language(ctx.locale.language)
+    choices = tuple(
+        Suggestion(translate_text(name.source, language).lower(), name) for name in SELECTABLE_STAKEHOLDER_NAMES
+    )
+    return (
+        FormField(
+            "stakeholders",
+            Text("Which stakeholder groups take part?"),
+            FieldType.CHECKBOXES,
+            required=True,
+            choices=choices,
+        ),
+        FormField(
+            "stakeholders others",
+            Text("Other stakeholder groups"),
+            hint=Text("Separate the names with commas."),
+        ),
+    )
+
+
+def _customize_web_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Build the browser's first form, which asks for everything except the city."""
+    fields = {field.name: field for field in form.fields}
+    city = _make_city_field(ctx, form)
+    rules = replace(fields["rules"], required=True, hint=None)
+    question_field = FormField(
+        "ask",
+        Text("First poll question"),
+        hint=Text("This question is included in the invitation."),
+        max_length=MAX_FIRST_POLL_QUESTION_LENGTH,
+    )
+    people_field = FormField(
+        "people",
+        Text("People to invite"),
+        FieldType.LONG_TEXT,
+        max_length=MAX_INVITEE_LIST_LENGTH,
+        hint=Text("Enter one person per line (name, email address, stakeholder group), or paste a table."),
+    )
+    stakeholder_names = " | ".join(arguments.get("stakeholders", ()))
+    stakeholders = (
+        (FormField("stakeholders", Text("Stakeholder groups"), value=stakeholder_names),) if stakeholder_names else ()
+    )
+    invitees = PastedMemberList(arguments.get("people", ""), arguments.get("columns", ""))
+    form_fields = (
+        fields["name"],
+        FormField(
+            "about",
+            DESCRIPTION_LABEL,
+            hint=Text("Describe the group in one sentence for its web page."),
+            max_length=MAX_DESCRIPTION_LENGTH,
+        ),
+        question_field,
+        people_field,
+        *map(make_column_field, invitees.unknown_columns),
+        replace(rules, value=rules.value or CharterPresetChoice.MAJORITY.value),
+        _make_quorum_field(ctx, arguments),
+        *stakeholders,
+        *((city,) if city.value else ()),
+    )
+    form = replace(form, title=Text("Create a group"), submit_label=Text("Continue"), fields=form_fields)
+    form = form.map_fields(
+        lambda field: replace(field, is_advanced=field.name.startswith(("quorum", "stakeholders", "zone")))
+    )
+    return form.with_initial_values({**ctx.request.arguments, "quorum": ""})
+
+
+def _customize_web_confirmation(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Build the browser's last form, which asks for the city if needed, and for the founder's stakeholder group."""
+    planned = CreateGroup(
+        name="",
+        rules=arguments.get("rules"),
+        stakeholders=arguments.get("stakeholders") or (),
+        people=arguments.get("people") or "",
+        columns=arguments.get("columns") or "",
+    )
+    names = creation.resolve_stakeholders(ctx, planned, negotiate_language(ctx.locale.language), [])
+    city = _make_city_field(ctx, form)
+    submit = Text("Create and invite") if arguments.get("people") else Text("Create group")
+    title = Text("Create {group}", group=arguments.get("name", ""))
+    has_timezone = arguments.get("zone") or (
+        not city.value and get_personal_timezone(ctx.person, ctx.request.platform_info)
+    )
+    missing = [] if has_timezone else [city]
+    if names and arguments.get("stakeholder") not in (*names, NO_STAKEHOLDER_GROUP):
+        choices = (
+            *(Suggestion(name, Text("{name}", name=StakeholderName(name))) for name in names),
+            Suggestion(NO_STAKEHOLDER_GROUP, Text("No stakeholder group")),
+        )
+        label = Text("Which stakeholder group do you represent?")
+        missing.append(FormField("stakeholder", label, FieldType.RADIO, required=True, choices=choices))
+    return replace(form, title=title, subtitle=title, submit_label=submit, fields=tuple(missing))
+
+
+def _make_city_field(ctx: Context, form: Form) -> FormField:
+    field = next(field for field in form.fields if field.name == "zone")
+    return replace(field, required=True, hint=TIMEZONE_CITY_HINT, value=ctx.request.arguments.get("zone", ""))
+
+
+# Settings, modules and channels
+
+
+def customize_settings_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Prefill the form with the current settings. Making the group public has a form of its own.
+
+    Raises:
+        CommandError: The public page is to be removed, which needs confirmation.
+    """
+    group = ctx.group
+    if arguments.get("public") is False and group.public_from is not None:
+        warning = Text(
+            "Remove the public page? Existing links to its content will stop working permanently, even if"
+            " you make the group public again."
+        )
+        remove_button = button_for(Text("Remove public page"), partial(UpdateGroupSettings, public=False), group.id)
+        raise CommandError(warning, ErrorCode.INCOMPLETE, buttons=(remove_button,))
+    if arguments.get("public"):
+        value = ctx.request.arguments.get("address") or group.slug or domain.make_page_slug(group.name)
+        return replace(
+            form,
+            title=Text("Public page"),
+            submit_label=Text("Make group public"),
+            fields=(FormField("address", Text("Page address"), required=True, value=value),),
+            subtitle=configuration.format_public_page_notice(ctx.now + settings.PUBLICATION_GRACE_PERIOD),
+        )
+    stakeholders = "\n".join(stakeholder.name for stakeholder in groups.list_open_stakeholder_groups(ctx.tx, group.id))
+    current = {
+        "name": group.name,
+        "stakeholders": stakeholders,
+        "seats": selectors.format_seat_limits_as_input(ctx),
+    }
+    fields = (
+        replace(field, value=field.value or current[field.name], required=field.name == "name")
+        if field.name in current
+        else prefill_locale_field(field, group.language, group.timezone)
+        for field in form.fields
+        if stakeholders or field.name != "seats"
+    )
+    form = replace(form, title=Text("Group settings"), fields=tuple(fields))
+    # A chat form has no room for the description.
+    if not ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
+        return form
+    description_field = FormField(
+        "about",
+        DESCRIPTION_LABEL,
+        FieldType.LONG_TEXT,
+        value=groups.get_group_row(ctx.tx, group.id).description,
+        max_length=MAX_DESCRIPTION_LENGTH,
+    )
+    by_name = {field.name: field for field in form.fields}
+    first = [by_name.pop(name) for name in ("name",) if name in by_name]
+    return replace(form, fields=(*first, by_name.pop("about", description_field), *by_name.values()))
+
+
+def customize_modules_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Offer a checkbox that switches each module, so that an old form never reverts another coordinator's change."""
+    installed = selectors.list_modules(ctx)
+    offered = {
+        "on": [module for module in installed if module.name not in ctx.group.modules],
+        "off": [module for module in installed if module.name in ctx.group.modules],
+    }
+    fields: list[FormField] = []
+    for field in form.fields:
+        if field.name in offered:
+            fields += _make_checkbox_fields(field, offered[field.name])
+        else:
+            fields.append(field)
+    # Only the boxes count, because a typed name that has no box could not be corrected.
+    return replace(form, fields=tuple(fields), draft_values=(*form.draft_values, ("on", ""), ("off", "")))
+
+
+def _make_checkbox_fields(field: FormField, offered: Sequence[Module]) -> Iterator[FormField]:
+    """Share the modules evenly between as few fields as the platforms allow."""
+    count = ceil(len(offered) / MAX_CHECKBOXES)
+    for index in range(count):
+        part = offered[len(offered) * index // count : len(offered) * (index + 1) // count]
+        yield FormField(
+            f"{field.name} {index + 1}",
+            Text("{label} (continued)", label=field.label) if index else field.label,
+            FieldType.CHECKBOXES,
+            value=join_list(module.name for module in part if module.name in split_list(field.value)),
+            choices=tuple(Suggestion(module.name, module.title, module.description) for module in part),
+            error=None if index else field.error,
+        )
+
+
+def customize_channel_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Replace the form's fields by a single email address when a mailing list is being added."""
+    if arguments.get("change") is not ChannelChangeChoice.ADD:
+        return form
+    error = next((field.error for field in form.fields if field.name == "channel"), None)
+    address = FormField(
+        "channel",
+        Text("Email address"),
+        required=True,
+        value=ctx.request.arguments.get("channel", ""),
+        error=error,
+        max_length=254,
+        hint=Text("The address of a mailing list or a person. A confirmation request is sent there first."),
+    )
+    title = Text("Add a mailing list")
+    return replace(form, title=title, subtitle=None, submit_label=Text("Request confirmation"), fields=(address,))

@@ -1,0 +1,52 @@
+"""Closing a group."""
+
+from __future__ import annotations
+
+from bot.domain.members import GroupStatus
+from bot.framework.buttons import undo_expired_error
+from bot.framework.calls import button_for
+from bot.framework.events import GroupClosing
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.community.groups import notifications
+from commands.community.groups.commands import CloseGroup
+from storage.audit import append_entry
+from storage.audit_kinds import GroupAudit
+from storage.engine import outbox
+from storage.groups import groups
+from storage.members import memberships
+
+MAX_CARDS_REFRESHED_ON_CLOSE = 50
+"""The number of recent cards per channel that lose their buttons when the group is closed."""
+
+
+def close_group(ctx: Context, reason: str) -> None:
+    """Close a group permanently. Afterwards the engine allows only read-only commands in it.
+
+    Undoing the creation of a group also closes it, without confirmation, as long as nobody else has joined.
+
+    The group's channels are told, unless this is an Undo, and their recent cards lose their buttons.
+
+    Raises:
+        CommandError: Others have joined before an Undo.
+    """
+    tx = ctx.tx
+    group = ctx.group
+    if ctx.is_undo and memberships.count_active_members(tx, group.id) > 1:
+        close_button = button_for(Text("Close group"), CloseGroup, group.id)
+        raise undo_expired_error(
+            Text("Creating this group can no longer be undone, because other people have already joined."),
+            close_button,
+        )
+    ctx.emit_event(GroupClosing())
+    groups.get_group_row(tx, group.id).status = GroupStatus.CLOSED
+    personal = {"reason": (ctx.generate_key(), reason)} if reason else {}
+    entry_number = append_entry(
+        tx, group.id, GroupAudit.CLOSED, ctx.now, actor=ctx.membership.participant_number, personal=personal
+    )
+    for channel in groups.list_channel_addresses(tx, group.id):
+        outbox.refresh_newest_cards(tx, channel, MAX_CARDS_REFRESHED_ON_CLOSE)
+        if not ctx.is_undo:
+            outbox.enqueue_message(
+                tx, notifications.GROUP_CLOSED_MESSAGE, f"{group.id}/{entry_number}", channel, ctx.now
+            )

@@ -1,0 +1,338 @@
+"""Creating a group, with its founder, its first poll and its first invitations."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import timedelta
+from functools import partial
+from itertools import chain, count
+
+from bot.addresses import ChannelRef
+from bot.contracts.interactions import PlatformUserGroup, Reply, RequestSource
+from bot.domain.charters import GROUP_OVERRIDE_CITATION, Charter, CharterOverride
+from bot.domain.members import (
+    DEFAULT_STAKEHOLDER_NAMES,
+    GroupProfile,
+    GroupStatus,
+    JoinMethod,
+    JoinPolicy,
+    Role,
+    get_personal_timezone,
+)
+from bot.domain.notifications import get_evening_in_a_week
+from bot.errors import CommandError, FieldError, FormRequired, invalid_argument_error, require_valid_fields
+from bot.framework.calls import Call, unparsed
+from bot.framework.events import GroupCreated
+from bot.framework.member_events import RoleMappingAdded
+from bot.framework.steps import (
+    BATCH_SIZE,
+    INTERRUPTION_DELAY,
+    AdaptedStepRunner,
+    StepRunner,
+    add_role_holders_in_batches,
+)
+from bot.i18n import Code, Text
+from bot.i18n.catalog import negotiate_language, translate_text
+from bot.ids import FOUNDER_NUMBER
+from bot.parse import quorum
+from bot.parse.member_lists import MAX_UNUSED_COLUMNS_LISTED, PastedMemberList, list_invited_stakeholders
+from bot.rendering.phrases import join_with_overflow_count
+from bot.rendering.user_groups import explain_lookup_failure
+from commands.common.context import Context
+from commands.common.offices import office_changes
+from commands.community.groups import domain, permissions, selectors
+from commands.community.groups.commands import (
+    MAX_STAKEHOLDER_GROUPS,
+    MAX_STAKEHOLDER_NAME_LENGTH,
+    CharterPresetChoice,
+    CreateGroup,
+    UpdateGroupSettings,
+)
+from commands.community.groups.services import settings
+from commands.community.members.commands import ImportMembers, JoinGroup
+from commands.polls.commands.opening import OpenPoll
+from storage.audit import append_entry
+from storage.audit_kinds import GroupAudit, MemberAudit
+from storage.charters import charters
+from storage.db.normalize import normalize_name
+from storage.digests import pinned_card
+from storage.groups import groups
+from storage.members import memberships
+from storage.session import UnitOfWork
+
+
+def create_group(ctx: Context, command: CreateGroup) -> Context:
+    """Create a group, and return the founder's context in it.
+
+    Raises:
+        CommandError: An argument is invalid, or the caller cannot create a group here.
+        FormRequired: The second form has to ask for the stakeholder groups or the quorum.
+    """
+    ctx = _make_target_context(ctx, command)
+    group, roles = _save_group(ctx, command)
+    _map_roles(enter_group(ctx, group), roles, timedelta())
+    return enter_group(ctx, group)
+
+
+def needs_batches(ctx: Context, command: CreateGroup) -> bool:
+    """Return whether the holders of the new group's platform roles must be added in batches."""
+    holder_count = sum(len(role.accounts) for role in _resolve_roles(ctx, command, []))
+    # A first poll or a list of people can be refused, and no group must be left behind then.
+    return holder_count > BATCH_SIZE and not (command.ask or command.people)
+
+
+async def create_group_in_batches(steps: StepRunner[UnitOfWork], command: CreateGroup) -> GroupProfile:
+    """Create a group, and add the holders of its platform roles in separate transactions."""
+
+    def create(ctx: Context) -> tuple[GroupProfile, list[PlatformUserGroup]]:
+        ctx = _make_target_context(ctx, command)
+        group, roles = _save_group(ctx, command)
+        _map_roles(enter_group(ctx, group), [replace(role, accounts={}) for role in roles], INTERRUPTION_DELAY)
+        return group, roles
+
+    group, roles = await steps.write(create)
+    group_steps = AdaptedStepRunner(steps, lambda ctx: enter_group(use_picked_channel(ctx, command.channel), group))
+    for role in roles:
+        await add_role_holders_in_batches(group_steps, role)
+    return group
+
+
+def enter_group(ctx: Context, group: GroupProfile) -> Context:
+    """Return the founder's context in the new group."""
+    caller = ctx.tx.load_caller_info(ctx.account, ctx.request.channel, group.id)
+    return replace(ctx, person=caller.person or ctx.person).for_group(caller)
+
+
+def _map_roles(ctx: Context, roles: Sequence[PlatformUserGroup], sync_delay: timedelta) -> None:
+    for role in roles:
+        ctx.emit_event(RoleMappingAdded(role, role.name.removeprefix("@"), sync_delay=sync_delay))
+
+
+def _save_group(ctx: Context, command: CreateGroup) -> tuple[GroupProfile, list[PlatformUserGroup]]:
+    """Validate and save a group with its founder, and return it with the platform roles that are to be mapped."""
+    tx = ctx.tx
+    origin = ctx.request.channel
+    closed_group = permissions.require_available_channel(ctx)
+    errors = selectors.validate_group_name(ctx, command.name)
+    if command.quorum == quorum.CUSTOM_QUORUM_PLACEHOLDER and not errors:
+        raise FormRequired(CreateGroup.path, {**ctx.request.arguments, "quorum": "another"})
+    # The locale's time zone may come from another group, so it is not used.
+    timezone = command.zone or get_personal_timezone(ctx.person, ctx.request.platform_info) or "UTC"
+    language = command.language or negotiate_language(ctx.locale.language)
+    roles = _resolve_roles(ctx, command, errors)
+    stakeholders = resolve_stakeholders(ctx, command, language, errors)
+    require_valid_fields(errors)
+    permissions.require_creation_quota(ctx)
+
+    person_id = tx.get_or_create_person(ctx.account, ctx.person.name, ctx.now)
+    key = ctx.generate_key()
+    join_policy = JoinPolicy.ROLES if roles else JoinPolicy.OPEN
+    group_id = groups.create_group(tx, key, command.name, timezone, language, ctx.now)
+    channel = origin.without_thread
+    if closed_group is not None:
+        groups.remove_channel(tx, closed_group.id, channel)
+    if not groups.add_channel(tx, group_id, channel, ctx.now, ctx.request.platform_info.channel_name):
+        raise CommandError(Text("Someone else has just created a group in this channel."))
+    for position, name in enumerate(stakeholders):
+        groups.add_stakeholder(tx, group_id, name, position)
+    charter: Charter = ctx.registry.entities["preset"].get(
+        ctx, command.rules or CharterPresetChoice.MAJORITY, is_key=False
+    )
+    modules = sorted(ctx.registry.initial_modules.union(charter.modules))
+    overrides: tuple[CharterOverride, ...] = ()
+    if command.quorum not in (None, quorum.DEFAULT_QUORUM):
+        charter = charter.with_setting("", "decision_quorum", command.quorum, GROUP_OVERRIDE_CITATION)
+        overrides = (CharterOverride("decision_quorum", str(command.quorum)),)
+    founder_name = ctx.request.platform_info.name or ctx.person.name
+    join_method = JoinMethod.FOUNDER
+    office_changes.appoint_founder(
+        tx,
+        memberships.add_membership(
+            tx, group_id, person_id, FOUNDER_NUMBER, founder_name, Role.MEMBER, ctx.now, join_method=join_method
+        ),
+    )
+    charters.add_first_charter(tx, ctx.generate_key(), group_id, charter, overrides, ctx.now)
+    append_entry(
+        tx,
+        group_id,
+        GroupAudit.CREATED,
+        ctx.now,
+        actor=FOUNDER_NUMBER,
+        facts={
+            "name": command.name,
+            "zone": timezone,
+            "language": language,
+            "joining": join_policy.value,
+            "channel": str(channel),
+            "stakeholders": list(stakeholders),
+            "charter": charter.to_json(),
+            "modules": [*modules],
+        },
+    )
+    append_entry(
+        tx,
+        group_id,
+        MemberAudit.JOINED,
+        ctx.now,
+        actor=FOUNDER_NUMBER,
+        subject="participant 1",
+        facts={"participant": 1, "stakeholder": "", "role": Role.COORDINATOR.value, "state": "confirmed"},
+        personal={"name": (ctx.generate_key(), founder_name)},
+    )
+    if roles:
+        groups.get_group_row(tx, group_id).join_policy = join_policy
+    ctx.emit_event(GroupCreated(group_id, timezone))
+    for channel_address in groups.list_channel_addresses(tx, group_id):
+        pinned_card.enqueue_pinned_card(tx, group_id, channel_address, ctx.now)
+    address = origin.channel if selectors.is_request_from_browser(ctx) else ""
+    row = groups.get_group_row(tx, group_id)
+    row.slug = address
+    row.module_names = tuple(modules)
+    group = GroupProfile(
+        group_id,
+        key,
+        command.name,
+        timezone,
+        language,
+        GroupStatus.FORMING,
+        join_policy,
+        ctx.now,
+        slug=address,
+        module_names=row.module_names,
+    )
+    if command.public or command.about_:
+        membership = tx.load_caller_info(ctx.account, origin, group_id).membership
+        initial_settings = UpdateGroupSettings(public=command.public or None, about_=command.about_)
+        settings.update_settings(replace(ctx, group_or_none=group, membership_or_none=membership), initial_settings)
+    return group, roles
+
+
+def _make_target_context(ctx: Context, command: CreateGroup) -> Context:
+    """Return a context whose channel is the one in which the group will be created."""
+    if selectors.is_request_from_browser(ctx):
+        return _use_new_page(ctx, command.name)
+    return use_picked_channel(ctx, command.channel)
+
+
+def use_picked_channel(ctx: Context, channel: str) -> Context:
+    """Return a context for the channel that was picked in a direct message, or `ctx` if none was."""
+    if not channel or not permissions.can_pick_channel(ctx):
+        return ctx
+    if not ctx.request.platform_info.can_use_picked_channel:
+        text = Text(
+            "Convenor could not confirm that you can post in that channel. Enter {line} there instead.",
+            line=Code("/manage"),
+        )
+        raise invalid_argument_error("channel", text)
+    picked = ChannelRef(ctx.request.channel.platform, ctx.request.platform_info.channel_picker_workspace, channel)
+    return replace(ctx, request=replace(ctx.request, channel=picked))
+
+
+def _use_new_page(ctx: Context, name: str) -> Context:
+    """Return a context whose channel is an unused page for a group with this name.
+
+    The caller's email address is stored if it was not yet.
+
+    Raises:
+        CommandError: The caller may not create a group.
+    """
+    permissions.require_can_create_on_web(ctx)
+    address = next(
+        candidate
+        for candidate in _generate_slugs(name)
+        if groups.find_by_channel(ctx.tx, ChannelRef.for_page(candidate)) is None
+    )
+    # Invitations show the sender's address.
+    if (
+        ctx.web_links is not None
+        and ctx.request.platform_info.email
+        and not ctx.web_links.read_email_address(ctx.tx, ctx.account)
+    ):
+        ctx.web_links.save_email_address(ctx.tx, ctx.account, ctx.request.platform_info.email)
+    return replace(ctx, request=replace(ctx.request, channel=ChannelRef.for_page(address)))
+
+
+def _generate_slugs(name: str) -> Iterator[str]:
+    """Yield the URL slug derived from a name, followed by numbered variants of it."""
+    slug = domain.make_page_slug(name)[:34].strip("-") or "group"
+    yield from filter(domain.is_valid_page_slug, chain([slug], (f"{slug}-{number}" for number in count(2))))
+
+
+def _resolve_roles(ctx: Context, command: CreateGroup, errors: list[FieldError]) -> list[PlatformUserGroup]:
+    """Return the platform roles and user groups named as stakeholder groups. Only their members can vote."""
+    user_groups = ctx.request.platform_info.user_groups
+    roles = list[PlatformUserGroup]()
+    for name in _split_stakeholder_names(command):
+        role = user_groups.get(name)
+        if role is not None and (failure := explain_lookup_failure(role)):
+            errors.append(FieldError("stakeholders", failure))
+        elif role is not None and role.platform_role_id:
+            roles.append(role)
+        elif name.startswith("@"):
+            errors.append(FieldError("stakeholders", Text("No role or user group called {name} was found.", name=name)))
+    return roles
+
+
+def _split_stakeholder_names(command: CreateGroup) -> tuple[str, ...]:
+    return tuple(name.strip() for item in command.stakeholders for name in item.split(",") if name.strip())
+
+
+def resolve_stakeholders(ctx: Context, command: CreateGroup, language: str, errors: list[FieldError]) -> list[str]:
+    """Return the names of the new group's stakeholder groups.
+
+    Raises:
+        FormRequired: The second form has to ask for them.
+    """
+    wanted = tuple(name.removeprefix("@") for name in _split_stakeholder_names(command))
+    invitees = PastedMemberList(command.people, command.columns)
+    if headings := [column.heading for column in invitees.unanswered_columns]:  # One may hold the stakeholder groups.
+        text = Text(
+            "Some columns were not recognised: {columns}. Choose what each one contains, or remove it.",
+            columns=join_with_overflow_count(headings, MAX_UNUSED_COLUMNS_LISTED),
+        )
+        errors.append(FieldError("people", text))
+    wanted = wanted or tuple(list_invited_stakeholders(invitees)[:MAX_STAKEHOLDER_GROUPS])
+    if not wanted and command.rules in (CharterPresetChoice.MAJORITY, CharterPresetChoice.CONSENT):
+        return []
+    can_open_form = ctx.request.source is RequestSource.FORM and not selectors.is_request_from_browser(ctx)
+    if not wanted and command.rules is CharterPresetChoice.BALANCED and can_open_form and not errors:
+        raise FormRequired(CreateGroup.path, ctx.request.arguments)
+    changes = domain.plan_stakeholder_changes(
+        (),
+        {},
+        wanted or [translate_text(default.source, language) for default in DEFAULT_STAKEHOLDER_NAMES],
+        normalize_name,
+        MAX_STAKEHOLDER_NAME_LENGTH,
+    )
+    errors += [FieldError("stakeholders", message) for message in changes.errors]
+    return [stakeholder.name for stakeholder in changes.resulting_stakeholders]
+
+
+def open_first_poll_and_invite(ctx: Context, command: CreateGroup) -> Reply | None:
+    """Open the first poll and invite the people that were entered when the group was created.
+
+    Returns:
+        The reply of the last of these commands, or None if neither was entered.
+    """
+    reply = None
+    stakeholders = groups.list_open_stakeholder_ids_and_names(ctx.tx, ctx.group.id)
+    own_id = next((key for key, stakeholder in stakeholders if stakeholder == command.stakeholder), None)
+    if own_id is not None:  # This comes first, so that the first poll counts the founder in that group.
+        _invoke_command(ctx, "stakeholder", partial(JoinGroup, stakeholder=unparsed(str(own_id))))
+    if command.ask:
+        closes_at = get_evening_in_a_week(ctx.now, ctx.locale.timezone)
+        reply = _invoke_command(ctx, "ask", partial(OpenPoll, question=command.ask, closes=closes_at))
+    if command.people:
+        reply = _invoke_command(
+            ctx, "people", partial(ImportMembers, list_=command.people, columns=command.columns, send=command.send)
+        )
+    return reply
+
+
+def _invoke_command(ctx: Context, field: str, call: Call) -> Reply:
+    """Run another command, and attach any error to `field` of the creation form."""
+    try:
+        return replace(ctx, can_run_in_steps=False).run_command(call)
+    except CommandError as error:
+        raise CommandError(error.text, error.code, (FieldError(field, error.text),)) from error

@@ -1,0 +1,100 @@
+"""Setting and announcing the holidays, during which all of a group's series are paused."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime
+from typing import Final
+
+from bot.blocks import Block
+from bot.dates.series import Breaks, DayRange, list_remaining_breaks, subtract_days
+from bot.dates.timezones import to_local_date
+from bot.domain.audit_chain import AuditValue
+from bot.domain.delivery_log import Speed
+from bot.domain.members import GroupProfile
+from bot.domain.notifications import DAY, MAX_HOLIDAY, make_default_schedule
+from bot.errors import require_change
+from bot.framework.events import GroupHolidayChanged
+from bot.rendering.phrases import join_lines
+from bot.rendering.reply_json import serialize_text
+from commands.common.context import Context
+from commands.common.delivery import forecast
+from commands.community.groups import notifications, selectors
+from commands.community.groups.domain import HolidayChange, HolidayUpdate
+from commands.community.groups.views import configuration
+from storage.account import change_notices
+from storage.audit import append_entry
+from storage.audit_kinds import GroupAudit
+from storage.engine import outbox
+from storage.engine.outbox import JobType, format_id_subject
+from storage.groups import groups
+from storage.members import people
+
+HOLIDAY_REMINDER_JOB: Final = JobType[GroupProfile](
+    "holiday reminder", "channels", format_subject=format_id_subject, subject_table="group"
+)
+
+SHORT_NOTICE_DAYS = 7
+"""A change this close is sent at once, or a weekly reader would hear of it after the holiday."""
+
+
+def set_holidays(ctx: Context, holidays: Breaks) -> HolidayUpdate:
+    """Replace the group's holidays, reschedule its series and tell its members."""
+    before = ctx.group.holidays
+    require_change(before, holidays, configuration.format_holidays(selectors.list_holidays(ctx)))
+    added = subtract_days(holidays, *before)
+    days = added or subtract_days(before, *holidays)
+    # Old holidays are forgotten. A recent one still counts towards the time for which notifications may wait.
+    horizon = to_local_date(ctx.now, ctx.group.timezone) - 2 * MAX_HOLIDAY
+    before = list_remaining_breaks(before, horizon)
+    holidays = list_remaining_breaks(holidays, horizon)
+    groups.get_group_row(ctx.tx, ctx.group.id).holidays = holidays
+    facts: dict[str, AuditValue] = {
+        "setting": "holiday",
+        "value": "added" if added else "removed",
+        "days": [period.serialize() for period in days],
+    }
+    actor = ctx.membership.participant_number
+    seq = append_entry(ctx.tx, ctx.group.id, GroupAudit.SETTING_CHANGED, ctx.now, actor=actor, facts=facts)
+    ctx = replace(ctx, group_or_none=replace(ctx.group, holidays=holidays))
+    reports = ctx.emit_event(GroupHolidayChanged())
+    schedule_reminder(ctx, ctx.group)
+
+    return HolidayUpdate(
+        undo_state=HolidayChange(before, holidays),
+        days=days,
+        is_added=bool(added),
+        remaining=selectors.list_holidays(ctx),
+        effects=(
+            *selectors.describe_holiday_change(ctx, ctx.group, days, is_added=bool(added), has_titles=True),
+            *reports,
+        ),
+        delivery=_announce_holiday(ctx, seq, days, is_added=bool(added)),
+    )
+
+
+def _announce_holiday(ctx: Context, seq: int, days: Breaks, *, is_added: bool) -> tuple[Block, ...]:
+    """Tell the channels and the members without a chat, and say when those members hear of it."""
+    group = ctx.group
+    for channel in groups.list_channel_addresses(ctx.tx, group.id):
+        outbox.enqueue_message(ctx.tx, notifications.HOLIDAYS_CHANGED_MESSAGE, f"{group.id}/{seq}", channel, ctx.now)
+    today = to_local_date(ctx.now, group.timezone)
+    is_soon = any((period.first - today).days <= SHORT_NOTICE_DAYS for period in days + selectors.list_holidays(ctx))
+    speed = Speed.AT_ONCE if is_soon else Speed.DAILY
+    person_ids = people.list_email_only_person_ids(ctx.tx, group.id)
+    headline = join_lines(*selectors.describe_holiday_change(ctx, group, days, is_added=is_added, has_titles=False))
+    change_notices.add_change_notice(ctx, seq, group.name, person_ids, headline=serialize_text(headline), speed=speed)
+    return forecast.make_forecast(ctx, person_ids, speed, ignores_holiday=is_soon).render()
+
+
+def schedule_reminder(ctx: Context, group: GroupProfile) -> None:
+    """Replace the job that reminds a group of its next holiday, which may have been announced months before."""
+    HOLIDAY_REMINDER_JOB.cancel(ctx.tx, group)
+    times = (get_holiday_reminder_time(group, days) for days in group.holidays)
+    if due_at := next((time for time in times if time > ctx.now), None):
+        HOLIDAY_REMINDER_JOB.schedule(ctx.tx, group, due_at)
+
+
+def get_holiday_reminder_time(group: GroupProfile, days: DayRange) -> datetime:
+    """Return the time of a holiday's reminder, on the last working day before it."""
+    return make_default_schedule(group.timezone).get_last_send_time_on_or_before(days.first - DAY)

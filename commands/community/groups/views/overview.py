@@ -1,0 +1,213 @@
+"""Rendering of a new group, a group's overview, the list of groups, the Manage menu and the greeting."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from functools import partial
+
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, FieldList, Footnote, Heading, Paragraph, StatusLine
+from bot.contracts.interactions import PlatformInfo, Reply
+from bot.domain.charters import Charter
+from bot.domain.members import GroupProfile, GroupStatus
+from bot.framework.buttons import make_command_menu, make_page_link
+from bot.framework.calls import SELECTED, button_for, select_for, undo_buttons_for
+from bot.i18n import Bold, Code, LazyText, Plural, Text, TimezoneCity, join_and, verbatim_text
+from bot.i18n.catalog import get_native_language_name
+from bot.rendering.phrases import format_charter_title, join_lines
+from bot.rendering.role_labels import format_membership
+from commands.action_items.commands import ListActionItems
+from commands.community.account.commands import ShowHelp, ShowInbox
+from commands.community.groups.commands import (
+    ChannelChangeChoice,
+    CloseGroup,
+    CreateGroup,
+    ListGroups,
+    ManageChannels,
+    ShowGroup,
+    ShowManageMenu,
+)
+from commands.community.groups.domain import Checklist
+from commands.community.groups.views import configuration
+from commands.community.members.commands import JoinGroup, ListMembers
+from commands.governance.charters.commands import ShowCharter
+from commands.governance.decisions.commands import ListDecisions
+from commands.polls.commands.viewing import ListPolls
+from commands.rotation.commands import ShowRotation
+from storage.groups.groups import JoinedGroup
+
+MAX_LISTED_GROUPS = 25
+"""The most options that a select menu can have on Discord."""
+
+
+_MENU_ORDER = ("member list", "charter show", "rotation show", "digest show")
+"""The commands at the top of the menu. The others follow in the order of their features."""
+
+_MAX_ADD_BUTTONS = 4
+"""Groups that get a button for adding the current channel."""
+
+
+def render_group(
+    group: GroupProfile,
+    description: str,
+    summary_lines: Sequence[LazyText],
+    overview: Sequence[Block],
+    *,
+    can_join: bool,
+) -> Reply:
+    """Render the overview of a group, for members and non-members.
+
+    `summary_lines` say how the group decides and what is open. They are omitted for a closed group.
+    `overview` is what members see in addition, and has its own buttons for the lists.
+    """
+    blocks: list[Block] = [Heading(verbatim_text(group.name))]
+    if description:
+        blocks.append(Paragraph(verbatim_text(description)))
+    if group.status is GroupStatus.CLOSED:
+        blocks.append(StatusLine(Text("Closed."), Text("The group’s records remain available.")))
+    else:
+        blocks += map(Paragraph, summary_lines)
+        if can_join:
+            blocks.append(ButtonRow((button_for(Text("Join"), JoinGroup, group.id),)))
+    work_buttons = (
+        button_for(Text("View polls"), ListPolls, group.id),
+        button_for(Text("View action items"), ListActionItems, group.id),
+        button_for(Text("Decisions"), ListDecisions, group.id),
+        button_for(Text("Facilitator rotation"), ShowRotation, group.id),
+    )
+    other_buttons = (
+        button_for(Text("Members"), ListMembers, group.id),
+        button_for(Text("Decision rules"), ShowCharter, group.id),
+        button_for(Text("All groups"), ListGroups),
+    )
+    return Reply((*blocks, *(overview or (ButtonRow(work_buttons),)), ButtonRow(other_buttons)))
+
+
+def format_decision_method(member_count: int, charter: Charter) -> LazyText:
+    """Say how many members the group has, and name its decision rules."""
+    return Plural(
+        "The group has {n} member and uses the “{rules}” decision rules.",
+        "The group has {n} members and uses the “{rules}” decision rules.",
+        n=member_count,
+        rules=format_charter_title(charter),
+    )
+
+
+def format_closed_notice(group: GroupProfile) -> Text:
+    """Return the sentence which says that a group is closed."""
+    closed = Bold(Text("{group} has been closed.", group=group.name))
+    return Text("{closed} Its records remain available.", closed=closed)
+
+
+def render_group_created(
+    group: GroupProfile, platform_info: PlatformInfo, voter_count: int | None, checklist: Checklist | None
+) -> Reply:
+    """Render the reply to creating a group.
+
+    `voter_count` is the number of eligible voters if membership follows platform roles, and otherwise None.
+    """
+    ready = Bold(Text("{group} has been created.", group=group.name))
+    timezone = TimezoneCity(group.timezone)
+    language = get_native_language_name(group.language)
+    buttons = [item.button for item in checklist.items] if checklist else []
+    summary: LazyText = Text("{notice} Anyone in this channel can now join.", notice=ready)
+    if voter_count is not None:
+        summary = Plural("{notice} {n} person can vote.", "{notice} {n} people can vote.", notice=ready, n=voter_count)
+    return Reply.from_parts(
+        summary,
+        Text("Time zone: {zone}. Language: {language}.", zone=timezone, language=language),
+        *configuration.render_missing_bot_permissions(platform_info),
+        _format_checklist(checklist) if checklist else None,
+        ButtonRow((*buttons, *undo_buttons_for(CloseGroup, group.id))),
+    )
+
+
+def _format_checklist(checklist: Checklist) -> LazyText:
+    lines = [Text("{name} ({note})", name=Bold(Text("Get started")), note=checklist.progress_label)]
+    for item in checklist.items:
+        task = Text("{label}: {value}", label=Bold(item.title), value=item.description)
+        lines.append(Text("✓ {task}", task=task) if item.is_done else Text("○ {task}", task=task))
+    return join_lines(*lines)
+
+
+def render_first_steps(group: GroupProfile, outcome: Reply | None, *, offers_stakeholder_group: bool) -> Reply:
+    """Say that a group was created, followed by the reply to its first poll or invitations, if there is one."""
+    name = make_page_link(group.name, group.slug)
+    ready = Paragraph(Text("{notice}", notice=Bold(Text("{group} has been created.", group=name))))
+    if outcome is None:
+        return Reply((ready,))  # The overview that follows has the checklist.
+    blocks = [ready, *outcome.blocks]
+    if offers_stakeholder_group:
+        blocks.append(ButtonRow((button_for(Text("Choose stakeholder group"), JoinGroup, group.id, open_form=True),)))
+    return replace(outcome, blocks=tuple(blocks))
+
+
+def render_group_list(own_groups: Sequence[JoinedGroup], public_groups: Sequence[GroupProfile]) -> tuple[Block, ...]:
+    """Render the caller's groups and one page of public groups, with a menu to open them."""
+    blocks: list[Block] = []
+    if own_groups:
+        rows = tuple(
+            (verbatim_text(group.group_name), _format_own_status(group)) for group in own_groups[:MAX_LISTED_GROUPS]
+        )
+        blocks += [Heading(Text("Your groups")), FieldList(rows)]
+    else:
+        blocks.append(Paragraph(Text("You are not a member of any group yet.")))
+    if public_groups:
+        label = Bold(Text("Public groups:"))
+        names = join_and(*(group.name for group in public_groups))
+        blocks.append(Paragraph(Text("{label} {groups}", label=label, groups=names)))
+    options = [
+        *((verbatim_text(group.group_name), str(group.group_id)) for group in own_groups),
+        *((verbatim_text(group.name), str(group.id)) for group in public_groups),
+    ]
+    if options:
+        blocks.append(select_for(Text("Choose a group"), ShowGroup, SELECTED, options[:MAX_LISTED_GROUPS]))
+    return tuple(blocks)
+
+
+def _format_own_status(group: JoinedGroup) -> LazyText:
+    if group.group_status is GroupStatus.CLOSED:
+        return Text("closed", context="group")
+    return format_membership(group.stakeholder, group.role, pending=group.is_pending_approval)
+
+
+def render_manage_menu(group: GroupProfile, buttons: Iterable[Button]) -> Reply:
+    """Render the menu from which coordinators and facilitators run a group."""
+    menu = make_command_menu(Text("Choose"), sorted(buttons, key=_get_menu_position))
+    return Reply((Heading(Text("Manage {group}", group=group.name)), menu))
+
+
+def _get_menu_position(button: Button) -> int:
+    return _MENU_ORDER.index(button.path) if button.path in _MENU_ORDER else len(_MENU_ORDER)
+
+
+def render_unlinked_channel(coordinated: Sequence[JoinedGroup]) -> Reply:
+    """Offer to create a group in a channel, or to add the channel to one of the coordinator's groups."""
+    add = partial(ManageChannels, change=ChannelChangeChoice.ADD)
+    buttons = [button_for(Text("Add to {group}", group=group.group_name), add, group.group_id) for group in coordinated]
+    create = button_for(Text("Create a group"), CreateGroup)
+    return Reply.from_text(Text("This channel is not linked to a group."), create, *buttons[:_MAX_ADD_BUTTONS])
+
+
+def render_managed_groups(managed: Sequence[GroupProfile]) -> Reply:
+    """Ask which of the caller's groups they want to manage."""
+    buttons = [button_for(verbatim_text(group.name), ShowManageMenu, group.id) for group in managed]
+    return Reply((Paragraph(Text("Which group do you mean?")), make_command_menu(Text("Choose"), buttons)))
+
+
+def render_greeting(group: GroupProfile | None, *, is_private: bool) -> Reply:
+    """Introduce the bot, with the first step that suits the channel."""
+    button = button_for(Text("My inbox"), ShowInbox)
+    hint = Text("You can mention Convenor with any command, as in {example}.", example=Code("@Convenor help"))
+    next_step = None
+    if is_private:
+        hint = Text("You can type any command here, such as {example}.", example=Code("help"))
+    elif group is None:
+        next_step = Text("To begin, create a group in the channel where its members talk.")
+        button = button_for(Text("Create a group"), CreateGroup, style=ButtonStyle.PRIMARY)
+    return Reply.from_parts(
+        Text("Hello! Convenor runs polls, rotations, action items, reminders and digests for working groups."),
+        next_step,
+        ButtonRow((button, button_for(Text("Help"), ShowHelp))),
+        Footnote(hint),
+    )
