@@ -22,10 +22,7 @@ from commands.common.context import Context
 from commands.common.delivery.planner import hash_text
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.outbox_kinds import RESULT_EMAIL_KEY_PREFIX
-from commands.polls.domain.periods import (
-    MIN_POLL_DURATION_FOR_REMINDER,
-    is_about_office_or_rules,
-)
+from commands.polls.domain.periods import MIN_POLL_DURATION_FOR_REMINDER
 from commands.polls.permissions import is_candidate_or_subject
 from commands.polls.selectors import own_vote
 from commands.polls.selectors.agreed_times import find_time_chooser, get_event_speed
@@ -38,6 +35,7 @@ from commands.polls.selectors.outcome import (
     load_visible_result,
 )
 from commands.polls.selectors.versions import find_amendment
+from commands.polls.selectors.working_days import is_about_office_or_rules
 from commands.polls.services.closing.binding_polls import list_person_ids_to_notify_of_failure
 from commands.polls.views import card, chosen_time, draws, lists
 from commands.polls.views.disclosure import format_inference_warning

@@ -12,11 +12,7 @@ from bot.i18n import Plural, RelativeTime, ShortDateTime, Text
 from commands.common.context import Context
 from commands.polls.commands.closing import CancelPoll
 from commands.polls.domain.details import is_informal
-from commands.polls.domain.periods import (
-    MIN_TIME_OPEN_AFTER_LOST_VOTES,
-    MIN_TIME_OPEN_AFTER_VOTER_REMOVAL,
-    get_poll_calendar,
-)
+from commands.polls.domain.periods import MIN_TIME_OPEN_AFTER_LOST_VOTES, MIN_TIME_OPEN_AFTER_VOTER_REMOVAL
 from commands.polls.selectors.charter_limits import format_rule_source, get_min_time_open_after_edit
 from commands.polls.selectors.counts import (
     count_people_who_voted,
@@ -24,6 +20,7 @@ from commands.polls.selectors.counts import (
     list_awaited_groups,
     needs_batched_count,
 )
+from commands.polls.selectors.working_days import get_poll_calendar
 from commands.polls.views.heard import format_groups
 from commands.polls.views.labels import make_details_button
 from storage import audit

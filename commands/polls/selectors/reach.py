@@ -14,7 +14,7 @@ from bot.ids import PersonId
 from commands.common.context import Context
 from commands.polls.domain.counting.silence import LAST_CALL_PERIOD, UnnotifiedVoter, add_reach, list_silent_rows
 from commands.polls.domain.details import is_informal
-from commands.polls.domain.periods import get_poll_calendar
+from commands.polls.selectors.working_days import get_poll_calendar
 from storage.account.reach import MemberReach, get_member_reach
 from storage.polls import participation, polls
 from storage.polls.participation import RollContact

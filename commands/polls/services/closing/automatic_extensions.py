@@ -7,9 +7,9 @@ from bot.domain.polls.poll_rules import LastCall
 from commands.common.context import Context
 from commands.polls.domain.counting.silence import LAST_CALL_PERIOD
 from commands.polls.domain.outbox_kinds import CLOSE_POLL_JOB, NEW_DEADLINE_MESSAGE_KIND
-from commands.polls.domain.periods import get_poll_calendar
 from commands.polls.selectors.closing_time import find_end_of_wait
 from commands.polls.selectors.counts import list_awaited_groups
+from commands.polls.selectors.working_days import get_poll_calendar
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import add_working_time, move_deadline
 from storage.audit_kinds import PollAudit

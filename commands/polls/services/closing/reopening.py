@@ -10,7 +10,7 @@ from bot.domain.delivery_log import Speed
 from bot.framework.quotas import require_remaining_quota
 from commands.common.context import Context
 from commands.polls.domain.outbox_kinds import POLL_CARD_KIND, RESULT_EMAIL_KEY_PREFIX
-from commands.polls.domain.periods import make_group_calendar
+from commands.polls.selectors.working_days import make_group_calendar
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing_jobs import schedule_closing_jobs
 from commands.polls.services.opening.quotas import REOPENING_QUOTA, require_open_poll_quota

@@ -10,11 +10,11 @@ from commands.common.context import Context
 from commands.polls.commands.editing import StartPoll
 from commands.polls.domain.changes import PollPosted
 from commands.polls.domain.outbox_kinds import POLL_CARD_KIND, VOTING_STARTED_MESSAGE_KIND
-from commands.polls.domain.periods import make_group_calendar
 from commands.polls.selectors import charter_limits
 from commands.polls.selectors.audit_facts import make_poll_audit_facts
 from commands.polls.selectors.forecasts import forecast_opening
 from commands.polls.selectors.quorum import compute_current_roll_sizes
+from commands.polls.selectors.working_days import make_group_calendar
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.opening.quotas import require_open_poll_quota
 from commands.polls.services.opening.scheduled import find_obstacle_to_opening

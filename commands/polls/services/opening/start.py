@@ -12,10 +12,10 @@ from bot.frozen import frozen
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
-from commands.polls.domain.periods import get_poll_calendar, is_about_office_or_rules
 from commands.polls.selectors import charter_limits
 from commands.polls.selectors.audit_facts import make_poll_audit_facts, make_voter_facts
 from commands.polls.selectors.quorum import compute_current_roll_sizes, compute_rules_with_quorum
+from commands.polls.selectors.working_days import get_poll_calendar, is_about_office_or_rules
 from commands.polls.services import vote_invalidation
 from commands.polls.services.alternates import add_alternates
 from commands.polls.services.audit_log import log_poll_event
