@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+from syrupy.assertion import SnapshotAssertion
+
 from bot.blocks import Paragraph, Tone, find_status_tone
 from bot.contracts.interactions import MessageContent
 from bot.rendering.plain_text import render_plain_text
-from tests.support.chat.expected_views import assert_matches_view, list_payload_texts, render_notation
+from tests.support.chat.notation import format_view, list_payload_texts, render_notation
 from tests.support.harness import START, World
 from tests.support.scenarios.groups import create_group
 from tests.support.web.site import open_site
@@ -21,7 +23,9 @@ def list_channel_messages(world: World) -> list[MessageContent]:
     return [message.content for message in messages if not message.channel.is_private]
 
 
-async def test_card_with_an_objection_is_amber_and_shows_the_response(world: World) -> None:
+async def test_card_with_an_objection_is_amber_and_shows_the_response(
+    world: World, snapshot: SnapshotAssertion
+) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll "Adopt it" method:consent closes:"8 december 12:00"')
     assert find_status_tone(world.get_message("P-1").blocks) is Tone.OPEN
@@ -29,19 +33,7 @@ async def test_card_with_an_objection_is_amber_and_shows_the_response(world: Wor
     await ana.send('/objection respond O-1 "We add them." changes')
     await ana.send("/vote P-1 agree")
     assert find_status_tone(world.get_message("P-1").blocks) is Tone.WARNING
-    assert_matches_view(
-        "poll-answered",
-        world.get_message("P-1"),
-        proposal="Adopt it",
-        who="ben",
-        reason="Prices are missing.",
-        name="ana",
-        reply="We add them.",
-        closes="Tue 8 Dec, 12:00",
-        n=2,
-        m=4,
-        id="P-1",
-    )
+    assert format_view(world.get_message("P-1")) == snapshot
     await ben.send("/objection maintain O-1")
     assert "Response from" not in " ".join(render_notation(world.get_message("P-1"))), "the objection has the last word"
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from adapters.slack.responses import MAX_HOME_TAB_BLOCKS, render_home_view
 from bot.contracts.interactions import Reply
 from tests.adapters.slack import contract, limit_checks
-from tests.support.chat.expected_views import render_notation
+from tests.support.chat.notation import render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
 

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from functools import partial
 
+from syrupy.assertion import SnapshotAssertion
+
 from bot.ports.store import EmailQuota
 from storage.session import UnitOfWork
-from tests.support.chat.expected_views import assert_matches_view
+from tests.support.chat.notation import format_view
 from tests.support.scenarios.invitations import (
     HLA,
     KAJA,
@@ -35,18 +37,11 @@ async def test_a_malformed_address_is_refused_with_its_line_number(site: Site) -
     assert set(await collect_emails(site)) == {KAJA}
 
 
-async def test_imported_member_is_invited_and_can_vote(site: Site) -> None:
+async def test_imported_member_is_invited_and_can_vote(site: Site, snapshot: SnapshotAssertion) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
     await ana.send(f"/member import {MEMBER_LIST} | Kofi, government")
-    assert_matches_view(
-        "invite-preview",
-        site.world.last_response,
-        who="Kaja Petersen",
-        who2="Hla",
-        text2="Kofi",
-        group="Harmattan",
-    )
+    assert format_view(site.world.last_response) == snapshot
     assert not await collect_emails(site), "nothing is sent before somebody has looked"
     assert "Kaja" not in (await ana.send("/member list")).text
 

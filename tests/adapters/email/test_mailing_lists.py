@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import pytest
+from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Reply
 from tests.adapters.email.fake_mailing_list import LIST_ADDRESS, FakeMailingList
 from tests.adapters.email.imap_server import open_reply_mailbox
-from tests.support.chat.expected_views import assert_matches_view, render_notation
+from tests.support.chat.notation import format_view, render_notation
 from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.mailing_lists import add_mailing_list
 from tests.support.scenarios.web_members import create_web_group
@@ -43,7 +44,9 @@ async def test_vote_on_the_list_requires_confirmation(pooled_database_url: str) 
 
 
 @pytest.mark.parametrize("rewrites_from", [False, True])
-async def test_ietf_last_call_runs_on_a_mailing_list(pooled_database_url: str, rewrites_from: bool) -> None:
+async def test_ietf_last_call_runs_on_a_mailing_list(
+    pooled_database_url: str, rewrites_from: bool, snapshot: SnapshotAssertion
+) -> None:
     """Replay the last call of draft-ietf-tcpm-rack-13 from the public archive, with names and wording changed.
 
     The two-week call opened on 16 November 2020. An outsider raised an issue late, on 4 December, and again
@@ -86,9 +89,7 @@ async def test_ietf_last_call_runs_on_a_mailing_list(pooled_database_url: str, r
         assert isinstance(world.last_response, Reply)
         blocks = world.last_response.blocks
         first = next(number for number, block in enumerate(blocks) if "Zoe Adler" in str(render_notation([block])))
-        assert_matches_view(
-            "list-comment", blocks[first : first + 2], who="Zoe Adler", reason=LATE_COMMENT, question=QUESTION
-        )
+        assert format_view(blocks[first : first + 2]) == snapshot(name="list-comment")
         await world.advance(days=3)
         await mailing_list.send_post(ZOE, SECOND_COMMENT, call)
         await mailbox.wait_for_mailbox()

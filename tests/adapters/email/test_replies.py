@@ -12,6 +12,7 @@ from functools import partial
 from pathlib import Path
 
 import pytest
+from syrupy.assertion import SnapshotAssertion
 
 from adapters.common.command_paths import PROCESS_EMAIL_REPLY_COMMAND_PATH
 from adapters.email.inbound import parser
@@ -26,7 +27,7 @@ from storage.account import delivery_log
 from storage.db.base import EPOCH
 from storage.services.sent_emails import find_response as answer_of
 from tests.adapters.email.imap_server import BOT_ADDRESS, ReplyMailbox, open_reply_mailbox
-from tests.support.chat.expected_views import assert_matches_view
+from tests.support.chat.notation import format_view
 from tests.support.harness import START, TIMEOUT_SECONDS, Actor
 from tests.support.processes.program import get_free_port
 from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, open_draft_poll, send_invitations
@@ -90,18 +91,18 @@ async def test_receipt_warns_an_invitee_about_public_totals(mailbox: ReplyMailbo
     assert "The public may infer your vote" in get_email_text(await mailbox.wait_for_email())
 
 
-async def test_responses_match_the_reference_designs(mailbox: ReplyMailbox) -> None:
-    ana, invitation = await invite_kaja(mailbox.site)
+async def test_responses_match_the_reference_designs(mailbox: ReplyMailbox, snapshot: SnapshotAssertion) -> None:
+    _, invitation = await invite_kaja(mailbox.site)
     message_id = str(invitation["Message-ID"]).strip("<>").partition("@")[0]
-    channel, question = ChannelRef("web", "", "@somebody"), "Shall we publish the draft?"
-    for surface, text in (
+    channel = ChannelRef("web", "", "@somebody")
+    for case, text in (
         ("letter-unclear", "Yes, but section 3 …"),
         ("letter-counted", "yes because it is short"),
         ("letter-second", "no"),
     ):
         arguments = {"email_id": message_id, "text": text, "message": "<1@home.example>"}
         request = Request(
-            surface,
+            case,
             SystemActor.PLATFORM,
             channel,
             RequestSource.PLATFORM_EVENT,
@@ -109,10 +110,10 @@ async def test_responses_match_the_reference_designs(mailbox: ReplyMailbox) -> N
             arguments=arguments,
         )
         await mailbox.site.world.app.engine.handle(request)
-        stored = await mailbox.site.world.read_db(partial(answer_of, key=surface))
+        stored = await mailbox.site.world.read_db(partial(answer_of, key=case))
         assert stored is not None
         blocks = deserialize_reply(stored.reply).blocks[:-1]  # The last block is the unsubscribe footer.
-        assert_matches_view(surface, blocks, question=question, text=text, reason="because it is short", who=ana.name)
+        assert format_view(blocks) == snapshot(name=case)
 
 
 async def test_responses_are_queued_during_smtp_outage(mailbox: ReplyMailbox) -> None:

@@ -5,11 +5,12 @@ from __future__ import annotations
 import re
 
 import pytest
+from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Form
 from bot.ids import ParticipantNumber
 from storage.members import memberships
-from tests.support.chat.expected_views import assert_matches_view
+from tests.support.chat.notation import format_view
 from tests.support.scenarios.invitations import KAJA, collect_emails, send_invitations
 from tests.support.web.site import Site, get_email_link, get_email_text
 
@@ -17,7 +18,7 @@ REASON = "It leaves out the islands"
 PEOPLE = ("ana", "ben", "chloe", "dev", "eun", "fan", "gita")
 
 
-async def test_anonymous_objector_is_never_named(site: Site) -> None:
+async def test_anonymous_objector_is_never_named(site: Site, snapshot: SnapshotAssertion) -> None:
     world = site.world
     ana, ben, chloe = world.get_actors("ana", "ben", "chloe")
     for line in (
@@ -32,7 +33,7 @@ async def test_anonymous_objector_is_never_named(site: Site) -> None:
     await ben.click("Object", on="P-1", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
-    assert_matches_view("object-shown", form)
+    assert format_view(form) == snapshot
     posted = await ben.submit_form(form, text=REASON, attribution="region")
     assert "Objection posted anonymously" in posted.text
     assert (

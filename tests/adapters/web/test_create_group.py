@@ -11,12 +11,13 @@ from pathlib import Path
 import pytest
 from aiohttp import ClientSession, CookieJar
 from playwright.async_api import expect
+from syrupy.assertion import SnapshotAssertion
 
 from adapters.common.command_paths import CREATE_GROUP_PATH
 from adapters.common.links.group_creation import make_create_first_group_url
 from bot.addresses import AccountRef, ChannelRef
 from bot.contracts.interactions import Form, PlatformInfo, Request, RequestSource
-from tests.support.chat.expected_views import assert_matches_view
+from tests.support.chat.notation import format_view
 from tests.support.harness import TIMEOUT_SECONDS
 from tests.support.processes.program import get_free_port, start_piped_program
 from tests.support.scenarios.web_group_creation import ANA, KAJA, submit_start_form
@@ -149,7 +150,7 @@ async def test_first_group_needs_the_operators_link_which_works_once(site: Site)
     assert (await client.click("Create and invite", confirmations[1], expect="refusal")).status == 403
 
 
-async def test_only_existing_members_can_create_groups(site: Site) -> None:
+async def test_only_existing_members_can_create_groups(site: Site, snapshot: SnapshotAssertion) -> None:
     link = make_create_first_group_url(site.platform.links)
     filled = await site.make_client().get(f"{link}?rules=consent&stakeholders=youth | media")
     assert 'value="youth | media"' in filled.text
@@ -174,7 +175,7 @@ async def test_only_existing_members_can_create_groups(site: Site) -> None:
     )
     reference_form = await site.world.app.engine.open_form(request, save_draft=False)
     assert isinstance(reference_form, Form)
-    assert_matches_view("start-window", reference_form)
+    assert format_view(reference_form) == snapshot
     form = await kaja.get("/start")
     assert "Your email address" not in form.visible_text, "she is known"
     preview = await kaja.click(

@@ -1,8 +1,10 @@
-"""Action item views, compared with the expected views."""
+"""Action item views, compared with the approved views."""
 
 from __future__ import annotations
 
-from tests.support.chat.expected_views import assert_matches_view
+from syrupy.assertion import SnapshotAssertion
+
+from tests.support.chat.notation import format_view
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.snapshot import cached_setup
@@ -26,7 +28,7 @@ async def add_three_items(world: World) -> list[Actor]:
     return actors
 
 
-async def test_pinned_card_matches_expected_view_and_is_silent(world: World) -> None:
+async def test_pinned_card_matches_approved_view_and_is_silent(world: World, snapshot: SnapshotAssertion) -> None:
     people = await add_three_items(world)
     ana = people[0]
     await ana.send('/poll "Adopt it?" closes:"in 1 hour"')
@@ -38,29 +40,17 @@ async def test_pinned_card_matches_expected_view_and_is_silent(world: World) -> 
     await ana.send('/poll "Send it?" closes:"8 december 12:00"')
     shown = world.get_message("Vote now")
     assert (shown.is_silent, shown.is_pinned) == (True, True)
-    assert_matches_view(
-        "page",
-        shown,
-        group="Tea",
-        question="Send it?",
-        closes="Tue 8 Dec, 12:00",
-        proposal="Adopt it?",
-        ends="Fri 4 Dec",
-        text=REPORT,
-        who="Chloé",
-        soon="Fri 4 Dec",
-        who2="Ben",
-    )
+    assert format_view(shown) == snapshot
 
 
-async def test_item_details_match_expected_view(world: World) -> None:
+async def test_item_details_match_approved_view(world: World, snapshot: SnapshotAssertion) -> None:
     ana, *_ = await add_three_items(world)
     await ana.send("/action show A-1")
-    assert_matches_view("action-one", world.last_response, text2=ROOM, who2="Ben", late="Wed 2 Dec")
+    assert format_view(world.last_response) == snapshot
 
 
-async def test_new_item_form_matches_expected_view(world: World) -> None:
+async def test_new_item_form_matches_approved_view(world: World, snapshot: SnapshotAssertion) -> None:
     ana, *_ = await add_three_items(world)
     await ana.send("/inbox")
     await ana.click("Add action item", expect="prompt")
-    assert_matches_view("new-action", world.last_response)
+    assert format_view(world.last_response) == snapshot

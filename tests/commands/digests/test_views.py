@@ -1,16 +1,16 @@
-"""The weekly digests of members and coordinators, compared with the expected views."""
+"""The weekly digests of members and coordinators, compared with the approved views."""
 
 from __future__ import annotations
 
 from datetime import timedelta
 
+from syrupy.assertion import SnapshotAssertion
+
 from bot.domain.audit_export import parse_checkpoint
 from tests.commands.digests.test_digests import list_digests, open_weekly_poll
-from tests.support.chat import expected_views
-from tests.support.chat.expected_views import assert_matches_view
+from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import START, Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, create_group
-from tests.support.scenarios.rotations import list_turn_holders
 from tests.support.snapshot import cached_setup
 
 MONDAY = START + timedelta(days=6)
@@ -34,26 +34,17 @@ async def add_week_of_activity(world: World) -> list[Actor]:
     return [ana, ben, cleo]
 
 
-async def test_member_digest_matches_expected_view(world: World) -> None:
+async def test_member_digest_matches_approved_view(world: World, snapshot: SnapshotAssertion) -> None:
     await add_week_of_activity(world)
     await world.advance_to(MONDAY)
     await world.get_actor("ben").send("/digest show")
     shown = world.last_response
-    fingerprint = expected_views.render_notation(shown)[-1].rpartition(" ")[2]
+    fingerprint = render_notation(shown)[-1].rpartition(" ")[2]
     assert parse_checkpoint(fingerprint.strip("`")), "it is whole"
-    assert_matches_view(
-        "weekly",
-        shown,
-        question="Send it?",
-        proposal="Meet weekly?",
-        closes="Fri 11 Dec, 12:00",
-        who2="ben",
-        ends="Sun 13 Dec",
-        replacements={"380-ee51…": fingerprint},
-    )
+    assert format_view(shown) == snapshot
 
 
-async def test_coordinator_digest_matches_expected_view(world: World) -> None:
+async def test_coordinator_digest_matches_approved_view(world: World, snapshot: SnapshotAssertion) -> None:
     """The digest is read on Monday 14 December. Dan, the technical community's only member, never votes."""
     ana, ben, cleo, _ = await create_group(
         world, members={"ana": GOVERNMENT, "ben": CIVIL, "cleo": PRIVATE, "dan": TECHNICAL}
@@ -67,24 +58,10 @@ async def test_coordinator_digest_matches_expected_view(world: World) -> None:
             await actor.send(f"/poll vote P-{number} yes")
     await ana.send('/poll open "Meet weekly?" closes:"18 december 12:00"')
     await world.advance_to(MONDAY + timedelta(days=7, minutes=1))
-    turns = await list_turn_holders(world)
     await ana.send("/digest show")
-    fingerprint = expected_views.render_notation(world.last_response)[-1].rpartition(" ")[2]
+    fingerprint = render_notation(world.last_response)[-1].rpartition(" ")[2]
     assert parse_checkpoint(fingerprint.strip("`")), "it is whole"
-    assert_matches_view(
-        "digest",
-        world.last_response,
-        group="Tea",
-        question="Question 3?",
-        who2="ben",
-        text2="Book the room",
-        proposal="Meet weekly?",
-        closes="Fri 18 Dec, 12:00",
-        who=turns[1],
-        who3=turns[2],
-        ends="Mon 21 Dec",
-        replacements={"380-ee51…": fingerprint},
-    )
+    assert format_view(world.last_response) == snapshot
 
 
 async def test_full_digest_fits_every_platform(world: World) -> None:

@@ -5,9 +5,10 @@ from __future__ import annotations
 from datetime import UTC, datetime
 
 import pytest
+from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Form
-from tests.support.chat.expected_views import assert_matches_view
+from tests.support.chat.notation import format_view
 from tests.support.harness import World, format_response
 from tests.support.scenarios.groups import create_group
 
@@ -38,9 +39,11 @@ async def test_card_of_a_new_group_shows_the_contribution_terms(world: World) ->
     assert TERMS_NOTICE in (await ana.send('/policy set terms:"All is under CC BY 4.0."')).get_post()
 
 
-async def test_policy_form_is_prefilled_and_an_empty_field_clears_a_text(world: World) -> None:
+async def test_policy_form_is_prefilled_and_an_empty_field_clears_a_text(
+    world: World, snapshot: SnapshotAssertion
+) -> None:
     ana, ben, *_ = await create_group(world)
-    assert_matches_view("own-words", await ana.open_form("/policy set"))
+    assert format_view(await ana.open_form("/policy set")) == snapshot
     await ana.send(f'/policy set terms:"CC BY" proposal:"{PROPOSAL_QUESTION}"')
     form = await ana.open_form("/policy set")
     assert [field.value for field in form.fields] == ["CC BY", PROPOSAL_QUESTION, "", ""]

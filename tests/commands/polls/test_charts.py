@@ -7,7 +7,7 @@ import pytest
 from adapters.slack.pagination import render_post_pages
 from adapters.slack.rendering import get_block_text
 from bot.blocks import Chart
-from tests.support.chat.expected_views import render_notation
+from tests.support.chat.notation import render_notation
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.twelve_members import click_vote_buttons

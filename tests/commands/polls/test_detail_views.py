@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
-from tests.support.chat import expected_views
-from tests.support.chat.expected_views import assert_matches_view, render_notation
+from syrupy.assertion import SnapshotAssertion
+
+from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.twelve_members import DRAFT, click_vote_buttons
 
 MANAGE_OPTIONS = "Edit question; Extend deadline; Close now; Remind voters; Reassign poll; Cancel poll"
 
 
-async def test_open_poll_details_match_expected_view(world: World, twelve_members: list[Actor]) -> None:
+async def test_open_poll_details_match_approved_view(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send("/charter propose balanced")
     ana = people[0]
@@ -19,20 +22,7 @@ async def test_open_poll_details_match_expected_view(world: World, twelve_member
     await ana.send(f'/poll "{DRAFT}" text:"It has 12 pages."')
     await click_vote_buttons(people, *["Yes"] * 8, on="P-2")
     await ana.click("Details", on="P-2")
-    assert_matches_view(
-        "details-open",
-        world.last_response,
-        question=DRAFT,
-        background="It has 12 pages.",
-        n=8,
-        m=12,
-        name="ana",
-        closes="Tuesday 8 December 2026, 10:00 UTC",
-        replacements={
-            "[Add reason] [View voters]": "[Add reason] [Withdraw vote] [View voters]",
-            "Close now; ": "",  # Not everybody has voted.
-        },
-    )
+    assert format_view(world.last_response) == snapshot
 
 
 async def test_manage_menu_is_shown_only_to_the_proposer_and_facilitators(
@@ -51,7 +41,9 @@ async def test_manage_menu_is_shown_only_to_the_proposer_and_facilitators(
     assert f"[[Manage poll|{MANAGE_OPTIONS.replace('Remind voters; ', '')}]]" in render_notation(world.last_response)
 
 
-async def test_closed_poll_details_match_expected_view(world: World, twelve_members: list[Actor]) -> None:
+async def test_closed_poll_details_match_approved_view(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send("/charter propose balanced")
     await people[0].send(f'/poll "{DRAFT}"')
@@ -65,20 +57,12 @@ async def test_closed_poll_details_match_expected_view(world: World, twelve_memb
     await people[0].send("/poll P-1")
     manage_menu = render_notation(world.last_response)[-1]
     assert manage_menu.startswith("[[Manage poll|Repeat poll")
-    assert_matches_view(
-        "details-closed",
-        world.last_response,
-        question=DRAFT,
-        who="omar",
-        reason="It is too long.",
-        closed="Friday 11 December 2026, 09:00 UTC",
-        replacements={
-            "[[Manage poll|Repeat poll; Break tie; Set review date; Supersede decision]]": manage_menu,
-        },
-    )
+    assert format_view(world.last_response) == snapshot
 
 
-async def test_text_for_minutes_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
+async def test_text_for_minutes_matches_approved_view(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send("/charter propose balanced")
     await people[0].send('/poll "Send the draft report to the board?"')
@@ -87,8 +71,7 @@ async def test_text_for_minutes_matches_expected_view(world: World, twelve_membe
     await world.advance(days=10)
     await people[1].send("/poll P-1")
     await people[1].click("Summary for minutes")
-    (text,) = expected_views.load_expected_views()["minutes"]
-    assert render_notation(world.last_response) == [text.replace("8 Dec", "Friday 11 Dec")]
+    assert format_view(world.last_response) == snapshot
 
 
 async def test_voters_are_listed_and_votes_are_shown_after_closing(world: World, twelve_members: list[Actor]) -> None:

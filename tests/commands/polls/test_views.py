@@ -1,36 +1,36 @@
-"""Poll cards and results, compared with the expected views."""
+"""Poll cards and results, compared with the approved views."""
 
 from __future__ import annotations
 
-from typing import Any
-
 import pytest
+from syrupy.assertion import SnapshotAssertion
 
 from bot.addresses import ChannelRef
 from bot.contracts.interactions import Reply
 from bot.delivery_failures import DeliveryFailure
 from bot.framework.delivery_status import add_undelivered_notes
 from bot.ports.queues import PendingDelivery
-from tests.support.chat.expected_views import assert_matches_view, render_notation
+from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import send_batch
 from tests.support.scenarios.twelve_members import DRAFT, VENUES, click_vote_buttons
 
-OPEN_PLACEHOLDERS: dict[str, Any] = {"closes": "Tue 8 Dec, 09:00", "m": 12, "name": "ana", "id": "P-1"}
 PROPOSAL = "Adopt the draft on rural access?"
-QUORUM_NOTICE = {"members voted.": "voted. The quorum is 3."}
-"""The change to a card that has not yet reached the quorum of three for a week-long poll."""
 
 
-async def test_yes_no_card_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
+async def test_yes_no_card_matches_approved_view(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send(f'/poll "{DRAFT}"')
     await click_vote_buttons(people, *["Yes"] * 7)
-    assert_matches_view("poll-yesno", world.get_message("P-1"), question=DRAFT, n=7, **OPEN_PLACEHOLDERS)
+    assert format_view(world.get_message("P-1")) == snapshot
 
 
-async def test_reply_says_when_the_card_is_not_yet_delivered(world: World, twelve_members: list[Actor]) -> None:
+async def test_reply_says_when_the_card_is_not_yet_delivered(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send(f'/poll "{DRAFT}"')
     assert isinstance(world.last_response, Reply)
@@ -38,85 +38,88 @@ async def test_reply_says_when_the_card_is_not_yet_delivered(world: World, twelv
     shown = add_undelivered_notes(
         world.last_response, [pending], (), world.now, world.app.store.capabilities, none_posted=True
     )
-    assert_matches_view("waits", shown, question=DRAFT)
+    assert format_view(shown) == snapshot
 
 
-async def test_balanced_card_names_the_missing_stakeholder_groups(world: World, twelve_members: list[Actor]) -> None:
+async def test_balanced_card_names_the_missing_stakeholder_groups(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send("/charter propose balanced")
     await people[0].send(f'/poll "{DRAFT}"')
     await click_vote_buttons(people, *["Yes"] * 6)
-    assert_matches_view(
-        "poll-balanced",
-        world.get_message("P-1"),
-        question=DRAFT,
-        n=6,
-        **OPEN_PLACEHOLDERS,
-    )
+    assert format_view(world.get_message("P-1")) == snapshot
 
 
-async def test_single_choice_card_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
+async def test_single_choice_card_matches_approved_view(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send(f'/poll "Where do we meet?" options:"{VENUES}" binding:yes')
     await click_vote_buttons(people, "Nairobi", "Nairobi", "Lima")
-    assert_matches_view("poll-one", world.get_message("P-1"), n=3, **OPEN_PLACEHOLDERS)
+    assert format_view(world.get_message("P-1")) == snapshot
 
 
 @pytest.mark.parametrize(
-    ("surface", "question", "options", "method"),
+    ("question", "options", "method"),
     [
-        ("poll-several", "Which days suit you?", "Monday, Tuesday, Thursday", "approval"),
-        ("poll-ranked", "Where do we meet?", VENUES, "ranked"),
-        ("poll-score", "Which topic comes first?", "Rural access, Prices, Spectrum", "score"),
+        ("Which days suit you?", "Monday, Tuesday, Thursday", "approval"),
+        ("Where do we meet?", VENUES, "ranked"),
+        ("Which topic comes first?", "Rural access, Prices, Spectrum", "score"),
     ],
+    ids=["approval", "ranked", "score"],
 )
-async def test_cards_of_methods_with_a_ballot_form_match_expected_views(
-    world: World, twelve_members: list[Actor], surface: str, question: str, options: str, method: str
+async def test_cards_of_methods_with_a_ballot_form_match_approved_views(
+    world: World,
+    twelve_members: list[Actor],
+    question: str,
+    options: str,
+    method: str,
+    snapshot: SnapshotAssertion,
 ) -> None:
     people = twelve_members
     await people[0].send(f'/poll "{question}" options:"{options}" method:{method} binding:yes')
     for voter in people[:3]:
         await voter.send("/vote P-1 abstain")
-    assert_matches_view(surface, world.get_message("P-1"), n=3, **OPEN_PLACEHOLDERS)
+    assert format_view(world.get_message("P-1")) == snapshot
 
 
-async def test_availability_card_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
+async def test_availability_card_matches_approved_view(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     times = "9 dec 13:00 | 10 dec 7:00 | 10 dec 19:00"
     await people[0].send(f'/poll "When do we talk about the budget?" options:"{times}" method:availability')
-    assert_matches_view("poll-times", world.get_message("P-1"), n=0, **OPEN_PLACEHOLDERS)
+    assert format_view(world.get_message("P-1")) == snapshot
 
 
-async def test_secret_card_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
+async def test_secret_card_matches_approved_view(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send('/poll "Who facilitates until summer?" options:"Ben, Fay" votes:secret binding:yes')
-    assert_matches_view("poll-secret", world.get_message("P-1"), n=0, replacements=QUORUM_NOTICE, **OPEN_PLACEHOLDERS)
+    assert format_view(world.get_message("P-1")) == snapshot
 
 
-async def test_consent_card_shows_an_objection(world: World, twelve_members: list[Actor]) -> None:
+async def test_consent_card_shows_an_objection(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send("/charter propose consent")
     await people[0].send(f'/poll "{PROPOSAL}"')
     await people[6].send('/objection raise P-1 "The chapter on prices is missing."')
-    reason = "The chapter on prices is missing."
-    assert_matches_view(
-        "poll-consent",
-        world.get_message("P-1"),
-        proposal=PROPOSAL,
-        who="chloé",
-        reason=reason,
-        n=1,
-        **OPEN_PLACEHOLDERS,
-    )
+    assert format_view(world.get_message("P-1")) == snapshot
 
 
-async def test_consensus_call_card_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
+async def test_consensus_call_card_matches_approved_view(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send("/charter propose consent")
     await people[0].send(f'/call "{PROPOSAL}"')
     assert "No one has agreed yet." in " ".join(render_notation(world.get_message("P-1")))
     await click_vote_buttons(people[1:], "Agree")
-    assert_matches_view("poll-call", world.get_message("P-1"), proposal=PROPOSAL, **OPEN_PLACEHOLDERS)
+    assert format_view(world.get_message("P-1")) == snapshot
 
 
 async def test_scheduled_poll_has_no_card_until_it_opens(world: World, twelve_members: list[Actor]) -> None:
@@ -127,50 +130,55 @@ async def test_scheduled_poll_has_no_card_until_it_opens(world: World, twelve_me
     assert DRAFT in later.get_post()
 
 
-CLOSED_PLACEHOLDERS: dict[str, Any] = {"question": DRAFT, "closed": "Tue 8 Dec", "id": "P-1"}
-
-
-async def test_passed_card_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
+async def test_passed_card_matches_approved_view(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send(f'/poll "{DRAFT}"')
     await click_vote_buttons(people, *["Yes"] * 7, "No", "No", "Abstain")
     response = await world.advance(days=7)
-    assert_matches_view("poll-passed", world.get_message("10 of 12"), **CLOSED_PLACEHOLDERS)
+    assert format_view(world.get_message("10 of 12")) == snapshot
     assert response.get_post() == f"{DRAFT}\n✓ Passed, 7 to 2. Youth did not vote. Its 2 members were notified."
 
 
-async def test_failed_result_post_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
+async def test_failed_result_post_matches_approved_view(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send("/charter propose balanced")
     await people[0].send(f'/poll "{DRAFT}"')
     await click_vote_buttons(people, *["Yes"] * 4, "Yes", "Abstain", "No", "No")
     await world.advance(days=10)
-    assert_matches_view("result-reply-failed", world.get_message("Rejected:"), question=DRAFT)
+    assert format_view(world.get_message("Rejected:")) == snapshot
 
 
-async def test_tie_offers_a_tiebreak_or_a_new_poll(world: World, twelve_members: list[Actor]) -> None:
+async def test_tie_offers_a_tiebreak_or_a_new_poll(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send('/poll "Where do we meet?" Nairobi, Geneva binding:yes')
     await click_vote_buttons(people, *["Nairobi"] * 5, *["Geneva"] * 5)
     await world.advance(days=7)
-    assert_matches_view("result-reply-tie", world.get_message("Tie."), question="Where do we meet?")
+    assert format_view(world.get_message("Tie.")) == snapshot
     assert "Repeat poll" in (await people[1].send("/poll P-1")).text, "every member can post polls here"
     await people[0].send("/poll P-1")
     assert "such as a future lottery" in " ".join((await people[0].click("Break tie", expect="prompt")).text.split())
 
 
 async def test_failed_card_names_the_stakeholder_group_without_a_majority(
-    world: World, twelve_members: list[Actor]
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
 ) -> None:
     people = twelve_members
     await people[0].send("/charter propose balanced")
     await people[0].send(f'/poll "{DRAFT}"')
     await click_vote_buttons(people, *["Yes"] * 5, "Abstain", "No", "No")
     await world.advance(days=10)
-    assert_matches_view("poll-failed", world.get_message("8 of 12"), **CLOSED_PLACEHOLDERS)
+    assert format_view(world.get_message("8 of 12")) == snapshot
 
 
-async def test_blocked_card_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
+async def test_blocked_card_matches_approved_view(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send("/charter propose consent")
     await people[0].send(f'/poll "{PROPOSAL}"')
@@ -179,55 +187,48 @@ async def test_blocked_card_matches_expected_view(world: World, twelve_members: 
     await people[6].send(f'/objection raise P-1 "{reason}"')
     await click_vote_buttons(people[7:], *["Agree"] * 3)
     await world.advance(days=7)
-    values: dict[str, Any] = {
-        "proposal": PROPOSAL,
-        "who": "chloé",
-        "reason": reason,
-        "closed": "Tue 8 Dec",
-        "id": "P-1",
-    }
-    assert_matches_view("poll-blocked", world.get_message("10 of 12"), **values)
+    assert format_view(world.get_message("10 of 12")) == snapshot
 
 
-async def test_card_without_a_quorum_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
+async def test_card_without_a_quorum_matches_approved_view(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send(f'/poll "{DRAFT}" quorum:1/2')
     await click_vote_buttons(people, "Yes", "Yes")
     await world.advance(days=7)
-    assert_matches_view("poll-noquorum", world.get_message("P-1"), **CLOSED_PLACEHOLDERS)
+    assert format_view(world.get_message("P-1")) == snapshot
 
 
-async def test_short_poll_with_few_votes_is_shown_as_non_binding(world: World, twelve_members: list[Actor]) -> None:
+async def test_short_poll_with_few_votes_is_shown_as_non_binding(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send(f'/poll "{DRAFT}" closes:"in 2 days"')
-    assert_matches_view(
-        "posted-soon", world.last_response, question=DRAFT, closes="Thu 3 Dec, 09:00", until="Fri 4 Dec"
-    )
+    assert format_view(world.last_response) == snapshot(name="posted-soon")
     await click_vote_buttons(people, "Yes", "Yes", "No")
     await world.advance(days=2)
-    assert_matches_view("poll-advice", world.get_message("3 of 12"), **{**CLOSED_PLACEHOLDERS, "closed": "Thu 3 Dec"})
+    assert format_view(world.get_message("3 of 12")) == snapshot(name="poll-advice")
 
 
-async def test_canceled_card_matches_expected_view(world: World, twelve_members: list[Actor]) -> None:
+async def test_canceled_card_matches_approved_view(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
     await people[0].send(f'/poll "{DRAFT}"')
     reason = "The board meets later. We ask again in January."
     await people[0].send(f'/poll cancel P-1 "{reason}"')
-    values: dict[str, Any] = {
-        "question": DRAFT,
-        "name": "ana",
-        "closed": "Tue 1 Dec",
-        "id": "P-1",
-    }
-    assert_matches_view("poll-cancelled", world.get_message("P-1"), reason=reason, **values)
+    assert format_view(world.get_message("P-1")) == snapshot
     assert reason in (await people[1].send("/poll P-1")).text
 
 
-async def test_new_poll_form_and_reply_match_expected_views(world: World, twelve_members: list[Actor]) -> None:
+async def test_new_poll_form_and_reply_match_approved_views(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     people = twelve_members
-    assert_matches_view("new-poll", await people[0].open_form("/poll"))
+    assert format_view(await people[0].open_form("/poll")) == snapshot(name="new-poll")
     await people[0].send(f'/poll "{DRAFT}" quorum:1/2')
-    assert_matches_view("posted", world.last_response, question=DRAFT, m=12, closes="Tue 8 Dec, 09:00")
+    assert format_view(world.last_response) == snapshot(name="posted")
 
 
 async def test_polls_that_close_together_share_a_result_post(world: World, twelve_members: list[Actor]) -> None:

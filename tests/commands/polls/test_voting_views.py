@@ -2,34 +2,40 @@
 
 from __future__ import annotations
 
+from syrupy.assertion import SnapshotAssertion
+
 from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
-from tests.support.chat.expected_views import assert_matches_view, render_notation
+from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.twelve_members import DRAFT, VENUES
 
 CLOSING_TIME = "Tue 8 Dec, 09:00"
 
 
-async def test_vote_is_confirmed_and_can_be_changed(world: World, twelve_members: list[Actor]) -> None:
+async def test_vote_is_confirmed_and_can_be_changed(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     ana, ben, *_ = twelve_members
     await ana.send(f'/poll "{DRAFT}"')
     await ben.click("Yes", on="P-1")
-    assert_matches_view("voted", world.last_response, closes=CLOSING_TIME)
+    assert format_view(world.last_response) == snapshot
     await ben.click("Yes", on="P-1")
     assert render_notation(world.last_response) == ["You have already voted **yes**.", "[Add reason]"]
     await ben.click("No", on="P-1")
     assert render_notation(world.last_response) == ["Your vote has been changed to **no**.", "[Add reason]"]
 
 
-async def test_reason_is_saved_with_the_vote_and_shown_after_closing(world: World, twelve_members: list[Actor]) -> None:
+async def test_reason_is_saved_with_the_vote_and_shown_after_closing(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     ana, ben, *_ = twelve_members
     await ana.send(f'/poll "{DRAFT}"')
     await ben.click("Yes", on="P-1")
     await ben.click("Add reason", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
-    assert_matches_view("reason-window", form)
+    assert format_view(form) == snapshot
     assert (await ben.submit_form(form, reason="It is short.")).text == "Saved: “It is short.”"
     response = await ben.send('/vote P-1 no "It is long."')
     assert response.text.splitlines()[:2] == ["Your vote has been changed to no.", "Saved: “It is long.”"]
@@ -47,13 +53,15 @@ async def test_secret_vote_is_confirmed_and_takes_no_reason(world: World, twelve
     assert rejected.error_code is ErrorCode.MALFORMED
 
 
-async def test_approval_form_saves_and_prefills_several_options(world: World, twelve_members: list[Actor]) -> None:
+async def test_approval_form_saves_and_prefills_several_options(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     ana, ben, *_ = twelve_members
     await ana.send('/poll "Which days suit you?" options:"Monday, Tuesday, Thursday" method:approval binding:yes')
     await ben.click("Choose options", on="P-1", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
-    assert_matches_view("vote-several", form)
+    assert format_view(form) == snapshot
     await ben.submit_form(form, choice="#1 | #3")
     assert render_notation(world.last_response) == [
         "Your choices: **Monday and Thursday**",
@@ -67,16 +75,18 @@ async def test_approval_form_saves_and_prefills_several_options(world: World, tw
     await ben.send("/vote P-1 Tuesday, Monday")
 
 
-async def test_ranking_form_saves_the_order_and_drops_duplicates(world: World, twelve_members: list[Actor]) -> None:
+async def test_ranking_form_saves_the_order_and_drops_duplicates(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     ana, ben, *_ = twelve_members
     await ana.send(f'/poll "Where do we meet?" options:"{VENUES}, Online" method:ranked binding:yes')
     await ben.click("Rank options", on="P-1", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
-    assert_matches_view("vote-ranked", form)
+    assert format_view(form) == snapshot(name="vote-ranked")
     order = {"choice 1": "#1", "choice 2": "#2", "choice 3": "#3", "choice 4": ""}
     await ben.submit_form(form, **order)
-    assert_matches_view("voted-ranked", world.last_response, closes=CLOSING_TIME)
+    assert format_view(world.last_response) == snapshot(name="voted-ranked")
     await ben.submit_form(form, **{**order, "choice 1": "#2", "choice 3": "#2"})
     assert (
         render_notation(world.last_response)[2] == "You ranked Geneva twice. It has been counted once, in position 1."
@@ -97,19 +107,21 @@ async def test_long_ranking_continues_in_a_second_form(world: World, twelve_memb
     assert response.text.startswith("Your ranking: 1. B2 2. A1 3. C3 4. D4 5. E5 6. G7")
 
 
-async def test_score_form_saves_points(world: World, twelve_members: list[Actor]) -> None:
+async def test_score_form_saves_points(world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion) -> None:
     ana, ben, *_ = twelve_members
     question = "Which topic comes first?"
     await ana.send(f'/poll "{question}" options:"Rural access, Prices, Spectrum" method:score binding:yes')
     await ben.click("Enter scores", on="P-1", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
-    assert_matches_view("vote-score", form)
+    assert format_view(form) == snapshot
     await ben.submit_form(form, **{"choice 1": "#1=5", "choice 2": "", "choice 3": "#3=2"})
     assert render_notation(world.last_response)[0] == "Your scores: **Rural access 5 and Spectrum 2**"
 
 
-async def test_score_form_with_many_options_is_paginated(world: World, twelve_members: list[Actor]) -> None:
+async def test_score_form_with_many_options_is_paginated(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     ana, ben, *_ = twelve_members
     topics = "Rural access, Prices, Spectrum, Schools, Health, Content, Youth"
     await ana.send(f'/poll "Which topic comes first?" options:"{topics}" method:score binding:yes')
@@ -123,7 +135,7 @@ async def test_score_form_with_many_options_is_paginated(world: World, twelve_me
     await ben.click("Next", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
-    assert_matches_view("vote-score-many", form)
+    assert format_view(form) == snapshot
     response = await ben.submit_form(form, **{"choice 6": "#6=0", "choice 7": "#7=1"})
     assert response.text.startswith("Your scores: Rural access 5, Prices 4 and Youth 1")
     assert "There are more options to score." not in response.text
@@ -136,14 +148,16 @@ async def test_score_form_with_many_options_is_paginated(world: World, twelve_me
     assert (await ben.send("/vote P-1 Health=3")).text.startswith("Your scores: Health 3"), "a line says all"
 
 
-async def test_availability_form_saves_yes_maybe_and_none(world: World, twelve_members: list[Actor]) -> None:
+async def test_availability_form_saves_yes_maybe_and_none(
+    world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
     ana, ben, *_ = twelve_members
     times = "9 dec 13:00 | 10 dec 7:00 | 10 dec 19:00"
     await ana.send(f'/poll "When do we talk about the budget?" options:"{times}" method:availability')
     await ben.click("Choose times", on="P-1", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
-    assert_matches_view("vote-times", form, replacements={"Nairobi": "UTC"})
+    assert format_view(form) == snapshot
     empty = await ben.submit_form(form, **{"choice yes": "", "choice maybe": "", "choice none": ""}, expect="refusal")
     assert "Your vote was not saved because nothing was selected." in empty.text
     none = await ben.submit_form(form, **{"choice yes": "", "choice maybe": "", "choice none": "none"})

@@ -1,16 +1,18 @@
-"""Reminder views, compared with the expected views."""
+"""Reminder views, compared with the approved views."""
 
 from __future__ import annotations
 
-from tests.support.chat.expected_views import assert_matches_view, render_notation
+from syrupy.assertion import SnapshotAssertion
+
+from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import World
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 
 
-async def test_confirmation_and_reminder_match_expected_views(world: World) -> None:
+async def test_confirmation_and_reminder_match_approved_views(world: World, snapshot: SnapshotAssertion) -> None:
     (ana,) = await create_group(world, members={"ana": GOVERNMENT})
     await ana.send('/remind "Send the report" "friday 15:00"')
-    assert_matches_view("remind-saved", world.last_response, due="Fri 4 Dec, 15:00", text="Send the report")
+    assert format_view(world.last_response) == snapshot
     await world.advance(days=4)
     assert render_notation(world.get_message("Send the report", "dm:ana")) == [
         "**Reminder:** Send the report",
@@ -18,21 +20,15 @@ async def test_confirmation_and_reminder_match_expected_views(world: World) -> N
     ]
 
 
-async def test_new_reminder_form_matches_expected_view(world: World) -> None:
+async def test_new_reminder_form_matches_approved_view(world: World, snapshot: SnapshotAssertion) -> None:
     (ana,) = await create_group(world, members={"ana": GOVERNMENT})
     await ana.send("/remind", expect="prompt")
-    assert_matches_view("new-reminder", world.last_response)
+    assert format_view(world.last_response) == snapshot
 
 
-async def test_reminder_list_matches_expected_view(world: World) -> None:
+async def test_reminder_list_matches_approved_view(world: World, snapshot: SnapshotAssertion) -> None:
     (ana,) = await create_group(world, members={"ana": GOVERNMENT})
     await ana.send('/remind "Send the report" "friday 15:00"')
     await ana.send('/remind "Write the agenda" "every monday 9:00"')
     await ana.send("/reminder list")
-    assert_matches_view(
-        "my-reminders",
-        world.last_response,
-        text="Send the report",
-        due="Fri 4 Dec, 15:00",
-        text2="Write the agenda",
-    )
+    assert format_view(world.last_response) == snapshot

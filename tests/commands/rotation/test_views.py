@@ -1,11 +1,12 @@
-"""Rotation views, compared with the expected views."""
+"""Rotation views, compared with the approved views."""
 
 from __future__ import annotations
 
 from datetime import timedelta
 
-from tests.support.chat import expected_views
-from tests.support.chat.expected_views import assert_matches_view
+from syrupy.assertion import SnapshotAssertion
+
+from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, create_group
 from tests.support.scenarios.rotations import FIRST_TURN_START, WEEK, list_turn_holders
@@ -22,13 +23,11 @@ async def create_weekly_rotation(world: World) -> tuple[Actor, list[str]]:
     return zed, (await list_turn_holders(world))[:4]
 
 
-async def test_rotation_overview_matches_expected_view(world: World) -> None:
+async def test_rotation_overview_matches_approved_view(world: World, snapshot: SnapshotAssertion) -> None:
     zed, (first, second, third, fourth) = await create_weekly_rotation(world)
     await world.advance(days=8)
-    values = {"who2": first, "ends": "Mon 14 Dec"}
-    then = {f"Next: {second}, x and y": f"Next: {second}, {third} and {fourth}"}
     await world.get_actor(third).send("/rotation show")
-    shown = expected_views.render_notation(world.last_response)
+    shown = render_notation(world.last_response)
     assert shown[:5] == [
         "# Facilitator rotation",
         f"**{first}** until Mon 14 Dec. Backup: {second}.",
@@ -40,8 +39,8 @@ async def test_rotation_overview_matches_expected_view(world: World) -> None:
     await zed.send("/rotation show")
     # Zed shares the turns of civil society with Cleo, and so serves one round after her.
     own_turn = FIRST_TURN_START + ([first, second, third, fourth].index("cleo") + 4) * WEEK
-    values["own"] = f"{own_turn:%a} {own_turn.day} {own_turn:%b %Y}".removesuffix(" 2026")
-    assert_matches_view("rotation", world.last_response, **values, who3=second, name="x", who="y", replacements=then)
+    assert f"{own_turn:%a} {own_turn.day} {own_turn:%b}" in format_view(world.last_response)
+    assert format_view(world.last_response) == snapshot
 
 
 async def test_next_holder_is_asked_and_can_accept_or_decline(world: World) -> None:
@@ -49,17 +48,14 @@ async def test_next_holder_is_asked_and_can_accept_or_decline(world: World) -> N
     await world.advance(hours=6)
     actor = world.get_actor(first)
     await actor.send_dm("/inbox")
-    inbox = expected_views.render_notation(world.last_response)
+    inbox = render_notation(world.last_response)
     assert "**Can you serve as facilitator from Tue 8 Dec?**" in inbox
     assert "[Accept] [Decline]" in inbox
     await actor.click("Accept")
-    assert (
-        expected_views.render_notation(world.last_response)[0]
-        == "Thank you. You will be reminded before your turn starts."
-    )
+    assert render_notation(world.last_response)[0] == "Thank you. You will be reminded before your turn starts."
     await actor.send("/turn no T-1")
     (replacement,) = {(await list_turn_holders(world))[0]}
-    assert expected_views.render_notation(world.last_response) == [
+    assert render_notation(world.last_response) == [
         f"Thank you for responding. {replacement} has been asked instead.",
         "**Rotation turn declined:** Facilitator from Tue 8 Dec.",
         "[Undo]",
@@ -68,14 +64,14 @@ async def test_next_holder_is_asked_and_can_accept_or_decline(world: World) -> N
     await world.advance(days=7, hours=-6)
     await world.advance(hours=-1 + 6, seconds=timedelta(minutes=1).total_seconds())
     await world.get_actor(replacement).send_dm("/inbox")
-    assert "**You are now the facilitator until Mon 14 Dec.**" in expected_views.render_notation(world.last_response)
+    assert "**You are now the facilitator until Mon 14 Dec.**" in render_notation(world.last_response)
     assert second
 
 
 async def test_rotation_forms_have_the_expected_fields(world: World) -> None:
     zed, _ = await create_weekly_rotation(world)
     form = await zed.open_form("/rotation create")
-    assert expected_views.render_notation(form) == [
+    assert render_notation(form) == [
         "= Set up rotation",
         "Role*: <text>",
         "? For example, facilitator.",
@@ -89,7 +85,7 @@ async def test_rotation_forms_have_the_expected_fields(world: World) -> None:
     ]
     await zed.send("/rotation show")
     await zed.click("Assign turn", expect="prompt")
-    assert expected_views.render_notation(world.last_response) == [
+    assert render_notation(world.last_response) == [
         "= Assign turn",
         "Who?*: <person>",
         "Reason*: <text>",
@@ -123,7 +119,7 @@ async def test_new_facilitator_is_told_once_what_needs_them(world: World) -> Non
     await world.get_actor(first).send('/poll "Fund it?" closes:"in 21 days"')
     await world.get_actor(third).send('/object P-1 "Prices are missing."')
     await world.advance(days=7, hours=20)
-    lines = expected_views.render_notation(world.get_message("You take over", f"dm:{second}"))
+    lines = render_notation(world.get_message("You take over", f"dm:{second}"))
     assert lines[:5] == [
         "# You facilitate Tea until Mon 21 Dec",
         f"You take over from {first}.",

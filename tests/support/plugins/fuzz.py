@@ -80,5 +80,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
 @pytest.fixture(autouse=True)
 def repeatable_keys(request: pytest.FixtureRequest) -> Iterator[None]:
     """Derive keys, salts and draws from the test's name, so that no result depends on luck."""
-    with derive_keys_from(request.node.nodeid):
+    # A snapshot can show a draw, which must stay the same when its test is moved.
+    name = request.node.name if "snapshot" in request.fixturenames else request.node.nodeid
+    with derive_keys_from(name):
         yield

@@ -6,7 +6,7 @@ A test that needs a database receives the parameter `backend`, which is "sqlite"
 - Tests marked `postgres` run on both. With `postgres(fuzz=True)`,
   only `make fuzz` uses PostgreSQL.
 - Other tests run on SQLite. With `CONVENOR_ALL_ON_POSTGRES=1` they run on PostgreSQL instead, unless they are
-  marked `sqlite`.
+  marked `sqlite` or compare a snapshot.
 
 Without a server, the PostgreSQL runs are skipped. With `CONVENOR_REQUIRE_POSTGRES=1`, a session fails unless a test
 passed on PostgreSQL.
@@ -60,7 +60,9 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     if "backend" not in metafunc.fixturenames:
         return
     test = metafunc.definition
-    if marker := test.get_closest_marker("postgres"):
+    if "snapshot" in metafunc.fixturenames:  # A snapshot is named after its test, including this parameter.
+        metafunc.parametrize("backend", ["sqlite"])
+    elif marker := test.get_closest_marker("postgres"):
         marks = pytest.mark.fuzz if marker.kwargs.get("fuzz") else ()
         metafunc.parametrize("backend", ["sqlite", pytest.param("postgresql", marks=marks)])
     elif test.path.is_relative_to(_STORAGE_TESTS):

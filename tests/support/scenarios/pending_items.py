@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.blocks import Block, ButtonRow, Paragraph
 from storage.session import UnitOfWork
-from tests.support.chat.expected_views import render_notation
+from tests.support.chat.notation import render_notation
 from tests.support.harness import Actor, World
 
 

@@ -12,7 +12,7 @@ from sqlmodel import col
 from storage.account import delivery_log, notifications
 from storage.engine.outbox import OutboxEntry
 from storage.session import UnitOfWork
-from tests.support.chat.expected_views import render_notation
+from tests.support.chat.notation import render_notation
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 

@@ -3,26 +3,24 @@
 from __future__ import annotations
 
 import pytest
+from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Reply
-from tests.support.chat import expected_views
-from tests.support.chat.expected_views import assert_matches_view
+from tests.support.chat.notation import format_view, render_notation
 from tests.support.docs import new_features
 from tests.support.harness import World
 
 
 @pytest.mark.optional
-async def test_help_lists_more_commands_for_privileged_roles(world: World) -> None:
+async def test_help_lists_more_commands_for_privileged_roles(world: World, snapshot: SnapshotAssertion) -> None:
     ana, ben = world.get_actors("ana", "ben")
     await ana.send('/group create "Tea" rules:balanced')  # Only facilitators can open polls.
     await ben.send("/member join government")
     await ben.send("/help")
     assert isinstance(world.last_response, Reply)
-    assert_matches_view("help", new_features.remove_new_menu_options(world.last_response).blocks)
+    assert format_view(new_features.remove_new_menu_options(world.last_response).blocks) == snapshot
     await ana.send("/help")
-    names = [
-        line.partition(" ")[0] for line in expected_views.render_notation(world.last_response) if line.startswith("`/")
-    ]
+    names = [line.partition(" ")[0] for line in render_notation(world.last_response) if line.startswith("`/")]
     assert names[:6] == ["`/poll`", "`/vote`", "`/rotation", "`/action`", "`/remind`", "`/digest"]
     assert names[9:] == ["`/call`", "`/meet`", "`/manage`"]
     assert "token" not in (await ana.send("/help")).text.casefold()

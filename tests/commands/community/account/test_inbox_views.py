@@ -4,15 +4,16 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from syrupy.assertion import SnapshotAssertion
+
 from bot.blocks import Button
 from bot.domain.members import Role
 from bot.i18n import verbatim_text
 from commands.community.account.views import inbox as views
 from storage.services.activity import GroupActivity
-from tests.support.chat import expected_views
-from tests.support.chat.expected_views import assert_matches_view
+from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import World
-from tests.support.samples.sample_inbox_items import ACTION, GROUP, POLL, TURN, VALUES
+from tests.support.samples.sample_inbox_items import ACTION, GROUP, POLL, TURN
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 
 WSIS = GroupActivity(
@@ -32,21 +33,21 @@ SHORTCUT_BUTTONS = [
 ]
 
 
-def test_inbox_matches_expected_view() -> None:
+def test_inbox_matches_approved_view(snapshot: SnapshotAssertion) -> None:
     shown = views.render_inbox([POLL, ACTION, TURN], 1, [WSIS], None, SHORTCUT_BUTTONS)
-    assert_matches_view("inbox", shown.blocks, **VALUES, who2="Ben")
+    assert format_view(shown.blocks) == snapshot
 
 
 def test_more_than_five_items_are_paginated() -> None:
-    first = expected_views.render_notation(views.render_inbox([POLL] * 7, 1, [WSIS], None, SHORTCUT_BUTTONS))
+    first = render_notation(views.render_inbox([POLL] * 7, 1, [WSIS], None, SHORTCUT_BUTTONS))
     assert first[11:13] == ["And 2 more.", "[Next]"]
-    second = expected_views.render_notation(views.render_inbox([POLL] * 7, 2, [WSIS], None, SHORTCUT_BUTTONS))
+    second = render_notation(views.render_inbox([POLL] * 7, 2, [WSIS], None, SHORTCUT_BUTTONS))
     assert second.index("---") == 5
 
 
 def test_more_than_five_groups_move_to_a_menu() -> None:
     groups = [replace(WSIS, group_id=number, group_name=f"Group {number}") for number in range(1, 8)]
-    assert "[[Other groups|Group 6; Group 7]]" in expected_views.render_notation(
+    assert "[[Other groups|Group 6; Group 7]]" in render_notation(
         views.render_inbox([], 1, groups, None, SHORTCUT_BUTTONS)
     )
 
@@ -59,7 +60,7 @@ async def test_empty_inbox_counts_polls_opened_before_joining(world: World) -> N
     cleo = world.get_actor("cleo")
     await cleo.send("/member join government")
     await cleo.send("/inbox")
-    assert expected_views.render_notation(world.last_response)[:6] == [
+    assert render_notation(world.last_response)[:6] == [
         "# You have no pending items",
         "---",
         "**Tea**",
@@ -73,10 +74,10 @@ async def test_user_without_a_group_is_offered_to_join_or_create_one(world: Worl
     zoe = world.get_actor("zoe")
     await zoe.send_dm("/inbox")
     line = "You are not a member of any group yet. To create one, enter `/manage` in the channel you want to use."
-    assert expected_views.render_notation(world.last_response)[3] == line
+    assert render_notation(world.last_response)[3] == line
     await create_group(world, members={"ana": GOVERNMENT})
     await zoe.send("/inbox")
-    assert expected_views.render_notation(world.last_response)[3:5] == [
+    assert render_notation(world.last_response)[3:5] == [
         "You are not a member of any group yet.",
         "[Join]",
     ]

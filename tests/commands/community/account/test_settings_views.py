@@ -2,28 +2,28 @@
 
 from __future__ import annotations
 
+from syrupy.assertion import SnapshotAssertion
+
 from bot.contracts.interactions import Form
-from tests.support.chat.expected_views import assert_matches_view, format_language_menu
+from tests.support.chat.notation import format_view
 from tests.support.harness import World
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 
 
-async def test_settings_page_matches_expected_view(world: World) -> None:
+async def test_settings_page_matches_approved_view(world: World, snapshot: SnapshotAssertion) -> None:
     (ana,) = await create_group(world, members={"ana": GOVERNMENT})
     await ana.send("/settings zone:Nairobi")
     await ana.send("/settings")
-    change = {"Saturday, Sunday": "Saturday and Sunday", "Slack, Discord": "Console", " [Unlink account]": ""}
-    assert_matches_view("settings", world.last_response, replacements=change)
+    assert format_view(world.last_response) == snapshot
 
 
-async def test_settings_form_is_prefilled_and_saves_changes(world: World) -> None:
+async def test_settings_form_is_prefilled_and_saves_changes(world: World, snapshot: SnapshotAssertion) -> None:
     (ana,) = await create_group(world, members={"ana": GOVERNMENT})
     await ana.send("/settings")
     await ana.click("Change settings", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
-    filled = {"Once a day": "=Once a day", "9:00": "=9:00", "English; French": format_language_menu()}
-    assert_matches_view("settings-window", form, replacements=filled)
+    assert format_view(form) == snapshot
     assert [field.value for field in form.fields] == ["daily", "9", "saturday | sunday", "en", "UTC"]
     response = await ana.submit_form(form, messages="weekly", at="8", quiet="friday", language="en", zone="Nairobi")
     assert (

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import pytest
+from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Form
-from tests.support.chat.expected_views import assert_matches_view
+from tests.support.chat.notation import format_view
 from tests.support.harness import World
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 from tests.support.scenarios.poll_group import list_audit_kinds
@@ -82,7 +83,9 @@ async def test_early_close_ignores_departed_and_absent_members_and_keeps_the_quo
     await ana.send("/poll close P-1 confirmed:yes")
 
 
-async def test_departures_are_reported_and_memberships_end_after_a_month(world: World) -> None:
+async def test_departures_are_reported_and_memberships_end_after_a_month(
+    world: World, snapshot: SnapshotAssertion
+) -> None:
     ana, ben, cleo, dan, *_ = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
     await ana.send('/action add "Minutes" who:@ben due:friday')
     for actor in (ben, cleo, dan):
@@ -90,7 +93,7 @@ async def test_departures_are_reported_and_memberships_end_after_a_month(world: 
     (notification,) = (await world.advance(days=1)).list_dms("ana")
     assert "3 members have left the channel: ben, cleo and dan." in notification
     message = world.get_message("They cannot read", "dm:ana").blocks
-    assert_matches_view("gone", message[:2], who="ben", who2="cleo", who3="dan")
+    assert format_view(message[:2]) == snapshot
     await ana.click("Remove from group", expect="prompt")
     assert isinstance(world.last_response, Form)
     await ana.submit_form(world.last_response, reason="They left.")

@@ -5,12 +5,13 @@ from __future__ import annotations
 from random import Random  # noqa: TID251 - the same orders in each run
 
 import pytest
+from syrupy.assertion import SnapshotAssertion
 
 from adapters.console.users import MAIN_CHANNEL, make_console_account, make_console_channel
 from bot.contracts.interactions import Form
 from bot.domain.members import Role
 from storage.members import sync_state
-from tests.support.chat.expected_views import assert_matches_view
+from tests.support.chat.notation import format_view
 from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor, World
 from tests.support.scenarios.elections import (
@@ -25,7 +26,9 @@ from tests.support.scenarios.poll_group import list_audit_facts
 from tests.support.snapshot import cached_setup
 
 
-async def test_recall_is_a_seven_day_poll_with_a_quorum_and_a_cooldown(world: World) -> None:
+async def test_recall_is_a_seven_day_poll_with_a_quorum_and_a_cooldown(
+    world: World, snapshot: SnapshotAssertion
+) -> None:
     """For comparison, an IETF recall needs 20 signatures and a committee (RFC 8713, section 7)."""
     ana, ben, chi, dan, eve, fay = await import_electorate(world, "ben", "chi", "dan", "eve", "fay")
     await ana.send("/member role @chi coordinator")
@@ -40,16 +43,7 @@ async def test_recall_is_a_seven_day_poll_with_a_quorum_and_a_cooldown(world: Wo
     await ben.click("Propose replacement", expect="prompt")
     assert isinstance(world.last_response, Form)
     await ben.submit_form(world.last_response)
-    assert_matches_view(
-        "instead",
-        world.get_message("as coordinator?"),
-        who="chi",
-        who2="ben",
-        closes="Tue 8 Dec, 09:00",
-        n=0,
-        m=6,
-        id="P-1",
-    )
+    assert format_view(world.get_message("as coordinator?")) == snapshot
     for line in ("/poll P-1 close", '/poll P-1 cancel "No"', '/poll P-1 until "in 300 days" "Later"'):
         await chi.send(line, expect="refusal")
     await cast_election_votes("yes", ben, dan, on="P-1")

@@ -4,27 +4,21 @@ from __future__ import annotations
 
 import sqlalchemy as sa
 from sqlmodel import col
+from syrupy.assertion import SnapshotAssertion
 
 from storage.engine.idempotency import StoredDraft
-from tests.support.chat.expected_views import assert_matches_view, render_notation
+from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import World
 
 _VOTE_DRAFTS = sa.select(col(StoredDraft.arguments)).where(col(StoredDraft.command_path) == "poll vote")
 
 
-async def test_vote_by_a_non_member_is_cast_after_joining(world: World) -> None:
+async def test_vote_by_a_non_member_is_cast_after_joining(world: World, snapshot: SnapshotAssertion) -> None:
     ana, ben, cat = world.get_actors("ana", "ben", "cat")
     await ana.send('/group create "Tea"')
     await ana.send('/poll "Send it?"')
     await ben.click("Yes", on="P-1", expect="refusal")
-    assert_matches_view(
-        "join-and-vote",
-        world.last_response,
-        replacements={
-            "Government; Private sector; Civil society; Youth": "Government; Private sector; Civil society; "
-            "Technical community"
-        },
-    )
+    assert format_view(world.last_response) == snapshot
     response = await ben.click("Civil society")
     assert response.text.startswith("Welcome to Tea. You voted yes.")
     assert render_notation(world.last_response)[-1] == "[Leave group]"

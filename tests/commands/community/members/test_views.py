@@ -2,25 +2,27 @@
 
 from __future__ import annotations
 
+from syrupy.assertion import SnapshotAssertion
+
 from bot.contracts.interactions import Form, Reply
 from bot.domain.members import JoinPolicy
-from tests.support.chat.expected_views import assert_matches_view, render_notation
+from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import World
 from tests.support.scenarios.groups import FOUNDER_ONLY, create_group
 from tests.support.scenarios.new_groups import activate_group
 
 
 def render_last_reply(world: World) -> list[str]:
-    """Return the last reply in the notation of the expected views."""
+    """Return the last reply in the notation of the approved views."""
     assert isinstance(world.last_response, Reply)
     return render_notation(world.last_response)
 
 
-async def test_one_click_joins_the_group(world: World) -> None:
+async def test_one_click_joins_the_group(world: World, snapshot: SnapshotAssertion) -> None:
     ana, ben = world.get_actors("Ana", "Ben")
     await ana.send('/group create "Tea"')
     await ben.click("Civil society")
-    assert_matches_view("welcome", world.last_response, group="Tea", seat="civil society")
+    assert format_view(world.last_response) == snapshot
     await ben.send("/join", expect="refusal")
     assert render_last_reply(world) == [
         "You are already a member. Your stakeholder group is civil society.",
@@ -55,7 +57,7 @@ async def test_added_member_is_welcomed_on_their_first_click(world: World) -> No
     assert "Welcome" not in render_last_reply(world)[0]
 
 
-async def test_approval_view_shows_the_matching_invitation(world: World) -> None:
+async def test_approval_view_shows_the_matching_invitation(world: World, snapshot: SnapshotAssertion) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     await activate_group(world, join_policy=JoinPolicy.APPROVED)
     await ana.send('/member import "Kaja Petersen, government, facilitator"')
@@ -63,29 +65,27 @@ async def test_approval_view_shows_the_matching_invitation(world: World) -> None
     await kaja.send("/join civil society")
     await ana.send("/member approve")
     assert isinstance(world.last_response, Reply)
-    names = {"who": "Kaja Petersen", "seat": "Civil society", "address": "a@b"}
-    numbered = {"**Kaja Petersen has asked": "**Kaja Petersen 3 has asked", " Email: a@b.": ""}
-    assert_matches_view("let-in", world.last_response.blocks[1:], replacements=numbered, **names)
+    assert format_view(world.last_response.blocks[1:]) == snapshot
 
 
-async def test_many_joins_are_summarized_in_one_line(world: World) -> None:
+async def test_many_joins_are_summarized_in_one_line(world: World, snapshot: SnapshotAssertion) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     await activate_group(world, join_policy=JoinPolicy.OPEN)
     for person in world.get_actors(*(f"p{number}" for number in range(6))):
         await person.send("/join government")
     await ana.send("/inbox")
     assert isinstance(world.last_response, Reply)
-    assert_matches_view("crowd", world.last_response.blocks[1:3], group="Tea WG", replacements={"6 people": "5 people"})
+    assert format_view(world.last_response.blocks[1:3]) == snapshot
 
 
-async def test_removal_form_matches_expected_view(world: World) -> None:
+async def test_removal_form_matches_approved_view(world: World, snapshot: SnapshotAssertion) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     await activate_group(world, join_policy=JoinPolicy.OPEN)
     await world.get_actor("hal").send("/join government")
     await ana.send("/member show @hal")
     await ana.click("Remove", expect="prompt")
     assert isinstance(world.last_response, Form)
-    assert_matches_view("remove-window", world.last_response, who="hal")
+    assert format_view(world.last_response) == snapshot
 
 
 async def test_applicant_appears_in_the_coordinators_inbox(world: World) -> None:

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from tests.support.chat.expected_views import assert_matches_view
+from syrupy.assertion import SnapshotAssertion
+
+from tests.support.chat.notation import format_view
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 
 
-async def test_privacy_page_matches_expected_view(world: World) -> None:
+async def test_privacy_page_matches_approved_view(world: World, snapshot: SnapshotAssertion) -> None:
     _, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await ben.send("/privacy")
-    assert_matches_view("my-data", world.last_response)
+    assert format_view(world.last_response) == snapshot
 
 
 async def test_audit_log_lists_entries_and_verifies_a_hash(world: World) -> None:

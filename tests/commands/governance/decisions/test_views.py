@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from tests.support.chat.expected_views import assert_matches_view, render_notation
+from syrupy.assertion import SnapshotAssertion
+
+from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.pending_items import get_pending_item
@@ -31,22 +33,17 @@ async def close_poll_with_objection(
     return actors
 
 
-async def test_proposer_is_asked_to_determine_the_outcome(world: World) -> None:
+async def test_proposer_is_asked_to_determine_the_outcome(world: World, snapshot: SnapshotAssertion) -> None:
     ana, *_ = await close_poll_with_objection(world)
     assert (
         render_notation(world.get_message("P-1"))[1]
         == "! **Closed.** ana will determine the outcome by Tue 22 Dec, 09:00."
     )
     inbox_item = await get_pending_item(world, ana, "Please determine")
-    assert_matches_view("outcome-asked", inbox_item, proposal=PROPOSAL, replacements={"9 voted": "2 voted"})
+    assert format_view(inbox_item) == snapshot(name="outcome-asked")
     await ana.send("/inbox")
     await ana.click("Determine outcome", expect="prompt")
-    default_choices = "Consensus; Rough consensus; Strong support; No consensus"
-    assert_matches_view(
-        "outcome-window",
-        world.last_response,
-        replacements={default_choices: "Rough consensus; No rough consensus"},
-    )
+    assert format_view(world.last_response) == snapshot(name="outcome-form")
 
 
 @cached_setup
@@ -56,18 +53,10 @@ async def determine_rough_consensus(world: World, *rules: str) -> list[Actor]:
     return actors
 
 
-async def test_outcome_card_and_announcement_match_expected_views(world: World) -> None:
+async def test_outcome_card_and_announcement_match_approved_views(world: World, snapshot: SnapshotAssertion) -> None:
     await determine_rough_consensus(world)
     silence = "**Private sector did not vote.** Its only member was notified."
-    assert_matches_view(
-        "outcome-card",
-        world.get_message("P-1"),
-        proposal=PROPOSAL,
-        name="ana",
-        until="Mon 15 Feb 2027",
-        id="P-1",
-        replacements={"10 of 12": "3 of 4", "**Youth did not vote.** Its 2 members were notified.": silence},
-    )
+    assert format_view(world.get_message("P-1")) == snapshot
     assert render_notation(world.get_message("Rough consensus.")) == [
         PROPOSAL,
         f"✓ **Rough consensus.** Determined by ana. This outcome can be challenged until Mon 15 Feb 2027. {silence}",

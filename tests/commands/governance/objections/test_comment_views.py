@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from tests.support.chat.expected_views import assert_matches_view
+from syrupy.assertion import SnapshotAssertion
+
+from tests.support.chat.notation import format_view
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 
@@ -19,22 +21,11 @@ async def open_comment_period(world: World) -> tuple[Actor, Actor, Actor]:
     return ana, ben, world.get_actor("zoe")
 
 
-async def test_comment_form_and_card_match_expected_views(world: World) -> None:
+async def test_comment_form_and_card_match_approved_views(world: World, snapshot: SnapshotAssertion) -> None:
     ana, ben, zoe = await open_comment_period(world)
     await ben.click("Comment", on="P-1", expect="prompt")
-    assert_matches_view("comment-window", world.last_response, proposal=DRAFT)
+    assert format_view(world.last_response) == snapshot(name="comment-form")
     await ben.send(f'/comment P-1 "{COMMENT_TEXT}"')
     await zoe.send('/comment P-1 "It is short" opinion:good')
     await ana.send('/objection respond O-1 "Section 2 has them now." changes')
-    assert_matches_view(
-        "comment-card",
-        world.get_message("P-1"),
-        proposal=DRAFT,
-        closes="Thu 10 Dec, 09:00",
-        n=2,
-        m=1,
-        page="here",
-        name="ana",
-        id="P-1",
-        replacements={"Web page: here. ": ""},  # No web server runs in this test.
-    )
+    assert format_view(world.get_message("P-1")) == snapshot(name="comment-card")

@@ -7,7 +7,7 @@ import pytest
 from bot.blocks import Tone
 from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
-from tests.support.chat.expected_views import render_notation
+from tests.support.chat.notation import render_notation
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group
 from tests.support.scenarios.poll_group import send_batch

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from syrupy.assertion import SnapshotAssertion
+
 from bot.contracts.interactions import Form
-from tests.support.chat.expected_views import assert_matches_view
+from tests.support.chat.notation import format_view
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.pending_items import get_pending_item
@@ -21,45 +23,28 @@ async def open_consent_poll(world: World) -> list[Actor]:
     return actors
 
 
-async def test_object_button_opens_a_form_that_casts_the_vote(world: World) -> None:
+async def test_object_button_opens_a_form_that_casts_the_vote(world: World, snapshot: SnapshotAssertion) -> None:
     ana, _, chloe, _ = await open_consent_poll(world)
     await chloe.click("Object", on="P-1", expect="prompt")
-    assert_matches_view("object-window", world.last_response, replacements={"P-2": "P-1"})
+    assert format_view(world.last_response) == snapshot(name="object-form")
     assert isinstance(world.last_response, Form)
     await chloe.submit_form(world.last_response, text=REASON, resolve="Add the chapter.")
-    assert_matches_view("objected", world.last_response, reason=REASON, name="ana")
-    assert_matches_view(
-        "poll-consent",
-        world.get_message("P-1"),
-        proposal=PROPOSAL,
-        closes="Tue 8 Dec, 09:00",
-        n=1,
-        m=4,
-        replacements={
-            "○○○ Government: 0 of 3": "○ Government: 0 of 1",
-            "○○○ Private sector: 0 of 3": "○ Private sector: 0 of 1",
-            "●○○○ Civil society: 1 of 4": "●○ Civil society: 1 of 2",
-            "-# ○○ Youth: 0 of 2": "",
-        },
-        who="chloé",
-        reason=REASON,
-        name="ana",
-        id="P-1",
-    )
+    assert format_view(world.last_response) == snapshot(name="objected")
+    assert format_view(world.get_message("P-1")) == snapshot(name="poll-consent")
     inbox_item = await get_pending_item(world, ana, "has objected")
-    assert_matches_view("objection-asks", inbox_item, who="chloé", proposal=PROPOSAL, reason=REASON)
+    assert format_view(inbox_item) == snapshot(name="objection-asks")
 
 
-async def test_objector_is_asked_whether_the_response_resolves_it(world: World) -> None:
+async def test_objector_is_asked_whether_the_response_resolves_it(world: World, snapshot: SnapshotAssertion) -> None:
     ana, _, chloe, _ = await open_consent_poll(world)
     await chloe.send(f'/object P-1 "{REASON}"')
     await ana.send("/objection show O-1")
     await ana.click("Respond", expect="prompt")
-    assert_matches_view("answer-window", world.last_response, replacements={"Chloé": "chloé"})
+    assert format_view(world.last_response) == snapshot(name="answer-form")
     assert isinstance(world.last_response, Form)
     await ana.submit_form(world.last_response, text="Chapter 4 has them now.", resolution="changes")
     answered = await get_pending_item(world, chloe, "has responded")
-    assert_matches_view("objection-answered", answered, proposal=PROPOSAL, name="ana", reply="Chapter 4 has them now.")
+    assert format_view(answered) == snapshot(name="objection-answered")
     response = await chloe.send("/objection resolve O-1")
     assert (
         response.text

@@ -5,11 +5,12 @@ from __future__ import annotations
 import asyncio
 
 import pytest
+from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Form, Reply
 from bot.domain.members import Role
 from bot.domain.random_draw import draw_random_order
-from tests.support.chat.expected_views import assert_matches_view
+from tests.support.chat.notation import format_view
 from tests.support.database.database_dump import dump_cells, list_columns_containing
 from tests.support.harness import Actor, World
 from tests.support.samples.published_elections import KUBERNETES, parse_ballots
@@ -27,25 +28,15 @@ from tests.support.scenarios.poll_group import list_audit_facts
 DRAW_SEED = "3 7 21 31"
 
 
-async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World) -> None:
+async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World, snapshot: SnapshotAssertion) -> None:
     ana, ben, chi, dan, eve, fay = await import_electorate(world, "ben", "chi", "dan", "eve", "fay")
     await ana.send('/member role @ben coordinator until:"31 january 2027"')
     await ana.send('/member role @eve coordinator until:"31 january 2027"')
     await ana.send('/member role @fay coordinator until:"30 june 2027"')
-    assert_matches_view("election-window", await ana.open_form("/member elect"))
+    assert format_view(await ana.open_form("/member elect")) == snapshot(name="election-form")
     assert "Terms of office that end with this election: ben and eve." in (await ana.send(OPEN_ELECTION_LINE)).text
     await nominate_selves(ben, chi, dan)
-    assert_matches_view(
-        "names",
-        world.get_message("candidates:"),
-        who="ben",
-        who2="chi",
-        who3="dan",
-        name="ana",
-        closes="Tue 1 Dec, 10:00",
-        k=3,
-        id="P-1",
-    )
+    assert format_view(world.get_message("candidates:")) == snapshot(name="names")
     assert "already in progress" in (await ana.send(OPEN_ELECTION_LINE, expect="refusal")).text
 
     assert "Secret ballot" in (await world.advance(hours=1)).get_post()

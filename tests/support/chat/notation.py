@@ -1,16 +1,26 @@
-"""Compare the bot's messages and forms with the reference views in `expected_views.md`.
+"""A text notation for messages and forms, in which their approved snapshots are stored.
 
 Example:
-    assert_matches_view("poll-yesno", world.get_message("P-1"), question="Send it?", n=7, ...)
+    assert format_view(world.get_message("P-1")) == snapshot
+
+In a message:
+    # text, -# text, > text     heading, footnote, quotation
+    **text**, ⟦text⟧            bold text, a note that Convenor adds to a name or to a user's text
+    [A] [+B] [!C]               plain, primary and danger buttons
+    [[Label|A; B]]              a select menu and its options
+
+In a form:
+    = Title | subtitle
+    Label*: <select: A; =B>     a required field, its type and its options, of which B is the default
+    ? text                      the hint for the field above
+    > text                      the submit button
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from datetime import datetime
-from functools import cache
-from pathlib import Path
 from typing import assert_never
 
 from adapters.common.text_charts import render_chart_lines
@@ -40,63 +50,23 @@ from bot.blocks import (
 )
 from bot.contracts.interactions import FieldType, Form, FormField, MessageContent, Reply, UserLocale
 from bot.frozen import frozen
-from bot.i18n import LazyText, ShortDateArg, verbatim_text
-from bot.i18n.catalog import get_native_language_name, list_languages
+from bot.i18n import LazyText, ShortDateArg
 from bot.rendering.formatter import PlainMarkup, format_full_datetime, format_short_date, format_text
 from bot.rendering.plain_text import format_quote, render_table_rows_as_lines
 from tests.adapters.discord.limit_checks import serialize_components
 from tests.support.harness import START
 
-EXPECTED_VIEWS_PATH = Path(__file__).with_name("expected_views.md")
-
-_PLACEHOLDER = re.compile(r"\{(\w+)(?::\w+)?\}")
+_AUDIT_CHECKPOINT = re.compile(r"\b\d+\.[\w-]{43}")
 
 
-@cache
-def load_expected_views() -> dict[str, list[str]]:
-    """Parse `expected_views.md` and return the lines of each view, by name."""
-    text = EXPECTED_VIEWS_PATH.read_text(encoding="utf-8")
-    views = re.findall(r"^```surface (\S+)\n((?:.*\n)*?)```$", text, re.MULTILINE)
-    return {name: [line for line in body.splitlines() if line] for name, body in views}
+def format_view(content: Sequence[Block] | Reply | MessageContent | Form) -> str:
+    """Format a message or a form for a snapshot."""
+    return mask_audit_hash("\n".join(render_notation(content)))
 
 
-def format_language_menu() -> str:
-    """Format the options of a menu of all supported languages. The reference views list only two."""
-    return "=" + "; ".join(
-        format_text(verbatim_text(get_native_language_name(code)), UserLocale(), PlainMarkup())
-        for code in list_languages()
-    )
-
-
-def assert_matches_view(
-    name: str,
-    content: Sequence[Block] | Reply | MessageContent | Form,
-    /,
-    *,
-    replacements: Mapping[str, str] = {},
-    **values: object,
-) -> None:
-    """Assert that content matches a reference view.
-
-    Args:
-        name: The name of the view in `expected_views.md`.
-        content: The blocks, reply, message or form to check.
-        replacements: Text to replace in the reference view, such as `{"7 yes": "2 yes"}`.
-        **values: Values for the view's placeholders.
-    """
-    view = load_expected_views()[name]
-    expected = [_fill_placeholders(line, values) for line in view]
-    for old, new in replacements.items():
-        assert any(old in line for line in expected), f"{old!r} is not in {name}"
-        expected = [changed for line in expected if (changed := line.replace(old, new))]
-    assert render_notation(content) == expected
-
-
-def _fill_placeholders(line: str, values: dict[str, object]) -> str:
-    return _PLACEHOLDER.sub(lambda match: str(values[match[1]]), line)
-
-
-# Rendering in the notation of expected_views.md
+def mask_audit_hash(text: str) -> str:
+    """Mask the audit log's hash, which differs with every entry and key."""
+    return _AUDIT_CHECKPOINT.sub("<hash>", text)
 
 
 @frozen
@@ -126,7 +96,7 @@ _MARKUP = _NotationMarkup()
 
 
 def render_notation(content: Sequence[Block] | Reply | MessageContent | Form) -> list[str]:
-    """Render content in the notation of `expected_views.md`, as a list of non-empty lines."""
+    """Render content as a list of non-empty lines."""
     if isinstance(content, Form):
         return [line for line in _render_form(content) if line]
     blocks, locale = _get_blocks_and_locale(content)
