@@ -1,4 +1,4 @@
-"""A report of the messages that are shown in English because a translation is missing.
+"""A report of the messages that are shown in English because a translation is missing or fuzzy.
 
 `make check` runs it. It never fails, because the author of a message need not know six languages.
 """
@@ -12,7 +12,7 @@ from scripts.update_catalogs import (
     EnglishMessageForms,
     build_message_template,
     get_message_id,
-    list_translated_forms,
+    list_translated,
     read_catalog,
 )
 
@@ -24,11 +24,7 @@ def list_untranslated(languages: Iterable[str]) -> dict[EnglishMessageForms, lis
     template = [message for message in build_message_template() if message.id]
     missing: dict[EnglishMessageForms, list[str]] = {}
     for language in languages:
-        translated = {
-            (entry.context, get_message_id(entry))
-            for entry in read_catalog(language)
-            if all(list_translated_forms(entry))
-        }
+        translated = {(entry.context, get_message_id(entry)) for entry in list_translated(read_catalog(language))}
         for message in template:
             if (message.context, get_message_id(message)) not in translated:
                 missing.setdefault(get_message_id(message), []).append(language)

@@ -20,8 +20,7 @@ from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from babel.messages.catalog import Catalog, Message
-from babel.messages.pofile import write_po
+from babel.messages.catalog import Message
 
 from adapters.console.gateway import RecordedMessage as ChannelPost
 from adapters.console.play import run_script_line
@@ -37,7 +36,14 @@ from bot.rendering.plain_text import (
     render_plain_text,
     render_push_notification_text,
 )
-from scripts.update_catalogs import build_message_template, get_message_id, read_catalog
+from scripts.update_catalogs import (
+    build_message_template,
+    format_catalog,
+    get_message_id,
+    list_translated,
+    make_catalog,
+    read_catalog,
+)
 from tests.support.harness import World
 from tests.support.web import site
 
@@ -261,8 +267,8 @@ def get_message_key(message: Message) -> MessageKey:
 
 def list_missing_keys(language: str, keys: Iterable[MessageKey]) -> list[MessageKey]:
     """List those of the messages that have no translation in a language."""
-    messages = read_catalog(language) if language in catalog.list_languages() else ()
-    translated = {get_message_key(message) for message in messages if message.string and all(message.string)}
+    messages = list_translated(read_catalog(language)) if language in catalog.list_languages() else ()
+    translated = {get_message_key(message) for message in messages}
     return [key for key in keys if key not in translated]
 
 
@@ -284,15 +290,17 @@ def main(language: str) -> None:
     week = asyncio.run(_collect_in_new_world(WEEK_SCRIPT))
     month = {text: line for text, line in asyncio.run(_collect_in_new_world(MONTH, PAGES)).items() if text not in week}
     messages = {get_message_key(message): message for message in build_message_template()}
-    missing = Catalog(locale=language, fuzzy=False)
+    missing = make_catalog(language)
+    if language in catalog.list_languages():  # Its plural forms can differ from Babel's.
+        missing.mime_headers = read_catalog(language).mime_headers
     for step, seen in (("week", week), ("month", month)):
         remaining = list_missing_keys(language, seen)
         print(f"{step}: {len(remaining)} texts to translate", file=sys.stderr)
         for key in remaining:
             message = messages[key]
             comment = f"{step}, {seen[key]}"
-            missing.add(message.id, context=message.context, auto_comments=[comment])
-    write_po(sys.stdout.buffer, missing, width=100)
+            missing.add(message.id, context=message.context, locations=message.locations, auto_comments=[comment])
+    sys.stdout.buffer.write(format_catalog(missing, is_sorted=False).encode())
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""A translators' tool that updates the catalogues from the messages in the source code.
+"""Extract the messages into `convenor.pot`, and merge that into the catalogues with GNU gettext.
 
 Usage:
 
@@ -13,15 +13,17 @@ Python extractor misses those that are nested in the arguments of others.
 from __future__ import annotations
 
 import ast
-import io
 import re
+import shutil
+import subprocess
 import sys
 from collections.abc import Iterator
 from functools import cache
+from importlib.metadata import version
 from pathlib import Path
 
 from babel.messages.catalog import Catalog, Message
-from babel.messages.pofile import read_po, write_po
+from babel.messages.pofile import generate_po, read_po
 from jinja2 import Environment, nodes
 
 from bot.framework.signature import get_signature
@@ -31,6 +33,7 @@ from commands import FEATURES
 from commands.governance.charters.selectors import load_presets
 
 PROJECT_ROOT = LOCALES_DIR.parent.parent
+POT_PATH = LOCALES_DIR / "convenor.pot"
 SCANNED_PACKAGES = ("bot", "adapters", "commands", "storage")
 _SKIPPED_FILES = frozenset(("bot/i18n/__init__.py", "bot/rendering/reply_json.py"))
 """Modules that rebuild existing messages from variables."""
@@ -40,17 +43,23 @@ _TEMPLATE_LITERAL_COUNTS = {"_": 1, "ngettext": 2}
 """The same for the functions of templates."""
 _PLACEHOLDERS_ONLY = re.compile(r"(\{\w+\}|\s)*")
 
-_PLURAL_FORMS = {
-    "ar": "nplurals=6; plural=(n==0 ? 0 : n==1 ? 1 : n==2 ? 2 : n%100>=3 && n%100<=10 ? 3 : n%100>=11 ? 4 : 5);"
-}
-"""Overrides for languages whose plural forms Babel orders differently from translators' tools."""
-
 EnglishMessageForms = tuple[str, ...]
 """An English text, or its singular and plural."""
 
 
 class ExtractionError(Exception):
     """A message that cannot be extracted for translation, with its location and the reason."""
+
+
+def make_catalog(language: str | None = None) -> Catalog:
+    """Make an empty catalogue with the standard headers. Without a language, it is a template."""
+    return Catalog(
+        locale=language,
+        project="Convenor",
+        version=version("convenor"),
+        header_comment="# The messages of Convenor, under the same licence. See docs/development/translating.md.",
+        fuzzy=False,
+    )
 
 
 def extract_messages(root: Path = PROJECT_ROOT) -> Catalog:
@@ -60,7 +69,7 @@ def extract_messages(root: Path = PROJECT_ROOT) -> Catalog:
         ExtractionError: A message is not a literal, or one singular has two plurals, which a catalogue
             cannot tell apart.
     """
-    template = Catalog(fuzzy=False)
+    template = make_catalog()
     plurals: dict[str, str] = {}
     for file in list_source_files(root):
         name = file.relative_to(root).as_posix()
@@ -73,7 +82,7 @@ def extract_messages(root: Path = PROJECT_ROOT) -> Catalog:
                     f"{name}:{line}: {singular!r} has another plural elsewhere: {plurals[singular]!r}"
                 )
             if context or not _PLACEHOLDERS_ONLY.fullmatch(singular):
-                template.add(message_id if plural else singular, context=context)
+                template.add(message_id if plural else singular, context=context, locations=[(name, line)])
     return template
 
 
@@ -93,7 +102,7 @@ def build_message_template() -> Catalog:
     """
     template = extract_messages()
     for charter in load_presets().values():
-        template.add(charter.title)
+        template.add(charter.title, auto_comments=["The title of a charter preset."])
     entries = [
         (message.id, message.context or "") for message in template if message.id and isinstance(message.id, str)
     ]
@@ -107,7 +116,7 @@ def build_message_template() -> Catalog:
             continue
         for param in get_signature(command).params:
             if not param.type.hidden:
-                template.add(f"{param.name}:")
+                template.add(f"{param.name}:", auto_comments=["A parameter that people type: one word and a colon."])
     return template
 
 
@@ -174,66 +183,64 @@ def read_catalog(language: str) -> Catalog:
         return read_po(opened, locale=language)
 
 
-def update_catalog(catalog: Catalog, template: Catalog) -> bytes:
-    """Update a catalogue to have exactly the template's messages, and return it as a `.po` file.
+def list_translated(catalog: Catalog) -> list[Message]:
+    """List the entries that users see, which are complete and not fuzzy."""
+    return [message for message in catalog if message.id and not message.fuzzy and all(list_translated_forms(message))]
 
-    A message whose English text has changed loses its translation.
-    """
-    catalog.update(template, no_fuzzy_matching=True, update_header_comment=False)
+
+def format_catalog(catalog: Catalog, *, is_sorted: bool = True) -> str:
+    """Format a catalogue as a `.po` file. References have no line numbers, which would change with every edit."""
     for message in catalog:
-        # Earlier wordings would only add noise to the file.
-        message.previous_id = []
-    body = io.BytesIO()
-    write_po(body, catalog, width=100, omit_header=True, sort_output=True, ignore_obsolete=True)
-    return _format_header(catalog).encode() + body.getvalue()
+        message.flags.discard("python-format")  # Babel takes the "% i" of "50% in May" for a directive.
+    return "".join(generate_po(catalog, width=0, include_lineno=False, sort_by="message" if is_sorted else None))
 
 
-def _format_header(catalog: Catalog) -> str:
-    """Format a header without dates, versions or names, so that the file only changes with its messages."""
-    language = str(catalog.locale_identifier)
-    lines = (
-        f"Language: {language}",
-        f"Plural-Forms: {_PLURAL_FORMS.get(language, catalog.plural_forms)}",
-        "MIME-Version: 1.0",
-        "Content-Type: text/plain; charset=utf-8",
-        "Content-Transfer-Encoding: 8bit",
-    )
-    return 'msgid ""\nmsgstr ""\n' + "".join(f'"{line}\\n"\n' for line in lines) + "\n"
+def write_template(template: Catalog, path: Path) -> None:
+    """Write a `.pot` file, unless only its header would change, which has the date."""
+    text = format_catalog(template)
+    previous = path.read_text("utf-8") if path.exists() else ""
+    if text.partition("\n\n")[2] != previous.partition("\n\n")[2]:
+        path.write_text(text, "utf-8")
 
 
-def merge_translations(catalog: Catalog, path: Path) -> None:
-    """Copy the complete translations of a `.po` file into a catalogue, replacing existing ones."""
-    with path.open("rb") as opened:
-        for message in read_po(opened):
-            if message.id and all(list_translated_forms(message)):
-                catalog.delete(message.id, message.context)
-                catalog.add(message.id, message.string, context=message.context)
+def update_catalog(path: Path, template_path: Path, *imported: str) -> None:
+    """Give a `.po` file the template's messages, and any translations in the `imported` files, which take precedence.
+
+    A reworded message keeps its translation as fuzzy, with the previous English. A removed one becomes obsolete.
+    Babel's own merge is not used, because it cannot read the previous English back.
+    """
+    combined = subprocess.check_output(["msgcat", "--use-first", *imported, path])
+    options = ["--quiet", "--previous", "--no-location", "--no-wrap"]
+    merged = subprocess.check_output(["msgmerge", *options, "-", template_path], input=combined)
+    # Babel, which reads the file at run time, warns about the previous English of an obsolete entry.
+    path.write_bytes(re.sub(rb"(?m)^#~\|.*\n", b"", merged))
 
 
 def iter_placeholder_errors(catalog: Catalog) -> Iterator[str]:
     """Yield a warning for each translation that is ignored because its placeholders are wrong."""
-    for message in catalog:
-        if not message.id:
-            continue
+    for message in list_translated(catalog):
         for translation in list_translated_forms(message):
-            if translation and not has_same_placeholders(translation, *get_message_id(message)):
+            if not has_same_placeholders(translation, *get_message_id(message)):
                 yield f"{translation!r} is ignored: it needs the placeholders of {get_message_id(message)[0]!r}"
 
 
 def main(language: str = "", *po_files: str) -> None:
     """Update every catalogue, creating that of `language` if needed and merging `po_files` into it."""
+    if not shutil.which("msgmerge"):
+        sys.exit("Updating the catalogues needs GNU gettext. Run `apt install gettext` or `brew install gettext`.")
     template = build_message_template()
+    write_template(template, POT_PATH)
     for code in dict.fromkeys((*list_languages()[1:], *filter(None, (language,)))):
-        file = LOCALES_DIR / code / PO_FILE
-        file.parent.mkdir(parents=True, exist_ok=True)
-        catalog = read_catalog(code) if file.exists() else Catalog(locale=code, fuzzy=False)
-        if code == language:
-            for po_file in po_files:
-                merge_translations(catalog, Path(po_file))
-        file.write_bytes(update_catalog(catalog, template))
-        remaining = sum(message.fuzzy or not all(list_translated_forms(message)) for message in read_catalog(code))
-        print(f"{code}: {len(template)} texts, {remaining} to translate")
-        print(*(f"  {error}\n" for error in iter_placeholder_errors(read_catalog(code))), sep="", end="")
+        path = LOCALES_DIR / code / PO_FILE
+        if not path.exists():
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(format_catalog(make_catalog(code)), "utf-8")
+        imported = po_files if code == language else ()
+        update_catalog(path, POT_PATH, *imported)
+        catalog = read_catalog(code)
+        print(f"{code}: {len(template)} texts, {len(template) - len(list_translated(catalog))} to translate or review")
+        for error in iter_placeholder_errors(catalog):
+            print(f"  {error}")
 
 
 if __name__ == "__main__":

@@ -7,7 +7,6 @@ from datetime import UTC, date, datetime, timedelta
 from pathlib import Path
 
 import pytest
-from babel.messages.catalog import Catalog
 
 from bot.addresses import AccountRef
 from bot.contracts.interactions import UserLocale
@@ -23,7 +22,6 @@ from bot.i18n import (
     join_and,
 )
 from bot.rendering.formatter import PlainMarkup, format_text
-from scripts.update_catalogs import update_catalog
 
 INSTANT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
 ENGLISH = UserLocale("en", "UTC")
@@ -238,13 +236,6 @@ def test_standard_stakeholder_names_are_translated() -> None:
     assert format_plain(text, FRENCH) == "Société civile, Les îles"
 
 
-def test_arabic_plural_order_matches_translation_tools(catalogues: Path) -> None:
-    template = Catalog(fuzzy=False)
-    template.add(("{n} thing", "{n} things"))
-    new = Catalog(locale="ar", fuzzy=False)
-    new.add(("{n} thing", "{n} things"), tuple("abcdef"))
-    file = catalogues / "ar" / catalog.PO_FILE
-    file.parent.mkdir(parents=True)
-    file.write_bytes(update_catalog(new, template))
-    numbers = (0, 1, 2, 3, 11, 100)
-    assert "".join(catalog.translate_plural("{n} thing", "", n, "ar") for n in numbers) == "abcdef"
+def test_russian_tells_one_from_twenty_one() -> None:
+    texts = [Plural("every day at {times}", "every {n} days at {times}", n=n, times="9:00") for n in (1, 21)]
+    assert [format_plain(text, UserLocale("ru")) for text in texts] == ["ежедневно, 9:00", "раз в 21 день, 9:00"]
