@@ -121,7 +121,7 @@ async def test_a_member_who_is_marked_as_away_gets_no_reminders(world: World, st
     await ana.send('/member away "in 30 days" who:@gus')
     await ben.send("/member recall @ana")
     week = await world.advance(days=7)
-    assert week.list_dms("fay")
+    assert any("Should ben" in message for message in week.list_dms("fay"))
     assert not any("Should ben" in message for message in week.list_dms("gus"))
 
 

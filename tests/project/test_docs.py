@@ -135,7 +135,7 @@ def test_console_examples_produce_the_shown_output(document: Path, tmp_path: Pat
     result = run_convenor("console", "--database", f"sqlite:///{tmp_path}/c.db", input_text=stdin, folder=tmp_path)
     assert result.returncode == 0, result.stderr
     assert not result.stderr
-    for refused in ("Nothing was changed", "You typed:", "is needed", "in sight", "with a slash"):
+    for refused in ("Nothing was changed", "does not recognise", "is needed", "in sight", "with a slash"):
         assert refused not in result.stdout, result.stdout
     kind = ""
     for block in expected:

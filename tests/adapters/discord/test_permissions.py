@@ -73,7 +73,7 @@ def server(discord: FakeDiscord) -> FakeDiscord:
 
 async def test_writable_channel_passes_check(server: FakeDiscord) -> None:
     assert "1 checked, and messages can be posted in each" in await run_checks(server, TEA_CHANNEL)
-    assert "homes" not in await run_checks(server)
+    assert "group channels" not in await run_checks(server)
 
 
 @pytest.mark.parametrize(

@@ -157,7 +157,7 @@ async def test_vote_on_an_edited_text_is_refused(site: Site, amina: WebClient) -
     page = await amina.get("/harmattan/P-1")
     await site.world.get_actor("ana").send('/poll edit P-1 "Reject the draft?" confirmed:yes')
     await amina.click("Yes", page, expect="refusal")
-    assert "Your vote: Yes" not in (await amina.get("/harmattan/P-1")).visible_text
+    assert "Your vote:" not in (await amina.get("/harmattan/P-1")).visible_text
 
 
 async def test_objection_is_shown_with_its_response(site: Site, amina: WebClient) -> None:

@@ -102,7 +102,7 @@ async def test_facilitator_updates_status_on_the_web(site: Site) -> None:
     page = await site.make_client().get("/harmattan/D-1")
     assert "1 Data It is online. Implemented Thu 10 Dec 2026 2 Users Ask them · ben · due" in page.visible_text
     assert "In progress Overdue" in page.visible_text
-    assert "Update status</button>" not in page.text
+    assert "Update status" not in page.visible_text
 
 
 async def test_first_weekly_email_of_year_links_to_annual_report(site: Site) -> None:

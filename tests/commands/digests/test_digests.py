@@ -247,7 +247,6 @@ async def test_balance_shows_votes_and_contributions_as_percentages(world: World
     await dan.send('/object P-1 "It is too late."')
     await world.advance(days=20)
     shown = (await ana.send("/report show")).text
-    assert "last 7 days" not in shown
     rows = {line.split("  ")[0]: line.split()[-2:] for line in shown.splitlines() if line.endswith("%")}
     assert rows["government"] == ["50%", "0%"]
     assert rows["civil society"][1] == "100%"

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from adapters.console.simulation import MAIN_CHANNEL
@@ -49,7 +51,7 @@ async def test_first_round_can_open_immediately(world: World) -> None:
     assert any("Closes Tue 15 Dec, 09:00" in post for post in again.posts)
     await ana.send('/poll "Are you fine?" "every tuesday 9:00"')
     await ana.click("Undo")
-    assert "Are you fine? Opens" not in (await ana.send("/poll list")).text
+    assert not re.search(r"Are you fine\? Opens", (await ana.send("/poll list")).text)
 
 
 async def test_series_ends_when_the_proposer_leaves(world: World) -> None:
@@ -99,7 +101,7 @@ async def test_check_in_keeps_one_card_and_decides_nothing(world: World) -> None
     assert "Closed. Slowly 2, Well 1." in (await ben.send("/poll show P-1")).text
     assert "This is an informal check-in, so no decision will be recorded" in (await ben.send("/poll show P-2")).text
     for line in ("/decision list", "/meeting show M-1", "/digest show"):
-        assert "How is it going? Closed" not in (await ana.send(line)).text
+        assert not re.search(r"How is it going\? Closed", (await ana.send(line)).text)
     assert "How is it going?" not in (await ana.send("/meeting show M-1")).text
 
 

@@ -322,7 +322,7 @@ async def test_rejoining_after_erasure_creates_a_new_participant(world: World) -
     assert (
         "Convenor keeps only a marker for your account, so that importing a member list does not add you again"
     ) in flatten_reply(await zoe.send("/privacy"))
-    assert "A keyed hash" not in flatten_reply(await ana.send("/privacy"))
+    assert "keeps only a marker" not in flatten_reply(await ana.send("/privacy"))
     exported = await read_full_export(zoe)
     assert not [word for word in PERSONAL_WORDS if word in exported]
     found = await list_audit_facts(world, "member.joined")
