@@ -44,9 +44,8 @@ def list_test_sources() -> list[SourceFile]:
 @cache
 def read_shared_text() -> str:
     texts = [join_strings(source) for source in list_sources()]
-    for source in list_test_sources():
-        if source.name.startswith("tests/support"):
-            texts.append(join_strings(source, collect_absent_phrases(source)))
+    helpers = [source for source in list_test_sources() if source.name.startswith("tests/support")]
+    texts += [join_strings(source, collect_absent_phrases(source)) for source in helpers]
     for package in PRODUCT_PACKAGES:
         paths = (ROOT / package).rglob("*")
         texts += [path.read_text("utf-8") for path in paths if path.suffix in (".html", ".txt", ".toml")]
