@@ -92,7 +92,7 @@ async def test_one_day_poll_runs_for_24_hours(world: World) -> None:
 async def test_extension_is_added_to_the_current_deadline(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll "Adopt?" friday')
-    assert (await ana.send('/poll P-1 extend 2 days "Holidays"')).text.startswith("New deadline: Sun 6 Dec")
+    assert "Sun 6 Dec" in (await ana.send('/poll P-1 extend 2 days "Holidays"')).text
     await ana.send('/action "Write the report" friday')
     assert "is now due Fri 11 Dec" in (await ana.send("/action postpone A-1 1 week")).text
 

@@ -231,7 +231,7 @@ async def test_group_creation_pages_are_accessible(pooled_database_url: str, bro
         await site.run_pending()
         (email,) = site.mail_server.take_emails()
         assert email["Subject"] == "Confirm your new group to send 3 invitations"
-        assert "If you did not request it" not in get_email_text(email)
+        assert get_email_text(email).count("did not request") == 1
         await page.goto(get_email_link(email))
         await click("Create and invite")
         await page.goto(f"{site.url}/harmattan-committee")

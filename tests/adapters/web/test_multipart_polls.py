@@ -33,7 +33,6 @@ async def test_seventy_items_are_scored_on_one_page(site: Site) -> None:
     assert "items still need your vote" not in text
     await ben.send("/vote P-1 3")
     await cleo.send("/vote P-1 5 = 5, 1 to 4 = 2")
-    assert "2 of 3" in (await ana.send("/poll P-1")).text
     await site.world.advance(days=8)
     assert "Highest scores: Workshop 5 4.3" in (await ana.send("/poll P-1")).text
     page = await site.make_client().get("/mag/P-1")

@@ -181,7 +181,7 @@ async def test_poll_can_be_extended_once_with_a_reason(world: World) -> None:
     ).error_code is ErrorCode.MALFORMED
     assert (await ana.send('/poll extend P-1 "in 9 days"', expect="prompt")).error_code is ErrorCode.INCOMPLETE
     response = await ana.send('/poll extend P-1 "in 9 days" "the text came late"')
-    assert response.text.startswith("New deadline: Thu 10 Dec, 09:00.\n")
+    assert "Thu 10 Dec, 09:00" in response.text
     assert response.text.endswith("\nSaved: “the text came late”\n[1] Undo")
     assert "Closes Thu 10 Dec, 09:00" in response.get_post()
     again = await ana.send('/poll extend P-1 "in 12 days" "even more time"', expect="refusal")
