@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Final
+from typing import Annotated
 
 from bot.framework.commands import Command, FormSpec, GroupScope, Permission
 from bot.framework.params import EntityParam, ListParam, TextParam
 from bot.i18n import Text
-from storage.engine.outbox import JobType, format_id_subject
-from storage.members.memberships import Member
 from storage.members.role_mappings import RoleMapping
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
@@ -16,9 +14,6 @@ from storage.members.role_mappings import RoleMapping
 
 DEACTIVATED_MEMBER_ENTITY = "deactivated member"
 """The entity kind of a member who has left the channel or lost their platform role."""
-END_LAPSED_MEMBERSHIP_JOB: Final = JobType[Member](
-    "membership expire", DEACTIVATED_MEMBER_ENTITY, format_subject=format_id_subject, subject_table="membership"
-)
 DELETED_ROLE_ENTITY = "deleted role"
 """The entity kind of a role mapping whose role was deleted on its platform."""
 MAX_ACCOUNT_ID_CHANGES = 400

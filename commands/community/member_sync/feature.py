@@ -17,18 +17,17 @@ from bot.framework.member_events import (
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
-from commands.community.member_sync import commands, jobs, notifications, selectors, summaries
-from commands.community.member_sync.handlers import changed_ids, presence, role_mappings
+from commands.community.member_sync import commands, handlers, jobs, listeners, notifications, selectors, summaries
+from commands.community.member_sync.services.presence import END_LAPSED_MEMBERSHIP_JOB
 from storage.audit_kinds import SyncAudit
-from storage.members import role_mappings as mapping_storage
-from storage.members import sync_state
+from storage.members import role_mappings, sync_state
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="workspace",
     description=Text("Membership sync with Slack and Discord"),
-    commands=collect_handlers(presence.router, changed_ids.router, role_mappings.router),
-    jobs=(handle_job(commands.END_LAPSED_MEMBERSHIP_JOB, jobs.end_lapsed_membership),),
+    commands=collect_handlers(handlers.router),
+    jobs=(handle_job(END_LAPSED_MEMBERSHIP_JOB, jobs.end_lapsed_membership),),
     entity_lookups=(
         EntityLookup(
             commands.DEACTIVATED_MEMBER_ENTITY,
@@ -41,13 +40,13 @@ feature = Feature[UnitOfWork](
         ),
     ),
     listeners=(
-        listen_for(MembersChanged, presence.update_acting_coordinators_and_request_sync),
-        listen_for(MemberStatusReported, presence.sync_caller_membership),
-        listen_for(RoleMappingRemoved, role_mappings.remove_role_mapping),
-        listen_for(RoleHoldersDismissed, role_mappings.dismiss_role_holders),
-        listen_for(RoleHoldersListed, role_mappings.add_role_holders),
-        listen_for(RoleMappingAdded, role_mappings.add_role_mapping),
-        listen_for(StakeholderChosen, role_mappings.apply_stakeholder_choice),
+        listen_for(MembersChanged, listeners.update_acting_coordinators_and_request_sync),
+        listen_for(MemberStatusReported, listeners.sync_caller_membership),
+        listen_for(RoleMappingRemoved, listeners.remove_role_mapping),
+        listen_for(RoleHoldersDismissed, listeners.dismiss_role_holders),
+        listen_for(RoleHoldersListed, listeners.add_role_holders),
+        listen_for(RoleMappingAdded, listeners.add_role_mapping),
+        listen_for(StakeholderChosen, listeners.apply_stakeholder_choice),
     ),
     hooks=(
         hooks.make_inbox_hook(
@@ -55,7 +54,7 @@ feature = Feature[UnitOfWork](
             precheck=(
                 sync_state.DEACTIVATED_MEMBERS_INBOX_QUERY,
                 sync_state.ACTING_COORDINATOR_INBOX_QUERY,
-                mapping_storage.DELETED_PLATFORM_ROLE_INBOX_QUERY,
+                role_mappings.DELETED_PLATFORM_ROLE_INBOX_QUERY,
             ),
         ),
         hooks.summary_items_hook({SummarySection.UPCOMING: summaries.list_lapsed_membership_lines}),

@@ -3,13 +3,13 @@
 from dataclasses import replace
 from datetime import datetime
 from enum import StrEnum
-from typing import Annotated, Final
+from typing import Annotated
 
 from bot.contracts.auth import AuthLevel
 from bot.contracts.interactions import PlatformUserGroup
 from bot.dates import DayBoundary
 from bot.domain.invitations import MAX_NOTE_LENGTH
-from bot.domain.members import ROLE_ALIASES, GroupProfile, Role
+from bot.domain.members import ROLE_ALIASES, Role
 from bot.framework.commands import (
     Command,
     Confirm,
@@ -36,7 +36,6 @@ from bot.framework.params import (
 from bot.i18n import Text
 from bot.parse.member_lists import COLUMNS_PARAM, remove_passwords
 from storage.account.linking import LinkedAccount
-from storage.engine.outbox import JobType, format_id_subject
 from storage.groups.tables import StakeholderGroup
 from storage.members.memberships import Member
 
@@ -244,9 +243,6 @@ class ReinviteMember(Command):
 
 INVITATION_JOB_GROUP_ENTITY = "invited people"
 """The entity kind of the group whose invitations a job sends."""
-SEND_INVITATIONS_JOB: Final = JobType[GroupProfile](
-    "invitation send", INVITATION_JOB_GROUP_ENTITY, format_subject=format_id_subject, subject_table="group"
-)
 
 
 class ApproveMember(Command):
@@ -376,9 +372,6 @@ class RemoveMembers(Command):
 
 REMOVED_MEMBER_ENTITY = "removed member"
 """The entity kind of a membership that a coordinator has recently ended."""
-FINALIZE_REMOVAL_JOB: Final = JobType[Member](
-    "removal finalize", REMOVED_MEMBER_ENTITY, format_subject=format_id_subject, subject_table="membership"
-)
 
 
 class ReinstateMembers(Command):

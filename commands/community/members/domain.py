@@ -1,12 +1,162 @@
-"""Pure rules for changes of stakeholder group, name matching, absences and link codes."""
+"""Values and rules for planned memberships, changes of stakeholder group, absences and link codes."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from datetime import datetime, timedelta
 from hashlib import sha256
 
+from bot.blocks import Button
+from bot.contracts.arguments import join_list, split_list
 from bot.dates.timezones import is_end_of_day
+from bot.domain.members import Role, get_effective_role
+from bot.framework.params import PersonRef
+from bot.frozen import frozen
+from bot.i18n import LazyText
+from bot.parse.member_lists import ListedPerson, PastedMemberList
+from commands.common.offices.terms_of_office import Office
+from storage.disclosures import Disclosure
+from storage.groups.tables import StakeholderGroup
+from storage.members.memberships import Member
+
+
+@frozen
+class PlannedMembership:
+    """The stakeholder group, role and other details that a new or updated membership should have."""
+
+    stakeholder: StakeholderGroup | None
+    role: Role
+    region: str = ""
+    affiliation: str = ""
+    can_vote: bool = True
+    platform_role_id: str | None = None
+    """The platform role or user group on which the membership depends, or "" if there is none."""
+    term_ends_at: datetime | None = None
+    """The last day of the term of office, or None if the term has no end."""
+
+
+@frozen
+class ImportEntry:
+    """A person from a pasted list, with the membership that the list gives them."""
+
+    person: PersonRef
+    """A stranger has neither an account nor a person id."""
+    planned_membership: PlannedMembership
+    """The membership that the list gives them."""
+    existing_member: Member | None
+    """Their current or most recent membership, or None if they never had one."""
+    listed: ListedPerson
+    """What the list says about them."""
+
+    @property
+    def email_address(self) -> str:
+        """The address that the list gives, or ""."""
+        return self.listed.email
+
+    @property
+    def is_name_only(self) -> bool:
+        """Whether the entry has neither an email address nor a chat account."""
+        return not self.email_address and self.person.account is None
+
+
+@frozen
+class ProfileDisclosures:
+    """The disclosures on a member's profile that one viewer may read."""
+
+    statement: str = ""
+    asks_statement: bool = False
+    """Whether a missing statement is shown as "Not stated"."""
+    capacity: LazyText | None = None
+    """None if the group does not ask."""
+    contacts: tuple[Disclosure, ...] = ()
+    """Newest first."""
+    buttons: tuple[Button, ...] = ()
+    """On the viewer's own profile, the questions besides the statement of interest."""
+
+
+def is_already_added(member: Member, planned: PlannedMembership) -> bool:
+    """Return whether adding this member again would give them nothing.
+
+    A voting member who has no stakeholder group can still be given one.
+
+    It is false for a former member.
+    """
+    if member.ended_at is not None:
+        return False
+    return (
+        member.stakeholder_id is not None
+        or member.is_pending_approval
+        or not member.can_vote
+        or planned.stakeholder is None
+    )
+
+
+def get_office_after_update(member: Member, planned: PlannedMembership) -> Office:
+    """Return the office that a member would have after an update.
+
+    The role is never lowered, and the current term is kept only with the current role.
+    """
+    role = get_effective_role(member.role, planned.role)
+    if role is Role.OBSERVER:
+        return Office(role)
+    return Office(role, planned.term_ends_at or (member.term_ends_at if role is member.role else None), member.can_vote)
+
+
+def needs_membership_update(member: Member, planned: PlannedMembership) -> bool:
+    """Return whether the plan gives a current member a higher role, or another term, region or affiliation."""
+    if member.ended_at is not None or member.is_pending_approval:
+        return False
+    is_same = get_office_after_update(member, planned) == Office.from_member(member)
+    return not is_same or bool(get_changed_region_and_affiliation(member, planned.region, planned.affiliation))
+
+
+def list_memberships_needing_seats(
+    candidates: Iterable[tuple[Member | None, PlannedMembership]],
+) -> Iterator[tuple[Member | None, PlannedMembership]]:
+    """Yield the new or updated memberships that have to be checked against seat limits.
+
+    An existing member keeps their stakeholder group.
+    """
+    for member, planned in candidates:
+        if member is None or not is_already_added(member, planned):
+            yield member, planned
+        elif needs_membership_update(member, planned):
+            yield (
+                member,
+                replace(
+                    planned,
+                    stakeholder=None,
+                    role=get_office_after_update(member, planned).role,
+                    can_vote=member.can_vote,
+                ),
+            )
+
+
+def get_changed_region_and_affiliation(member: Member, region: str, affiliation: str) -> dict[str, str]:
+    """Return the region and affiliation, by field name, where they are not empty and differ from the member's."""
+    values = {"region": region, "affiliation": affiliation}
+    return {name: value for name, value in values.items() if value and value != getattr(member, name)}
+
+
+def parse_member_list(text: str, earlier_columns: str, columns: str) -> PastedMemberList:
+    """Parse a pasted list with the earlier and the latest answers about its unknown columns."""
+    return PastedMemberList(text, join_list((*split_list(earlier_columns), *split_list(columns))))
+
+
+def format_column_answers(pasted: PastedMemberList) -> str:
+    """Return the answers about unknown columns in the form that `parse_member_list` reads."""
+    return join_list(f"{column.key}={column.meaning}" for column in pasted.unknown_columns if column.meaning)
+
+
+_WEB_ADDRESS = re.compile(r"://|\bwww\.|\w\w\.[^\W\d_]{2}")
+
+
+def contains_web_address(name: str) -> bool:
+    """Return whether a name contains text that email clients would turn into a link."""
+    return _WEB_ADDRESS.search(name) is not None
+
 
 MIN_STAKEHOLDER_CHANGE_INTERVAL = timedelta(days=90)
 """The minimum time between changes, so that nobody votes for one stakeholder group today and another tomorrow."""

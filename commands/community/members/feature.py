@@ -11,23 +11,24 @@ from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
 from commands.common.delivery import invitees
 from commands.common.offices import office_announcements
-from commands.community.members import commands, jobs, notifications, permissions, resources, selectors, summaries
+from commands.community.members import commands, jobs, listeners, permissions, selectors, summaries
 from commands.community.members.handlers import (
-    absence,
-    add,
-    admission,
+    absences,
+    adding,
     alternates,
-    identity_match,
-    import_list,
+    approval,
     invitations,
-    join,
+    joining,
+    leaving,
     linked_accounts,
-    recall,
-    reinvite,
-    removal,
+    profiles,
     roles,
 )
-from commands.community.members.views.accounts import format_account
+from commands.community.members.notifications import announcements, inbox, private_messages
+from commands.community.members.resources import RESOURCES
+from commands.community.members.services.invitations import SEND_INVITATIONS_JOB
+from commands.community.members.services.leaving import FINALIZE_REMOVAL_JOB
+from commands.community.members.views.linked_accounts import format_account
 from commands.polls.domain.events import BindingPollEnded
 from storage.account import notifications as notification_storage
 from storage.audit_kinds import MemberAudit, OfficeAudit
@@ -39,25 +40,22 @@ from storage.session import UnitOfWork
 feature = Feature[UnitOfWork](
     name="member",
     description=Text("Members: joining, invitations, roles and absences"),
-    resources=resources.RESOURCES,
+    resources=RESOURCES,
     commands=collect_handlers(
-        join.router,
-        add.router,
-        import_list.router,
+        joining.router,
+        approval.router,
+        adding.router,
         invitations.router,
-        identity_match.router,
-        reinvite.router,
-        admission.router,
         roles.router,
-        recall.router,
-        removal.router,
-        absence.router,
-        linked_accounts.router,
+        leaving.router,
+        profiles.router,
+        absences.router,
         alternates.router,
+        linked_accounts.router,
     ),
     jobs=(
-        handle_job(commands.SEND_INVITATIONS_JOB, jobs.send_invitations),
-        handle_job(commands.FINALIZE_REMOVAL_JOB, jobs.hand_over_removed_members_work),
+        handle_job(SEND_INVITATIONS_JOB, jobs.send_invitations),
+        handle_job(FINALIZE_REMOVAL_JOB, jobs.hand_over_removed_members_work),
     ),
     entity_lookups=(
         EntityLookup(
@@ -85,22 +83,20 @@ feature = Feature[UnitOfWork](
         ),
     ),
     message_types=(
-        OutboxMessageType(invitees.MESSAGE_KIND, notifications.render_invitee_email),
-        OutboxMessageType(notifications.INVITATION_CLAIM_MESSAGE, notifications.render_invitation_claim_email),
-        OutboxMessageType(notifications.COORDINATOR_APPOINTED_MESSAGE, notifications.render_coordinator_appointment),
-        OutboxMessageType(office_announcements.OFFICE_CHANGE_MESSAGE_KIND, notifications.render_office_changes),
-        OutboxMessageType(office_announcements.PARTY_EXCLUDED_MESSAGE_KIND, notifications.render_party_excluded),
-        OutboxMessageType(notifications.VOTES_VOIDED_MESSAGE, notifications.render_votes_voided),
-        OutboxMessageType(notifications.ACCOUNT_LINKED_MESSAGE, notifications.render_account_linked),
+        OutboxMessageType(invitees.MESSAGE_KIND, private_messages.render_invitee_email),
+        OutboxMessageType(private_messages.INVITATION_CLAIM_MESSAGE, private_messages.render_invitation_claim_email),
+        OutboxMessageType(announcements.COORDINATOR_APPOINTED_MESSAGE, announcements.render_coordinator_appointment),
+        OutboxMessageType(office_announcements.OFFICE_CHANGE_MESSAGE_KIND, announcements.render_office_changes),
+        OutboxMessageType(office_announcements.PARTY_EXCLUDED_MESSAGE_KIND, announcements.render_party_excluded),
+        OutboxMessageType(announcements.VOTES_VOIDED_MESSAGE, announcements.render_votes_voided),
+        OutboxMessageType(private_messages.ACCOUNT_LINKED_MESSAGE, private_messages.render_account_linked),
     ),
     hooks=(
         hooks.summary_items_hook({SummarySection.MEMBER_STATES: summaries.list_member_states}),
+        hooks.make_inbox_hook(inbox.list_lapsed_arrangement_items, precheck=alternate_storage.LAPSED_INBOX_QUERIES),
+        hooks.make_inbox_hook(inbox.list_expired_proxy_items, precheck=alternate_storage.PROXY_INBOX_QUERIES),
         hooks.make_inbox_hook(
-            notifications.list_lapsed_arrangement_items, precheck=alternate_storage.LAPSED_INBOX_QUERIES
-        ),
-        hooks.make_inbox_hook(notifications.list_expired_proxy_items, precheck=alternate_storage.PROXY_INBOX_QUERIES),
-        hooks.make_inbox_hook(
-            notifications.list_inbox_items,
+            inbox.list_inbox_items,
             precheck=(
                 notification_storage.UNREACHABLE_MEMBERS_INBOX_QUERY,
                 memberships.MEMBERSHIP_REVIEW_INBOX_QUERY,
@@ -108,11 +104,11 @@ feature = Feature[UnitOfWork](
             ),
         ),
         hooks.make_inbox_hook(
-            notifications.list_alternate_request_inbox_items,
+            inbox.list_alternate_request_inbox_items,
             precheck=(alternate_storage.ALTERNATE_REQUEST_INBOX_QUERY,),
         ),
         hooks.make_inbox_hook(
-            notifications.list_conflict_of_interest_items,
+            inbox.list_conflict_of_interest_items,
             precheck=(interest_storage.CONFLICTED_POLL_INBOX_QUERY,),
         ),
         hooks.permission_grant_hook(permissions.is_command_granted_to_admin),
@@ -120,9 +116,9 @@ feature = Feature[UnitOfWork](
         hooks.permission_grant_hook(permissions.is_recall_command_granted_to_voter),
     ),
     listeners=(
-        listen_for(FirstCommandUsed, join.greet_added_member),
-        listen_for(BindingPollEnded, recall.apply_passed_recall),
-        listen_for(MemberLeft, notifications.notify_of_lapsed_arrangements),
+        listen_for(FirstCommandUsed, listeners.greet_added_member),
+        listen_for(BindingPollEnded, listeners.apply_passed_recall),
+        listen_for(MemberLeft, listeners.notify_stand_ins_of_departed_member),
     ),
     audit_kinds={
         OfficeAudit.APPOINTED: PrivilegedAct(

@@ -7,14 +7,14 @@ from dataclasses import replace
 from bot.domain.members import GroupProfile
 from bot.framework.events import MemberLeft
 from commands.common.context import Context
-from commands.community.members.handlers.invitations import send_invitation_batch
+from commands.community.members.services import invitations
 from storage.members import people
 from storage.members.memberships import Member
 
 
 def send_invitations(ctx: Context, group: GroupProfile) -> None:
     """Send a group's next batch of invitations."""
-    send_invitation_batch(ctx, group)
+    invitations.send_invitation_batch(ctx, group)
 
 
 def hand_over_removed_members_work(ctx: Context, member: Member) -> None:

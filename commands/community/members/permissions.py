@@ -6,15 +6,22 @@ channels, but nothing controls access to the web, so people who come from there 
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, timedelta
 
-from bot.domain.members import GroupStatus, JoinMethod, JoinPolicy
-from bot.errors import CommandError, not_found_error, permission_denied_error
+from bot.domain.invitations import MIN_ACCEPTANCES_FOR_TRUST
+from bot.domain.members import TERM_RENEWAL_PERIOD, GroupStatus, JoinMethod, JoinPolicy, Role
+from bot.domain.notifications import DAY
+from bot.errors import CommandError, invalid_argument_error, not_found_error, permission_denied_error
 from bot.framework.calls import button_for
+from bot.framework.error_replies import explain_required_role
+from bot.framework.permissions import platform_role_required_error
 from bot.i18n import Text, join_and
 from bot.ports.web import WebServices
 from commands.common.context import Context
-from commands.common.offices import office_guards, office_holders
+from commands.common.delivery import invitees
+from commands.common.offices import office_guards, office_holders, seat_limits
+from commands.community.members import domain, selectors
 from commands.community.members.commands import (
     ApproveMember,
     LeaveGroup,
@@ -23,21 +30,25 @@ from commands.community.members.commands import (
     SetMemberRole,
     ShowMember,
 )
-from commands.community.members.selectors import find_own_membership, get_member
+from commands.community.members.domain import PlannedMembership
 from storage.account import erased_accounts, linking
 from storage.groups import groups
-from storage.members import memberships, people
+from storage.members import invitations, memberships, people
 from storage.members.memberships import Member
+from storage.offices.seat_limits import SeatHolder
 from storage.polls import office_votes
 from storage.session import UnitOfWork
 
-DAY = timedelta(days=1)
 MIN_UNAPPROVED_JOINS_ALLOWED_PER_DAY = 5
 """People who can join without approval within a day, however small the group is."""
 EXISTING_MEMBERS_PER_ALLOWED_DAILY_JOIN = 4
 """A larger group can grow by one in this many members a day without approval."""
 REAPPLY_DELAY = timedelta(days=7)
 """How long somebody whose request to join was declined must wait before asking again."""
+
+
+VOTE_VOIDING_PERIOD_AFTER_JOINING = timedelta(days=30)
+"""How long after somebody joined without approval their votes can be voided."""
 
 
 def is_command_granted_to_admin(ctx: Context, path: str) -> bool:
@@ -59,7 +70,7 @@ def is_command_granted_to_officer(ctx: Context, path: str) -> bool:
     """
     if path != SetMemberRole.path or ctx.membership_or_none is None:
         return False
-    return office_holders.holds_office(get_member(ctx, None))
+    return office_holders.holds_office(selectors.get_member(ctx, None))
 
 
 def is_recall_command_granted_to_voter(ctx: Context, path: str) -> bool:
@@ -72,7 +83,7 @@ def can_propose_recall(ctx: Context) -> bool:
 
     The roll decides, not the current role, so that removing or demoting critics does not prevent a recall.
     """
-    member = find_own_membership(ctx)
+    member = selectors.find_own_membership(ctx)
     return member is not None and office_votes.make_office_vote_roll(
         ctx.tx, ctx.group.id, ctx.now, ctx.now
     ).has_participant(member.participant_number)
@@ -84,7 +95,7 @@ def require_can_resign(ctx: Context) -> Member:
     Raises:
         CommandError: They hold none, hold it by a platform role, or are the only coordinator.
     """
-    member = get_member(ctx, None)
+    member = selectors.get_member(ctx, None)
     if member.mapped_role and not office_holders.holds_office(member):
         raise CommandError(
             Text("You hold this office through a Slack or Discord role. To resign, give up that role there.")
@@ -102,7 +113,7 @@ def require_can_leave(ctx: Context) -> Member:
     Raises:
         CommandError: They are not a member, or are the only coordinator.
     """
-    member = find_own_membership(ctx)
+    member = selectors.find_own_membership(ctx)
     if member is None or member.ended_at is not None:
         raise not_found_error(Text("You are not a member of {group}.", group=ctx.group.name))
     require_other_coordinator(ctx, member)
@@ -139,12 +150,14 @@ def needs_approval_to_join(ctx: Context, previous: Member | None) -> bool:
     )
 
 
-def require_not_recently_declined(ctx: Context, previous: Member | None) -> None:
-    """Check that the caller's last request to join was not declined within `REAPPLY_DELAY`.
+def require_can_join(ctx: Context, previous: Member | None) -> None:
+    """Check that the caller may ask to join. `previous` is their earlier membership.
 
     Raises:
-        CommandError: It was. The message names the coordinators.
+        CommandError: The group admits only by platform role, or a request was declined within `REAPPLY_DELAY`.
     """
+    if ctx.group.join_policy is JoinPolicy.ROLES and (previous is None or not previous.is_removed):
+        raise platform_role_required_error(ctx)
     if previous is None or not (previous.is_pending_approval and previous.is_removed) or previous.ended_at is None:
         return
     if ctx.now - previous.ended_at < REAPPLY_DELAY:
@@ -222,3 +235,125 @@ def require_email_delivery(ctx: Context) -> WebServices:
     if ctx.web_links.unreachable_reason is not None:
         raise CommandError(Text("{reason} Contact the server administrator.", reason=ctx.web_links.unreachable_reason))
     return ctx.web_links
+
+
+def require_coordinator(ctx: Context) -> None:
+    """Check that the caller is a coordinator, in a command that others may use too."""
+    if not ctx.is_coordinator:
+        raise permission_denied_error(explain_required_role(ctx, Role.COORDINATOR))
+
+
+def require_valid_voting_right(role: Role, *, can_vote: bool) -> None:
+    """Check that somebody who is made non-voting is a facilitator or coordinator."""
+    if not can_vote and role.rank < Role.FACILITATOR.rank:
+        raise invalid_argument_error("vote", Text("Only a facilitator or coordinator can be made non-voting."))
+
+
+def require_free_seats(ctx: Context, demands: Iterable[tuple[Member | None, PlannedMembership]]) -> None:
+    """Check that the seat limits leave room for these people.
+
+    Each demand is a person's current or most recent membership, if any, with the one that they should have.
+    Coordinators can fill a seat shortly before its holder's term ends.
+
+    Raises:
+        CommandError: A seat limit would be exceeded.
+    """
+    effective_at = ctx.now + TERM_RENEWAL_PERIOD if ctx.is_coordinator else ctx.now
+    voting = []
+    for previous, planned in demands:
+        member = previous if previous is not None and previous.ended_at is None else None
+        if planned.can_vote and planned.role is not Role.OBSERVER:
+            current = SeatHolder.from_member(member) if member else SeatHolder()
+            wanted = SeatHolder(
+                planned.stakeholder.id if planned.stakeholder else current.stakeholder_id,
+                planned.region or current.region,
+                planned.affiliation or current.affiliation,
+            )
+            voting.append((member, wanted))
+    seat_limits.require_free_seats(ctx.tx, ctx.group.id, effective_at, voting)
+
+
+def require_seats_to_return_to(ctx: Context, former: Iterable[Member]) -> None:
+    """Check that the seat limits leave room to restore ended memberships, whose seats others may have taken.
+
+    Raises:
+        CommandError: A seat limit would be exceeded.
+    """
+    voting = [
+        (None, SeatHolder.from_member(member))
+        for member in former
+        if member.can_vote and member.role is not Role.OBSERVER and not member.is_pending_approval
+    ]
+    effective_at = ctx.now + TERM_RENEWAL_PERIOD if ctx.is_coordinator else ctx.now
+    seat_limits.require_free_seats(ctx.tx, ctx.group.id, effective_at, voting)
+
+
+def require_can_return(ctx: Context, members: Sequence[Member]) -> None:
+    """Check that none of these former members has joined again, and that their seats are free."""
+    for member in members:
+        if memberships.find_by_number(ctx.tx, ctx.group.id, member.participant_number) is not None:
+            raise CommandError(Text("{name} is already a member.", name=member.name))
+    require_seats_to_return_to(ctx, members)
+
+
+def require_can_edit_affiliation(ctx: Context, member: Member, details: Mapping[str, str]) -> None:
+    """Check that the caller is not changing the affiliation of somebody else who is party to an office vote.
+
+    A candidate's affiliation counts towards affiliation limits.
+    """
+    if "affiliation" in details and member.person_id != ctx.person.id:
+        office_guards.require_not_subject_of_vote(ctx, member)
+
+
+def is_recent_self_join(member: Member, now: datetime) -> bool:
+    """Return whether a member joined without approval so recently that their votes can be voided."""
+    joined_unreviewed = member.join_method in (JoinMethod.JOINED, JoinMethod.FOUNDER) and member.participant_number != 1
+    return joined_unreviewed and now - member.joined_at < VOTE_VOIDING_PERIOD_AFTER_JOINING
+
+
+def require_can_void_votes(members: Sequence[Member], now: datetime) -> None:
+    """Check that all these members joined recently without approval, so that unwelcome votes cannot be voided."""
+    for member in members:
+        if not is_recent_self_join(member, now):
+            text = Text(
+                "{name}’s votes cannot be discarded. Votes can be discarded only if the member joined"
+                " recently and no one approved their membership.",
+                name=member.name,
+            )
+            raise invalid_argument_error("ineligible", text)
+
+
+def require_valid_note(ctx: Context, note: str) -> None:
+    """Check that a personal note, if there is one, may be sent to people who do not know the group."""
+    if note and invitees.is_limited_to_invitations(ctx, ctx.group.id):
+        text = Text(
+            "On this server, you can add a personal note once {minimum} people have accepted their invitations."
+            " Please leave it out for now.",
+            minimum=MIN_ACCEPTANCES_FOR_TRUST,
+        )
+        raise invalid_argument_error("note", text)
+    if domain.contains_web_address(note):
+        raise invalid_argument_error("note", Text("The note cannot contain a web address. Please remove it."))
+
+
+def require_can_invite_address(ctx: Context, address: str) -> None:
+    """Check that the group's earlier emails to an address leave room for an invitation."""
+    emails = invitations.list_emails(ctx.tx, invitees.hash_mailbox(require_email_delivery(ctx), address))
+    allowance = invitations.get_allowance(emails, ctx.group.id)
+    if not allowance.can_send(has_new_poll=False):
+        raise CommandError(
+            Text(
+                "No more invitations can be sent to {address}, because the earlier emails were not answered."
+                " Please contact this person yourself, or enter a different address.",
+                address=address,
+            )
+        )
+    if allowance.was_invited and invitees.is_limited_to_invitations(ctx, ctx.group.id):
+        raise CommandError(
+            Text(
+                "{address} has already been invited. On this server, you can invite an address again once"
+                " {minimum} people have accepted their invitations.",
+                address=address,
+                minimum=MIN_ACCEPTANCES_FOR_TRUST,
+            )
+        )

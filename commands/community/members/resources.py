@@ -20,12 +20,9 @@ from bot.ids import MembershipId, ParticipantNumber
 from bot.rendering.role_labels import format_role, format_stakeholder
 from commands.common.context import Context
 from commands.common.offices import office_holders, seat_limits
-from commands.community.members import commands, schemas
-from commands.community.members.handlers.profile import load_profile_disclosures
-from commands.community.members.reach import list_reach_rows
+from commands.community.members import commands, schemas, selectors
 from commands.community.members.schemas import MembershipStatus
-from commands.community.members.selectors import get_email_address
-from commands.community.members.views.members import make_change_and_leave_buttons
+from commands.community.members.views.joining import make_change_and_leave_buttons
 from commands.community.members.views.reach import make_correct_address_button
 from commands.governance.disclosures.buttons import make_disclose_button
 from storage.account import reach
@@ -108,7 +105,7 @@ def get_member(ctx: Context, command: commands.ShowMember, key: schemas.MemberKe
         raise not_found_error(Text("Page not found."))
     (summary,) = _to_schemas(ctx, [member])
     is_own = member.id == ctx.membership.id
-    disclosed = load_profile_disclosures(ctx, member)
+    disclosed = selectors.load_profile_disclosures(ctx, member)
     alternate = alternates.find_accepted_for_member(ctx.tx, member.id, ctx.now) if is_own else None
     state = summary.notifications.state if summary.notifications else None
     shows_address = ctx.is_coordinator and bool(member.invitation_status or state is MemberState.UNREACHABLE)
@@ -129,7 +126,7 @@ def get_member(ctx: Context, command: commands.ShowMember, key: schemas.MemberKe
         ],
         alternate_name=alternate.stand_in.participant.name if alternate else None,
         proxy_until=alternate.proxy_until if alternate else None,
-        email_address=get_email_address(ctx.tx, ctx.web_links, member) or None if shows_address else None,
+        email_address=selectors.get_email_address(ctx.tx, ctx.web_links, member) or None if shows_address else None,
         actions=list_allowed_actions(ctx, buttons),
     )
 
@@ -197,7 +194,7 @@ def _describe_notifications(ctx: Context, members: Sequence[Member]) -> dict[Mem
             detail=ctx.localize(row.detail) if row.detail else None,
             actions=list_allowed_actions(ctx, row.buttons),
         )
-        for row in list_reach_rows(ctx.tx, ctx.web_links, ctx.group.id, ctx.now, members)
+        for row in selectors.list_reach_rows(ctx.tx, ctx.web_links, ctx.group.id, ctx.now, members)
     }
 
 

@@ -3,31 +3,218 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 
-from bot.contracts.interactions import Suggestion, SystemActor
-from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES, GroupProfile
-from bot.errors import CommandError, ErrorCode, FieldError, not_found_error
+from bot.contracts.interactions import PlatformUserGroup, Suggestion, SystemActor, UserGroupLookupFailure
+from bot.domain.delivery_log import DeliveryReason
+from bot.domain.disclosures import DisclosureQuestion
+from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES, GroupProfile, Role
+from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error, not_found_error
 from bot.framework.buttons import undo_expired_error
 from bot.framework.feature import SuggestionFilter
 from bot.framework.params import PersonRef
 from bot.framework.undo import UNDO_PERIOD, UNDO_PERIOD_PASSED
-from bot.i18n import Code, StakeholderName, Text, join_and, verbatim_text
+from bot.i18n import Code, LazyText, StakeholderName, Text, join_and, verbatim_text
+from bot.i18n.catalog import fold_case_and_accents, list_languages, translate_text
 from bot.i18n.input_words import extend_input_languages, get_folded_translations, to_english_keywords
-from bot.ids import MembershipId
+from bot.ids import MembershipId, PersonId
 from bot.ports.web import WebServices
+from bot.rendering.disclosure_labels import format_answer
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
+from bot.rendering.user_groups import explain_lookup_failure
 from commands.common.context import Context
-from commands.community.members.commands import STAKEHOLDER_ENTITY, LinkAccount
-from commands.community.members.domain import list_matching_name_indexes
-from commands.community.members.views import accounts as account_views
-from storage.account import linking
+from commands.community.members import domain
+from commands.community.members.commands import STAKEHOLDER_ENTITY, LinkAccount, RemoveMembers
+from commands.community.members.domain import ProfileDisclosures
+from commands.community.members.views import linked_accounts as linked_account_views
+from commands.community.members.views import reach as reach_views
+from commands.community.members.views.reach import ReachRow
+from commands.governance.disclosures.buttons import make_disclose_button
+from storage import disclosures
+from storage.account import delegations, erased_accounts, linking
 from storage.account.linking import LinkedAccount
+from storage.account.reach import get_member_reach
+from storage.charters import policies
 from storage.db.normalize import normalize_name
 from storage.groups import groups
 from storage.groups.tables import StakeholderGroup
 from storage.members import memberships, people
 from storage.members.memberships import Member
+from storage.rotation import turns
+from storage.rotation.turns import AssigneeStatus, TurnStatus
 from storage.session import UnitOfWork
+
+
+def get_member(ctx: Context, person: PersonRef | None) -> Member:
+    """Return the membership of the named person, or the caller's own if `person` is None.
+
+    Raises:
+        CommandError: The person is not a member of the group.
+    """
+    membership_id = ctx.membership.id if person is None else person.membership_id
+    member = None if membership_id is None else memberships.find_member(ctx.tx, membership_id)
+    if member is None:
+        assert person is not None
+        raise not_found_error(
+            Text(
+                "{name} is not a member of {group}. To view the members, use {list}",
+                name=person.name,
+                group=ctx.group.name,
+                list=Code("/member list"),
+            )
+        )
+    return member
+
+
+def find_latest_membership(ctx: Context, person: PersonRef) -> Member | None:
+    """Return a person's current or most recent membership in the group, or None if they never had one."""
+    return (
+        None if person.person_id is None else memberships.find_latest_for_person(ctx.tx, ctx.group.id, person.person_id)
+    )
+
+
+def find_own_membership(ctx: Context) -> Member | None:
+    """Return the caller's current or most recent membership in the group, or None if they never had one."""
+    return None if ctx.person.id is None else memberships.find_latest_for_person(ctx.tx, ctx.group.id, ctx.person.id)
+
+
+def list_members_by_id(ctx: Context, membership_ids: Sequence[MembershipId]) -> list[Member]:
+    """Return the memberships with these ids, including those that have ended."""
+    found = (memberships.find_member(ctx.tx, membership_id) for membership_id in membership_ids)
+    return [member for member in found if member is not None]
+
+
+def list_other_coordinators(ctx: Context, member: Member) -> list[Member]:
+    """Return the coordinators who can review a member's request."""
+    return [other for other in memberships.list_coordinators(ctx.tx, ctx.group.id) if other.id != member.id]
+
+
+def find_unclaimed_membership_with_same_name(ctx: Context, member: Member) -> Member | None:
+    """Return the unclaimed membership that was listed or invited under this member's name, if any."""
+    listed = (
+        memberships.find_by_number(ctx.tx, member.group_id, member.namesake_number) if member.namesake_number else None
+    )
+    return listed if listed is not None and listed.is_yet_to_join else None
+
+
+def find_invited_namesake(ctx: Context, member: Member) -> Member | None:
+    """Return the membership that was invited by email under the name of a caller who uses a chat, if any."""
+    listed = find_unclaimed_membership_with_same_name(ctx, member) if not ctx.account.is_email_account else None
+    return listed if listed is not None and listed.invitation_status else None
+
+
+def resolve_user_group_members(ctx: Context, user_group: PlatformUserGroup, left_out: list[str]) -> list[PersonRef]:
+    """Return the people in a user group, under their stored names or else their names on the platform.
+
+    The names of bots and of people who erased their data are appended to `left_out` instead.
+
+    Raises:
+        CommandError: The platform did not say who is in the user group.
+    """
+    if failure := explain_lookup_failure(user_group):
+        code = (
+            ErrorCode.NOT_FOUND if user_group.lookup_failure is UserGroupLookupFailure.DELETED else ErrorCode.CONFLICT
+        )
+        raise CommandError(failure, code)
+    left_out += user_group.bot_and_deactivated_names
+    persons = []
+    erased = erased_accounts.filter_erased_accounts(ctx.tx, user_group.accounts)
+    for account, name in user_group.accounts.items():
+        person_id = people.find_person_id(ctx.tx, account)
+        known_name = "" if person_id is None else people.get_person_name(ctx.tx, person_id)
+        person = PersonRef(known_name or name, account, person_id)
+        if account in erased and find_latest_membership(ctx, person) is None:
+            left_out.append(name)
+        else:
+            persons.append(person)
+    return persons
+
+
+def resolve_members_to_remove(ctx: Context, command: RemoveMembers) -> list[Member]:
+    """Return the named members, or those people in a named user group who are members."""
+    if isinstance(command.who, PlatformUserGroup):
+        named = resolve_user_group_members(ctx, command.who, [])
+        latest = [
+            memberships.find_latest_for_person(ctx.tx, ctx.group.id, person.person_id)
+            for person in named
+            if person.person_id is not None
+        ]
+        current = [member for member in latest if member is not None and member.ended_at is None]
+        if not current:
+            raise not_found_error(
+                Text("No one in {user_group} is a member of this group.", user_group=command.who.name)
+            )
+        return current
+    persons = command.who if isinstance(command.who, tuple) else (command.who,)
+    members_by_id = {
+        member.id: member
+        for member in (_get_removable_member(ctx, person, include_removed=command.ineligible) for person in persons)
+    }
+    if ctx.membership.id in members_by_id:
+        raise invalid_argument_error("who", Text("You cannot remove yourself. Leave the group instead."))
+    return [*members_by_id.values()]
+
+
+def _get_removable_member(ctx: Context, person: PersonRef, *, include_removed: bool) -> Member:
+    """Return a person's membership. One that was already removed can be included, so that its votes can be voided."""
+    if include_removed and person.membership_id is None and person.person_id is not None:
+        member = memberships.find_latest_for_person(ctx.tx, ctx.group.id, person.person_id)
+        if member is not None and member.is_removed:
+            return member
+    return get_member(ctx, person)
+
+
+def get_email_address(tx: UnitOfWork, web: WebServices | None, member: Member) -> str:
+    """Return a member's email address, or "" if none is known."""
+    email_accounts = (account for account in linking.list_accounts(tx, member.person_id) if account.is_email_account)
+    return next((web.read_email_address(tx, account) for account in email_accounts), "") if web else ""
+
+
+def has_no_email_or_chat_account(tx: UnitOfWork, member: Member) -> bool:
+    """Return whether a current member has neither an email address nor a chat account."""
+    return member.ended_at is None and not delegations.list_undelegated_accounts(tx, member.person_id)
+
+
+def list_reach_rows(
+    tx: UnitOfWork, web: WebServices | None, group_id: int, now: datetime, members: Sequence[Member]
+) -> list[ReachRow]:
+    """Describe how some current members are notified. Only coordinators may see this, because it has addresses."""
+    reach_by_person = get_member_reach(tx, group_id, now, [member.person_id for member in members])
+    rows = []
+    for member in members:
+        reach = reach_by_person[member.person_id]
+        address = get_email_address(tx, web, member) if reach.reason is DeliveryReason.BOUNCED else None
+        rows.append(reach_views.make_row(member, reach, address))
+    return rows
+
+
+def load_profile_disclosures(ctx: Context, member: Member) -> ProfileDisclosures:
+    """Load a member's disclosures for the caller. Observers and outsiders can read only their own."""
+    caller = ctx.membership_or_none
+    is_own = caller is not None and caller.id == member.id
+    is_observer = caller is None or caller.effective_role is Role.OBSERVER
+    if is_observer and not is_own:
+        return ProfileDisclosures()
+    policy = policies.get_policy(ctx.tx, member.group_id)
+    rows = disclosures.list_for_participant(ctx.tx, member.group_id, member.participant_number)
+    general = {row.question: row for row in rows if row.poll_id is None}
+    statement = general.get(DisclosureQuestion.INTEREST)
+    capacity = general.get(DisclosureQuestion.CAPACITY)
+    questions = [DisclosureQuestion.CAPACITY]
+    if not is_observer:
+        questions.append(DisclosureQuestion.CONTACT)
+    capacity_choice = capacity.choice if capacity else ""
+    return ProfileDisclosures(
+        statement=statement.text if statement else "",
+        asks_statement=policy.asks(DisclosureQuestion.INTEREST),
+        capacity=format_answer(capacity_choice) if policy.asks(DisclosureQuestion.CAPACITY) else None,
+        contacts=tuple(row for row in rows if row.question is DisclosureQuestion.CONTACT and row.is_answered),
+        buttons=tuple(
+            make_disclose_button(question, member.group_id)
+            for question in questions
+            if is_own and policy.asks(question)
+        ),
+    )
 
 
 def get_stakeholder(ctx: Context, text: str, *, is_key: bool) -> StakeholderGroup:
@@ -53,8 +240,8 @@ def match_stakeholder(stakeholders: Sequence[StakeholderGroup], raw: str) -> Sta
     # Accept the spelling of channel names too, such as `civil-society`.
     spaced = normalize_name(raw.replace("-", " ").replace("_", " "))
     indexes = (
-        list_matching_name_indexes(normalize_name(raw), names)
-        or list_matching_name_indexes(spaced, names)
+        domain.list_matching_name_indexes(normalize_name(raw), names)
+        or domain.list_matching_name_indexes(spaced, names)
         or _match_synonyms(spaced, names)
     )
     # Accept a phrase that contains the name, such as `as government` or `the government group`.
@@ -95,7 +282,7 @@ def _match_synonyms(text: str, names: Sequence[str]) -> list[int]:
     for standard_name in SELECTABLE_STAKEHOLDER_NAMES:
         translations = get_folded_translations(standard_name.source)
         synonyms = {normalize_name(standard_name.source), *_SYNONYMS.get(standard_name.source, "").split()}
-        if list_matching_name_indexes(text, [*translations]) or not synonyms.isdisjoint(
+        if domain.list_matching_name_indexes(text, [*translations]) or not synonyms.isdisjoint(
             (text, *to_english_keywords(text))
         ):
             indexes = [index for index, name in enumerate(names) if name in translations]
@@ -126,53 +313,6 @@ def suggest_stakeholders(ctx: Context, text: str, is_eligible: SuggestionFilter)
         if normalize_name(text) in stakeholder.normalized_name and is_eligible(stakeholder)
     )
     return [Suggestion(stakeholder.name, format_stakeholder(stakeholder.name)) for stakeholder in matches]
-
-
-def get_email_address(tx: UnitOfWork, web: WebServices | None, member: Member) -> str:
-    """Return a member's email address, or "" if none is known."""
-    email_accounts = (account for account in linking.list_accounts(tx, member.person_id) if account.is_email_account)
-    return next((web.read_email_address(tx, account) for account in email_accounts), "") if web else ""
-
-
-def get_member(ctx: Context, person: PersonRef | None) -> Member:
-    """Return the membership of the named person, or the caller's own if `person` is None.
-
-    Raises:
-        CommandError: The person is not a member of the group.
-    """
-    membership_id = ctx.membership.id if person is None else person.membership_id
-    member = None if membership_id is None else memberships.find_member(ctx.tx, membership_id)
-    if member is None:
-        assert person is not None
-        raise not_found_error(
-            Text(
-                "{name} is not a member of {group}. To view the members, use {list}",
-                name=person.name,
-                group=ctx.group.name,
-                list=Code("/member list"),
-            )
-        )
-    return member
-
-
-def find_latest_membership(ctx: Context, person: PersonRef) -> Member | None:
-    """Return a person's current or most recent membership in the group, or None if they never had one."""
-    return (
-        None if person.person_id is None else memberships.find_latest_for_person(ctx.tx, ctx.group.id, person.person_id)
-    )
-
-
-def find_own_membership(ctx: Context) -> Member | None:
-    """Return the caller's current or most recent membership in the group, or None if they never had one."""
-    return None if ctx.person.id is None else memberships.find_latest_for_person(ctx.tx, ctx.group.id, ctx.person.id)
-
-
-def find_unclaimed_membership_with_same_name(ctx: Context, member: Member) -> Member | None:
-    """Return the unclaimed membership that was listed or invited under this member's name, if any."""
-    listed = (
-        memberships.find_by_number(ctx.tx, member.group_id, member.namesake_number) if member.namesake_number else None
-    )
-    return listed if listed is not None and listed.is_yet_to_join else None
 
 
 def get_group_for_invitation_job(ctx: Context, text: str, *, is_key: bool) -> GroupProfile:
@@ -234,7 +374,7 @@ def get_linked_account(ctx: Context, text: str, *, is_key: bool) -> LinkedAccoun
     exact_matches = [
         linked
         for linked in own_accounts
-        if wanted in (account_views.format_account(linked.account).casefold(), str(linked.account).casefold())
+        if wanted in (linked_account_views.format_account(linked.account).casefold(), str(linked.account).casefold())
     ]
     partial_matches = [
         linked
@@ -261,12 +401,46 @@ def make_unknown_account_error(ctx: Context, text: str) -> CommandError:
             "“{input}” does not match exactly one of your linked accounts. You can unlink {accounts}."
             " Your original account cannot be unlinked.",
             input=text,
-            accounts=account_views.format_account_list(own_accounts),
+            accounts=linked_account_views.format_account_list(own_accounts),
         )
     )
 
 
 def suggest_linked_accounts(ctx: Context, text: str, is_eligible: SuggestionFilter) -> Sequence[Suggestion]:
     """Suggest the caller's linked accounts whose addresses contain the text."""
-    labels = (account_views.format_account(linked.account) for linked in _list_linked_accounts(ctx))
+    labels = (linked_account_views.format_account(linked.account) for linked in _list_linked_accounts(ctx))
     return [Suggestion(label, verbatim_text(label)) for label in labels if text.casefold() in label.casefold()]
+
+
+def list_group_names(ctx: Context, person_id: PersonId) -> list[str]:
+    """Return the names of a person's groups."""
+    return [group.group_name for group in groups.list_joined_groups(ctx.tx, person_id)]
+
+
+def format_newcomer_guide_hint(tx: UnitOfWork, group_id: int, newcomer: int) -> LazyText | None:
+    """Return a sentence that names whoever has the current turn as guide for newcomers.
+
+    Returns:
+        None if nobody has the turn, apart from the newcomer and people who are away.
+    """
+    names = [
+        assignee.participant.name
+        for turn in turns.list_in_state(tx, group_id, TurnStatus.RUNNING)
+        if _is_guide(turn.rotation.role)
+        for assignee in turn.holders
+        if assignee.participant_number != newcomer and assignee.state != AssigneeStatus.AWAY
+    ]
+    return Text("As a newcomer, you can contact {names} with any questions.", names=join_and(*names)) if names else None
+
+
+_GUIDE = Text("guide", context="role")
+
+
+def _is_guide(role: str) -> bool:
+    """Return whether a rotation's role is "guide" in any supported language. Roles are stored as typed."""
+    if role == Role.FACILITATOR.value:
+        return False  # Most groups rotate only this role, and need not load every catalogue.
+    return any(
+        fold_case_and_accents(role) == fold_case_and_accents(translate_text(_GUIDE.source, language, _GUIDE.context))
+        for language in list_languages()
+    )

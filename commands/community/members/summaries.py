@@ -10,7 +10,7 @@ from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Text
 from bot.rendering.phrases import join_commas
 from commands.common.delivery.labels import format_state
-from commands.community.members.reach import list_reach_rows
+from commands.community.members import selectors
 from storage.account.reach import get_member_reach
 from storage.members import memberships
 from storage.session import UnitOfWork
@@ -35,7 +35,7 @@ def list_member_states(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryI
     yield SummaryItem(context.now, join_commas(figures))
     listed_ids = {person_id for person_id, reach in reach_by_person.items() if reach.state in _LISTED_STATES}
     members = [member for member in memberships.list_current(tx, context.group.id) if member.person_id in listed_ids]
-    rows = list_reach_rows(tx, context.registry.web, context.group.id, context.now, members)
+    rows = selectors.list_reach_rows(tx, context.registry.web, context.group.id, context.now, members)
     for row in sorted(rows, key=lambda row: _LISTED_STATES.index(row.state)):
         text = Text("{state} · {detail}", state=row.label, detail=row.detail) if row.detail else row.label
         yield SummaryItem(context.now, text, row.buttons, title=row.member.name)

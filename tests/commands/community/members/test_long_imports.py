@@ -10,7 +10,7 @@ from sqlmodel import col, select
 
 from bot.contracts.interactions import PlatformUserGroup, Response
 from bot.framework.steps import BATCH_SIZE, INTERRUPTION_DELAY
-from commands.community.members.handlers.import_list import MAX_UNBATCHED_PEOPLE
+from commands.community.members.handlers.adding import MAX_UNBATCHED_PEOPLE
 from storage.groups.tables import Membership
 from tests.support.harness import World, format_response
 from tests.support.samples.sample_member_lists import make_civil_user_group

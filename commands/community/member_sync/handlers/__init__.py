@@ -1,1 +1,0 @@
-"""Handlers for the changes that platforms report."""

@@ -1,0 +1,1 @@
+"""Changes that keep memberships in step with a platform."""

@@ -1,0 +1,201 @@
+"""Making the holders of mapped platform roles members, with the stakeholder group and role that these give."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from datetime import datetime
+from enum import Enum, auto
+
+from bot.addresses import AccountRef
+from bot.contracts.interactions import PlatformUserGroup
+from bot.contracts.member_sync import MemberStatus
+from bot.domain.audit_chain import AuditValue
+from bot.domain.members import JoinMethod, Role
+from bot.framework.events import MembersChanged
+from bot.ids import PersonId
+from commands.common.context import Context
+from commands.common.offices import office_changes
+from storage.account import erased_accounts
+from storage.audit import append_entry
+from storage.audit_kinds import MemberAudit
+from storage.members import memberships, people, role_mappings, sync_state
+from storage.members.memberships import Member
+from storage.members.role_mappings import RoleMapping
+
+
+class AutoJoinPolicy(Enum):
+    """When a non-member who has a mapped role becomes a member."""
+
+    NEVER = auto()
+    ON_NEW_ROLE = auto()
+    """Only if the role is new to them. Nobody who left the group or erased their data is brought back unasked."""
+    ALWAYS = auto()
+
+    def admits(self, previous: Member | None, *, has_new_role: bool) -> bool:
+        """Return whether a holder of a mapped role becomes a member. `previous` is their ended membership, if any."""
+        if self is AutoJoinPolicy.NEVER or (previous is not None and previous.is_removed):
+            return False
+        return self is AutoJoinPolicy.ALWAYS or previous is None or has_new_role
+
+
+def apply_platform_roles(ctx: Context, status: MemberStatus, name: str, auto_join: AutoJoinPolicy) -> bool:
+    """Store which mapped roles an account has, and update its membership, stakeholder group and role to match.
+
+    Returns:
+        Whether the account's roles changed or it became a member.
+    """
+    tx = ctx.tx
+    group = ctx.group
+    account = status.account
+    mappings = role_mappings.list_for_group(tx, group.id)
+    held, lost = _get_reported_role_ids(ctx, status, mappings)
+    person_id = people.find_person_id(tx, account)
+    if person_id is None and not (held and _can_create_person(ctx, account, auto_join)):
+        return False
+    person_id = person_id or people.get_or_create_person(tx, account, name, ctx.now)
+    changed = sync_state.update_platform_roles(tx, person_id, account, held, lost)
+    roles = sync_state.get_platform_roles(tx, person_id)
+    own_mappings = [mapping for mapping in mappings if mapping.platform_role_id in roles]
+    live = [mapping for mapping in own_mappings if not mapping.is_deleted]
+    member = memberships.find_latest_for_person(tx, group.id, person_id)
+    if member is not None and member.ended_at is None:
+        _update_stakeholder(ctx, member, live, roles)
+    elif live and auto_join.admits(member, has_new_role=bool(changed & held)):
+        admitting = next((mapping for mapping in live if mapping.gives_vote), live[0])
+        name = name or people.get_person_name(tx, person_id)
+        member = _add_mapped_member(ctx, person_id, name, admitting, member, status.joined_at)
+        changed.add(admitting.platform_role_id)
+    else:
+        return bool(changed)
+    highest_role = max((mapping.role for mapping in own_mappings), key=lambda role: role.rank, default=None)
+    _grant_mapped_role(ctx, member, highest_role)
+    return bool(changed)
+
+
+def admit_role_holders(ctx: Context, role: PlatformUserGroup) -> None:
+    """Make the listed holders of a mapped role members, unless they have erased their data."""
+    tx = ctx.tx
+    erased = erased_accounts.filter_erased_accounts(tx, role.accounts)
+    for account, name in role.accounts.items():
+        if account not in erased or people.find_person_id(tx, account) is not None:
+            apply_platform_roles(
+                ctx,
+                MemberStatus(account, role_ids=frozenset((role.platform_role_id,))),
+                name,
+                AutoJoinPolicy.ALWAYS,
+            )
+
+
+def _get_reported_role_ids(
+    ctx: Context, status: MemberStatus, mappings: Sequence[RoleMapping]
+) -> tuple[set[str], set[str]]:
+    """Return the ids of this workspace's mapped roles that an account is known to have, and known to lack."""
+    workspace = ctx.request.channel.whole_workspace
+    ids = [
+        mapping.platform_role_id for mapping in mappings if mapping.workspace == workspace and not mapping.is_deleted
+    ]
+    held = {role_id for role_id in ids if status.has_role(role_id)}
+    return held, {role_id for role_id in ids if status.has_role(role_id) is False}
+
+
+def _can_create_person(ctx: Context, account: AccountRef, auto_join: AutoJoinPolicy) -> bool:
+    if auto_join is AutoJoinPolicy.ON_NEW_ROLE:
+        return not erased_accounts.filter_erased_accounts(ctx.tx, [account])
+    return auto_join is AutoJoinPolicy.ALWAYS
+
+
+def _update_stakeholder(ctx: Context, member: Member, live: Sequence[RoleMapping], role_ids: Collection[str]) -> None:
+    """Give a member the stakeholder group of their first voting role, if they have none or have lost its role."""
+    mapping = next((mapping for mapping in live if mapping.gives_vote), None)
+    if mapping is None:
+        return
+    if member.platform_role_id:
+        if member.platform_role_id not in role_ids:
+            set_stakeholder(ctx, member, mapping, mapping.platform_role_id)
+    elif member.can_vote and member.stakeholder_id is None and not member.is_pending_approval:
+        # They were already a member, so their membership does not depend on the role.
+        set_stakeholder(ctx, member, mapping, None)
+
+
+def _add_mapped_member(
+    ctx: Context,
+    person_id: PersonId,
+    name: str,
+    mapping: RoleMapping,
+    previous: Member | None,
+    since: datetime | None,
+) -> Member:
+    tx = ctx.tx
+    group = ctx.group
+    number = previous.participant_number if previous else memberships.get_next_participant_number(tx, group.id)
+    membership_id = memberships.add_membership(
+        tx,
+        group.id,
+        person_id,
+        number,
+        name,
+        Role.MEMBER,
+        ctx.now,
+        platform_role_id=mapping.platform_role_id,
+        stakeholder_id=mapping.stakeholder_id,
+        join_method=JoinMethod.ROLE,
+    )
+    facts: dict[str, AuditValue] = {
+        "participant": number,
+        "stakeholder": mapping.stakeholder_name,
+        "role": Role.MEMBER.value,
+        "state": "confirmed",
+        "user_group": mapping.name,
+    }
+    append_entry(
+        tx,
+        group.id,
+        MemberAudit.JOINED,
+        ctx.now,
+        actor=number,
+        subject=f"#{number}",
+        facts=facts,
+        personal={"name": (ctx.generate_key(), name)},
+    )
+    ctx.emit_event(MembersChanged((number,), joined_server_at=since))
+    member = memberships.find_member(tx, membership_id)
+    assert member is not None, "the membership was just saved"
+    return member
+
+
+def set_stakeholder(ctx: Context, member: Member, mapping: RoleMapping, platform_role_id: str | None) -> None:
+    """Move a member to a mapping's stakeholder group. Their membership then depends on `platform_role_id`, if any."""
+    row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
+    row.stakeholder_id = mapping.stakeholder_id
+    row.platform_role_id = platform_role_id
+    facts: dict[str, AuditValue] = {
+        "participant": member.participant_number,
+        "from": member.stakeholder,
+        "to": mapping.stakeholder_name,
+        "state": "confirmed",
+    }
+    append_entry(
+        ctx.tx,
+        ctx.group.id,
+        MemberAudit.STAKEHOLDER_CHANGED,
+        ctx.now,
+        actor=member.participant_number,
+        subject=f"#{member.participant_number}",
+        facts=facts,
+    )
+
+
+def _grant_mapped_role(ctx: Context, member: Member, role: Role | None) -> None:
+    """Give a member a higher role for as long as they have the platform role that is mapped to it."""
+    granted = role if role is not None and role.rank > member.role.rank else None
+    if not office_changes.set_mapped_role(ctx, member, granted):
+        granted = member.mapped_role
+    current = memberships.find_member(ctx.tx, member.id) if granted is not None else None
+    if granted is not None and current is not None and granted.rank > current.effective_role.rank:
+        row = memberships.get_membership_row(ctx.tx, member.id)
+        row.temporary_role = granted
+        row.temporary_role_until = None
+    is_coordinator = granted is Role.COORDINATOR
+    was_coordinator = member.mapped_role == Role.COORDINATOR
+    if is_coordinator != was_coordinator:
+        sync_state.update_acting_coordinators(ctx.tx, member.group_id, ctx.now)

@@ -1,0 +1,168 @@
+"""Deactivating members who leave a group's channels or lose their role, and reactivating them on return."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import timedelta
+from typing import Final
+
+from bot.contracts.member_sync import MemberStatus
+from bot.domain.audit_chain import AuditKind
+from bot.domain.members import GroupStatus, Role, RoleSyncMode
+from bot.framework.events import MembersChanged
+from bot.framework.member_events import MemberDeactivated, ProfileReported
+from bot.ids import PersonId
+from commands.common.context import Context
+from commands.common.offices import office_holders
+from commands.community.member_sync.commands import DEACTIVATED_MEMBER_ENTITY
+from commands.community.member_sync.services import joining_by_role
+from commands.community.member_sync.services.joining_by_role import AutoJoinPolicy
+from storage.account import delivery_log, linking
+from storage.audit import append_entry
+from storage.audit_kinds import SyncAudit
+from storage.engine.outbox import JobType, format_id_subject
+from storage.members import memberships, people, role_mappings, sync_requests, sync_state
+from storage.members.memberships import Member
+from storage.members.role_mappings import RoleMapping
+
+MAX_DEACTIVATION_PERIOD = timedelta(days=30)
+"""How long a member can be deactivated before their membership ends."""
+SYNC_DELAY = timedelta(seconds=10)
+END_LAPSED_MEMBERSHIP_JOB: Final = JobType[Member](
+    "membership expire", DEACTIVATED_MEMBER_ENTITY, format_subject=format_id_subject, subject_table="membership"
+)
+
+
+def apply_member_status(ctx: Context, status: MemberStatus) -> None:
+    """Store a person's reported roles and presence, and admit, deactivate or reactivate them in each group."""
+    tx = ctx.tx
+    channel = ctx.request.channel
+    mappings = role_mappings.list_for_all_groups_in_workspace(tx, channel.whole_workspace) if status.role_ids else []
+    for group_id in sorted({mapping.group_id for mapping in mappings if mapping.platform_role_id in status.role_ids}):
+        people.lock_group(tx, group_id)
+        group_ctx = make_context_for_group(ctx, group_id)
+        if group_ctx.group.status is not GroupStatus.CLOSED and status.is_present is not False:
+            joining_by_role.apply_platform_roles(
+                group_ctx, status, ctx.request.platform_info.name, AutoJoinPolicy.ON_NEW_ROLE
+            )
+    if status.is_present is not None:
+        sync_state.set_channel_presence(tx, status.account, channel.without_thread, is_present=status.is_present)
+    ctx.emit_event(ProfileReported(status.account))
+    update_activation(ctx, status)
+
+
+def update_activation(ctx: Context, status: MemberStatus) -> None:
+    """Deactivate or reactivate a person in each of their groups. No other code makes this decision."""
+    tx = ctx.tx
+    person_id = people.find_person_id(tx, status.account)
+    if person_id is None:
+        return
+    for group_ctx in _iter_group_contexts(ctx, person_id):
+        if group_ctx.group.role_sync_mode is not RoleSyncMode.OFF:
+            joining_by_role.apply_platform_roles(group_ctx, status, "", AutoJoinPolicy.NEVER)
+        member = memberships.find_latest_for_person(tx, group_ctx.group.id, person_id)
+        if member is None or member.ended_at is not None:
+            continue
+        has_left = not member.started_by_email and sync_state.has_left_group(tx, person_id, member.group_id)
+        lost_role = not has_left and _lacks_required_role(group_ctx, member)
+        if lost_role is not member.has_lost_platform_role:
+            memberships.get_membership_row(tx, member.id).has_lost_platform_role = lost_role
+        if lost_role and member.platform_role_id and member.platform_role_id in (status.absent_role_ids or ()):
+            role_mappings.mark_role_verified(tx, member.group_id, member.platform_role_id, group_ctx.now)
+        if member.deactivated_at is None and (has_left or lost_role):
+            _deactivate_member(group_ctx, member)
+            if lost_role:  # The role itself may have been deleted.
+                sync_requests.request_group_sync(tx, member.group_id, group_ctx.now + SYNC_DELAY)
+        elif member.deactivated_at is not None and not (has_left or lost_role):
+            _reactivate_member(group_ctx, member)
+
+
+def _lacks_required_role(ctx: Context, member: Member) -> bool:
+    # Only the members can remove a protected office holder.
+    is_protected = member.role is Role.COORDINATOR or office_holders.has_electoral_mandate(member, ctx.now)
+    if is_protected or not member.platform_role_id:
+        return False
+    return member.platform_role_id not in sync_state.get_platform_roles(ctx.tx, member.person_id)
+
+
+def record_deleted_roles(ctx: Context, platform_role_ids: Sequence[str]) -> None:
+    """Mark the mappings of platform roles as deleted in all groups of the workspace."""
+    tx = ctx.tx
+    channel = ctx.request.channel
+    for mapping in role_mappings.list_for_all_groups_in_workspace(tx, channel.whole_workspace):
+        if mapping.platform_role_id not in platform_role_ids or mapping.is_deleted:
+            continue
+        people.lock_group(tx, mapping.group_id)
+        role_mappings.mark_role_deleted(tx, mapping.id)
+        # A click without the role looks the same whether the role was revoked or deleted.
+        _restore_recent_holders(ctx, mapping, channel.platform)
+        delivery_log.schedule_coordinator_notification_planning(tx, mapping.group_id, ctx.now)
+
+
+def _iter_group_contexts(ctx: Context, person_id: PersonId) -> Iterator[Context]:
+    """Yield a context for each group that is not closed and in which a person has or had a membership.
+
+    The groups are locked in the order of their ids.
+    """
+    for group_id in sync_state.list_current_and_former_group_ids(ctx.tx, person_id):
+        people.lock_group(ctx.tx, group_id)
+        if (group_ctx := make_context_for_group(ctx, group_id)).group.status is not GroupStatus.CLOSED:
+            yield group_ctx
+
+
+def make_context_for_group(ctx: Context, group_id: int) -> Context:
+    """Return a copy of the context for another group, without a membership.
+
+    Its time is never earlier than the group's last audit entry.
+    """
+    group = people.get_group(ctx.tx, group_id)
+    now = max(ctx.now, ctx.tx.get_last_audit_entry_time(group))
+    return replace(ctx, group_or_none=group, membership_or_none=None, now=now)
+
+
+def _deactivate_member(ctx: Context, member: Member) -> None:
+    memberships.get_membership_row(ctx.tx, member.id).deactivated_at = ctx.now
+    END_LAPSED_MEMBERSHIP_JOB.schedule(ctx.tx, member, ctx.now + MAX_DEACTIVATION_PERIOD)
+    ctx.emit_event(MemberDeactivated(member.participant_number))
+    _publish_change(ctx, SyncAudit.MEMBER_DEACTIVATED, member)
+    delivery_log.schedule_coordinator_notification_planning(ctx.tx, ctx.group.id, ctx.now)
+
+
+def _reactivate_member(ctx: Context, member: Member) -> None:
+    memberships.get_membership_row(ctx.tx, member.id).deactivated_at = None
+    END_LAPSED_MEMBERSHIP_JOB.cancel(ctx.tx, member)
+    _publish_change(ctx, SyncAudit.MEMBER_REACTIVATED, member)
+
+
+def _publish_change(ctx: Context, kind: AuditKind, member: Member) -> None:
+    """Log a change of activation and emit `MembersChanged`."""
+    log_member_sync_audit_entry(ctx, kind, member)
+    status = ctx.request.platform_info.member_status
+    ctx.emit_event(
+        MembersChanged(
+            (member.participant_number,),
+            joined_server_at=status.joined_at if status else None,
+        )
+    )
+
+
+def log_member_sync_audit_entry(ctx: Context, kind: AuditKind, member: Member) -> int:
+    """Append an audit entry about a member, with no actor, and return its number."""
+    facts = {"participant": member.participant_number}
+    return append_entry(
+        ctx.tx, ctx.group.id, kind, ctx.now, actor=None, subject=f"#{member.participant_number}", facts=facts
+    )
+
+
+def _restore_recent_holders(ctx: Context, mapping: RoleMapping, platform: str) -> None:
+    """Give a role back to the members who seemed to lose it after it was last known to exist."""
+    tx = ctx.tx
+    for member in memberships.list_dependent_on_platform_role(tx, mapping.group_id, mapping.platform_role_id):
+        is_recent = member.deactivated_at is not None and member.deactivated_at > mapping.verified_at
+        if not (member.has_lost_platform_role and is_recent):
+            continue
+        for account in linking.list_participant_accounts(tx, mapping.group_id, member.participant_number):
+            if account.platform == platform:
+                sync_state.update_platform_roles(tx, member.person_id, account, {mapping.platform_role_id}, set())
+                update_activation(ctx, MemberStatus(account))

@@ -1,0 +1,128 @@
+"""Form customisers for joining, adding, importing and removing members, and for changing a role."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from bot.contracts.interactions import Form, FormField, PlatformUserGroup, Suggestion
+from bot.framework.form_limits import MAX_FORM_FIELDS
+from bot.framework.params import PersonRef
+from bot.i18n import Text
+from bot.parse.member_lists import make_column_field
+from bot.rendering.phrases import format_participation_policy, join_lines
+from commands.common.context import Context
+from commands.common.delivery import invitees
+from commands.common.offices import seat_limits
+from commands.community.members import domain, permissions, selectors
+from commands.community.members.commands import STAKEHOLDER_ENTITY
+from storage.groups import groups
+from storage.members import memberships
+
+
+def customize_join_form(ctx: Context, known: Mapping[str, Any], form: Form) -> Form:
+    """Adapt the form for a newcomer, or for a member without a chat account, who can also edit their name."""
+    if ctx.group_or_none is None:
+        return form
+    if ctx.membership_or_none is not None:
+        return _make_profile_form(ctx, form) if ctx.account.is_email_account else form
+    fields = tuple(replace(field, required=True) if field.choices else field for field in form.fields)
+    question = Text("Join {group}", group=ctx.group.name)
+    if ctx.group.participation_policy:
+        question = Text(
+            "{join}. {terms}",
+            join=question,
+            terms=format_participation_policy(ctx.group.participation_policy),
+        )
+    prompt = join_lines(question, *seat_limits.describe_vacancies(ctx.tx, ctx.group.id, ctx.now))
+    return replace(form, subtitle=prompt, submit_label=Text("Join"), fields=fields)
+
+
+def _make_profile_form(ctx: Context, form: Form) -> Form:
+    """Make the form in which a member without a chat account edits what others see of them."""
+    member = memberships.find_by_number(ctx.tx, ctx.group.id, ctx.membership.participant_number)
+    assert member is not None, "they are a member"
+    stakeholder_fields = tuple(replace(field, value=field.value or member.stakeholder) for field in form.fields)
+    name = FormField("name", Text("Your name"), required=True, value=member.name, max_length=80)
+    affiliation = FormField("affiliation", Text("Organisation"), value=member.affiliation, max_length=100)
+    title = Text("Your profile")
+    return replace(form, title=title, subtitle=title, fields=(name, *stakeholder_fields, affiliation))
+
+
+def customize_add_form(ctx: Context, known: Mapping[str, Any], form: Form) -> Form:
+    """Remove the stakeholder group field from the form if the group has no stakeholder groups."""
+    if groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id):
+        return form
+    return replace(form, fields=tuple(field for field in form.fields if field.name != STAKEHOLDER_ENTITY))
+
+
+def customize_import_form(ctx: Context, values: Mapping[str, Any], form: Form) -> Form:
+    """Add a menu for each unknown column. The unanswered ones come first, and the draft keeps what does not fit."""
+    form = _adapt_to_email_delivery(ctx, values, form)
+    pasted = domain.parse_member_list(
+        values.get("list_", ""), values.get("earlier_columns", ""), values.get("columns", "")
+    )
+    if not pasted.unknown_columns:
+        return form
+    fields = (
+        *map(make_column_field, pasted.unanswered_columns),
+        *form.remove_fields("columns").fields,
+        *(make_column_field(column) for column in pasted.unknown_columns if column.meaning),
+    )
+    return replace(
+        form,
+        fields=fields if form.is_full else fields[:MAX_FORM_FIELDS],
+        hidden_values=(("earlier_columns", domain.format_column_answers(pasted)),),
+    )
+
+
+def _adapt_to_email_delivery(ctx: Context, known: Mapping[str, Any], form: Form) -> Form:
+    """Warn in the form, before anything is typed, if invitation links would not work.
+
+    In a chat, people can still be added by mention. Elsewhere the command is refused.
+    """
+    if invitees.is_limited_to_invitations(ctx, ctx.group.id):
+        form = form.remove_fields("note")
+    if ctx.web_links is None or ctx.web_links.unreachable_reason is None:
+        return form
+    if not ctx.tx.capabilities.get(ctx.account).has_mentions:
+        permissions.require_email_delivery(ctx)
+    hint = Text("Add people with @mentions. To enable email invitations, contact the server administrator.")
+    return form.map_fields(lambda field: replace(field, hint=hint) if field.name == "list" else field)
+
+
+def customize_role_form(ctx: Context, known: Mapping[str, Any], form: Form) -> Form:
+    """Prefill the form with the member's current role, right to vote and term."""
+    person = known.get("who")
+    if person is None or isinstance(person, PlatformUserGroup):
+        return form
+    member = selectors.get_member(ctx, person)
+    current_values = {"role": member.role.value, "+vote": "vote" if member.can_vote else ""}
+    return form.with_initial_values(
+        current_values | ({"until": f"{member.term_ends_at:%Y-%m-%d}"} if member.term_ends_at else {})
+    )
+
+
+def customize_removal_form(ctx: Context, known: Mapping[str, Any], form: Form) -> Form:
+    """Name the member in the form and require a reason. Voiding their votes is offered only where it is allowed."""
+    form = form.map_fields(lambda field: replace(field, required=field.required or field.name == "reason"))
+    person = known.get("who")
+    if not isinstance(person, PersonRef):
+        return form
+    member = selectors.get_member(ctx, person)
+    checkboxes = [Suggestion("cancel", Text("Cancel {name}’s submissions", name=member.name))]
+    can_void = permissions.is_recent_self_join(member, ctx.now)
+    if can_void:
+        checkboxes.append(
+            Suggestion("ineligible", Text("{name} was never eligible to join this group", name=member.name))
+        )
+
+    def offer_checkboxes(field: FormField) -> FormField:
+        if field.name != "+cancel+ineligible":
+            return field
+        name = "+" + "+".join(checkbox.value for checkbox in checkboxes)
+        return replace(field, name=name, choices=tuple(checkboxes), hint=field.hint if can_void else None)
+
+    adapted = form.map_fields(offer_checkboxes)
+    return replace(adapted, title=Text("Remove {name}", name=member.name))

@@ -1,0 +1,294 @@
+"""Adding members by name, by a platform role or user group, or from a pasted list."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from functools import partial
+from itertools import islice
+
+from bot.blocks import Block, ButtonRow, Paragraph
+from bot.contracts.interactions import PlatformUserGroup, Reply
+from bot.domain.invitations import MIN_ACCEPTANCES_FOR_TRUST
+from bot.domain.members import GroupStatus, Role, RoleSyncMode
+from bot.errors import FormRequired, invalid_argument_error
+from bot.framework import drafts
+from bot.framework.calls import button_for
+from bot.framework.member_events import RoleMappingAdded
+from bot.framework.params import PersonRef
+from bot.framework.payloads import ENTITY_KEY_PREFIX
+from bot.framework.router import CommandRouter
+from bot.framework.signature import GROUP_PARAM, get_signature
+from bot.framework.steps import BATCH_SIZE, StepRunner, StepsRequired
+from bot.i18n import Text
+from bot.ids import ParticipantNumber
+from bot.parse.member_lists import MAX_LIST_LINES, PastedMemberList
+from bot.rendering.role_labels import format_ended_term_count, with_term_end
+from commands.common.context import Context
+from commands.common.offices import terms_of_office
+from commands.community.members import domain, forms, permissions
+from commands.community.members.commands import AddMembers, ImportMembers
+from commands.community.members.domain import PlannedMembership
+from commands.community.members.notifications import inbox
+from commands.community.members.services import adding, batches, importing, invitations
+from commands.community.members.services.adding import SavedNames
+from commands.community.members.services.batches import LastStep
+from commands.community.members.services.importing import ImportPlan, ImportResult
+from commands.community.members.views import adding as views
+from commands.community.members.views import invitations as invitation_views
+from commands.community.members.views import labels
+from commands.community.members.views.adding import IgnoredTableContent, ImportPreviewRow
+from commands.governance.terms.commands import EndExpiredTerms
+from storage.members import memberships, people
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
+
+router = CommandRouter()
+MAX_UNBATCHED_PEOPLE = 10
+"""The longest list that is saved in one transaction. Each person takes about 16 statements."""
+
+
+@router.command(customize_form=forms.customize_add_form)
+def add_members(ctx: Context, command: AddMembers) -> Reply:
+    """Add the named people, or the holders of a platform role or user group, as members.
+
+    A platform role is also mapped, so that its future holders become members. If a term is given, existing
+    members are updated too. Many people are saved in batches.
+    """
+    platform_role = command.who if isinstance(command.who, PlatformUserGroup) and command.who.platform_role_id else None
+    planned = adding.plan_membership(ctx, command, platform_role)
+    if (
+        platform_role is not None
+        and command.stakeholder is None
+        and (ctx.group.role_sync_mode is not RoleSyncMode.OFF or not platform_role.accounts)
+    ):
+        name = platform_role.name.removeprefix("@") if command.role is Role.MEMBER else ""
+        return batches.map_platform_role(ctx, RoleMappingAdded(platform_role, name, command.role))
+
+    stakeholder_name = planned.stakeholder.name if planned.stakeholder else ""
+    mapping = RoleMappingAdded(platform_role, stakeholder_name, command.role) if platform_role else None
+    named = command.who.accounts if isinstance(command.who, PlatformUserGroup) else command.who
+    if not isinstance(named, PersonRef) and len(named) > BATCH_SIZE:
+        raise StepsRequired(partial(_add_in_batches, command, planned, mapping))
+    persons, left_out = adding.list_people_to_add(ctx, command, planned)
+    saved = adding.save_people(ctx, command, planned, persons)
+    if mapping is not None:
+        ctx.emit_event(mapping)
+    return _render_added(ctx, command, planned, [saved], left_out)
+
+
+async def _add_in_batches(
+    command: AddMembers,
+    planned: PlannedMembership,
+    mapping: RoleMappingAdded | None,
+    steps: StepRunner[UnitOfWork],
+) -> LastStep:
+    persons, left_out = await steps.read(lambda ctx: adding.list_people_to_add(ctx, command, planned))
+
+    def save(ctx: Context, batch: Sequence[PersonRef], *, is_first: bool) -> SavedNames:
+        # Someone may have joined, or taken a seat, since the whole list was checked.
+        batch = [
+            replace(person, person_id=people.find_person_id(ctx.tx, person.account)) if person.account else person
+            for person in batch
+        ]
+        adding.require_seats_for_people(ctx, batch, planned)
+        saved = adding.save_people(ctx, command, planned, batch)
+        if mapping is not None:
+            accounts = [person.account for person in batch if person.account]
+            batches.map_role_holders(mapping, ctx, accounts, is_first=is_first)
+        return saved
+
+    return await batches.save_in_batches(
+        steps, persons, save, lambda ctx, saved: _render_added(ctx, command, planned, saved, left_out)
+    )
+
+
+def _render_added(
+    ctx: Context,
+    command: AddMembers,
+    planned: PlannedMembership,
+    results: Sequence[SavedNames],
+    left_out: Sequence[str],
+) -> Reply:
+    saved = SavedNames()
+    term_ends_at = planned.term_ends_at
+    for result in results:
+        saved.added |= result.added
+        saved.changed |= result.changed
+        saved.existing |= result.existing
+    # A person who was just added or updated may have come up again with another account.
+    touched = saved.added.keys() | saved.changed.keys()
+    is_plain_member = planned.role is Role.MEMBER and term_ends_at is None
+    role_label = (
+        None
+        if is_plain_member
+        else with_term_end(labels.format_role_and_vote(planned.role, can_vote=planned.can_vote), term_ends_at)
+    )
+    reply = views.render_members_added(
+        [*saved.added.values()],
+        [name for number, name in saved.existing.items() if number not in touched],
+        stakeholder=planned.stakeholder,
+        left_out=left_out,
+        unread_count=command.who.unidentified_member_count if isinstance(command.who, PlatformUserGroup) else 0,
+        role_label=role_label,
+        changed=[*saved.changed.values()],
+        expiry_offer=_render_offer_to_end_expired_terms(ctx) if term_ends_at else (),
+    )
+    return replace(reply, blocks=(*reply.blocks, *_render_same_person_questions(ctx, saved.added)))
+
+
+def _render_same_person_questions(ctx: Context, participants: Iterable[ParticipantNumber]) -> tuple[Block, ...]:
+    """Render questions that ask a coordinator whether newly added members are their listed namesakes."""
+    added = (
+        memberships.find_by_number(ctx.tx, ctx.group.id, number)
+        for number in islice(participants, inbox.MAX_JOIN_REQUESTS_SHOWN)
+    )
+    items = inbox.list_pending_approval_items(
+        ctx, [member for member in added if member is not None and member.namesake_number]
+    )
+    return tuple(block for item in items for block in (Paragraph(item.text), ButtonRow(item.buttons)))
+
+
+def _render_offer_to_end_expired_terms(ctx: Context) -> tuple[Block, ...]:
+    """Render an offer to end the terms of office that have expired, or nothing if there are none."""
+    expired = terms_of_office.list_expired_except_coordinators(ctx.tx, ctx.group.id, ctx.now)
+    if not expired:
+        return ()
+    button = button_for(Text("End expired terms"), EndExpiredTerms, ctx.group.id)
+    return Paragraph(format_ended_term_count(member.term_ends_at for member in expired)), ButtonRow((button,))
+
+
+@router.command(customize_form=forms.customize_import_form)
+def import_members(ctx: Context, command: ImportMembers) -> Reply:
+    """Add, invite or update the people on a pasted list, or show a preview if it needs confirmation.
+
+    Raises:
+        FormRequired: The list has a column whose meaning is unknown.
+    """
+    pasted = domain.parse_member_list(command.list_, command.earlier_columns, command.columns)
+    if len(pasted.lines) > MAX_LIST_LINES:
+        raise invalid_argument_error(
+            "list",
+            Text("The list has more than {maximum} lines. Split it into smaller lists.", maximum=MAX_LIST_LINES),
+        )
+    term_ends_at = terms_of_office.validate_term_end(command.until, Role.MEMBER, ctx.locale.timezone, ctx.now)
+    command = replace(command, until=term_ends_at)
+    permissions.require_valid_note(ctx, command.note)
+    if pasted.unanswered_columns:
+        raise FormRequired(ImportMembers.path)
+    # One line can have many addresses.
+    if ctx.can_run_in_steps and max(len(pasted.lines), command.list_.count("@")) > MAX_UNBATCHED_PEOPLE:
+        raise StepsRequired(partial(_import_in_batches, command, pasted))
+    plan = importing.plan_import(ctx, pasted, term_ends_at)
+    if _needs_preview(command, pasted, plan):
+        return _preview_import(ctx, command, pasted, plan)
+    return _finish_import(ctx, plan, importing.save_entries(ctx, plan, command.note))
+
+
+async def _import_in_batches(
+    command: ImportMembers, pasted: PastedMemberList, steps: StepRunner[UnitOfWork]
+) -> LastStep:
+    """Check a long list, save it in batches, and return the step that makes the reply."""
+    plan = await steps.read(lambda ctx: importing.plan_import(ctx, pasted, command.until))
+    if _needs_preview(command, pasted, plan):
+        return lambda ctx: _preview_import(ctx, command, pasted, plan)
+    # Changes come first, because they may free the seats of new members. An entry can be in both lists.
+    entries = list({id(entry): entry for entry in (*plan.changed, *plan.new)}.values())
+    unsaved = ImportResult(unchanged=tuple(plan.unchanged), skipped_count=len(plan.errors))
+    return await batches.save_in_batches(
+        steps,
+        entries,
+        lambda ctx, batch, is_first: importing.save_batch(ctx, batch, command.note),
+        lambda ctx, results: _finish_import(ctx, plan, sum(results, unsaved)),
+        lambda count, reason: Text(
+            "The import stopped after {count} people. {reason} Send the list again to add the others.",
+            count=count,
+            reason=reason,
+        ),
+    )
+
+
+def _needs_preview(command: ImportMembers, pasted: PastedMemberList, plan: ImportPlan) -> bool:
+    """Return whether an import must be confirmed before it is saved.
+
+    Raises:
+        CommandError: It needs no confirmation, but has invalid lines that the caller has not chosen to skip.
+    """
+    is_one_name = not {*",|@\n"} & {*command.list_}  # Any text would be accepted as a name.
+    needs_check = bool(plan.changed) or any(
+        entry.email_address or entry.planned_membership.term_ends_at for entry in plan.new
+    )
+    if is_one_name or pasted.is_table or needs_check:
+        return not command.send
+    if plan.errors and not command.skip:
+        one_line = len(pasted.lines) == 1 and command.list_.count("@") > 1
+        raise views.make_invalid_lines_error(plan.errors, is_single_line=one_line)
+    return False
+
+
+def _preview_import(ctx: Context, command: ImportMembers, pasted: PastedMemberList, plan: ImportPlan) -> Reply:
+    """Save the import as a draft and render its preview. Nobody is added or invited until it is confirmed."""
+    arguments = {"list": command.list_, **({"until": f"{command.until:%Y-%m-%d}"} if command.until else {})}
+    if command.note:
+        arguments["note"] = command.note
+    if pasted.unknown_columns:
+        arguments["earlier_columns"] = domain.format_column_answers(pasted)
+    table = IgnoredTableContent(pasted.ignored_headings, tuple(plan.left_out)) if pasted.is_table else None
+    draft = drafts.save_draft(
+        ctx, get_signature(ImportMembers), {**arguments, GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}"}
+    )
+    rows = [ImportPreviewRow(entry.person.name, entry.email_address, entry.planned_membership) for entry in plan.new]
+    return views.render_import_preview(
+        ctx.group,
+        rows,
+        [
+            ImportPreviewRow(
+                entry.existing_member.name,
+                "",
+                _merge_with_current_office(entry.existing_member, entry.planned_membership),
+            )
+            for entry in plan.changed
+            if entry.existing_member
+        ],
+        plan.unchanged,
+        plan.errors,
+        draft,
+        table,
+        note=arguments.get("note"),
+        as_table=ctx.tx.capabilities.get(ctx.account).renders_web_pages,
+        is_forming=ctx.group.status is GroupStatus.FORMING,
+    )
+
+
+def _merge_with_current_office(member: Member, planned: PlannedMembership) -> PlannedMembership:
+    office = domain.get_office_after_update(member, planned)
+    return replace(planned, role=office.role, term_ends_at=office.ends_at)
+
+
+def _finish_import(ctx: Context, plan: ImportPlan, result: ImportResult) -> Reply:
+    """Send the first invitations, and render the reply."""
+    expiry_offer = (
+        _render_offer_to_end_expired_terms(ctx)
+        if any(entry.planned_membership.term_ends_at for entry in (*plan.new, *plan.changed))
+        else ()
+    )
+    if result.invited:
+        unsent_count, is_quota_spent = invitations.send_invitation_batch(ctx, ctx.group)
+        reply = invitation_views.render_invitations_sent(
+            result.invited,
+            result.added,
+            result.unchanged,
+            unsent_count,
+            MIN_ACCEPTANCES_FOR_TRUST,
+            is_quota_spent=is_quota_spent,
+        )
+        update_blocks = views.render_members_added((), (), changed=result.updated).blocks if result.updated else ()
+        return Reply((*reply.blocks, *update_blocks, *expiry_offer))
+    return views.render_members_added(
+        result.added,
+        result.unchanged,
+        name_only_count=result.name_only_count,
+        skipped_count=result.skipped_count,
+        changed=result.updated,
+        expiry_offer=expiry_offer,
+    )

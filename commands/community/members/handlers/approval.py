@@ -1,0 +1,79 @@
+"""Approving or declining requests to join, and to change a stakeholder group or role."""
+
+from __future__ import annotations
+
+from bot.contracts.interactions import Reply
+from bot.errors import FormRequired, invalid_argument_error
+from bot.framework.permissions import can_use_command
+from bot.framework.router import CommandRouter
+from bot.framework.signature import get_signature
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.community.members import permissions, selectors
+from commands.community.members.commands import ApproveMember
+from commands.community.members.notifications import inbox
+from commands.community.members.services import approval
+from commands.community.members.views import approval as views
+from commands.community.members.views import labels
+from storage.members import memberships
+from storage.members.memberships import Member
+
+router = CommandRouter()
+
+
+def show_pending_requests(ctx: Context) -> Reply | None:
+    """Show the requests to join or to change that await review, when the command has no arguments.
+
+    Returns:
+        The list, or None outside a group or if the caller may not approve members, because it contains
+            email addresses.
+    """
+    if ctx.group_or_none is None or not can_use_command(ctx, get_signature(ApproveMember)):
+        return None
+    items = [*inbox.list_pending_approval_items(ctx, memberships.list_awaiting_review(ctx.tx, ctx.group.id))]
+    return (
+        views.render_request_list(items) if items else Reply.from_text(Text("There are no pending requests to join."))
+    )
+
+
+@router.command(render_overview_without_arguments=show_pending_requests)
+def approve_member(ctx: Context, command: ApproveMember) -> Reply:
+    """Approve or decline a request to join or to change, or confirm that a member is their listed namesake.
+
+    It also marks a new member who joined by themselves as approved, or declines a namesake match.
+
+    Raises:
+        CommandError: Nothing awaits review, the requested stakeholder group is closed, or no seat is free.
+    """
+    if command.all_:
+        if command.who or command.decline or command.same_person:
+            raise invalid_argument_error(
+                "all", Text("Choose either one person to approve or all pending requests, not both.")
+            )
+        permissions.require_chat_channel(ctx)
+        if command.preview:
+            return views.render_approve_all_question(ctx.group.id)
+        names, remaining_count = approval.approve_all_join_requests(ctx)
+        return views.render_all_approved(names, remaining_count)
+    if command.who is None:
+        raise FormRequired(ApproveMember.path)
+    member = selectors.get_member(ctx, command.who)
+    if command.same_person:
+        return views.render_approved(approval.confirm_namesake(ctx, member))
+    return _review_member(ctx, member, approved=not command.decline)
+
+
+def _review_member(ctx: Context, member: Member, *, approved: bool) -> Reply:
+    # Once a coordinator vouches for a new member, they no longer count as new.
+    is_unreviewed = member.is_active and member.is_new(ctx.now) and not member.requested_role
+    if approved and (member.is_pending_approval or is_unreviewed):
+        approval.approve_joining(ctx, member)
+        return views.render_approved(member)
+    if member.is_pending_approval:
+        approval.decline_joining(ctx, member)
+        return views.render_declined(member.name)
+    if member.namesake_number and not approved:
+        approval.decline_namesake(ctx, member)
+        return views.render_not_same_person_reply(member.name)
+    member = approval.answer_change_request(ctx, member, approved=approved)
+    return Reply.from_text(labels.format_representation(member))

@@ -1,0 +1,125 @@
+"""Joining a group, and changing one's own stakeholder group, role or details."""
+
+from __future__ import annotations
+
+from typing import assert_never
+
+from bot.blocks import Paragraph
+from bot.contracts.interactions import Reply
+from bot.domain.delivery_log import Speed
+from bot.errors import CommandError
+from bot.framework import joining
+from bot.framework.hooks import ButtonSlot
+from bot.framework.permissions import can_read_pages
+from bot.framework.router import CommandRouter
+from bot.i18n import Text
+from bot.rendering.phrases import join_lines
+from commands.common.context import Context
+from commands.common.delivery import forecast
+from commands.common.delivery.mentions import render_opt_in_offer
+from commands.common.offices import seat_limits
+from commands.community.members import forms, permissions, selectors
+from commands.community.members.commands import JoinGroup
+from commands.community.members.services import joining as services
+from commands.community.members.services.joining import OwnChange
+from commands.community.members.views import approval as approval_views
+from commands.community.members.views import invitations as invitation_views
+from commands.community.members.views import joining as views
+from storage.groups import groups
+from storage.members import memberships
+from storage.members.memberships import Member
+
+router = CommandRouter()
+
+
+@router.command(customize_form=forms.customize_join_form)
+def join_group(ctx: Context, command: JoinGroup) -> Reply:
+    """Add the caller to the group as its join policy allows, or update their existing membership.
+
+    A newcomer who names no stakeholder group is asked for one, if the group has any.
+
+    Raises:
+        CommandError: The group admits only by platform role, a request was declined recently, no seat is
+            free, the stakeholder group was changed too recently, or nothing would change.
+    """
+    member = selectors.find_own_membership(ctx)
+    if member is not None and member.ended_at is None:
+        return _change_membership(ctx, command, member)
+    permissions.require_can_join(ctx, member)
+    if command.stakeholder is None and groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id):
+        return _ask_stakeholder(ctx, command)
+    member = services.add_caller(ctx, command, member)
+    return _welcome_member(ctx, member).followed_by(*joining.render_participation_policy(ctx.group))
+
+
+def _ask_stakeholder(ctx: Context, command: JoinGroup) -> Reply:
+    """Ask which stakeholder group the caller represents."""
+    role = {"role": command.role.value} if command.role else {}
+    menu = joining.render_join_control(ctx.tx, ctx.group.id, Text("Join as"), **role)
+    invitation = Text("Join {group} to take part in its polls.", group=ctx.group.name)
+    prompt = Paragraph(join_lines(invitation, *seat_limits.describe_vacancies(ctx.tx, ctx.group.id, ctx.now)))
+    return Reply((prompt, menu, *joining.render_participation_policy(ctx.group)))
+
+
+def _welcome_member(ctx: Context, member: Member) -> Reply:
+    """Welcome a newcomer and resume the command that led them to join, or tell them that they await approval."""
+    participant = member.participant_number
+    if member.is_pending_approval:
+        coordinators = selectors.list_other_coordinators(ctx, member)
+        can_read = can_read_pages(ctx)
+        reply = approval_views.render_awaiting_approval(
+            coordinators, joining.defer_attempted_command(ctx), can_read=can_read
+        )
+        # A stranger must not learn the coordinators' hours or absences.
+        reply = _add_request_forecast(ctx, reply) if can_read else reply
+        return reply.followed_by(render_opt_in_offer(ctx))
+    resumed_reply = joining.resume_after_join(ctx)
+    invited = selectors.find_invited_namesake(ctx, member)
+    claim_question = invitation_views.render_same_person_prompt(ctx.group, invited.name) if invited else ()
+    if resumed_reply is not None:
+        reply = views.prepend_welcome(ctx.group, resumed_reply)
+    else:
+        reply = views.render_welcome(
+            ctx.group,
+            member.stakeholder,
+            member.role,
+            uses_email=ctx.account.is_email_account,
+            feature_buttons=ctx.registry.list_slot_buttons(ButtonSlot.WELCOME, ctx.tx, ctx.group.id),
+        )
+    guide = selectors.format_newcomer_guide_hint(ctx.tx, ctx.group.id, participant)
+    return reply.followed_by(guide, claim_question, render_opt_in_offer(ctx))
+
+
+def _change_membership(ctx: Context, command: JoinGroup, before: Member) -> Reply:
+    change, consequences = services.update_own_membership(ctx, command, before)
+    member = memberships.find_member(ctx.tx, before.id) or before
+    match change:
+        case OwnChange.NOTHING:
+            reply = _handle_no_change(ctx, command, member)
+        case OwnChange.RENAMED:
+            reply = views.render_name_changed(command.name, member.stakeholder)
+        case OwnChange.SAVED:
+            reply = views.render_membership_changed(member.stakeholder, member.role)
+        case OwnChange.REQUESTED:
+            coordinators = selectors.list_other_coordinators(ctx, member)
+            reply = _add_request_forecast(ctx, approval_views.render_change_requested(coordinators))
+        case OwnChange.JOINED:
+            reply = _welcome_member(ctx, member)
+        case _:
+            assert_never(change)
+    return views.add_saved_details(reply, before, member).followed_by(*consequences)
+
+
+def _handle_no_change(ctx: Context, command: JoinGroup, member: Member) -> Reply:
+    stakeholders = groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)
+    if stakeholders and member.stakeholder_id is None and member.can_vote:
+        return _ask_stakeholder(ctx, command)
+    buttons = views.make_change_and_leave_buttons(ctx.group, can_change_stakeholder=bool(member.stakeholder))
+    raise CommandError(views.format_already_joined_notice(ctx.group, member), buttons=buttons)
+
+
+def _add_request_forecast(ctx: Context, reply: Reply) -> Reply:
+    """Extend a reply by when the coordinators hear of the caller's request."""
+    person_ids = [member.person_id for member in memberships.list_coordinators(ctx.tx, ctx.group.id)]
+    planned = forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, has_sender=False)
+    return reply.followed_by(*planned.render())

@@ -1,0 +1,217 @@
+"""Leaving a group, and removing and reinstating members."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import timedelta
+from functools import partial
+
+from bot.blocks import Paragraph
+from bot.contracts.interactions import PlatformUserGroup, Reply
+from bot.domain.members import Role
+from bot.errors import FormRequired
+from bot.framework.member_events import RoleHoldersDismissed, RoleMappingRemoved
+from bot.framework.params import PersonRef
+from bot.framework.payloads import ENTITY_KEY_PREFIX
+from bot.framework.router import CommandRouter
+from bot.framework.signature import GROUP_PARAM
+from bot.framework.steps import BATCH_SIZE, INTERRUPTION_DELAY, StepRunner, StepsRequired
+from bot.framework.undo import make_undo_buttons
+from bot.frozen import frozen
+from bot.ids import MembershipId
+from bot.ports.store import Draft
+from commands.common.context import Context
+from commands.common.delivery import forecast
+from commands.common.offices import office_guards
+from commands.community.members import forms, permissions, selectors
+from commands.community.members.commands import LeaveGroup, ReinstateMembers, RemoveMembers
+from commands.community.members.services import batches, leaving, recall
+from commands.community.members.services.batches import LastStep
+from commands.community.members.views import leaving as views
+from commands.community.members.views import roles as role_views
+from storage.members import role_mappings
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
+
+router = CommandRouter()
+
+
+@frozen
+class Departure:
+    """The membership that the caller left, which Undo restores."""
+
+    membership_id: MembershipId
+
+
+@frozen
+class Removal:
+    """The memberships that one command ended, which Undo restores."""
+
+    membership_ids: list[MembershipId]
+
+
+def undo_leaving(ctx: Context, saved: Departure) -> Reply:
+    """Restore the membership that the caller left."""
+    leaving.restore_own_membership(ctx, saved.membership_id)
+    return views.render_rejoined(ctx.group)
+
+
+@router.command(precondition=permissions.require_can_leave, undo=undo_leaving)
+def leave_group(ctx: Context, command: LeaveGroup) -> Reply:
+    """End the caller's membership, even if it still awaits approval.
+
+    Raises:
+        CommandError: The caller is not a member, or is the only coordinator.
+    """
+    member = leaving.end_own_membership(ctx)
+    return views.render_left_group(ctx.group, make_undo_buttons(ctx, LeaveGroup, Departure(membership_id=member.id)))
+
+
+def undo_removal(ctx: Context, saved: Removal) -> Reply:
+    """Reinstate everybody whom one command removed."""
+    return _reinstate_members(ctx, saved.membership_ids)
+
+
+@router.command(customize_form=forms.customize_removal_form, undo=undo_removal)
+def remove_members(ctx: Context, command: RemoveMembers) -> Reply:
+    """Remove members, or the mapping of a platform role. Removing an appointed coordinator opens a recall instead.
+
+    A reason is required, and removing several people needs confirmation. The removal can be undone unless
+    their posts are cancelled or their votes voided. Many people are removed in batches.
+    """
+    if isinstance(role := command.who, PlatformUserGroup) and (
+        mapping := role_mappings.find_by_platform_role(ctx.tx, ctx.group.id, role.platform_role_id)
+    ):
+        raise StepsRequired(partial(_remove_role_mapping, role, mapping.role))
+    named = command.who.accounts if isinstance(command.who, PlatformUserGroup) else command.who
+    if not isinstance(named, PersonRef) and len(named) > BATCH_SIZE:
+        raise StepsRequired(partial(_remove_in_batches, command))
+    return _remove_at_once(ctx, command, selectors.resolve_members_to_remove(ctx, command))
+
+
+def _remove_at_once(ctx: Context, command: RemoveMembers, members: Sequence[Member]) -> Reply:
+    if len(members) == 1 and recall.removal_needs_recall_poll(ctx, members[0]):
+        return role_views.render_recall_opened(*recall.open_recall_poll(ctx, members[0]))
+    _validate_removal(ctx, command, members)
+    if len(members) > 1 and not command.confirmed:
+        return _ask_confirmation(ctx, command, members)
+    leaving.remove_memberships(ctx, command, members)
+    return _finish_removal(ctx, command, members)
+
+
+async def _remove_in_batches(command: RemoveMembers, steps: StepRunner[UnitOfWork]) -> LastStep:
+    members, caller_id = await steps.read(
+        lambda ctx: (selectors.resolve_members_to_remove(ctx, command), ctx.membership.id)
+    )
+    if len(members) <= BATCH_SIZE:
+        return lambda ctx: _remove_at_once(ctx, command, _reload_members(ctx, members))
+    await steps.read(lambda ctx: _validate_removal(ctx, command, members))
+    if not command.confirmed:
+        return lambda ctx: _ask_confirmation(ctx, command, members)
+    # A caller who is in the user group leaves in the last step, because every step needs their permission.
+    others = [member for member in members if member.id != caller_id]
+    caller = [member for member in members if member.id == caller_id]
+
+    def save(ctx: Context, batch: Sequence[Member], *, is_first: bool) -> None:
+        leaving.remove_memberships(ctx, command, _reload_members(ctx, batch))
+        if command.ineligible:
+            # The announcement is held back, so that an interruption delays it but cannot hide it.
+            done = others.index(batch[0])
+            leaving.announce_voided_votes(ctx, others[: done + len(batch)], others[:done], INTERRUPTION_DELAY)
+
+    def finish(ctx: Context, results: object) -> Reply:
+        if caller:
+            leaving.remove_memberships(ctx, command, _reload_members(ctx, caller))
+        return _finish_removal(ctx, command, members, held=others)
+
+    return await batches.save_in_batches(steps, others, save, finish)
+
+
+def _reload_members(ctx: Context, members: Sequence[Member]) -> list[Member]:
+    """Return the current state of memberships that an earlier step has read."""
+    return selectors.list_members_by_id(ctx, [member.id for member in members])
+
+
+def _validate_removal(ctx: Context, command: RemoveMembers, members: Sequence[Member]) -> None:
+    for member in members:
+        office_guards.require_can_remove(ctx, member)
+    if not command.reason:
+        raise FormRequired(RemoveMembers.path)
+    if command.ineligible:
+        permissions.require_can_void_votes(members, ctx.now)
+
+
+def _ask_confirmation(ctx: Context, command: RemoveMembers, members: Sequence[Member]) -> Reply:
+    return views.render_removal_confirmation(ctx.group, members, command.reason, _save_draft(ctx, command, members))
+
+
+def _finish_removal(
+    ctx: Context,
+    command: RemoveMembers,
+    members: Sequence[Member],
+    held: Sequence[Member] = (),
+) -> Reply:
+    undo_buttons = (
+        ()
+        if command.ineligible or command.cancel
+        else make_undo_buttons(ctx, RemoveMembers, Removal(membership_ids=[member.id for member in members]))
+    )
+    reply = views.render_removed(members, command.reason, undo_buttons)
+    joined_ids = [member.person_id for member in members if not member.is_yet_to_join]
+    reply = reply.followed_by(*forecast.render_warnings(ctx, joined_ids))
+    if not command.ineligible:
+        return reply
+    leaving.announce_voided_votes(ctx, members, held, timedelta())
+    participants = tuple(member.participant_number for member in members)
+    poll_reply = ctx.registry.collect_related_details(ctx, "removed members", participants)
+    return replace(reply, blocks=(*reply.blocks, *poll_reply.blocks))
+
+
+async def _remove_role_mapping(role: PlatformUserGroup, mapped_role: Role, steps: StepRunner[UnitOfWork]) -> LastStep:
+    """Remove a role mapping. If many members depend on it, they are removed in batches first."""
+    return await batches.save_in_batches(
+        steps,
+        await steps.read(lambda ctx: leaving.plan_role_holder_removal(ctx, role, mapped_role)),
+        lambda ctx, ids, is_first: ctx.emit_event(RoleHoldersDismissed(role.platform_role_id, tuple(ids))),
+        lambda ctx, results: Reply(tuple(map(Paragraph, ctx.emit_event(RoleMappingRemoved(role))))),
+    )
+
+
+def _save_draft(ctx: Context, command: RemoveMembers, members: Sequence[Member]) -> str:
+    """Save the command with the people whom it means now, for the button that confirms it."""
+    arguments = {
+        GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}",
+        "who": ENTITY_KEY_PREFIX + "|".join(f"#{member.participant_number}" for member in members),
+        "reason": command.reason,
+        **{name: "yes" for name, is_set in (("cancel", command.cancel), ("ineligible", command.ineligible)) if is_set},
+    }
+    key = ctx.generate_key()
+    ctx.tx.save_draft(key, Draft(ctx.account, RemoveMembers.path, arguments), ctx.now)
+    return key
+
+
+@router.command()
+def reinstate_members(ctx: Context, command: ReinstateMembers) -> Reply:
+    """Restore removed members' memberships as if they had never been removed.
+
+    Raises:
+        CommandError: One of them is a member again already, or a seat limit leaves no room.
+    """
+    return _reinstate_members(ctx, [member.id for member in command.who])
+
+
+def _reinstate_members(ctx: Context, membership_ids: Sequence[MembershipId]) -> Reply:
+    if len(membership_ids) > BATCH_SIZE:
+        raise StepsRequired(partial(_reinstate_in_batches, membership_ids))
+    return views.render_reinstated(leaving.restore_memberships(ctx, membership_ids))
+
+
+async def _reinstate_in_batches(membership_ids: Sequence[MembershipId], steps: StepRunner[UnitOfWork]) -> LastStep:
+    await steps.read(lambda ctx: permissions.require_can_return(ctx, selectors.list_members_by_id(ctx, membership_ids)))
+    return await batches.save_in_batches(
+        steps,
+        membership_ids,
+        lambda ctx, batch, is_first: leaving.restore_memberships(ctx, batch),
+        lambda ctx, results: views.render_reinstated([name for names in results for name in names]),
+    )

@@ -1,0 +1,95 @@
+"""Showing the member list and members' profiles."""
+
+from __future__ import annotations
+
+import math
+
+from bot.contracts.interactions import Reply
+from bot.domain.members import Role
+from bot.errors import invalid_argument_error, not_found_error
+from bot.framework.router import CommandRouter
+from bot.i18n import StakeholderName, Text
+from commands.common.context import Context
+from commands.common.offices import office_holders, seat_limits
+from commands.community.members import selectors
+from commands.community.members.commands import ListMembers, ShowMember
+from commands.community.members.views import profiles as views
+from storage.groups import groups
+from storage.members import alternates, memberships
+from storage.polls import voter_rolls
+
+router = CommandRouter()
+
+
+CHAT_PAGE_SIZE = 25
+"""The number of members on a page in a chat, which is the limit of a Discord menu."""
+
+
+@router.command()
+def show_member_list(ctx: Context, command: ListMembers) -> Reply:
+    """Show one page of the group's members, optionally only those of one stakeholder group."""
+    current = memberships.list_current(ctx.tx, ctx.group.id)
+    stakeholder = command.stakeholder
+    if stakeholder is not None:
+        current = [member for member in current if member.stakeholder_id == stakeholder.id]
+        if not current:
+            raise not_found_error(
+                Text(
+                    "This stakeholder group has no members yet: {stakeholder}.",
+                    stakeholder=StakeholderName(stakeholder.name),
+                )
+            )
+    pages = max(math.ceil(len(current) / CHAT_PAGE_SIZE), 1)
+    if command.page > pages:
+        raise invalid_argument_error(
+            "page", Text("This page does not exist. The list ends on page {pages}.", pages=pages)
+        )
+    active_count = sum(member.is_active for member in current)
+    shown = current[(command.page - 1) * CHAT_PAGE_SIZE : command.page * CHAT_PAGE_SIZE]
+    absences = memberships.get_current_absence_ends(ctx.tx, ctx.group.id, ctx.now)
+    voter_counts = voter_rolls.count_eligible_voters(ctx.tx, ctx.group.id)
+    voter_count = voter_counts[stakeholder.name] if stakeholder else voter_counts.total()
+    return views.render_member_list(
+        ctx.group,
+        shown,
+        absences,
+        active_count,
+        views.make_page_buttons(ctx.group.id, command, pages),
+        voter_count=voter_count,
+        vacancies=seat_limits.describe_vacancies(ctx.tx, ctx.group.id, ctx.now),
+        states=selectors.list_reach_rows(ctx.tx, ctx.web_links, ctx.group.id, ctx.now, shown)
+        if ctx.is_coordinator
+        else None,
+    )
+
+
+@router.command()
+def show_member(ctx: Context, command: ShowMember) -> Reply:
+    """Show a member's profile, or the caller's own membership with buttons to change it."""
+    if command.who is None and ctx.membership_or_none is None:
+        raise not_found_error(Text("You are not a member of {group}.", group=ctx.group.name))
+    member = selectors.get_member(ctx, command.who)
+    caller = ctx.membership_or_none
+    disclosed = selectors.load_profile_disclosures(ctx, member)
+    if caller is None or member.id != caller.id:
+        is_participant = caller is not None and caller.effective_role is not Role.OBSERVER
+        is_administrator = office_holders.is_workspace_administrator(ctx)
+        return views.render_member_profile(
+            member,
+            disclosed,
+            is_coordinator=ctx.is_coordinator,
+            is_administrator=is_administrator,
+            can_propose_recall=is_participant and office_holders.is_removable_only_by_vote(ctx, member),
+        )
+    alternate = alternates.find_accepted_for_member(ctx.tx, member.id, ctx.now)
+    away_until = memberships.get_current_absence_ends(ctx.tx, ctx.group.id, ctx.now).get(member.id)
+    has_stakeholder_choice = member.can_vote and bool(groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id))
+    return views.render_own_membership(
+        ctx.group,
+        member,
+        disclosed,
+        alternate,
+        away_until,
+        can_change_stakeholder=has_stakeholder_choice,
+        can_resign=office_holders.holds_office(member),
+    )

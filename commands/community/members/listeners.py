@@ -1,0 +1,45 @@
+"""Reactions to an added member's first command, a member's leaving, and the end of a recall."""
+
+from __future__ import annotations
+
+from bot.framework.events import FirstCommandUsed, MemberLeft, PollEndReason
+from bot.i18n import LazyText
+from commands.common.context import Context
+from commands.community.members import selectors
+from commands.community.members.commands import DeclineInvitation
+from commands.community.members.services import invitations, recall
+from commands.community.members.views import joining as joining_views
+from commands.polls.domain.events import BindingPollEnded
+from storage.account import delivery_log
+from storage.members import alternates, memberships
+from storage.polls import office_votes
+
+
+def greet_added_member(ctx: Context, event: FirstCommandUsed) -> LazyText | None:
+    """Greet a member whom somebody else added when they use their first command, and accept their invitation.
+
+    The result is None for a non-member, and if the command declines the invitation.
+    """
+    tx = ctx.tx
+    group = ctx.group
+    member = ctx.membership_or_none
+    if member is None or event.command_path == DeclineInvitation.path:
+        return None
+    invitations.accept_invitation(ctx, member.participant_number)
+    memberships.get_membership_row(tx, member.id).added_by_number = None
+    inviter = memberships.find_inviter(tx, group.id, member)
+    return joining_views.format_greeting(
+        group, inviter, selectors.format_newcomer_guide_hint(tx, group.id, member.participant_number)
+    )
+
+
+def notify_stand_ins_of_departed_member(ctx: Context, event: MemberLeft) -> None:
+    """Notify those for whom a former member was the alternate or proxy, and whoever was theirs."""
+    numbers = alternates.list_partner_numbers(ctx.tx, ctx.group.id, event.participant_number)
+    delivery_log.schedule_participant_notification_planning(ctx.tx, ctx.group.id, numbers, ctx.now)
+
+
+def apply_passed_recall(ctx: Context, event: BindingPollEnded) -> None:
+    """Change the office holder if the poll that has ended is a recall, and has passed."""
+    if event.poll.purpose == office_votes.RECALL_BINDING_POLL_KIND and event.end_reason is PollEndReason.PASSED:
+        recall.apply_recall(ctx, event.poll)

@@ -1,0 +1,1 @@
+"""Emails, channel announcements and inbox items about memberships."""

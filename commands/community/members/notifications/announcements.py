@@ -1,0 +1,165 @@
+"""Channel announcements about changes of office and removals."""
+
+from __future__ import annotations
+
+import json
+from datetime import UTC, datetime
+
+from bot.blocks import Paragraph, StatusLine
+from bot.contracts.interactions import MessageContent
+from bot.domain.members import Role
+from bot.framework.context import MessageContext
+from bot.i18n import Bold, Code, LazyText, Plural, Text, join_and
+from bot.ids import ParticipantNumber
+from bot.rendering.phrases import format_name_or_placeholder, join_lines
+from bot.rendering.role_labels import format_role, with_term_end
+from commands.common.offices import procedures
+from commands.community.members.views import labels
+from storage import audit
+from storage.audit_kinds import ElectionAudit, MemberAudit, OfficeAudit
+from storage.members import memberships, people
+from storage.session import UnitOfWork
+
+COORDINATOR_APPOINTED_MESSAGE = "coordinator appointed"
+"""The message kind that announces an administrator's appointment of a coordinator.
+
+Its subject is the group's id, the audit entry's number and the participant.
+"""
+VOTES_VOIDED_MESSAGE = "members voided"
+"""The message kind that announces a removal which also voided votes.
+
+Its subject is the group's id, the actor and the removed participants.
+"""
+
+
+def render_office_changes(context: MessageContext[UnitOfWork]) -> MessageContent:
+    """Render the announcement of changes of office, with a line for each audit entry in the subject."""
+    group_id, total, *numbers = map(int, context.subject.split("/"))
+    entries = (
+        entry
+        for seq in numbers
+        for entry in audit.list_non_ballot_entries_between(context.tx, group_id, seq - 1, seq + 1, 1)
+    )
+    texts = [_describe_office_change(context.tx, group_id, entry) for entry in entries]
+    if more := total - len(numbers):
+        texts.append(
+            Plural(
+                "To view {n} more change of office holder, use {command}.",
+                "To view {n} more changes of office holder, use {command}.",
+                n=more,
+                command=Code("/audit show"),
+            )
+        )
+    return MessageContent((Paragraph(join_lines(*texts)),), people.get_group(context.tx, group_id).locale)
+
+
+def render_party_excluded(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the announcement that somebody who takes part in a dispute was removed or made an observer."""
+    tx = context.tx
+    group_id, seq = map(int, context.subject.split("/"))
+    (entry,) = audit.list_latest_entries(tx, group_id, before=seq + 1, limit=1)
+    participant = json.loads(entry.body)["facts"]["participant"]
+    disputes = procedures.list_pending_disputes(tx, group_id, context.now)
+    short_ids = [Code(dispute.decision.short_id) for dispute in disputes if dispute.has_participant(participant)]
+    if not short_ids or entry.actor_number is None:
+        return None
+    actor = format_name_or_placeholder(audit.find_participant_name(tx, group_id, entry.actor_number) or "")
+    name = format_name_or_placeholder(audit.find_participant_name(tx, group_id, participant) or "")
+    change = Text("{actor} has made {name} an observer.", actor=actor, name=name)
+    if entry.kind == MemberAudit.REMOVED:
+        change = Text("{actor} has removed {name} from the group.", actor=actor, name=name)
+    standing = Text(
+        "{name} can still take part in the dispute over {decisions}.",
+        name=name,
+        decisions=join_and(*short_ids),
+    )
+    return MessageContent((StatusLine(change, standing),), people.get_group(tx, group_id).locale)
+
+
+def _describe_office_change(tx: UnitOfWork, group_id: int, entry: audit.AuditEntry) -> LazyText:
+    facts = json.loads(entry.body)["facts"]
+    name = Bold(format_name_or_placeholder(audit.find_participant_name(tx, group_id, facts["participant"]) or ""))
+    actor = (
+        format_name_or_placeholder(audit.find_participant_name(tx, group_id, entry.actor_number) or "")
+        if entry.actor_number
+        else None
+    )
+    if "role" not in facts:
+        return _describe_membership(entry.kind, name, actor)
+    term_ends_at = datetime.fromisoformat(facts["until"]).replace(tzinfo=UTC) if "until" in facts else None
+    role = with_term_end(format_role(Role(facts["role"])), term_ends_at)
+    if facts.get("votes") == "no":
+        role = Text("{role} (non-voting)", role=role)
+    match entry.kind:
+        case OfficeAudit.APPOINTED | OfficeAudit.REMOVED if actor is None:
+            return Text(
+                "{name} now has the role of {role}, following a change to their Slack or Discord roles.",
+                name=name,
+                role=role,
+            )
+        case OfficeAudit.APPOINTED:
+            return Text("{actor} has appointed {name} as {role}.", actor=actor or "", name=name, role=role)
+        case OfficeAudit.EXTENDED:
+            return Text("{actor} has extended {name}’s term as {role}.", actor=actor or "", name=name, role=role)
+        case OfficeAudit.REMOVED:
+            return Text(
+                "{actor} has removed {name} from office. New role: {role}.",
+                actor=actor or "",
+                name=name,
+                role=role,
+            )
+        case OfficeAudit.RESIGNED:
+            return Text("{name} has resigned. New role: {role}.", name=name, role=role)
+        case MemberAudit.TERM_EXPIRED:
+            return Text("{name}’s term of office has ended. New role: {role}.", name=name, role=role)
+        case OfficeAudit.CHANGED_BY_VOTE:
+            return Text(
+                "Following the vote in {poll}, {name} now has the role of {role}.",
+                poll=Code(facts["poll"]),
+                name=name,
+                role=role,
+            )
+        case ElectionAudit.VACANCY_FILLED:
+            return Text("{name} has filled a vacant seat as {role}.", name=name, role=role)
+        case _:
+            return Text("{actor} has changed {name}’s role to {role}.", actor=actor or "", name=name, role=role)
+
+
+def _describe_membership(kind: str, name: Bold, actor: LazyText | None) -> LazyText:
+    if kind == MemberAudit.REINSTATED:
+        return Text("{name} has been reinstated as a member and office holder.", name=name)
+    if kind == MemberAudit.REMOVED:
+        return Text("{actor} has removed {name} from the group and from office.", actor=actor or "", name=name)
+    return Text("{name} has left the group and no longer holds office.", name=name)
+
+
+def render_votes_voided(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the announcement that people were removed and that their votes in open polls no longer count."""
+    group_id, *numbers = map(int, context.subject.split("/"))
+    members = (memberships.find_latest_by_number(context.tx, group_id, ParticipantNumber(number)) for number in numbers)
+    actor, *names = (member.name for member in members if member is not None)
+    group = people.get_group(context.tx, group_id)
+    text = Text(
+        "{actor} has removed {names} from this group because they were not eligible to join.",
+        actor=actor,
+        names=labels.format_names(names),
+    )
+    consequence = Text("Their votes in open polls will not be counted.")
+    return MessageContent((StatusLine(text, consequence),), group.locale)
+
+
+def render_coordinator_appointment(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the announcement that an administrator appointed a coordinator, unless the names were erased."""
+    group_id, seq, number = map(int, context.subject.split("/"))
+    member = memberships.find_latest_by_number(context.tx, group_id, ParticipantNumber(number))
+    administrator = audit.find_personal_value(context.tx, group_id, seq, "administrator")
+    if member is None or administrator is None:
+        return None
+    group = people.get_group(context.tx, group_id)
+    text = Text(
+        "{name} has been appointed coordinator of {group} by {actor}, an administrator.",
+        name=Bold(member.name),
+        group=group.name,
+        actor=administrator,
+    )
+    return MessageContent((Paragraph(text),), group.locale)

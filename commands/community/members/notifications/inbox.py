@@ -1,0 +1,270 @@
+"""Inbox items about requests to join, changed memberships, unreachable members and alternates."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from datetime import datetime
+from functools import partial
+
+from bot.blocks import ButtonStyle
+from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD, Speed
+from bot.domain.notifications import MemberState
+from bot.framework.calls import button_for, by_number, unparsed
+from bot.framework.inbox import InboxItem
+from bot.i18n import Bold, Code, ShortDay, Text
+from bot.rendering.phrases import with_group_name
+from commands.common.context import Context
+from commands.common.offices import office_holders
+from commands.community.members import permissions, selectors
+from commands.community.members.commands import AlternateActionChoice, ListMembers, ManageAlternate, ShowMember
+from commands.community.members.selectors import format_newcomer_guide_hint
+from commands.community.members.views import approval as approval_views
+from commands.community.members.views import joining as joining_views
+from commands.community.members.views import reach as reach_views
+from commands.community.members.views import roles as role_views
+from commands.polls.commands.managing import ReassignPoll
+from storage import audit
+from storage.account import linking, notifications, reach
+from storage.audit_kinds import MemberAudit
+from storage.groups import groups
+from storage.groups.groups import JoinedGroup
+from storage.members import alternates, invitations, memberships, people
+from storage.members.memberships import Member
+from storage.polls import interests
+from storage.session import UnitOfWork
+
+MEMBERSHIP_CHANGE_INBOX_PERIOD = NEWS_PERIOD
+"""How long the inbox shows that others have changed or ended a person's membership."""
+
+
+MAX_JOIN_REQUESTS_SHOWN = 3
+"""The number of requests to join that are shown one by one. More are shown as a count."""
+
+
+def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
+    """Yield the caller's inbox items about memberships.
+
+    These are requests and unreachable members in the groups that they coordinate, and recent changes that
+    others made to their own memberships.
+    """
+    tx = ctx.tx
+    person_id = ctx.person.id
+    if person_id is None:
+        return
+    own_groups = groups.list_joined_groups(tx, person_id)
+    for joined in own_groups:
+        if joined.is_coordinator:
+            yield from (replace(item, speed=Speed.AT_ONCE) for item in _list_join_items(ctx, joined))
+            yield from _list_unreachable_items(ctx, joined)
+    since = _get_start_of_recent_changes(ctx)
+    for member in memberships.list_changed_by_others(tx, person_id, since):
+        if member.ended_at is not None and member.invitation_status:
+            continue  # Otherwise inviting and removing somebody would send them any text, any number of times.
+        group = people.get_group(tx, member.group_id)
+        if member.ended_at is not None and any(other.group_id == group.id and other.is_active for other in own_groups):
+            continue  # They have joined again.
+        if member.ended_at is not None:
+            entry = audit.find_latest_of_kind(tx, group.id, f"#{member.participant_number}", MemberAudit.REMOVED)
+            reason = audit.find_personal_value(tx, group.id, entry.seq, "reason") if entry else None
+            if member.is_pending_approval:
+                yield InboxItem(
+                    Text("Your request to join {group} has been declined.", group=Bold(group.name)),
+                    speed=Speed.AT_ONCE,
+                    web_link_target=None,
+                )
+                continue
+            text = Text(
+                "You have been removed from {group}. Reason: {reason}",
+                group=Bold(group.name),
+                reason=reason or "",
+            )
+            yield InboxItem(text, web_link_target=None)
+        elif member.role_changed_at is not None and member.role_changed_at >= (member.reviewed_at or member.joined_at):
+            if member.role_changed_at > since:
+                yield role_views.make_role_changed_item(group, member, office_holders.get_office_role(member))
+        elif member.reviewed_at is not None:
+            item = replace(role_views.make_membership_reviewed_item(group, member), speed=Speed.AT_ONCE)
+            yield (_append_guide(tx, member, item) if member.joined_at > since else item)
+        else:
+            inviter = memberships.find_inviter(tx, member.group_id, member)
+            yield _append_guide(
+                tx, member, joining_views.make_added_to_group_item(group, inviter.name if inviter else "")
+            )
+
+
+def _append_guide(tx: UnitOfWork, member: Member, item: InboxItem) -> InboxItem:
+    guide = format_newcomer_guide_hint(tx, member.group_id, member.participant_number)
+    return replace(item, text=Text("{notice} {sentence}", notice=item.text, sentence=guide)) if guide else item
+
+
+def _list_join_items(ctx: Context, group: JoinedGroup) -> Iterator[InboxItem]:
+    """Yield a coordinator's items for requests in a group. Many requests to join are combined into one."""
+    awaiting = memberships.list_awaiting_review(ctx.tx, group.group_id)
+    pending_count = sum(member.is_pending_approval for member in awaiting)
+    surge_count = (
+        permissions.count_daily_joins_if_limit_reached(ctx.tx, group.group_id, group.group_status, ctx.now)
+        if pending_count and groups.has_chat_channel(ctx.tx, group.group_id)
+        else 0
+    )
+    if surge_count or pending_count > MAX_JOIN_REQUESTS_SHOWN:
+        yield (
+            approval_views.make_join_limit_reached_item(group, surge_count)
+            if surge_count
+            else approval_views.make_join_request_count_item(group, pending_count)
+        )
+        awaiting = [member for member in awaiting if not member.is_pending_approval]
+    yield from list_pending_approval_items(ctx, awaiting, group.group_name)
+
+
+def list_pending_approval_items(ctx: Context, members: Iterable[Member], group_name: str = "") -> Iterator[InboxItem]:
+    """Yield an item for each member who awaits approval, has asked for a change, or has a listed namesake."""
+    for member in members:
+        listed = selectors.find_unclaimed_membership_with_same_name(ctx, member)
+        if member.requested_role:
+            yield approval_views.make_change_request_item(group_name, member)
+        elif member.is_pending_approval or listed is not None:
+            yield approval_views.make_join_request_item(
+                group_name,
+                member,
+                selectors.get_email_address(ctx.tx, ctx.web_links, member),
+                listed,
+                _count_related_requests(ctx, member),
+            )
+
+
+def _count_related_requests(ctx: Context, member: Member) -> int:
+    """Count today's requests to join from the same network as this member's request on the web."""
+    accounts = (
+        linking.list_accounts(ctx.tx, member.person_id)
+        if ctx.web_links is not None and member.is_pending_approval
+        else ()
+    )
+    return max(
+        (ctx.web_links.count_join_requests_from_same_network(account) for account in accounts if ctx.web_links),
+        default=0,
+    )
+
+
+def _list_unreachable_items(ctx: Context, group: JoinedGroup) -> Iterator[InboxItem]:
+    """Yield a coordinator's items about the members who have become unreachable."""
+    tx = ctx.tx
+    group_id = group.group_id
+    candidates = notifications.list_person_ids_with_lost_route(tx, group_id)
+    if not candidates:
+        return
+    states = reach.get_member_states(tx, group_id, ctx.now, candidates)
+    person_ids = [key for key, state in states.items() if state is MemberState.UNREACHABLE and key != ctx.person_id]
+    other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, group_id)
+    if len(person_ids) > reach_views.MAX_UNREACHABLE_LISTED:
+        has_unsent = bool(invitations.list_unsent_invitations(tx, group_id))
+        yield reach_views.make_unreachable_count_item(
+            group_id, len(person_ids), other_group, is_sending_stopped=has_unsent
+        )
+    elif person_ids:
+        members = [member for key in person_ids if (member := memberships.find_latest_for_person(tx, group_id, key))]
+        for row in selectors.list_reach_rows(tx, ctx.web_links, group_id, ctx.now, members):
+            yield reach_views.make_unreachable_member_item(row, other_group, ctx.now)
+
+
+def list_alternate_request_inbox_items(ctx: Context) -> Iterable[InboxItem]:
+    """Yield an inbox item for each unanswered request that the caller be somebody's alternate or proxy."""
+    for request in alternates.list_unanswered_requests(ctx.tx, ctx.person_id):
+        if request.has_lapsed(ctx.now):
+            continue
+        group = people.get_group(ctx.tx, request.member.group_id)
+        requester = by_number(request.member.number)
+        accept = button_for(
+            Text("Accept"),
+            partial(ManageAlternate, who=requester, change=AlternateActionChoice.ACCEPT),
+            group.id,
+        )
+        decline = button_for(
+            Text("Decline"),
+            partial(ManageAlternate, who=requester, change=AlternateActionChoice.DECLINE),
+            group.id,
+        )
+        text = Text(
+            "{name} has asked you to be their alternate in {group} and vote when they cannot.",
+            name=Bold(request.member.participant.name),
+            group=group.name,
+        )
+        if request.proxy_until:
+            text = Text(
+                "{name} has asked you to hold their proxy in {group} until {day}.",
+                name=Bold(request.member.participant.name),
+                group=group.name,
+                day=ShortDay(request.proxy_until),
+            )
+        yield InboxItem(
+            text,
+            (accept, decline),
+            speed=Speed.AT_ONCE,
+            sender_number=request.member.number,
+            web_link_target=button_for(Text("Details"), partial(ShowMember, who=requester), group.id),
+        )
+
+
+def _get_start_of_recent_changes(ctx: Context) -> datetime:
+    return ctx.now - (NEW_ITEM_NOTIFICATION_WINDOW if ctx.is_planning_notifications else MEMBERSHIP_CHANGE_INBOX_PERIOD)
+
+
+def list_lapsed_arrangement_items(ctx: Context) -> Iterable[InboxItem]:
+    """Yield a notice of each alternate or proxy arrangement that has lapsed because the other member left."""
+    since = _get_start_of_recent_changes(ctx)
+    for is_stand_in in (False, True):
+        for lapsed in alternates.list_lapsed(ctx.tx, ctx.person_id, since, is_stand_in=is_stand_in):
+            if is_stand_in:
+                text = Text(
+                    "{name} has left the group, so you no longer vote for them.", name=lapsed.member.participant.name
+                )
+            elif lapsed.proxy_until:
+                text = Text(
+                    "{name} has left the group, and no longer holds your proxy.", name=lapsed.stand_in.participant.name
+                )
+            else:
+                text = Text(
+                    "{name} has left the group, and is no longer your alternate.", name=lapsed.stand_in.participant.name
+                )
+            yield _make_lapse_notice(ctx, lapsed, text)
+
+
+def list_expired_proxy_items(ctx: Context) -> Iterable[InboxItem]:
+    """Yield a notice of each recently expired proxy that the caller gave or held."""
+    for proxy in alternates.list_expired_proxies(ctx.tx, ctx.person_id, _get_start_of_recent_changes(ctx), ctx.now):
+        text = Text(
+            "The proxy that {name} held for {other} has expired.",
+            name=proxy.stand_in.participant.name,
+            other=proxy.member.participant.name,
+        )
+        yield _make_lapse_notice(ctx, proxy, text)
+
+
+def _make_lapse_notice(ctx: Context, lapsed: alternates.Alternate, text: Text) -> InboxItem:
+    other_group = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, lapsed.member.group_id)
+    members = button_for(Text("Members"), ListMembers, lapsed.member.group_id)
+    return InboxItem(
+        with_group_name(other_group, text),
+        (members,),
+        is_informational=True,
+        entity_key_override=f"alternate {lapsed.id}",
+        web_link_target=members,
+    )
+
+
+def list_conflict_of_interest_items(ctx: Context) -> Iterable[InboxItem]:
+    """Yield an inbox item for each poll that the caller should reassign because they declared an interest."""
+    for poll in interests.list_polls_to_reassign(ctx.tx, ctx.person_id):
+        text = Text(
+            "{problem} Please reassign this poll: {question}",
+            problem=Bold(Text("You have declared an interest in {poll}.", poll=Code(poll.short_id))),
+            question=poll.question,
+        )
+        reassign = button_for(Text("Reassign poll"), partial(ReassignPoll, poll=unparsed(poll.key)), poll.group_id)
+        other_group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, poll.group_id)
+        yield InboxItem(
+            with_group_name(other_group_name, text),
+            (replace(reassign, style=ButtonStyle.PRIMARY),),
+            entity_key_override=f"{poll.key} interest",
+            web_link_target=poll.short_id,
+        )

@@ -1,0 +1,198 @@
+"""Adding the people whom a coordinator names, and updating those who are members already."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from bot.addresses import AccountRef
+from bot.contracts.interactions import PlatformUserGroup
+from bot.errors import CommandError, invalid_argument_error
+from bot.framework.events import MembersChanged
+from bot.framework.params import PersonRef
+from bot.i18n import Text
+from bot.ids import ParticipantNumber
+from commands.common.context import Context
+from commands.common.offices import office_guards, terms_of_office
+from commands.common.offices.terms_of_office import Office
+from commands.community.members import domain, permissions, selectors
+from commands.community.members.commands import AddMembers
+from commands.community.members.domain import PlannedMembership
+from commands.community.members.services import records
+from commands.community.members.views.labels import format_already_member_notice
+from storage.account import delivery_log
+from storage.members import memberships, people
+from storage.members.memberships import Member
+
+
+@dataclass(slots=True)
+class SavedNames:
+    """The names of the people whom `/member add` has saved, by participant number."""
+
+    added: dict[ParticipantNumber, str] = field(default_factory=dict)
+    changed: dict[ParticipantNumber, str] = field(default_factory=dict)
+    existing: dict[ParticipantNumber, str] = field(default_factory=dict)
+
+
+def save_people(
+    ctx: Context,
+    command: AddMembers,
+    planned: PlannedMembership,
+    persons: Sequence[PersonRef],
+) -> SavedNames:
+    """Add people as members. If the plan has a term, update those who are members already."""
+    saved = SavedNames()
+    user_group_name = command.who.name if isinstance(command.who, PlatformUserGroup) else ""
+    for person in persons:
+        previous = selectors.find_latest_membership(ctx, person)
+        if planned.term_ends_at and previous is not None and domain.needs_membership_update(previous, planned):
+            update_member(ctx, previous, planned)
+            saved.changed[previous.participant_number] = previous.name
+        if previous is None or not domain.is_already_added(previous, planned):
+            number = add_member(ctx, person, previous, planned, user_group_name=user_group_name)
+            saved.added[number] = previous.name if previous else person.name
+        else:
+            saved.existing[previous.participant_number] = previous.name
+    ctx.emit_event(MembersChanged(tuple(saved.added | saved.changed)))
+    return saved
+
+
+def add_member(
+    ctx: Context,
+    person: PersonRef,
+    previous: Member | None,
+    planned: PlannedMembership,
+    *,
+    user_group_name: str = "",
+) -> ParticipantNumber:
+    """Give a person a membership, or give a current member their first stakeholder group.
+
+    If a matching membership is listed under the person's name, they get that one.
+
+    Args:
+        ctx: The coordinator's context.
+        person: The person to add.
+        previous: Their current or most recent membership, if any.
+        planned: The membership that they should have.
+        user_group_name: The user group through which they are added, for the audit log.
+
+    Returns:
+        Their participant number.
+    """
+    tx = ctx.tx
+    if previous is not None and previous.ended_at is None:
+        assert planned.stakeholder is not None
+        records.set_stakeholder(ctx, previous, planned.stakeholder)
+        return previous.participant_number
+    listed = _find_matching_listed(ctx, person, planned) if previous is None else None
+    if listed is not None and person.account is not None:
+        records.assign_placeholder_membership(
+            ctx, listed, tx.get_or_create_person(person.account, person.name, ctx.now)
+        )
+        if planned.stakeholder is not None and listed.stakeholder_id is None:
+            records.set_stakeholder(ctx, listed, planned.stakeholder)
+        return listed.participant_number
+    person_id = person.person_id
+    if person_id is None and person.account is not None:
+        person_id = tx.get_or_create_person(person.account, person.name, ctx.now)
+    elif person_id is None:
+        person_id = people.add_placeholder_person(tx, person.name, ctx.now)
+    if person.account is not None:
+        delivery_log.schedule_notification_planning(tx, person_id, ctx.now)
+    return records.add_membership(ctx, person_id, person.name, planned, previous, user_group_name=user_group_name)
+
+
+def plan_membership(ctx: Context, command: AddMembers, platform_role: PlatformUserGroup | None) -> PlannedMembership:
+    """Check the role and term that a command asks for, and return the membership that each person should have."""
+    permissions.require_valid_voting_right(command.role, can_vote=command.vote)
+    term_ends_at = terms_of_office.validate_term_end(command.until, command.role, ctx.locale.timezone, ctx.now)
+    if platform_role is not None:
+        office_guards.require_can_appoint(ctx, command.role)
+        if term_ends_at is not None:
+            text = Text(
+                "Members added through a Slack or Discord role cannot have an end date. Add the people"
+                " individually instead."
+            )
+            raise invalid_argument_error("until", text)
+    stakeholder = command.stakeholder if command.vote else None
+    return PlannedMembership(
+        stakeholder,
+        command.role,
+        command.region,
+        command.affiliation,
+        command.vote,
+        platform_role.platform_role_id if platform_role else "",
+        term_ends_at,
+    )
+
+
+def list_people_to_add(
+    ctx: Context, command: AddMembers, planned: PlannedMembership
+) -> tuple[list[PersonRef], list[str]]:
+    """Return the people to add, and the names of those who are left out.
+
+    Raises:
+        CommandError: A named account is unusable, the only person is a member already, or seats are lacking.
+    """
+    left_out: list[str] = []
+    if isinstance(command.who, PlatformUserGroup):
+        persons = selectors.resolve_user_group_members(ctx, command.who, left_out)
+    else:
+        persons = [*dict.fromkeys(command.who)] if isinstance(command.who, tuple) else [command.who]
+        for person in persons:
+            if (reason := explain_unusable_account(ctx, person.account, person.name)) is not None:
+                raise invalid_argument_error("who", reason)
+        member = selectors.find_latest_membership(ctx, persons[0]) if len(persons) == 1 else None
+        if (
+            member is not None
+            and domain.is_already_added(member, planned)
+            and not (planned.term_ends_at and domain.needs_membership_update(member, planned))
+        ):
+            raise CommandError(format_already_member_notice(member))
+    require_seats_for_people(ctx, persons, planned)
+    return persons, left_out
+
+
+def require_seats_for_people(ctx: Context, persons: Sequence[PersonRef], planned: PlannedMembership) -> None:
+    """Check that the seat limits leave room to give these people the planned membership."""
+    permissions.require_free_seats(
+        ctx,
+        domain.list_memberships_needing_seats(
+            (selectors.find_latest_membership(ctx, person), planned) for person in persons
+        ),
+    )
+
+
+def update_member(ctx: Context, member: Member, planned: PlannedMembership) -> None:
+    """Apply the planned role, term, region and affiliation to an existing member.
+
+    Raises:
+        CommandError: The caller may not make this change.
+    """
+    if (office := domain.get_office_after_update(member, planned)) != Office.from_member(member):
+        records.set_office(ctx, member, office)
+    records.update_region_and_affiliation(
+        ctx, member, domain.get_changed_region_and_affiliation(member, planned.region, planned.affiliation)
+    )
+
+
+def _find_matching_listed(ctx: Context, person: PersonRef, planned: PlannedMembership) -> Member | None:
+    """Return the unclaimed membership under this name, if it matches the planned one.
+
+    If it differs, a coordinator has to confirm that the two are the same person.
+    """
+    number = memberships.find_namesake_number(ctx.tx, ctx.group.id, person.name) if person.account else None
+    member = memberships.find_by_number(ctx.tx, ctx.group.id, number) if number else None
+    if member is None or (member.role, member.can_vote) != (planned.role, planned.can_vote):
+        return None
+    is_compatible = planned.stakeholder is None or member.stakeholder_id in (None, planned.stakeholder.id)
+    return member if is_compatible else None
+
+
+def explain_unusable_account(ctx: Context, account: AccountRef | None, name: str) -> Text | None:
+    """Return why an account cannot be added, or None unless it is known to be a bot or deactivated."""
+    if account in ctx.request.platform_info.mentioned_bots:
+        return Text("{name} is a bot and cannot be a member.", name=name)
+    if account in ctx.request.platform_info.mentioned_deactivated_accounts:
+        return Text("{name}’s account has been deactivated.", name=name)
+    return None

@@ -1,0 +1,152 @@
+"""Approving requests to join a group, or to change one's stakeholder group or role.
+
+A name alone never gives access to a listed membership. It takes the invited account, or a coordinator's
+confirmation.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import timedelta
+
+from bot.domain.members import TERM_RENEWAL_PERIOD, JoinMethod, Role
+from bot.errors import CommandError
+from bot.framework import joining
+from bot.framework.events import MemberLeft, MembersChanged, PlaceholderMembershipClaimed
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.common.offices import office_guards, seat_limits
+from commands.community.members import permissions, selectors
+from commands.community.members.domain import BULK_APPROVAL_HOURS, PlannedMembership
+from commands.community.members.services import leaving, records
+from commands.community.members.views.labels import format_already_member_notice
+from storage.account import delivery_log, erased_accounts, linking
+from storage.audit_kinds import MemberAudit
+from storage.groups import groups
+from storage.members import memberships
+from storage.members.memberships import Member
+from storage.offices.seat_limits import SeatHolder
+
+
+def approve_joining(ctx: Context, member: Member) -> None:
+    """Admit a newcomer, and run the commands that were waiting for that."""
+    _require_seats_for_newcomers(ctx, [member])
+    _approve_membership(ctx, member, JoinMethod.APPROVED)
+    ctx.emit_event(MembersChanged((member.participant_number,)))
+    joining.run_deferred_commands(ctx, linking.list_accounts(ctx.tx, member.person_id))
+    delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
+
+
+def decline_joining(ctx: Context, member: Member) -> None:
+    """Decline a request to join, and notify the person who made it."""
+    leaving.end_membership(ctx, member)
+    delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
+
+
+def answer_change_request(ctx: Context, member: Member, *, approved: bool) -> Member:
+    """Answer a request for another stakeholder group or role, notify the member, and return their membership."""
+    if not member.requested_role:
+        raise CommandError(format_already_member_notice(member))
+    open_ids = [
+        None,
+        *(stakeholder.id for stakeholder in groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)),
+    ]
+    if member.requested_stakeholder_id not in open_ids and approved:
+        closed_name = member.requested_stakeholder
+        raise CommandError(Text("The stakeholder group “{name}” no longer exists.", name=closed_name))
+    if approved and member.requested_role != Role.OBSERVER:
+        seat_limits.require_free_seats(
+            ctx.tx,
+            ctx.group.id,
+            ctx.now + TERM_RENEWAL_PERIOD,
+            [
+                (
+                    member,
+                    SeatHolder(member.requested_stakeholder_id, member.region, member.affiliation),
+                )
+            ],
+        )
+    records.approve_or_decline_change_request(ctx, member, approved=approved)
+    ctx.emit_event(MembersChanged((member.participant_number,)))
+    delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
+    return memberships.find_member(ctx.tx, member.id) or member
+
+
+def confirm_namesake(ctx: Context, member: Member) -> Member:
+    """Give a member the listed membership that has their name, with its role and stakeholder group.
+
+    What they have done since joining is transferred to it.
+    """
+    listed = selectors.find_unclaimed_membership_with_same_name(ctx, member)
+    if listed is None:
+        raise CommandError(
+            Text(
+                "The member list has no entry for {name} that is waiting to be linked to an account.",
+                name=member.name,
+            )
+        )
+    office_guards.require_can_remove(ctx, member)
+    # This applies to the caller too, because a procedure identifies them by this membership.
+    office_guards.require_not_subject_of_vote(ctx, member)
+    office_guards.require_not_party(ctx, member)
+    memberships.end_membership(ctx.tx, member.id, ctx.now)
+    records.assign_placeholder_membership(ctx, listed, member.person_id, member.participant_number)
+    ctx.emit_event(PlaceholderMembershipClaimed(member.participant_number, listed.participant_number))
+    ctx.emit_event(MemberLeft(member.participant_number))
+    ctx.emit_event(MembersChanged((listed.participant_number,)))
+    joining.run_deferred_commands(ctx, linking.list_accounts(ctx.tx, member.person_id))
+    delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
+    return listed
+
+
+def decline_namesake(ctx: Context, member: Member) -> None:
+    """Record that a member is not the person who is listed under their name."""
+    memberships.get_membership_row(ctx.tx, member.id).namesake_number = None
+
+
+def approve_all_join_requests(ctx: Context) -> tuple[list[str], int]:
+    """Approve all requests to join from a chat, and lift the daily join limit for a day.
+
+    Nobody was reviewed individually, so they all count as new members. People who came from the web or were
+    removed before still need approval. The result is the names of those approved, and the number of the others.
+    """
+    pending = [
+        member for member in memberships.list_awaiting_review(ctx.tx, ctx.group.id) if member.is_pending_approval
+    ]
+    newcomers = [member for member in pending if _can_approve_in_bulk(ctx, member)]
+    _require_seats_for_newcomers(ctx, newcomers)
+    for member in newcomers:
+        _approve_membership(ctx, member, JoinMethod.JOINED)
+        delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
+    groups.get_group_row(ctx.tx, ctx.group.id).join_limit_lifted_until = ctx.now + timedelta(hours=BULK_APPROVAL_HOURS)
+    ctx.emit_event(MembersChanged(tuple(member.participant_number for member in newcomers)))
+    for member in newcomers:
+        joining.run_deferred_commands(ctx, linking.list_accounts(ctx.tx, member.person_id))
+    return [member.name for member in newcomers], len(pending) - len(newcomers)
+
+
+def _approve_membership(ctx: Context, member: Member, join_method: JoinMethod) -> None:
+    """Mark a membership as approved, and log that."""
+    office_guards.require_no_api_token(ctx)
+    memberships.approve_member(ctx.tx, member, join_method, ctx.now)
+    records.log_member_event(
+        ctx,
+        MemberAudit.APPROVED,
+        member.participant_number,
+        {"stakeholder": member.stakeholder, "role": member.role.value},
+    )
+
+
+def _require_seats_for_newcomers(ctx: Context, newcomers: Iterable[Member]) -> None:
+    permissions.require_free_seats(
+        ctx,
+        ((member, PlannedMembership(None, member.role, can_vote=member.can_vote)) for member in newcomers),
+    )
+
+
+def _can_approve_in_bulk(ctx: Context, member: Member) -> bool:
+    accounts = linking.list_accounts(ctx.tx, member.person_id)
+    was_removed = memberships.was_removed(
+        ctx.tx, member.group_id, member.participant_number
+    ) or erased_accounts.was_erased_after_removal(ctx.tx, accounts, member.group_id)
+    return not was_removed and any(not account.is_email_account for account in accounts)

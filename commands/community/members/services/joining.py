@@ -1,0 +1,242 @@
+"""What happens when a member joins, or changes their own stakeholder group, role or details."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+from enum import Enum, auto
+from functools import partial
+
+from bot.domain.audit_chain import AuditValue
+from bot.domain.members import JoinPolicy, Role
+from bot.errors import CommandError, invalid_argument_error, permission_denied_error
+from bot.framework.calls import button_for, unparsed
+from bot.framework.events import MembersChanged
+from bot.framework.member_events import MemberStatusReported, StakeholderChosen
+from bot.i18n import Code, LazyText, ShortDay, StakeholderName, Text
+from bot.ids import ParticipantNumber
+from bot.rendering.role_labels import format_role
+from commands.common.context import Context
+from commands.common.offices import office_guards
+from commands.common.offices.terms_of_office import Office
+from commands.community.members import domain, permissions, selectors
+from commands.community.members.commands import JoinGroup, SelfAssignedRoleChoice
+from commands.community.members.domain import PlannedMembership
+from commands.community.members.services import records
+from storage.account import delivery_log
+from storage.audit_kinds import MemberAudit
+from storage.groups.tables import StakeholderGroup
+from storage.members import memberships
+from storage.members.memberships import Member
+from storage.polls import representation
+
+
+class OwnChange(Enum):
+    """What became of a member's change to their own membership."""
+
+    NOTHING = auto()
+    RENAMED = auto()
+    SAVED = auto()
+    REQUESTED = auto()
+    """A coordinator has to approve it."""
+    JOINED = auto()
+    """They chose their first stakeholder group, or corrected their request to join."""
+
+
+def add_caller(ctx: Context, command: JoinGroup, previous: Member | None) -> Member:
+    """Create and return the caller's membership, which may await approval. `previous` is their earlier one."""
+    name = ctx.request.platform_info.name or ctx.person.name or ctx.account.user
+    stakeholder = command.stakeholder
+    stakeholder_changed_at = None
+    stakeholder_id = stakeholder.id if stakeholder else None
+    if previous is not None and previous.stakeholder_id not in (
+        None,
+        stakeholder_id,
+    ):
+        _require_can_switch(ctx, previous.stakeholder_changed_at)
+        stakeholder_changed_at = ctx.now
+    role = Role(command.role.value) if command.role else Role.MEMBER
+    pending = permissions.needs_approval_to_join(ctx, previous)
+    planned = PlannedMembership(stakeholder, role, command.region, command.affiliation)
+    _require_free_seat(ctx, None, planned)
+    person_id = ctx.tx.get_or_create_person(ctx.account, name, ctx.now)
+    participant = records.add_membership(
+        ctx,
+        person_id,
+        name,
+        planned,
+        previous,
+        pending=pending,
+        stakeholder_changed_at=stakeholder_changed_at,
+    )
+    return _announce_arrival(ctx, participant)
+
+
+def _announce_arrival(ctx: Context, participant: ParticipantNumber) -> Member:
+    """Tell other features of a newcomer, and the coordinators if they have to review them."""
+    ctx.emit_event(MembersChanged((participant,)))
+    member = memberships.find_by_number(ctx.tx, ctx.group.id, participant)
+    assert member is not None, "the membership was just saved"
+    if member.is_pending_approval or member.namesake_number:
+        _notify_coordinators(ctx, member)
+    return member
+
+
+def _notify_coordinators(ctx: Context, member: Member) -> None:
+    for coordinator in selectors.list_other_coordinators(ctx, member):
+        delivery_log.schedule_notification_planning(ctx.tx, coordinator.person_id, ctx.now)
+
+
+def update_own_membership(ctx: Context, command: JoinGroup, member: Member) -> tuple[OwnChange, Sequence[LazyText]]:
+    """Change the caller's stakeholder group, role, name or details, or ask the coordinators to approve that.
+
+    Returns:
+        What happened, and sentences from other features about the consequences.
+    """
+    stakeholder = (
+        command.stakeholder if command.stakeholder and command.stakeholder.id != member.stakeholder_id else None
+    )
+    role = _get_requested_role(command.role, member)
+    details = domain.get_changed_region_and_affiliation(member, command.region, command.affiliation)
+    if _rename_caller(ctx, command.name, member) and stakeholder is None and role is member.role:
+        records.update_region_and_affiliation(ctx, member, details)
+        return OwnChange.RENAMED, ()
+    if stakeholder is None and role is member.role and not details:
+        # They withdraw their request by choosing what they already have.
+        if command.stakeholder is not None and member.requested_role:
+            records.approve_or_decline_change_request(ctx, member, approved=False)
+            return OwnChange.SAVED, ()
+        return OwnChange.NOTHING, ()
+    if stakeholder is not None and not member.can_vote:
+        raise CommandError(Text("As a non-voting member, you cannot represent a stakeholder group."))
+    if stakeholder is not None and member.platform_role_id:
+        return OwnChange.SAVED, _choose_mapped_stakeholder(ctx, member, stakeholder)
+    return _change_stakeholder_and_role(ctx, member, stakeholder, role, details), ()
+
+
+def _change_stakeholder_and_role(
+    ctx: Context, member: Member, stakeholder: StakeholderGroup | None, role: Role, details: Mapping[str, str]
+) -> OwnChange:
+    # Neither a first choice nor a correction before approval counts as a switch.
+    is_switch = stakeholder is not None and member.stakeholder_id is not None and not member.is_pending_approval
+    if is_switch:
+        _require_can_switch(ctx, member.stakeholder_changed_at)
+    if stakeholder is not None or role is not member.role:
+        _require_free_seat(ctx, member, PlannedMembership(stakeholder, role))
+    records.update_region_and_affiliation(ctx, member, details)
+    needs_review = (
+        ctx.group.join_policy is JoinPolicy.APPROVED
+        and member.role is not Role.COORDINATOR
+        and not member.is_pending_approval
+    )
+    if needs_review and (stakeholder is not None or role.rank > member.role.rank):
+        _request_change(ctx, member, stakeholder, role)
+        _notify_coordinators(ctx, member)
+        return OwnChange.REQUESTED
+    if stakeholder is not None:
+        records.set_stakeholder(
+            ctx,
+            member,
+            stakeholder,
+            pending=member.is_pending_approval,
+            stakeholder_changed_at=ctx.now if is_switch else None,
+        )
+    if role is not member.role:
+        records.set_office(ctx, member, Office(role))
+    if (stakeholder is not None and member.stakeholder_id is None) or member.is_pending_approval:
+        _announce_arrival(ctx, member.participant_number)
+        return OwnChange.JOINED
+    ctx.emit_event(MembersChanged((member.participant_number,)))
+    return OwnChange.SAVED
+
+
+def _request_change(ctx: Context, member: Member, stakeholder: StakeholderGroup | None, role: Role) -> None:
+    """Record a member's request for another stakeholder group or role, which takes effect once approved."""
+    office_guards.require_no_api_token(ctx)
+    requested_id = stakeholder.id if stakeholder else member.stakeholder_id
+    row = memberships.get_membership_row(ctx.tx, member.id)
+    row.requested_role = role
+    row.requested_stakeholder_id = requested_id
+    row.reviewed_at = None
+    facts: dict[str, AuditValue] = {
+        "stakeholder": stakeholder.name if stakeholder else member.stakeholder,
+        "role": role.value,
+    }
+    records.log_member_event(ctx, MemberAudit.CHANGE_REQUESTED, member.participant_number, facts)
+
+
+def _require_free_seat(ctx: Context, member: Member | None, planned: PlannedMembership) -> None:
+    """Check the seat limit. The error offers a newcomer to join as an observer instead."""
+    try:
+        permissions.require_free_seats(ctx, [(member, planned)])
+    except CommandError as error:
+        if member is None and planned.stakeholder is not None:
+            error.buttons = (
+                button_for(
+                    Text("Join as observer"),
+                    partial(
+                        JoinGroup,
+                        stakeholder=unparsed(str(planned.stakeholder.id)),
+                        role=SelfAssignedRoleChoice.OBSERVER,
+                    ),
+                    ctx.group.id,
+                ),
+            )
+        raise
+
+
+def _choose_mapped_stakeholder(ctx: Context, member: Member, stakeholder: StakeholderGroup) -> Sequence[LazyText]:
+    """Switch a member by platform role to the stakeholder group of another role that they have."""
+    ctx.emit_event(MemberStatusReported())  # They may have been given the role just now.
+    choices = representation.list_selectable_role_mappings(ctx.tx, ctx.group.id, member.id)
+    role = next((choice for choice in choices if choice.stakeholder_id == stakeholder.id), None)
+    if role is None:
+        raise permission_denied_error(
+            Text(
+                "Your stakeholder group is set by your Slack or Discord role: {stakeholder}.",
+                stakeholder=StakeholderName(member.stakeholder),
+            )
+        )
+    texts = ctx.emit_event(StakeholderChosen(member.participant_number, role.platform_role_id, stakeholder.name))
+    status = ctx.request.platform_info.member_status
+    ctx.emit_event(MembersChanged((member.participant_number,), joined_server_at=status.joined_at if status else None))
+    return texts
+
+
+def _rename_caller(ctx: Context, name: str, member: Member) -> bool:
+    """Rename a caller who uses email, and return whether the name changed. Chat users keep their chat name."""
+    if name in ("", member.name) or not ctx.account.is_email_account:
+        return False
+    if domain.contains_web_address(name):
+        raise invalid_argument_error("name", Text("A name cannot contain a web address: {name}", name=name))
+    old_name = member.name.removesuffix(f" {member.participant_number}")
+    memberships.rename_person(ctx.tx, ctx.account, member.person_id, old_name, name)
+    records.log_member_event(ctx, MemberAudit.DETAILS_CHANGED, member.participant_number, personal={"name": name})
+    return True
+
+
+def _get_requested_role(wanted: SelfAssignedRoleChoice | None, member: Member) -> Role:
+    if wanted is None:
+        return member.role
+    if member.role.rank > Role.MEMBER.rank:
+        raise invalid_argument_error(
+            "role",
+            Text(
+                "Your current role is {role}. To resign from it, use {resign}",
+                role=format_role(member.role),
+                resign=Code("/member resign"),
+            ),
+        )
+    return Role(wanted.value)
+
+
+def _require_can_switch(ctx: Context, stakeholder_changed_at: datetime | None) -> None:
+    next_change_at = domain.find_next_stakeholder_change_time(stakeholder_changed_at, ctx.now)
+    if next_change_at is not None:
+        raise CommandError(
+            Text(
+                "You can change your stakeholder group only once every {days} days. You can next change it on {time}.",
+                days=domain.MIN_STAKEHOLDER_CHANGE_INTERVAL.days,
+                time=ShortDay(next_change_at),
+            )
+        )

@@ -1,0 +1,267 @@
+"""Creating, reassigning and editing the record of a membership, each time with an audit entry."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+
+from bot.domain.audit_chain import AuditKind, AuditValue
+from bot.domain.delivery_log import DeliveryReason
+from bot.domain.members import GroupStatus, InvitationStatus, JoinMethod, Role
+from bot.errors import CommandError
+from bot.i18n import Text
+from bot.ids import ParticipantNumber, PersonId
+from commands.common.context import Context
+from commands.common.offices import office_changes, office_guards
+from commands.common.offices.terms_of_office import Office
+from commands.community.members import permissions
+from commands.community.members.domain import PlannedMembership
+from storage.account import delegations, delivery_log, linking, reach
+from storage.audit import append_entry
+from storage.audit_kinds import MemberAudit
+from storage.groups.tables import StakeholderGroup
+from storage.members import memberships
+from storage.members.memberships import Member
+from storage.polls import ballots, notified_voters, secret_ballots
+from storage.services import personal_data
+from storage.services.erasure import erase_person
+
+
+def add_membership(
+    ctx: Context,
+    person_id: PersonId,
+    name: str,
+    planned: PlannedMembership,
+    previous: Member | None,
+    *,
+    pending: bool = False,
+    stakeholder_changed_at: datetime | None = None,
+    user_group_name: str = "",
+    invitation: InvitationStatus | None = None,
+) -> ParticipantNumber:
+    """Create a membership for a person who has no current one, and return their participant number.
+
+    `previous` is their earlier membership, whose number they keep. `user_group_name` is the user group
+    through which they are added, for the audit log.
+
+    Raises:
+        CommandError: The caller may not appoint anyone to the role.
+    """
+    office_guards.require_no_api_token(ctx)
+    office_guards.require_can_appoint(ctx, planned.role, previous)
+    number = previous.participant_number if previous else memberships.get_next_participant_number(ctx.tx, ctx.group.id)
+    stakeholder = planned.stakeholder
+    caller = ctx.membership_or_none
+    if previous is not None and previous.is_removed and caller is not None:
+        memberships.clear_removal_flags(ctx.tx, ctx.group.id, number)
+    stakeholder_changed_at = stakeholder_changed_at or (previous.stakeholder_changed_at if previous else None)
+    details = {"region": planned.region, "affiliation": planned.affiliation}
+    join_method = JoinMethod.INVITED if invitation else _get_join_method(ctx, person_id)
+    # A coordinator will confirm whether this is the person who is listed under the same name.
+    namesake = (
+        None if join_method is JoinMethod.INVITED else memberships.find_namesake_number(ctx.tx, ctx.group.id, name)
+    )
+    base_role = Role.OBSERVER if planned.role is Role.OBSERVER else Role.MEMBER
+    membership_id = memberships.add_membership(
+        ctx.tx,
+        ctx.group.id,
+        person_id,
+        number,
+        name,
+        base_role,
+        ctx.now,
+        stakeholder_id=stakeholder.id if stakeholder else None,
+        added_by=caller.participant_number if caller else None,
+        pending=pending,
+        platform_role_id=planned.platform_role_id,
+        stakeholder_changed_at=stakeholder_changed_at,
+        join_method=join_method,
+        namesake_number=namesake,
+        invitation=invitation,
+        region=planned.region,
+        affiliation=planned.affiliation,
+    )
+    if join_method is JoinMethod.INVITED:
+        memberships.flag_namesakes(ctx.tx, ctx.group.id, name, number, ctx.now)
+    facts: dict[str, AuditValue] = {
+        "stakeholder": stakeholder.name if stakeholder else "",
+        **Office(planned.role, planned.term_ends_at).audit_facts,
+        "state": _format_approval(pending=pending),
+    }
+    facts |= {} if planned.can_vote else {"votes": "no"}
+    facts |= {"user_group": user_group_name} if user_group_name else {}
+    log_member_event(ctx, MemberAudit.ADDED if caller else MemberAudit.JOINED, number, facts, {"name": name, **details})
+    office = Office(planned.role, planned.term_ends_at, planned.can_vote)
+    if office != Office(base_role) and (member := memberships.find_member(ctx.tx, membership_id)):
+        office_changes.change_office(ctx, member, office)
+    return number
+
+
+def log_member_event(
+    ctx: Context,
+    kind: AuditKind,
+    participant: ParticipantNumber,
+    facts: Mapping[str, AuditValue] | None = None,
+    personal: Mapping[str, str] | None = None,
+) -> int:
+    """Append an audit entry about a participant, and return its number.
+
+    The actor is the caller, or the participant if the caller has no membership yet.
+    """
+    return append_entry(
+        ctx.tx,
+        ctx.group.id,
+        kind,
+        ctx.now,
+        actor=ctx.membership_or_none.participant_number if ctx.membership_or_none else participant,
+        subject=f"#{participant}",
+        facts={"participant": participant, **(facts or {})},
+        personal={field: (ctx.generate_key(), value) for field, value in (personal or {}).items() if value},
+    )
+
+
+def _get_join_method(ctx: Context, person_id: PersonId) -> JoinMethod:
+    if ctx.membership_or_none is not None:
+        return JoinMethod.ADDED if linking.list_accounts(ctx.tx, person_id) else JoinMethod.INVITED
+    return JoinMethod.FOUNDER if ctx.group.status is GroupStatus.FORMING else JoinMethod.JOINED
+
+
+def assign_placeholder_membership(
+    ctx: Context, member: Member, person_id: PersonId, former_participant: ParticipantNumber | None = None
+) -> None:
+    """Give a listed membership to the person who has arrived for it.
+
+    `former_participant` is the number under which they had already joined, if any.
+    """
+    reassign_membership(ctx, member, person_id)
+    memberships.mark_joined(ctx.tx, member, ctx.now)
+    log_member_event(
+        ctx,
+        MemberAudit.ACCOUNT_ASSIGNED,
+        member.participant_number,
+        {"previous": former_participant} if former_participant else {},
+    )
+
+
+def _require_no_open_secret_ballot(ctx: Context, member: Member) -> None:
+    """Check that an invitee cannot have voted in an open secret poll, which their successor would see.
+
+    The answer does not depend on their vote. An address that has bounced without hearing of the poll can be replaced.
+    """
+    if not member.invitation_status:
+        return
+    times = notified_voters.list_times_in_open_secret_polls(ctx.tx, member.group_id, member.id)
+    if not times:
+        return
+    reason = reach.get_member_reach(ctx.tx, member.group_id, ctx.now, [member.person_id])[member.person_id].reason
+    if any(times) or reason is not DeliveryReason.BOUNCED:
+        raise CommandError(
+            Text(
+                "The invitation to {name} cannot be moved while a secret ballot is open, because that would show"
+                " whether they have voted. Please try again when it has closed.",
+                name=member.name,
+            )
+        )
+
+
+def reassign_membership(ctx: Context, member: Member, person_id: PersonId) -> None:
+    """Give a membership to another person. This is the only way in which a coordinator changes who holds one.
+
+    The previous person is erased if they were in no other group.
+
+    Raises:
+        CommandError: The membership is protected against reassignment.
+    """
+    office_guards.require_no_api_token(ctx)
+    tx = ctx.tx
+    office_guards.require_can_reassign_membership(ctx, member, person_id)
+    _require_no_open_secret_ballot(ctx, member)
+    delegations.revoke_delegations(tx, member.person_id, ctx.now)
+    secret_ballots.mark_ballots_final(tx, member.group_id, member.id)
+    ballots.mark_ballots_inherited(tx, member.group_id, member.participant_number)
+    notified_voters.reset_for_membership(tx, member.group_id, member.id)
+    # A listed name's placeholder is about to be deleted.
+    if not linking.list_accounts(tx, member.person_id):
+        delivery_log.delete_for_person(tx, member.person_id)
+    memberships.transfer_memberships_to_person(tx, member, person_id, ctx.now)
+    delivery_log.schedule_notification_planning(tx, person_id, ctx.now)
+    if linking.list_accounts(tx, member.person_id) and not personal_data.list_participations(tx, member.person_id):
+        erase_person(tx, member.person_id, {}, (), ctx.now, ctx.generate_key())
+
+
+def approve_or_decline_change_request(ctx: Context, member: Member, *, approved: bool) -> None:
+    """Approve or decline a member's request for another stakeholder group or role."""
+    office_guards.require_no_api_token(ctx)
+    if approved and member.requested_role and member.requested_role.rank > member.role.rank:
+        office_changes.change_office(ctx, member, Office(member.requested_role))
+    row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
+    row.requested_role = None
+    row.requested_stakeholder_id = None
+    row.reviewed_at = ctx.now
+    if approved:
+        row.stakeholder_id = member.requested_stakeholder_id
+    if approved and member.stakeholder_id not in (None, member.requested_stakeholder_id):
+        row.stakeholder_changed_at = ctx.now
+    log_member_event(
+        ctx,
+        MemberAudit.CHANGE_DECIDED,
+        member.participant_number,
+        {"state": "agreed" if approved else "declined"},
+    )
+
+
+def set_stakeholder(
+    ctx: Context,
+    member: Member,
+    stakeholder: StakeholderGroup,
+    *,
+    pending: bool = False,
+    stakeholder_changed_at: datetime | None = None,
+) -> None:
+    """Move a member to a stakeholder group, or give them their first one."""
+    office_guards.require_no_api_token(ctx)
+    row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
+    row.stakeholder_id = stakeholder.id
+    row.is_pending_approval = pending
+    row.stakeholder_changed_at = stakeholder_changed_at or row.stakeholder_changed_at
+    log_member_event(
+        ctx,
+        MemberAudit.STAKEHOLDER_CHANGED,
+        member.participant_number,
+        {"from": member.stakeholder, "to": stakeholder.name, "state": _format_approval(pending=pending)},
+    )
+
+
+def set_office(ctx: Context, member: Member, office: Office) -> None:
+    """Change a member's role, term or right to vote, and notify them if somebody else made the change.
+
+    Staff without a vote represent no stakeholder group, so theirs is cleared.
+
+    Raises:
+        CommandError: The caller may not make this change.
+    """
+    office_changes.change_office(ctx, member, office)
+    if not office.can_vote:
+        row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
+        row.stakeholder_id = None
+        row.requested_role = None
+        row.requested_stakeholder_id = None
+    if member.person_id != ctx.person.id:
+        memberships.get_membership_row(ctx.tx, member.id).reviewed_at = ctx.now
+
+
+def update_region_and_affiliation(ctx: Context, member: Member, details: Mapping[str, str]) -> None:
+    """Save and log a member's changed region and affiliation, if there are any."""
+    office_guards.require_no_api_token(ctx)
+    if details:
+        permissions.require_can_edit_affiliation(ctx, member, details)
+        row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
+        row.region = details.get("region", row.region)
+        row.affiliation = details.get("affiliation", row.affiliation)
+        log_member_event(ctx, MemberAudit.DETAILS_CHANGED, member.participant_number, personal=details)
+        # The change may exceed a seat limit, which the coordinators' inbox then reports.
+        delivery_log.schedule_coordinator_notification_planning(ctx.tx, ctx.group.id, ctx.now)
+
+
+def _format_approval(*, pending: bool) -> str:
+    return "pending" if pending else "confirmed"

@@ -1,0 +1,86 @@
+"""Appointing members to roles, and stepping down from them."""
+
+from __future__ import annotations
+
+from bot.domain.members import JoinMethod, Role
+from bot.errors import CommandError, permission_denied_error
+from bot.framework.events import MembersChanged
+from bot.i18n import Text
+from bot.rendering.role_labels import format_role
+from commands.common.context import Context
+from commands.common.offices import office_announcements, office_changes, office_guards, office_holders
+from commands.common.offices.office_guards import ChangeAuthority
+from commands.common.offices.terms_of_office import Office
+from commands.community.members import permissions
+from commands.community.members.domain import PlannedMembership
+from commands.community.members.notifications.announcements import COORDINATOR_APPOINTED_MESSAGE
+from commands.community.members.services import records
+from storage import audit
+from storage.audit_kinds import MemberAudit
+from storage.engine import outbox
+from storage.groups import groups
+from storage.members import memberships
+from storage.members.memberships import Member
+
+
+def assign_office(ctx: Context, member: Member, office: Office) -> None:
+    """Change a member's role, term or right to vote on a coordinator's authority.
+
+    Raises:
+        CommandError: Nothing would change, the member awaits approval, the office is protected, or no seat is free.
+    """
+    role = office.role
+    if Office.from_member(member) == office:
+        raise CommandError(Text("{name} already has the role of {role}.", name=member.name, role=format_role(role)))
+    if member.is_pending_approval and role.rank > member.role.rank:
+        raise CommandError(Text("{name} is awaiting approval. Approve their request to join first.", name=member.name))
+    office_guards.require_can_change_office(ctx, member, office)
+    if role is not Role.COORDINATOR:
+        permissions.require_other_coordinator(ctx, member)
+    if member.person_id != ctx.person.id or role.rank >= member.role.rank:
+        permissions.require_free_seats(ctx, [(member, PlannedMembership(None, role, can_vote=office.can_vote))])
+    records.set_office(ctx, member, office)
+    ctx.emit_event(MembersChanged((member.participant_number,)))
+
+
+def step_down(ctx: Context, member: Member, office: Office) -> None:
+    """Lower the caller's own role, unless they are the only coordinator."""
+    permissions.require_other_coordinator(ctx, member)
+    records.set_office(ctx, member, office)
+    ctx.emit_event(MembersChanged((member.participant_number,)))
+
+
+def appoint_as_administrator(ctx: Context, member: Member, office: Office) -> None:
+    """Let a workspace administrator appoint a coordinator, which is announced. They can give no other role."""
+    if not office_holders.is_workspace_administrator(ctx):
+        permissions.require_coordinator(ctx)
+    if office.role is not Role.COORDINATOR:
+        raise permission_denied_error(
+            Text(
+                "As a workspace or server administrator, you can appoint a coordinator, but you cannot"
+                " assign other roles."
+            )
+        )
+    office_changes.change_office(ctx, member, office, ChangeAuthority.ADMINISTRATOR)
+    if member.is_pending_approval:
+        row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
+        row.is_pending_approval = False
+        row.join_method = JoinMethod.APPROVED
+    seq = audit.append_entry(
+        ctx.tx,
+        ctx.group.id,
+        MemberAudit.APPOINTED,
+        ctx.now,
+        actor=None,
+        subject=f"#{member.participant_number}",
+        facts={
+            "participant": member.participant_number,
+            **office.audit_facts,
+            **office_announcements.make_previous_office_facts(member),
+        },
+        personal={"administrator": (ctx.generate_key(), ctx.request.platform_info.name or "?")},
+    )
+    subject = f"{ctx.group.id}/{seq}/{member.participant_number}"
+    for channel in groups.list_channel_addresses(ctx.tx, ctx.group.id):
+        outbox.enqueue_message(ctx.tx, COORDINATOR_APPOINTED_MESSAGE, subject, channel, ctx.now)
+    ctx.emit_event(MembersChanged((member.participant_number,)))

@@ -1,0 +1,280 @@
+"""Rendering of added members, and of the preview and errors of an import."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import partial
+
+from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, Quote, Table
+from bot.contracts.interactions import Reply
+from bot.domain.members import GroupProfile, Role
+from bot.errors import CommandError, ErrorCode, FieldError
+from bot.framework.buttons import make_continue_button, make_edit_draft_button
+from bot.framework.calls import format_arguments
+from bot.frozen import frozen
+from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, TextArg, verbatim_text
+from bot.parse.member_lists import MAX_UNUSED_COLUMNS_LISTED, ListedPerson
+from bot.rendering.phrases import join_commas, join_lines, join_with_overflow_count
+from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder, format_term_end
+from commands.community.members.commands import ImportMembers
+from commands.community.members.domain import PlannedMembership
+from commands.community.members.views.labels import format_names
+from storage.groups.tables import StakeholderGroup
+
+MAX_CHAT_PREVIEW_ROWS = 3
+MAX_COLUMN_HEADING_LENGTH = 40
+MAX_LISTED_ERRORS = 5
+"""The number of invalid lines that are described. Any others are counted."""
+
+
+MAX_ERRORS_PER_REFUSAL = 15
+"""The number of invalid lines that are described in one reply."""
+
+
+def render_members_added(
+    names: Sequence[str],
+    existing: Sequence[str],
+    *,
+    stakeholder: StakeholderGroup | None = None,
+    left_out: Sequence[str] = (),
+    unread_count: int = 0,
+    role_label: LazyText | None = None,
+    name_only_count: int = 0,
+    skipped_count: int = 0,
+    changed: Sequence[str] = (),
+    expiry_offer: tuple[Block, ...] = (),
+) -> Reply:
+    """Render who was added, and who was not.
+
+    Args:
+        names: The people who were added.
+        existing: The people who were already members.
+        stakeholder: The stakeholder group that they were added to.
+        left_out: Bots, and people who erased their data.
+        unread_count: How many people the platform failed to report.
+        role_label: Their role, unless they are ordinary members.
+        name_only_count: How many people on a pasted list have no account yet.
+        skipped_count: How many lines of a pasted list were invalid.
+        changed: The members whose term, role, region or affiliation was updated.
+        expiry_offer: The offer to end expired terms of office.
+    """
+    label = Bold(Text("Added:"))
+    texts = list[LazyText]()
+    if not names and not changed:
+        texts.append(Text("No one was added."))
+    elif names and stakeholder:
+        texts.append(
+            Text(
+                "{added} {names} ({stakeholder})",
+                added=label,
+                names=format_names(names),
+                stakeholder=StakeholderName(stakeholder.name),
+            )
+        )
+    elif names:
+        texts.append(Text("{added} {names}", added=label, names=format_names(names)))
+    if changed:
+        texts.append(Text("{label} {names}", label=Bold(Text("Updated:")), names=format_names(changed)))
+    if names and role_label:
+        texts.append(Text("{label} {role}", label=Text("Role:"), role=role_label))
+    if name_only_count:
+        texts.append(
+            Plural(
+                "{n} person is listed by name only. When they join, you will be asked to confirm their identity.",
+                "{n} people are listed by name only. When they join, you will be asked to confirm their identity.",
+                n=name_only_count,
+            )
+        )
+    if existing:
+        texts.append(Text("{label} {names}", label=Text("Already members:"), names=format_names(existing)))
+    if left_out:
+        texts.append(Text("{label} {names}", label=Text("Skipped:"), names=format_names(left_out)))
+    if skipped_count:
+        texts.append(Plural("{n} invalid line was skipped.", "{n} invalid lines were skipped.", n=skipped_count))
+    if unread_count:
+        texts.append(
+            Plural(
+                "The details of {n} person could not be retrieved. Try again in a minute.",
+                "The details of {n} people could not be retrieved. Try again in a minute.",
+                n=unread_count,
+            )
+        )
+    return Reply((*map(Paragraph, texts), *expiry_offer))
+
+
+@frozen
+class ImportPreviewRow:
+    """A person in the import preview. The address is empty if they are not invited by email."""
+
+    name: str
+    email_address: str
+    planned_membership: PlannedMembership
+
+
+# For the coordinator
+
+
+@frozen
+class IgnoredTableContent:
+    """What a pasted table contains besides the people who are imported."""
+
+    unused_columns: tuple[str, ...]
+    """The headings of ignored columns."""
+    excluded_people: tuple[ListedPerson, ...]
+
+
+def render_import_preview(
+    group: GroupProfile,
+    invited: Sequence[ImportPreviewRow],
+    changed: Sequence[ImportPreviewRow],
+    unchanged: Sequence[str],
+    errors: Sequence[LazyText],
+    draft: str,
+    table: IgnoredTableContent | None,
+    *,
+    note: str | None,
+    as_table: bool,
+    is_forming: bool,
+) -> Reply:
+    """Render what an import would do, with buttons to confirm or edit it.
+
+    Args:
+        group: The group to import into.
+        invited: The people who would be added or invited.
+        changed: The existing members who would be updated, with their new details.
+        unchanged: The names of members who stay as they are.
+        errors: A message for each invalid line.
+        draft: The key of the saved command.
+        table: What was ignored, if the list was a table.
+        note: The personal line for the invitations.
+        as_table: Whether to show every row in a table, for which only a web page has room.
+        is_forming: Whether the group is still being set up.
+    """
+    title = Plural("Invite {n} person to {group}?", "Invite {n} people to {group}?", n=len(invited), group=group.name)
+    has_addresses = any(row.email_address for row in invited)
+    blocks: list[Block] = [Heading(title if has_addresses else Text("Save this list?"))]
+    error_lines = _list_error_lines(errors)
+    if as_table:  # Errors come first.
+        blocks += [*map(Paragraph, error_lines), *((_render_table(invited),) if invited else ())]
+    elif invited or error_lines:
+        blocks.append(Paragraph(join_lines(*_group_by_stakeholder(invited), *error_lines)))
+    if table and invited and not as_table:
+        blocks += (
+            Paragraph(Text("Preview of the first rows:")),
+            _render_table(invited[:MAX_CHAT_PREVIEW_ROWS]),
+        )
+    notes = list(_describe_table(table)) if table else []
+    if notes:
+        blocks.append(Paragraph(join_lines(*notes)))
+    if changed:
+        names = format_names([_describe_row(row) for row in changed])
+        blocks.append(Paragraph(Text("{label} {names}", label=Bold(Text("Members to be updated:")), names=names)))
+    if unchanged:
+        blocks.append(Paragraph(Text("{label} {names}", label=Text("Already members:"), names=format_names(unchanged))))
+    if note and has_addresses:
+        blocks.append(Quote(verbatim_text(note), Text("Personal note")))
+    send = make_continue_button(
+        Text("Send invitations") if has_addresses else Text("Save"),
+        draft,
+        format_arguments(partial(ImportMembers, send=True)),
+        style=ButtonStyle.PRIMARY,
+    )
+    blocks.append(ButtonRow((send, make_edit_draft_button(Text("Edit list"), draft))))
+    voting_note = (
+        Text("The people you invite will be able to vote in the first poll immediately.")
+        if is_forming
+        else Text("The people you invite will be able to vote in polls opened from now on.")
+    )
+    return Reply((*blocks, Footnote(voting_note)) if invited else tuple(blocks))
+
+
+def _describe_table(table: IgnoredTableContent) -> Iterator[LazyText]:
+    if table.unused_columns:
+        headings = [heading[:MAX_COLUMN_HEADING_LENGTH] for heading in table.unused_columns]
+        yield Text(
+            "Columns ignored: {columns}",
+            columns=join_with_overflow_count(headings, MAX_UNUSED_COLUMNS_LISTED),
+        )
+    if table.excluded_people:
+        people = [
+            Text("{name} ({note})", name=person.name, note=person.exclusion_reason) for person in table.excluded_people
+        ]
+        yield Text("Skipped: {names}", names=format_names(people))
+
+
+def _group_by_stakeholder(invited: Sequence[ImportPreviewRow]) -> list[LazyText]:
+    names_by_label: dict[LazyText, list[LazyText]] = {}
+    for row in invited:
+        stakeholder = row.planned_membership.stakeholder
+        label = format_stakeholder(capitalize_first(stakeholder.name)) if stakeholder else Text("No stakeholder group")
+        names_by_label.setdefault(label, []).append(_describe_row(row))
+    return [
+        Text("{label} {names}", label=Bold(Text("{label}:", label=label)), names=format_names(names))
+        for label, names in names_by_label.items()
+    ]
+
+
+def _describe_row(row: ImportPreviewRow) -> LazyText:
+    """Describe a person in the preview, with any role other than member in bold."""
+    planned = row.planned_membership
+    notes = list[TextArg]()
+    if planned.role is not Role.MEMBER:
+        notes.append(Bold(format_role(planned.role)))
+    notes += filter(None, (planned.affiliation, planned.region))
+    if planned.term_ends_at is not None:
+        notes.append(Text("until {day}", day=format_term_end(planned.term_ends_at)))
+    if not notes:
+        return verbatim_text(row.name)
+    return Text("{name} ({note})", name=row.name, note=join_commas(notes))
+
+
+def _render_table(invited: Sequence[ImportPreviewRow]) -> Table:
+    """Render the preview as a table. Optional columns appear only if some row has a value."""
+    plans = [row.planned_membership for row in invited]
+    columns: dict[LazyText, list[LazyText]] = {
+        Text("Name"): [verbatim_text(row.name) for row in invited],
+        Text("Email address"): [verbatim_text(row.email_address) for row in invited],
+        Text("Stakeholder group"): [
+            format_stakeholder(planned.stakeholder.name if planned.stakeholder else "") for planned in plans
+        ],
+    }
+    if any(planned.role is not Role.MEMBER for planned in plans):
+        columns[Text("Role")] = [
+            format_role(planned.role)
+            if planned.role is Role.MEMBER
+            else Text("{role}", role=Bold(format_role(planned.role)))
+            for planned in plans
+        ]
+    if any(planned.affiliation for planned in plans):
+        columns[Text("Organisation")] = [verbatim_text(planned.affiliation) for planned in plans]
+    if any(planned.region for planned in plans):
+        columns[Text("Region")] = [verbatim_text(planned.region) for planned in plans]
+    if any(planned.term_ends_at for planned in plans):
+        columns[Text("End of term")] = [
+            Text("{day}", day=format_term_end(planned.term_ends_at) if planned.term_ends_at else "")
+            for planned in plans
+        ]
+    return Table(tuple(columns), tuple(zip(*columns.values(), strict=True)), stacks_on_narrow_screens=True)
+
+
+def _list_error_lines(errors: Sequence[LazyText]) -> list[LazyText]:
+    error_lines = [*errors[:MAX_LISTED_ERRORS]]
+    if more := len(errors) - len(error_lines):
+        error_lines.append(Plural("{n} more line is invalid.", "{n} more lines are invalid.", n=more))
+    if errors:
+        error_lines.append(Text("People on invalid lines will not be added."))
+    return error_lines
+
+
+def make_invalid_lines_error(errors: Sequence[LazyText], *, is_single_line: bool) -> CommandError:
+    """Make the error that lists invalid lines. `is_single_line` means that several people seem to share a line."""
+    texts = [*errors[:MAX_ERRORS_PER_REFUSAL]]
+    if more := len(errors) - len(texts):
+        texts.append(Plural("{n} more line is invalid.", "{n} more lines are invalid.", n=more))
+    if is_single_line:
+        hint = Text("Put each person on a separate line, or separate them with {bar}.", bar=Code("|"))
+    else:
+        hint = Text("Correct or delete these lines, then submit the list again.")
+    return CommandError(
+        hint, ErrorCode.MALFORMED, (*(FieldError("list", text) for text in texts), FieldError("", hint))
+    )

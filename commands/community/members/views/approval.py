@@ -1,0 +1,302 @@
+"""Rendering of requests to join or to change a membership, for coordinators and for the people who ask."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+
+from bot.blocks import Block, ButtonRow, Heading, Paragraph
+from bot.contracts.interactions import Reply
+from bot.domain.members import Role
+from bot.errors import ErrorCode
+from bot.framework.buttons import make_cancel_button
+from bot.framework.calls import button_for, by_number
+from bot.framework.inbox import InboxItem
+from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, TextArg, join_and
+from bot.rendering.phrases import format_overflow_count, join_lines, with_group_name
+from bot.rendering.role_labels import capitalize_first, format_role
+from commands.community.members.commands import ApproveMember, ListMembers
+from commands.community.members.domain import BULK_APPROVAL_HOURS
+from commands.community.members.views.labels import format_names
+from storage.groups.groups import JoinedGroup
+from storage.members.memberships import Member
+
+MAX_LISTED_REQUESTS = 10
+"""The number of requests that are listed with their buttons."""
+
+
+def render_awaiting_approval(
+    coordinators: Sequence[Member], deferred_note: LazyText | None, *, can_read: bool
+) -> Reply:
+    """Render the reply that the coordinators were asked to approve the caller.
+
+    `deferred_note` says what becomes of the command that led them to join, if there was one.
+    """
+    asked = Plural(
+        "{names} has been asked to approve your request to join.",
+        "{names} have been asked to approve your request to join.",
+        n=max(len(coordinators), 1),
+        names=format_coordinator_names(coordinators),
+    )
+    if deferred_note is not None:
+        return Reply.from_text(Text("{confirmation} {notice}", confirmation=asked, notice=deferred_note))
+    return Reply.from_text(Text("{notice} Until then, you have read-only access.", notice=asked) if can_read else asked)
+
+
+# For coordinators
+
+
+def make_join_request_item(
+    group_name: str, member: Member, address: str, listed: Member | None, related_count: int = 0
+) -> InboxItem:
+    """Build the inbox item for a person who wants to join, or who has joined under a listed person's name.
+
+    Args:
+        group_name: The group's name, or "" if it is obvious.
+        member: The newcomer.
+        address: Their email address, or "" if they have none.
+        listed: The unclaimed membership with the same name, if any.
+        related_count: How many people asked from the same network today.
+    """
+    claim_button = button_for(
+        Text("Confirm identity"),
+        partial(ApproveMember, who=by_number(member.participant_number), same_person=True),
+        member.group_id,
+    )
+    description = _describe_newcomer(group_name, member, address)
+    if related_count > 1:
+        description = join_lines(
+            description, Text("{n} requests to join were sent from the same network today.", n=related_count)
+        )
+    decline_button = button_for(
+        Text("Decline request"),
+        partial(ApproveMember, who=by_number(member.participant_number), decline=True),
+        member.group_id,
+    )
+    page = button_for(Text("Members"), ListMembers, member.group_id)
+    if listed is None:
+        return InboxItem(
+            description,
+            (
+                button_for(
+                    Text("Approve"), partial(ApproveMember, who=by_number(member.participant_number)), member.group_id
+                ),
+                decline_button,
+            ),
+            web_link_target=page,
+        )
+    text = join_lines(
+        description, _describe_listed(listed, has_other_address=bool(address and listed.invitation_status))
+    )
+    if not member.is_pending_approval:
+        return InboxItem(
+            text,
+            (
+                claim_button,
+                button_for(
+                    Text("Not the same person"),
+                    partial(ApproveMember, who=by_number(member.participant_number), decline=True),
+                    member.group_id,
+                ),
+            ),
+            web_link_target=page,
+        )
+    approve_button = button_for(
+        Text("Approve as new member"), partial(ApproveMember, who=by_number(member.participant_number)), member.group_id
+    )
+    return InboxItem(text, (approve_button, claim_button, decline_button), web_link_target=page)
+
+
+def _describe_newcomer(group_name: str, member: Member, address: str) -> LazyText:
+    headline = (
+        Text("{name} has asked to join.", name=member.name)
+        if member.is_pending_approval
+        else Text("{name} has joined.", name=member.name)
+    )
+    text: LazyText = Text("{action}", action=Bold(headline))
+    if member.stakeholder:
+        text = Text(
+            "{action} {stakeholder}.",
+            action=text,
+            stakeholder=StakeholderName(capitalize_first(member.stakeholder)),
+        )
+    if address:
+        text = Text("{action} Email: {address}.", action=text, address=address)
+    return with_group_name(group_name, text)
+
+
+def _describe_listed(member: Member, *, has_other_address: bool) -> LazyText:
+    """Describe a listed membership, with a privileged role in bold."""
+    role = format_role(member.role) if member.role.rank <= Role.MEMBER.rank else Bold(format_role(member.role))
+    if member.stakeholder and has_other_address:
+        return Text(
+            "Possible match on the member list: {name} ({role}, {stakeholder}), with a different email address.",
+            name=member.name,
+            role=role,
+            stakeholder=StakeholderName(member.stakeholder),
+        )
+    if has_other_address:
+        return Text(
+            "Possible match on the member list: {name} ({role}), with a different email address.",
+            name=member.name,
+            role=role,
+        )
+    if member.stakeholder:
+        return Text(
+            "Possible match on the member list: {name} ({role}, {stakeholder}).",
+            name=member.name,
+            role=role,
+            stakeholder=StakeholderName(member.stakeholder),
+        )
+    return Text("Possible match on the member list: {name} ({role}).", name=member.name, role=role)
+
+
+def make_join_limit_reached_item(group: JoinedGroup, joined_count: int) -> InboxItem:
+    """Build the inbox item that says that the daily limit for joining without approval was reached."""
+    label = Bold(
+        Plural(
+            "{n} person has joined {group} today.",
+            "{n} people have joined {group} today.",
+            n=joined_count,
+            group=group.group_name,
+        )
+    )
+    review_button = button_for(Text("Review requests"), ApproveMember, group.group_id)
+    approve_all_button = button_for(
+        Text("Approve all"), partial(ApproveMember, all_=True, preview=True), group.group_id
+    )
+    return InboxItem(
+        Text("{joined} Further requests to join need your approval.", joined=label),
+        (review_button, approve_all_button),
+        web_link_target=button_for(Text("Members"), ListMembers, group.group_id),
+    )
+
+
+def make_join_request_count_item(group: JoinedGroup, count: int) -> InboxItem:
+    """Build one inbox item that counts many requests to join."""
+    label = Bold(Plural("{n} person has asked to join.", "{n} people have asked to join.", n=count))
+    review_button = button_for(Text("Review requests"), ApproveMember, group.group_id)
+    return InboxItem(
+        with_group_name(group.group_name, Text("{name}", name=label)),
+        (review_button,),
+        web_link_target=button_for(Text("Members"), ListMembers, group.group_id),
+    )
+
+
+def render_request_list(items: Sequence[InboxItem]) -> Reply:
+    """Render the first requests that await review, each with its buttons, and count the rest."""
+    blocks: list[Block] = [
+        Heading(Plural("{n} request awaiting approval", "{n} requests awaiting approval", n=len(items)))
+    ]
+    for item in items[:MAX_LISTED_REQUESTS]:
+        blocks += (Paragraph(item.text), ButtonRow(item.buttons))
+    if more := len(items[MAX_LISTED_REQUESTS:]):
+        blocks.append(Paragraph(format_overflow_count(more)))
+    return Reply(tuple(blocks))
+
+
+def render_approved(member: Member) -> Reply:
+    """Render the reply that a member was approved."""
+    label = Bold(Text("Approved:", context="done"))
+    stakeholder = member.stakeholder
+    if not stakeholder:
+        return Reply.from_text(Text("{added} {name}", added=label, name=member.name))
+    return Reply.from_text(
+        Text(
+            "{added} {name} ({stakeholder})",
+            added=label,
+            name=member.name,
+            stakeholder=StakeholderName(stakeholder),
+        )
+    )
+
+
+def render_approve_all_question(group_id: int) -> Reply:
+    """Render the confirmation that precedes approving everyone."""
+    question = Text(
+        "Approve all pending requests from people in the channel, including any made in the next {hours} hours?",
+        hours=BULK_APPROVAL_HOURS,
+    )
+    approve = button_for(Text("Approve all"), partial(ApproveMember, all_=True), group_id)
+    return Reply(
+        (Paragraph(question), ButtonRow((approve, make_cancel_button(Text("No"))))),
+        ErrorCode.INCOMPLETE,
+    )
+
+
+def render_all_approved(names: Sequence[str], remaining_count: int) -> Reply:
+    """Render who was approved in bulk, and how many people still need individual review."""
+    texts: list[LazyText] = [
+        Text(
+            "For the next {hours} hours, anyone who joins from the channel will be approved automatically.",
+            hours=BULK_APPROVAL_HOURS,
+        )
+    ]
+    if names:
+        texts.insert(
+            0,
+            Text("{added} {names}", added=Bold(Text("Approved:", context="done")), names=format_names(names)),
+        )
+    if remaining_count:
+        texts.append(
+            Plural(
+                "{n} person applied on the web or was previously removed. Please review their request individually.",
+                "{n} people applied on the web or were previously removed. Please review their requests individually.",
+                n=remaining_count,
+            )
+        )
+    return Reply(tuple(map(Paragraph, texts)))
+
+
+def render_declined(name: str) -> Reply:
+    """Render the reply that a request to join was declined."""
+    return Reply.from_text(Text("{label} {name}", label=Bold(Text("Request declined:")), name=name))
+
+
+def render_not_same_person_reply(name: str) -> Reply:
+    """Render the reply that a member is not the listed person with the same name."""
+    return Reply.from_text(
+        Text(
+            "{name} remains a member. The other person with this name keeps a separate entry on the member list.",
+            name=name,
+        )
+    )
+
+
+def render_change_requested(coordinators: Sequence[Member]) -> Reply:
+    """Render the reply that the coordinators were asked to approve another stakeholder group or role."""
+    return Reply.from_text(
+        Plural(
+            "{names} has been asked to approve the change that you requested. It will take effect once approved.",
+            "{names} have been asked to approve the change that you requested. It will take effect once approved.",
+            n=max(len(coordinators), 1),
+            names=format_coordinator_names(coordinators),
+        )
+    )
+
+
+def format_coordinator_names(coordinators: Sequence[Member]) -> TextArg:
+    """Return the names as a list in a sentence, or "A coordinator" if there are none."""
+    return join_and(*(member.name for member in coordinators)) if coordinators else Text("A coordinator")
+
+
+def make_change_request_item(group_name: str, member: Member) -> InboxItem:
+    """Build the coordinators' inbox item for a member's request to vote or to change stakeholder group."""
+    request = Text("{name} has asked to become a voting member.", name=member.name)
+    if member.requested_stakeholder != member.stakeholder:
+        request = Text(
+            "{name} has asked to move to another stakeholder group: {stakeholder}.",
+            name=member.name,
+            stakeholder=StakeholderName(member.requested_stakeholder),
+        )
+    agree = button_for(
+        Text("Approve"), partial(ApproveMember, who=by_number(member.participant_number)), member.group_id
+    )
+    decline = button_for(
+        Text("Decline"), partial(ApproveMember, who=by_number(member.participant_number), decline=True), member.group_id
+    )
+    return InboxItem(
+        with_group_name(group_name, Text("{request}", request=Bold(request))),
+        (agree, decline),
+        web_link_target=button_for(Text("Members"), ListMembers, member.group_id),
+    )

@@ -1,0 +1,147 @@
+"""Rendering of the welcome for a new member, and of changes to one's own membership."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.blocks import Button, ButtonRow, FieldList, Paragraph, StatusLine
+from bot.contracts.interactions import Reply
+from bot.domain.members import GroupProfile, Role
+from bot.framework.calls import button_for
+from bot.framework.inbox import InboxItem
+from bot.i18n import Bold, LazyText, StakeholderName, Text, verbatim_text
+from bot.rendering.phrases import format_participation_policy, join_lines
+from bot.rendering.role_labels import format_role
+from commands.community.groups.commands import ShowGroup
+from commands.community.members import domain
+from commands.community.members.commands import JoinGroup, LeaveGroup
+from commands.governance.charters.commands import ShowCharter
+from storage.members.memberships import Member
+
+
+def render_welcome(
+    group: GroupProfile, stakeholder: str, role: Role, *, uses_email: bool, feature_buttons: Sequence[Button] = ()
+) -> Reply:
+    """Render the welcome for a new member, which says how they take part. Email users have no channel."""
+    greeting = Text("{welcome}", welcome=Bold(Text("Welcome to {group}.", group=group.name)))
+    if stakeholder:
+        greeting = Text(
+            "{welcome} Your stakeholder group is {stakeholder}.",
+            welcome=greeting,
+            stakeholder=StakeholderName(stakeholder),
+        )
+    if role is Role.OBSERVER:
+        description = Text("As an observer, you can follow the group’s work and add comments.")
+    elif uses_email:
+        description = Text("You will receive polls by email and can vote in your browser.")
+    else:
+        description = Text("Polls are posted in this channel. Use their buttons to vote.")
+    buttons = (
+        *feature_buttons,
+        button_for(Text("Decision rules"), ShowCharter, group.id),
+        *_make_stakeholder_buttons(group, can_change_stakeholder=bool(stakeholder)),
+    )
+    return Reply((Paragraph(greeting), Paragraph(description), ButtonRow(buttons)))
+
+
+def prepend_welcome(group: GroupProfile, reply: Reply) -> Reply:
+    """Add a welcome to the reply of the command that led somebody to join."""
+    greeting = Text("Welcome to {group}.", group=group.name)
+    leave = ButtonRow((button_for(Text("Leave group"), LeaveGroup, group.id),))
+    match reply.blocks:
+        case (Paragraph(text) | StatusLine(full_text=text), *others):
+            combined = Text("{welcome} {confirmation}", welcome=greeting, confirmation=text)
+            index = next(
+                (position for position, block in enumerate(others) if isinstance(block, ButtonRow)),
+                len(others),
+            )
+            blocks = (Paragraph(combined), *others[:index], leave, *others[index + 1 :])
+            return replace(reply, blocks=blocks, error_code=None, field_errors=())
+        case others:
+            return replace(reply, blocks=(Paragraph(greeting), *others))
+
+
+def _make_stakeholder_buttons(group: GroupProfile, *, can_change_stakeholder: bool) -> tuple[Button, ...]:
+    change = button_for(Text("Change stakeholder group"), JoinGroup, group.id, open_form=True)
+    return (change,) if can_change_stakeholder else ()
+
+
+def make_change_and_leave_buttons(group: GroupProfile, *, can_change_stakeholder: bool) -> tuple[Button, ...]:
+    """Make the buttons with which members change their stakeholder group or leave."""
+    return (
+        *_make_stakeholder_buttons(group, can_change_stakeholder=can_change_stakeholder),
+        button_for(Text("Leave group"), LeaveGroup, group.id),
+    )
+
+
+def render_membership_changed(stakeholder: str, role: Role) -> Reply:
+    """Render the reply to a member who changed their own stakeholder group or role."""
+    description = Text("Your role is {role}.", role=format_role(role))
+    if stakeholder:
+        description = Text("Your stakeholder group is {stakeholder}.", stakeholder=StakeholderName(stakeholder))
+    return Reply.from_text(Text("{changed} {description}", changed=Bold(Text("Updated:")), description=description))
+
+
+def render_name_changed(name: str, stakeholder: str) -> Reply:
+    """Render the reply to a member who changed their own name."""
+    changed = Bold(Text("Updated:"))
+    bold_name = Bold(name)
+    if stakeholder:
+        return Reply.from_text(
+            Text(
+                "{changed} your name is now {name}. Your stakeholder group is {stakeholder}.",
+                changed=changed,
+                name=bold_name,
+                stakeholder=StakeholderName(stakeholder),
+            )
+        )
+    return Reply.from_text(Text("{changed} your name is now {name}.", changed=changed, name=bold_name))
+
+
+def format_already_joined_notice(group: GroupProfile, member: Member) -> LazyText:
+    """Return the sentence that tells the caller that they are already a member, or await approval."""
+    if member.is_pending_approval:
+        return Text("Your request to join {group} is awaiting approval.", group=group.name)
+    if not member.stakeholder:
+        return Text("You are already a member.")
+    return Text(
+        "You are already a member. Your stakeholder group is {stakeholder}.",
+        stakeholder=StakeholderName(member.stakeholder),
+    )
+
+
+def add_saved_details(reply: Reply, before: Member, after: Member) -> Reply:
+    """Add the caller's new region and affiliation to a reply, if the command has changed them."""
+    labels = {"region": Text("Region"), "affiliation": Text("Organisation")}
+    details = domain.get_changed_region_and_affiliation(before, after.region, after.affiliation)
+    if not details:
+        return reply
+    rows = tuple((labels[name], verbatim_text(value)) for name, value in details.items())
+    return replace(reply, blocks=(*reply.blocks[:1], FieldList(rows), *reply.blocks[1:]))
+
+
+def format_greeting(group: GroupProfile, inviter: Member | None, guide: LazyText | None) -> LazyText:
+    """Format the greeting for a member whom somebody else added. `guide` says whom they can ask for help."""
+    welcome = Bold(Text("Welcome."))
+    greeting = Text("{welcome} You are a member of {group}.", welcome=welcome, group=group.name)
+    if inviter is not None:
+        greeting = Text(
+            "{welcome} {name} has added you to {group}.", welcome=welcome, name=inviter.name, group=group.name
+        )
+    if guide:
+        greeting = Text("{notice} {sentence}", notice=greeting, sentence=guide)
+    return (
+        join_lines(greeting, format_participation_policy(group.participation_policy))
+        if group.participation_policy
+        else greeting
+    )
+
+
+def make_added_to_group_item(group: GroupProfile, inviter_name: str) -> InboxItem:
+    """Build the inbox item that tells a person that they were added to a group."""
+    text = Text("You are now a member of {group}.", group=group.name)
+    if inviter_name:
+        text = Text("{name} has added you to {group}.", name=Bold(inviter_name), group=group.name)
+    show = button_for(Text("View group"), ShowGroup, group.id)
+    return InboxItem(text, (show,), public_line=text, is_informational=True, web_link_target=show)

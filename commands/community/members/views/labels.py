@@ -1,0 +1,53 @@
+"""Names and sentences that several views of members share."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.domain.members import Role
+from bot.i18n import Bold, LazyText, StakeholderName, Text, TextArg
+from bot.rendering.phrases import join_with_overflow_count
+from bot.rendering.role_labels import format_role
+from storage.members.memberships import Member
+
+NONE_LABEL = Text("none", context="member")
+MAX_NAMES_LISTED = 20
+"""The number of names in one sentence. Any others are counted."""
+
+
+def format_names(names: Sequence[TextArg]) -> LazyText:
+    """Return the first `MAX_NAMES_LISTED` names, followed by a count of the others."""
+    return Text("{names}", names=join_with_overflow_count(names, MAX_NAMES_LISTED))
+
+
+def format_representation(member: Member) -> Text:
+    """Return the sentence that says whom a member represents."""
+    if member.stakeholder:
+        return Text(
+            "{name} represents this stakeholder group: {stakeholder}.",
+            name=Bold(member.name),
+            stakeholder=StakeholderName(member.stakeholder),
+        )
+    if not member.can_vote:
+        return Text("{name} is a non-voting member.", name=Bold(member.name))
+    return Text("{name} is a member.", name=Bold(member.name))
+
+
+def format_already_member_notice(member: Member) -> LazyText:
+    """Return the sentence that says that somebody is already a member, awaits approval or is deactivated."""
+    if member.has_lost_platform_role:
+        return Text(
+            "{name} no longer has the required Slack or Discord role. Their membership will resume when"
+            " the role is restored.",
+            name=member.name,
+        )
+    if member.deactivated_at is not None:
+        return Text("{name} has left the channel. Their membership will resume when they rejoin it.", name=member.name)
+    if member.is_pending_approval:
+        return Text("{name} has asked to join and needs approval.", name=member.name)
+    return Text("{name} is already a member.", name=member.name)
+
+
+def format_role_and_vote(role: Role, *, can_vote: bool) -> Text:
+    """Return a role's label, with a note if its holder has no vote."""
+    return format_role(role) if can_vote else Text("{role} (non-voting)", role=format_role(role))

@@ -1,0 +1,62 @@
+"""Rendering of leaving, removal and reinstatement."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+
+from bot.blocks import Button, ButtonStyle
+from bot.contracts.interactions import Reply
+from bot.domain.members import GroupProfile
+from bot.framework.buttons import make_cancel_button, make_continue_button
+from bot.framework.calls import button_for, format_arguments
+from bot.i18n import Bold, Plural, Text
+from commands.community.members.commands import JoinGroup, RemoveMembers
+from commands.community.members.views.labels import format_names
+from storage.members.memberships import Member
+
+
+def render_left_group(group: GroupProfile, undo_buttons: Sequence[Button]) -> Reply:
+    """Render the reply to a member who left, with buttons to undo that or to join again."""
+    return Reply.from_text(
+        Text("You have left {group}.", group=group.name),
+        *undo_buttons,
+        button_for(Text("Join"), JoinGroup, group.id),
+    )
+
+
+def render_rejoined(group: GroupProfile) -> Reply:
+    """Render the reply to a member who undid their leaving."""
+    text = Text(
+        "You have rejoined {group}. Any action items and rotation turns that were reassigned remain with"
+        " their new assignees.",
+        group=group.name,
+    )
+    return Reply.from_text(text)
+
+
+def render_removed(members: Sequence[Member], reason: str, undo_buttons: Sequence[Button]) -> Reply:
+    """Render who was removed and why. `undo_buttons` is empty if the removal is final."""
+    label = Bold(Text("Removed:"))
+    names = [member.name for member in members]
+    text = Text("{removed} {name}. “{reason}”", removed=label, name=format_names(names), reason=reason)
+    return Reply.from_text(text, *undo_buttons)
+
+
+def render_removal_confirmation(group: GroupProfile, members: Sequence[Member], reason: str, draft: str) -> Reply:
+    """Render the question whether several members should be removed. `draft` is the key of the saved command."""
+    text = Text(
+        "Remove {name} from {group}? Reason: “{reason}”",
+        name=format_names([member.name for member in members]),
+        group=group.name,
+        reason=reason,
+    )
+    label = Plural("Remove {n} person", "Remove {n} people", n=len(members))
+    arguments = format_arguments(partial(RemoveMembers, confirmed=True))
+    remove = make_continue_button(label, draft, arguments, style=ButtonStyle.DANGER)
+    return Reply.from_text(text, remove, make_cancel_button(Text("Cancel")))
+
+
+def render_reinstated(names: Sequence[str]) -> Reply:
+    """Render the reply that people are members again."""
+    return Reply.from_text(Text("Membership restored for {name}.", name=format_names(names)))

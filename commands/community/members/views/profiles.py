@@ -1,0 +1,292 @@
+"""Rendering of the member list and of members' profiles."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import datetime
+from functools import partial
+
+from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph
+from bot.contracts.interactions import Reply
+from bot.domain.disclosures import DisclosureQuestion
+from bot.domain.members import GroupProfile, Role
+from bot.framework.calls import SELECTED, button_for, by_number, select_for, unparsed
+from bot.i18n import LazyText, Plural, ShortDay, StakeholderName, Text, verbatim_text
+from bot.ids import MembershipId
+from bot.rendering.disclosure_labels import QUESTION_LABELS, format_answer, render_contacts
+from bot.rendering.phrases import join_lines
+from bot.rendering.role_labels import (
+    capitalize_first,
+    format_role,
+    format_stakeholder,
+    format_term_end,
+    format_term_number,
+    with_term_end,
+)
+from commands.community.members.commands import (
+    AddMembers,
+    ImportMembers,
+    ListMembers,
+    ManageAlternate,
+    ProposeRecall,
+    RemoveMembers,
+    ResignOffice,
+    SetMemberRole,
+    ShowMember,
+)
+from commands.community.members.domain import ProfileDisclosures
+from commands.community.members.views.joining import make_change_and_leave_buttons
+from commands.community.members.views.labels import NONE_LABEL, format_representation
+from commands.community.members.views.reach import ReachRow, render_states
+from commands.governance.disclosures.buttons import make_disclose_button
+from storage.members.alternates import Alternate
+from storage.members.memberships import Member
+
+
+def render_member_list(
+    group: GroupProfile,
+    members: Sequence[Member],
+    absences: Mapping[MembershipId, datetime],
+    member_count: int,
+    page_buttons: Sequence[Button],
+    *,
+    voter_count: int,
+    vacancies: Sequence[LazyText],
+    states: Sequence[ReachRow] | None,
+) -> Reply:
+    """Render one page of members, by stakeholder group.
+
+    `absences` gives the end of each current absence by membership id. The counts cover all pages.
+    `states` is None unless the viewer is a coordinator.
+    """
+    buttons_by_heading: dict[LazyText, list[Button]] = {}
+    for member in members:
+        show = button_for(
+            _format_listed_name(member, absences.get(member.id)),
+            partial(ShowMember, who=by_number(member.participant_number)),
+            group.id,
+        )
+        buttons_by_heading.setdefault(_get_heading(member), []).append(show)
+    blocks: list[Block] = [Heading(Plural("{n} member", "{n} members", n=member_count))]
+    if voter_count != member_count:
+        blocks.append(Paragraph(Plural("{n} person can vote.", "{n} people can vote.", n=voter_count)))
+    invite = button_for(Text("Invite people"), ImportMembers, group.id)
+    names = {
+        heading: _join_with_commas([button.label for button in member_buttons])
+        for heading, member_buttons in buttons_by_heading.items()
+    }
+    blocks.append(Paragraph(names[_MEMBERS]) if [*names] == [_MEMBERS] else FieldList(tuple(names.items())))
+    blocks += map(Paragraph, vacancies)
+    if states is not None:
+        blocks += render_states(group.id, states)
+        blocks.append(ButtonRow((button_for(Text("Add people"), AddMembers, group.id), invite)))
+    options = ((verbatim_text(member.name), f"#{member.participant_number}") for member in members)
+    blocks.append(select_for(Text("Choose a member"), partial(ShowMember, who=SELECTED), group.id, options))
+    return Reply.from_parts(*blocks, ButtonRow(page_buttons))
+
+
+def make_page_buttons(group_id: int, command: ListMembers, pages: int) -> list[Button]:
+    """Make the buttons for the previous and next pages of the member list, where they exist."""
+    stakeholder_id = unparsed(str(command.stakeholder.id)) if command.stakeholder else None
+    return [
+        button_for(label, partial(ListMembers, stakeholder=stakeholder_id, page=page), group_id)
+        for label, page in (
+            (Text("Back"), command.page - 1),
+            (Text("Next", context="page"), command.page + 1),
+        )
+        if 1 <= page <= pages
+    ]
+
+
+_MEMBERS = Text("Members")
+
+
+def _get_heading(member: Member) -> LazyText:
+    if not member.can_vote:
+        return Text("Staff")
+    return format_stakeholder(capitalize_first(member.stakeholder)) if member.stakeholder else _MEMBERS
+
+
+def _format_listed_name(member: Member, away_until: datetime | None) -> LazyText:
+    """Return a member's name with a note on their status or role, such as "Ana (coordinator)"."""
+    if member.invitation_status:
+        note: LazyText = Text("invited", context="member")
+    elif member.is_yet_to_join:
+        note = Text("not yet joined")
+    elif member.deactivated_at is not None:
+        note = Text("platform role removed") if member.has_lost_platform_role else Text("left the channel")
+    elif member.is_pending_approval:
+        note = Text("awaiting approval")
+    elif away_until is not None:
+        note = Text("away until {day}", day=ShortDay(away_until))
+    elif member.role is Role.MEMBER and member.term_ends_at is None:
+        return verbatim_text(member.name)
+    elif member.role is Role.MEMBER and member.term_ends_at:
+        note = Text("until {day}", day=format_term_end(member.term_ends_at))
+    else:
+        note = with_term_end(format_role(member.role), member.term_ends_at)
+    return Text("{name} ({note})", name=member.name, note=note)
+
+
+def _join_with_commas(names: Sequence[LazyText]) -> LazyText:
+    first, *others = names
+    for name in others:
+        first = Text("{names}, {name}", names=first, name=name)
+    return first
+
+
+def render_member_profile(
+    member: Member,
+    disclosed: ProfileDisclosures,
+    *,
+    is_coordinator: bool,
+    is_administrator: bool,
+    can_propose_recall: bool,
+) -> Reply:
+    """Render a member's profile for somebody else, with the buttons that the viewer may use.
+
+    A workspace administrator can make the member a coordinator. `can_propose_recall` means that only a vote
+    can take the member's role away, and that the viewer may ask for one.
+    """
+    blocks: list[Block] = [
+        Paragraph(format_representation(member)),
+        Paragraph(join_lines(_format_member_since(member), *_format_term(member))),
+    ]
+    if details := [verbatim_text(part) for part in (member.affiliation, member.region) if part]:
+        blocks.append(Paragraph(_join_with_commas(details)))
+    if rows := _list_disclosure_rows(disclosed, is_own=False):
+        blocks.append(FieldList(tuple(rows)))
+    blocks += _render_contacts(disclosed)
+    change = (
+        (
+            button_for(
+                Text("Change role"), partial(SetMemberRole, who=by_number(member.participant_number)), member.group_id
+            ),
+        )
+        if is_coordinator
+        else ()
+    )
+    if can_propose_recall:
+        recall_button = button_for(
+            Text("Propose replacement"),
+            partial(ProposeRecall, who=by_number(member.participant_number)),
+            member.group_id,
+            open_form=True,
+        )
+        blocks.append(ButtonRow((*change, recall_button)))
+    elif is_coordinator:
+        blocks.append(
+            ButtonRow(
+                (
+                    *change,
+                    button_for(
+                        Text("Remove"),
+                        partial(RemoveMembers, who=by_number(member.participant_number)),
+                        member.group_id,
+                    ),
+                )
+            )
+        )
+    elif is_administrator and member.role is not Role.COORDINATOR:
+        blocks.append(
+            ButtonRow(
+                (
+                    button_for(
+                        Text("Make coordinator"),
+                        partial(SetMemberRole, who=by_number(member.participant_number), role=Role.COORDINATOR),
+                        member.group_id,
+                    ),
+                )
+            )
+        )
+    return Reply(tuple(blocks))
+
+
+def _list_disclosure_rows(disclosed: ProfileDisclosures, *, is_own: bool) -> list[tuple[LazyText, LazyText]]:
+    rows: list[tuple[LazyText, LazyText]] = []
+    if disclosed.statement or disclosed.asks_statement:
+        rows.append((Text("Statement of interest"), format_answer("", disclosed.statement)))
+    elif is_own:
+        rows.append((Text("Statement of interest"), NONE_LABEL))
+    if disclosed.capacity:
+        rows.append((QUESTION_LABELS[DisclosureQuestion.CAPACITY], disclosed.capacity))
+    return rows
+
+
+def _render_contacts(disclosed: ProfileDisclosures) -> Iterable[Block]:
+    return render_contacts(
+        [
+            (verbatim_text(row.poll_short_id) if row.poll_short_id else None, row.answered_at, row.text)
+            for row in disclosed.contacts
+        ]
+    )
+
+
+def _format_term(member: Member) -> tuple[LazyText, ...]:
+    if member.term_ends_at is None:
+        return ()
+    until = Text("Term of office ends on {day}.", day=format_term_end(member.term_ends_at))
+    if member.term_count < 2:
+        return (until,)
+    return until, Text("{name}: {term}.", name=member.name, term=format_term_number(member.term_count))
+
+
+def _format_member_since(member: Member) -> Text:
+    if member.is_pending_approval:
+        return Text("{name} has asked to join and needs approval.", name=member.name)
+    since = ShortDay(member.joined_at)
+    match member.role:
+        case Role.COORDINATOR:
+            return Text("Coordinator. Member since {day}.", day=since)
+        case Role.FACILITATOR:
+            return Text("Facilitator. Member since {day}.", day=since)
+        case Role.OBSERVER:
+            return Text("Observer since {day}.", day=since)
+        case _:
+            return Text("Member since {day}.", day=since)
+
+
+def render_own_membership(
+    group: GroupProfile,
+    member: Member,
+    disclosed: ProfileDisclosures,
+    alternate: Alternate | None,
+    away_until: datetime | None,
+    *,
+    can_change_stakeholder: bool,
+    can_resign: bool,
+) -> Reply:
+    """Render the caller's own membership, with buttons to change it."""
+    description = Text("You are a member of {group}.", group=group.name)
+    if member.stakeholder:
+        description = Text(
+            "You are a member of {group}. Your stakeholder group is {stakeholder}.",
+            group=group.name,
+            stakeholder=StakeholderName(member.stakeholder),
+        )
+    rows = list(_list_disclosure_rows(disclosed, is_own=True))
+    if alternate and alternate.proxy_until:
+        proxy = Text(
+            "{name}, until {day}", name=alternate.stand_in.participant.name, day=ShortDay(alternate.proxy_until)
+        )
+        rows.append((Text("Proxy"), proxy))
+    else:
+        rows.append(
+            (Text("Alternate"), verbatim_text(alternate.stand_in.participant.name) if alternate else NONE_LABEL)
+        )
+    if away_until is not None:
+        rows.append((Text("Away until"), Text("{day}", day=ShortDay(away_until))))
+    buttons = (
+        make_disclose_button(DisclosureQuestion.INTEREST, group.id),
+        button_for(Text("Alternate"), ManageAlternate, group.id),
+        *((button_for(Text("Resign"), ResignOffice, group.id),) if can_resign else ()),
+        *make_change_and_leave_buttons(group, can_change_stakeholder=can_change_stakeholder),
+    )
+    return Reply.from_parts(
+        Heading(Text("My membership")),
+        Paragraph(join_lines(description, *_format_term(member))),
+        FieldList(tuple(rows)),
+        *_render_contacts(disclosed),
+        ButtonRow(disclosed.buttons),
+        ButtonRow(buttons),
+    )

@@ -1,0 +1,132 @@
+"""Rendering of changes of role, and of recalls."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+
+from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
+from bot.contracts.interactions import Reply
+from bot.domain.members import GroupProfile, Role
+from bot.domain.polls.motions import Recall
+from bot.framework.calls import button_for, by_number, undo_buttons_for
+from bot.framework.inbox import InboxItem
+from bot.i18n import Bold, ShortDateTime, StakeholderName, Text, verbatim_text
+from bot.rendering.phrases import join_lines
+from bot.rendering.role_labels import format_role, with_term_end
+from commands.common.offices.terms_of_office import Office
+from commands.community.account.commands import ShowHelp
+from commands.community.groups.commands import ShowGroup
+from commands.community.members.commands import SetMemberRole
+from commands.polls.commands.closing import CancelPoll
+from storage.members.memberships import Member
+from storage.polls import personnel
+from storage.polls.polls import Poll
+
+
+def render_role_changed(member: Member, office: Office, *, is_protected: bool) -> Reply:
+    """Render the reply that a member's role has changed.
+
+    Staff often facilitate without a vote, so a button offers that. `is_protected` means that only the
+    members can take the role away again.
+    """
+    label = Bold(Text("Updated:"))
+    name = member.name
+    description = with_term_end(format_role(office.role), office.ends_at)
+    if not office.can_vote:
+        text = Text(
+            "{changed} {name} now has the role of {role} (non-voting).",
+            changed=label,
+            name=name,
+            role=description,
+        )
+        return Reply.from_text(text)
+    text = Text("{changed} {name} now has the role of {role}.", changed=label, name=name, role=description)
+    if is_protected:
+        return Reply.from_text(join_lines(text, Text("This role can be removed only by a vote of the members.")))
+    if office.role.rank < Role.FACILITATOR.rank:
+        return Reply.from_text(text)
+    return Reply.from_text(
+        text,
+        button_for(
+            Text("Make non-voting"),
+            partial(SetMemberRole, who=by_number(member.participant_number), role=office.role, vote=False),
+            member.group_id,
+        ),
+    )
+
+
+def render_own_role_changed(new_role: Role) -> Reply:
+    """Render the reply to a member who changed their own role."""
+    return Reply.from_text(
+        Text("{changed} your role is now {role}.", changed=Bold(Text("Updated:")), role=format_role(new_role))
+    )
+
+
+def render_resigned(new_role: Role) -> Reply:
+    """Render the reply to a member who gave up their office."""
+    return Reply.from_text(Text("You have resigned. Your role is now {role}.", role=format_role(new_role)))
+
+
+def make_membership_reviewed_item(group: GroupProfile, member: Member) -> InboxItem:
+    """Build the inbox item that tells a member their role or stakeholder group after a coordinator's decision."""
+    description = Text("You can vote in {group}.", group=group.name)
+    if member.role is not Role.MEMBER or member.term_ends_at:
+        role_label = with_term_end(format_role(member.role), member.term_ends_at)
+        description = Text("Your role in {group} is {role}.", group=group.name, role=role_label)
+    elif member.stakeholder:
+        description = Text(
+            "Your stakeholder group in {group} is {stakeholder}.",
+            group=group.name,
+            stakeholder=StakeholderName(member.stakeholder),
+        )
+    show = button_for(Text("View group"), ShowGroup, group.id)
+    return InboxItem(
+        Text("{description}", description=Bold(description)),
+        (show, button_for(Text("View help"), ShowHelp)),
+        is_informational=True,
+        web_link_target=show,
+    )
+
+
+def make_role_changed_item(group: GroupProfile, member: Member, role: Role) -> InboxItem:
+    """Build the inbox item that tells a member their new role, which may come from a platform role."""
+    label = with_term_end(format_role(role), member.term_ends_at)
+    if not member.can_vote:
+        label = Text("{role} (non-voting)", role=label)
+    description = Text("Your role in {group} is {role}.", group=group.name, role=label)
+    return replace(
+        make_membership_reviewed_item(group, member),
+        text=Text("{text}", text=Bold(description)),
+        public_line=description,
+        change_fingerprint=str(member.role_changed_at),
+    )
+
+
+def format_recall_question(recall: Recall) -> Text:
+    """Return the question of a recall, with placeholders for the names."""
+    name = personnel.format_name_placeholder(recall.successor_number)
+    if recall.holder_number is None:
+        return Text("Should {name} become a coordinator?", name=name)
+    other = personnel.format_name_placeholder(recall.holder_number)
+    if recall.role is Role.COORDINATOR:
+        return Text("Should {name} replace {other} as coordinator?", name=name, other=other)
+    return Text("Should {name} replace {other} as {role}?", name=name, other=other, role=format_role(recall.role))
+
+
+def render_recall_opened(poll: Poll, forecast: Sequence[Block]) -> Reply:
+    """Render the reply to the proposer of a recall. `forecast` says who will hear of it, and when."""
+    deadline_note = Text(
+        "Voting is open until {closes}. Nothing will change before then.",
+        closes=ShortDateTime(poll.closes_at),
+    )
+    undo_buttons = undo_buttons_for(partial(CancelPoll, poll=poll), poll.group_id)
+    return Reply(
+        (
+            StatusLine(Text("Posted:"), verbatim_text(poll.question)),
+            Paragraph(deadline_note),
+            ButtonRow(undo_buttons),
+            *forecast,
+        )
+    )
