@@ -13,7 +13,7 @@ from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.jobs.runner import SCHEDULER_CHANNEL
 from bot.ports.queues import QueuePriority
-from commands.governance.audit.handlers import after_restore
+from commands.governance.audit.services import announce_backup_restore, record_backup_restore
 from storage.account import delivery_log, linking, revocations
 from storage.db.database import Database, ProgressCallback
 from storage.engine import outbox, vault
@@ -149,11 +149,11 @@ async def _restore_groups(app: App, since: datetime, on_progress: ProgressCallba
 
 
 def _restore_group(app: App, group_id: int, since: datetime, tx: UnitOfWork) -> None:
-    after_restore.record_backup_restore(_make_context(app, tx, group_id), since)
+    record_backup_restore(_make_context(app, tx, group_id), since)
 
 
 def _notify_group(app: App, group_id: int, tx: UnitOfWork) -> None:
-    after_restore.announce_backup_restore(_make_context(app, tx, group_id))
+    announce_backup_restore(_make_context(app, tx, group_id))
 
 
 def _make_context(app: App, tx: UnitOfWork, group_id: int) -> CommandContext[UnitOfWork]:

@@ -77,9 +77,6 @@ def find_decision(ctx: Context, item: ActionItem) -> decisions.Decision | None:
     return decisions.find_for_poll(ctx.tx, item.poll_id) if item.poll_id else None
 
 
-# Assignees
-
-
 def resolve_assignees(ctx: Context, text: str, *, is_key: bool) -> AssignedMembers:
     """Resolve a comma-separated list of names to members.
 

@@ -16,8 +16,8 @@ from bot.domain import audit_chain
 from bot.framework.registry import Registry
 from bot.ports.clock import Clock
 from bot.ports.gateways import Gateway
+from commands.governance.audit import selectors
 from commands.governance.audit.feature import feature as audit_feature
-from commands.governance.audit.handlers import verification
 from storage import audit
 from storage.audit import AuditEntry, PersonalValue
 from storage.db.base import get_table
@@ -307,7 +307,7 @@ async def test_verification_of_a_long_log_is_incremental(
     sample_world: World, sample_group: list[Actor], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Only new entries are read, until the whole log is verified again an hour later."""
-    monkeypatch.setattr(verification, "MAX_UNCACHED_ENTRIES_FOR_COMMAND", 3)
+    monkeypatch.setattr(selectors, "MAX_UNCACHED_ENTRIES_FOR_COMMAND", 3)
     ana, _ = sample_group
     for _ in range(3):
         await ana.send("/tea cup")

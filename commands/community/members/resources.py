@@ -24,7 +24,7 @@ from commands.community.members import commands, schemas, selectors
 from commands.community.members.schemas import MembershipStatus
 from commands.community.members.views.joining import make_change_and_leave_buttons
 from commands.community.members.views.reach import make_correct_address_button
-from commands.governance.disclosures.buttons import make_disclose_button
+from commands.governance.disclosures.commands import make_disclose_button
 from storage.account import reach
 from storage.db.normalize import normalize_name
 from storage.groups import groups

@@ -29,7 +29,7 @@ from commands.community.members.domain import ProfileDisclosures
 from commands.community.members.views import linked_accounts as linked_account_views
 from commands.community.members.views import reach as reach_views
 from commands.community.members.views.reach import ReachRow
-from commands.governance.disclosures.buttons import make_disclose_button
+from commands.governance.disclosures.commands import make_disclose_button
 from storage import disclosures
 from storage.account import delegations, erased_accounts, linking
 from storage.account.linking import LinkedAccount

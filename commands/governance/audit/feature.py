@@ -7,15 +7,14 @@ from bot.framework.events import ClickedEntityNotFound
 from bot.framework.feature import Feature, OutboxMessageType, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.governance.audit import notifications, resources
-from commands.governance.audit.handlers import after_restore, show
+from commands.governance.audit import handlers, listeners, notifications, resources
 from storage.audit_kinds import GroupAudit, LogAudit
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="audit",
     description=Text("Audit log: a verifiable history of the group’s activity"),
-    commands=collect_handlers(show.router),
+    commands=collect_handlers(handlers.router),
     resources=resources.RESOURCES,
     message_types=(OutboxMessageType(LogAudit.BACKUP_RESTORED, notifications.render_restore_notice),),
     audit_kinds={
@@ -27,5 +26,5 @@ feature = Feature[UnitOfWork](
             Text("Restored from a backup (later changes were lost)"), visibility=AuditVisibility.PUBLIC
         ),
     },
-    listeners=(listen_for(ClickedEntityNotFound, after_restore.explain_entity_lost_in_restore),),
+    listeners=(listen_for(ClickedEntityNotFound, listeners.explain_entity_lost_in_restore),),
 )

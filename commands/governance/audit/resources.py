@@ -10,11 +10,10 @@ from bot.domain.audit_chain import ValidChain
 from bot.domain.schemas import PAGE_SIZE, CursorPage
 from bot.framework.resources import Query
 from commands.common.context import Context
-from commands.governance.audit import schemas
+from commands.governance.audit import schemas, selectors, views
 from commands.governance.audit.commands import ShowAuditLog, VerifyAuditLog
-from commands.governance.audit.handlers import show
-from commands.governance.audit.handlers.verification import MAX_UNCACHED_ENTRIES_FOR_PAGES, check_integrity
 from commands.governance.audit.schemas import AuditEntry, HashStatus
+from commands.governance.audit.selectors import MAX_UNCACHED_ENTRIES_FOR_PAGES
 from storage import audit
 
 MAX_PUBLIC_ENTRIES: Final = 10
@@ -34,7 +33,7 @@ def get_verification(
     ctx: Context, command: VerifyAuditLog, filters: schemas.VerificationFilters
 ) -> schemas.Verification:
     """Verify the audit log and the tables, and look for a hash that the caller saved."""
-    check = check_integrity(ctx, MAX_UNCACHED_ENTRIES_FOR_PAGES)
+    check = selectors.check_integrity(ctx, MAX_UNCACHED_ENTRIES_FOR_PAGES)
     result = check.report.log
     differences = check.report.list_differences() if ctx.membership_or_none else []
     chain = result if isinstance(result, ValidChain) else None
@@ -61,7 +60,7 @@ def _look_up_hash(ctx: Context, text: str) -> schemas.HashLookup:
 
 def _list_public_entries(ctx: Context) -> list[AuditEntry]:
     """List the latest entries that are exported or anonymous, and that concern an entity with a public page."""
-    hidden = show.get_hidden_short_ids(ctx)
+    hidden = selectors.get_hidden_short_ids(ctx)
     prefixes = _list_page_prefixes(ctx)
     kinds = ctx.registry.audit.public_kinds | ctx.registry.audit.anonymous_kinds
     rows = [
@@ -83,8 +82,8 @@ def _to_schemas(ctx: Context, rows: Sequence[audit.AuditEntry]) -> list[AuditEnt
     prefixes = _list_page_prefixes(ctx)
 
     def convert(row: audit.AuditEntry) -> AuditEntry:
-        actor, action = show.describe_entry(ctx, row, names)
-        subject = show.format_subject(row.subject, names)
+        actor, action = selectors.describe_entry(ctx, row, names)
+        subject = views.format_subject(row.subject, names)
         return AuditEntry(
             id=row.seq,
             created_at=row.created_at,

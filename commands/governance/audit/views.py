@@ -22,9 +22,20 @@ from storage.audit import AuditEntry
 MAX_DIFFERENCES_IN_CHAT = 15
 
 
+INCOMPLETE_HASH_ERROR_TEXT = Text("Enter all 64 characters of the hash, as a partial hash could be forged.")
+
+
 def format_participant(number: ParticipantNumber, name: str) -> LazyText:
     """Return a participant's name, or their number if the name is empty because it was erased."""
     return verbatim_text(name) if name else Text("Participant {number}", number=number)
+
+
+def format_subject(subject: str, names: dict[ParticipantNumber, str]) -> LazyText | None:
+    """Format an entry's subject: a short id, or a participant's name in place of their number."""
+    if not subject.startswith("#"):
+        return verbatim_text(subject) if subject else None
+    number = ParticipantNumber(int(subject[1:]))
+    return format_participant(number, names.get(number, ""))
 
 
 def format_entry(seq: int, actor: LazyText, action: LazyText, subject: LazyText | None, created_at: datetime) -> Text:
@@ -119,9 +130,6 @@ def _format_entry_count(result: ValidChain) -> Plural:
 
 def _format_head(result: ValidChain) -> str:
     return str(AuditCheckpoint(result.head_hash, result.entry_count))
-
-
-INCOMPLETE_HASH_ERROR_TEXT = Text("Enter all 64 characters of the hash, as a partial hash could be forged.")
 
 
 def _render_matching_entry(entry: AuditEntry, *, is_full_check: bool) -> StatusLine:

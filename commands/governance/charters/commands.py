@@ -9,7 +9,7 @@ from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, Pag
 from bot.framework.params import BoolParam, CustomParam, EntityParam, IntParam
 from bot.i18n import Code, Text, join_or
 from bot.parse.quorum import QUORUM_LABEL, QUORUM_PARAM
-from commands.governance.charters.domain import parse_overrides
+from commands.governance.charters import domain
 
 MAX_CHARTER_OVERRIDES_LENGTH = 600
 """Maximum length of all overrides together, in characters."""
@@ -56,7 +56,7 @@ class ProposeCharter(Command):
         tuple[CharterOverride, ...],
         CustomParam(
             description=Text("the settings to change, as name=value, separated by |"),
-            parse=parse_overrides,
+            parse=domain.parse_overrides,
             hint=_OVERRIDES_HINT,
             max_length=MAX_CHARTER_OVERRIDES_LENGTH,
         ),

@@ -1,9 +1,4 @@
-"""Overrides, with which a group adapts a preset.
-
-A group may set what the preset leaves open and may make a rule stricter, such as a longer minimum duration
-or a larger quorum. The model is the variance procedure of RFC 2026, section 9: deviations are allowed and
-recorded, and never shorten a period.
-"""
+"""Overrides, with which a group adapts a preset, and the names of the generic presets."""
 
 from __future__ import annotations
 
@@ -34,6 +29,27 @@ _SEPARATOR_PATTERN: Final = r"(?i)\|(?=\s*[a-z][a-z0-9_.-]*\s*=)"
 _KEY_PATTERN: Final = r"[a-z][a-z0-9_.-]{0,59}"
 
 
+_STRICTER_IF_LARGER: Final = frozenset(
+    ("min_duration", "challenge_period", "quorum", "group_quorum", "groups", "represented_groups", "min_votes_for")
+)
+_STRICTER_IF_SMALLER: Final = frozenset(
+    (
+        "determination_period",
+        "affiliation_cap",
+        "max_share_against",
+        "max_votes_against",
+        "max_share_abstaining",
+        "proxies",
+    )
+)
+_THRESHOLDS: Final = frozenset(("threshold", "group_threshold"))
+_COMPARABLE: Final = (
+    _STRICTER_IF_LARGER | _STRICTER_IF_SMALLER | _THRESHOLDS | {"methods", "reasons", "decision_quorum"}
+)
+ORGANIZATION_NEUTRAL_PRESET_NAMES = ("majority", "consent", "balanced")
+"""Presets that are not based on an organisation's published rules. They are listed first."""
+
+
 def parse_overrides(raw: str) -> tuple[CharterOverride, ...]:
     """Parse overrides such as `min_duration=10 days | policy.min_duration=21 days`.
 
@@ -52,25 +68,6 @@ def parse_overrides(raw: str) -> tuple[CharterOverride, ...]:
 def format_overrides(overrides: Sequence[CharterOverride]) -> str:
     """Format overrides as `parse_overrides` reads them."""
     return " | ".join(map(str, overrides))
-
-
-_STRICTER_IF_LARGER: Final = frozenset(
-    ("min_duration", "challenge_period", "quorum", "group_quorum", "groups", "represented_groups", "min_votes_for")
-)
-_STRICTER_IF_SMALLER: Final = frozenset(
-    (
-        "determination_period",
-        "affiliation_cap",
-        "max_share_against",
-        "max_votes_against",
-        "max_share_abstaining",
-        "proxies",
-    )
-)
-_THRESHOLDS: Final = frozenset(("threshold", "group_threshold"))
-_COMPARABLE: Final = (
-    _STRICTER_IF_LARGER | _STRICTER_IF_SMALLER | _THRESHOLDS | {"methods", "reasons", "decision_quorum"}
-)
 
 
 def list_kept_overrides(current_overrides: Sequence[CharterOverride], preset: Charter) -> tuple[CharterOverride, ...]:

@@ -8,8 +8,15 @@ from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, list
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.governance.charters import notifications, permissions, resources, selectors, summaries
-from commands.governance.charters.handlers import adoption, show
+from commands.governance.charters import (
+    handlers,
+    listeners,
+    notifications,
+    permissions,
+    resources,
+    selectors,
+    summaries,
+)
 from commands.polls.domain.events import BindingPollEnded
 from storage.audit_kinds import CharterAudit
 from storage.session import UnitOfWork
@@ -18,20 +25,20 @@ feature = Feature[UnitOfWork](
     name="charter",
     description=Text("Charter: the group’s decision rules"),
     resources=resources.RESOURCES,
-    commands=collect_handlers(show.router, adoption.router),
+    commands=collect_handlers(handlers.router),
     entity_lookups=(
         EntityLookup(
             "preset",
             selectors.get_preset,
             selectors.suggest_presets,
             lambda charter: str(charter.preset),
-            related_details={"poll": show.get_charter_poll_details},
+            related_details={"poll": handlers.get_charter_poll_details},
         ),
     ),
     message_types=(
         OutboxMessageType(notifications.CHARTER_ADOPTED_MESSAGE_KIND, notifications.render_adoption_message),
     ),
-    listeners=(listen_for(BindingPollEnded, adoption.adopt_charter_if_poll_passed),),
+    listeners=(listen_for(BindingPollEnded, listeners.adopt_charter_if_poll_passed),),
     hooks=(
         hooks.summary_items_hook({SummarySection.DECIDED: summaries.list_charter_change_digest_lines}),
         hooks.permission_grant_hook(permissions.does_charter_let_member_open_poll),

@@ -6,12 +6,7 @@ from dataclasses import replace
 from functools import partial
 
 from bot.blocks import ButtonStyle
-from bot.domain.charters import (
-    DEFAULT_CITATION_PREFIX,
-    GROUP_OVERRIDE_CITATION,
-    Charter,
-    PollPolicy,
-)
+from bot.domain.charters import DEFAULT_CITATION_PREFIX, GROUP_OVERRIDE_CITATION, Charter, PollPolicy
 from bot.errors import not_found_error
 from bot.framework.calls import button_for, unparsed
 from bot.framework.permissions import list_allowed_actions
@@ -19,12 +14,9 @@ from bot.framework.resources import Query
 from bot.i18n import Text
 from bot.rendering.phrases import format_charter_title
 from commands.common.context import Context
-from commands.governance.charters import commands, schemas
-from commands.governance.charters.domain import apply_overrides, list_kept_overrides
-from commands.governance.charters.handlers.show import describe_quorum, get_charter_poll_duration
-from commands.governance.charters.permissions import can_adopt_without_vote
+from commands.governance.charters import commands, domain, permissions, schemas, selectors
+from commands.governance.charters.domain import ORGANIZATION_NEUTRAL_PRESET_NAMES
 from commands.governance.charters.schemas import PresetCategory
-from commands.governance.charters.selectors import ORGANIZATION_NEUTRAL_PRESET_NAMES, get_preset, load_presets
 from commands.governance.charters.views import labels, overview
 from commands.polls.selectors import group_rules
 from storage.charters import charters
@@ -53,7 +45,7 @@ def get_rules(ctx: Context, command: commands.ShowCharter, filters: schemas.Rule
     version = None if filters.preset else by_number.get(filters.version or max(by_number))
     if version is None and not filters.preset:
         raise not_found_error(Text("Page not found."))
-    charter = adopted[version] if version else get_preset(ctx, filters.preset, is_key=False)
+    charter = adopted[version] if version else selectors.get_preset(ctx, filters.preset, is_key=False)
     is_in_force = version == by_number[max(by_number)]
     can_change_quorum = is_in_force and charter.default_poll_policy.decision_quorum is not None
     change_quorum = button_for(Text("Change quorum"), commands.SetCharterQuorum, ctx.group.id)
@@ -62,7 +54,7 @@ def get_rules(ctx: Context, command: commands.ShowCharter, filters: schemas.Rule
         version=version,
         is_in_force=is_in_force,
         source_document=None if charter.preset in ORGANIZATION_NEUTRAL_PRESET_NAMES else charter.source_document,
-        quorum_label=ctx.localize(describe_quorum(ctx, charter)),
+        quorum_label=ctx.localize(selectors.describe_quorum(ctx, charter)),
         visibility_label=ctx.localize(overview.describe_visibility(charter)),
         settings=_list_settings(ctx, charter, charter.default_poll_policy),
         settings_by_poll_kind={
@@ -76,7 +68,7 @@ def get_rules(ctx: Context, command: commands.ShowCharter, filters: schemas.Rule
 
 def list_presets(ctx: Context, command: commands.ShowCharter) -> schemas.PresetList:
     """List the sets of decision rules that a group can adopt."""
-    return schemas.PresetList(items=[_to_preset(ctx, preset) for preset in load_presets().values()])
+    return schemas.PresetList(items=[_to_preset(ctx, preset) for preset in selectors.load_presets().values()])
 
 
 def compare_rules(
@@ -89,10 +81,10 @@ def compare_rules(
     """
     stored = charters.get_current(ctx.tx, ctx.group.id)
     current = stored.rules
-    if (preset := load_presets().get(filters.preset)) is None:
+    if (preset := selectors.load_presets().get(filters.preset)) is None:
         raise not_found_error(Text("Page not found."))
-    kept = list_kept_overrides(stored.overrides, preset)
-    proposed = apply_overrides(preset, kept, group_rules.normalize_rules, group_rules.list_loosened_rules)
+    kept = domain.list_kept_overrides(stored.overrides, preset)
+    proposed = domain.apply_overrides(preset, kept, group_rules.normalize_rules, group_rules.list_loosened_rules)
     before, after = (
         {
             row.name: row.value_label
@@ -101,14 +93,14 @@ def compare_rules(
         for charter in (current, proposed)
     )
     title = format_charter_title(proposed)
-    needs_vote = not can_adopt_without_vote(ctx)
+    needs_vote = not permissions.can_adopt_without_vote(ctx)
     button = button_for(
         Text("Put {rules} to a vote", rules=title) if needs_vote else Text("Adopt {rules}", rules=title),
         partial(commands.ProposeCharter, preset=unparsed(proposed.preset)),
         ctx.group.id,
         confirmed=needs_vote,
     )
-    vote = overview.describe_charter_poll(get_charter_poll_duration(current))
+    vote = overview.describe_charter_poll(selectors.get_charter_poll_duration(current))
     is_unchanged = current.to_json() == proposed.to_json()
     return schemas.RulesComparison(
         current=_to_preset(ctx, current),

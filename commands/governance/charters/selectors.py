@@ -1,31 +1,35 @@
-"""Loading, finding and suggesting charter presets, each of which is a TOML file named after it."""
+"""Reading a group's charter, and the presets, each of which is a TOML file named after it."""
 
 from __future__ import annotations
 
 import tomllib
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from datetime import timedelta
 from difflib import get_close_matches
 from functools import lru_cache
 from pathlib import Path
 from types import MappingProxyType
-from typing import TYPE_CHECKING
 
 from bot.contracts.interactions import Suggestion
 from bot.domain.charters import Charter, InvalidCharterError, parse_charter
 from bot.errors import invalid_argument_error, not_found_error
 from bot.framework.feature import SuggestionFilter
-from bot.i18n import Code, Text, join_and
+from bot.i18n import Code, LazyText, Text, join_and
 from bot.i18n.input_words import matches_any_translation
 from bot.rendering.phrases import format_charter_title
 from commands.common.context import Context
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
+from commands.governance.charters.domain import ORGANIZATION_NEUTRAL_PRESET_NAMES
+from commands.polls.selectors import group_rules
+from commands.polls.selectors.charter_limits import get_binding_poll_duration
+from storage.charters import charters
+from storage.charters.charters import StoredCharter
 
 PRESETS_DIR = Path(__file__).parent / "presets"
-ORGANIZATION_NEUTRAL_PRESET_NAMES = ("majority", "consent", "balanced")
-"""Presets that are not based on an organisation's published rules. They are listed first."""
+
+
+CHARTER_CHANGE_POLL_KIND = "charter"
+"""The poll kind used for charter changes, if the charter in force defines it."""
 
 
 def load_preset(file: Path) -> Charter:
@@ -102,3 +106,26 @@ def suggest_presets(ctx: Context, raw: str, accepts: SuggestionFilter) -> Sequen
         for name, preset in load_presets().items()
         if (query in name or query in preset.title.casefold()) and accepts(preset)
     ]
+
+
+def get_version(ctx: Context, version: int) -> StoredCharter:
+    """Return an adopted version of the group's charter, or raise `CommandError`."""
+    for adopted in charters.list_adopted(ctx.tx, ctx.group.id):
+        if adopted.version == version:
+            return adopted
+    raise not_found_error(Text("Version {version} of the charter was not found.", version=version))
+
+
+def describe_quorum(ctx: Context, charter: Charter) -> LazyText:
+    """Describe the quorum that an ordinary poll would have under a charter, in the group as it is now."""
+    return group_rules.describe_group_quorum(ctx.tx, ctx.group.id, charter.default_poll_policy, ctx.now)
+
+
+def get_charter_poll_kind(charter: Charter) -> str:
+    """Return the kind of poll in which a charter is changed, which is "" unless it defines one for that."""
+    return CHARTER_CHANGE_POLL_KIND if CHARTER_CHANGE_POLL_KIND in charter.policies_by_poll_kind else ""
+
+
+def get_charter_poll_duration(charter: Charter) -> timedelta:
+    """Return how long members have to vote on a change to a charter."""
+    return get_binding_poll_duration(charter.get_policy(get_charter_poll_kind(charter)))

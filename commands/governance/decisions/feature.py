@@ -11,18 +11,11 @@ from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
 from commands.action_items.domain import ActionItemAssigning, ActionItemEnding, ActionItemReopening
-from commands.governance.decisions import commands, jobs, notifications, permissions, resources, selectors, summaries
-from commands.governance.decisions.commands import LAPSE_APPEALS_JOB
-from commands.governance.decisions.handlers import (
-    appeals,
-    determination,
-    determine,
-    implementation,
-    mediation,
-    review,
-    show,
-    suspension,
-)
+from commands.governance.decisions import commands, jobs, listeners, notifications, permissions, resources, summaries
+from commands.governance.decisions.handlers import appeals, follow_up, outcomes
+from commands.governance.decisions.selectors import designations, entities
+from commands.governance.decisions.services import implementing
+from commands.governance.decisions.services.appealing import LAPSE_APPEALS_JOB
 from storage import action_items
 from storage.audit_kinds import DecisionAudit
 from storage.decisions import decisions
@@ -55,42 +48,36 @@ feature = Feature[UnitOfWork](
             record_queries=decisions.RECORD_QUERIES,
         ),
     ),
-    commands=collect_handlers(
-        determine.router,
-        appeals.router,
-        review.router,
-        implementation.router,
-        suspension.router,
-        mediation.router,
-        show.router,
-    ),
+    commands=collect_handlers(outcomes.router, appeals.router, follow_up.router),
     resources=resources.RESOURCES,
     jobs=(
-        handle_job(commands.IMPLEMENTATION_UPDATE_REQUEST_JOB, jobs.request_quarterly_status_update),
+        handle_job(implementing.IMPLEMENTATION_UPDATE_REQUEST_JOB, jobs.request_quarterly_status_update),
         handle_job(LAPSE_APPEALS_JOB, jobs.lapse_unsupported_appeals),
     ),
     entity_lookups=(
         EntityLookup(
             "decision",
-            selectors.get_decision,
-            selectors.suggest_decisions,
+            entities.get_decision,
+            entities.suggest_decisions,
             short_id_prefix="D",
-            related_details={"poll": show.render_decision_details_for_poll},
+            related_details={"poll": outcomes.render_decision_details_for_poll},
             get_start_time=lambda decision: decision.poll.began_at,
         ),
         # These values stay raw text, because the valid outcomes and meanings depend on the poll.
-        EntityLookup("designation", lambda ctx, raw, is_key: raw, selectors.suggest_consensus_designations, str),
-        EntityLookup("meaning", lambda ctx, raw, is_key: raw, selectors.suggest_adoption_meanings_of_designation, str),
+        EntityLookup("designation", lambda ctx, raw, is_key: raw, designations.suggest_consensus_designations, str),
+        EntityLookup(
+            "meaning", lambda ctx, raw, is_key: raw, designations.suggest_adoption_meanings_of_designation, str
+        ),
     ),
     listeners=(
-        listen_for(ActionItemAssigning, mediation.require_neutral_new_mediators),
-        listen_for(ActionItemEnding, mediation.resume_appeal_period),
-        listen_for(ActionItemReopening, mediation.restore_suspension),
-        listen_for(PollEnded, determination.record_decision_or_request_determination),
-        listen_for(ActionItemChanged, implementation.refresh_decision_after_action_item_change),
+        listen_for(ActionItemAssigning, listeners.require_neutral_new_mediators),
+        listen_for(ActionItemEnding, listeners.resume_appeal_period),
+        listen_for(ActionItemReopening, listeners.restore_suspension),
+        listen_for(PollEnded, listeners.record_decision_or_request_determination),
+        listen_for(ActionItemChanged, listeners.refresh_decision_after_action_item_change),
     ),
     hooks=(
-        hooks.permission_grant_hook(mediation.is_command_granted_to_party),
+        hooks.permission_grant_hook(permissions.is_mediation_granted_to_party),
         hooks.make_inbox_hook(
             notifications.list_determination_inbox_items,
             precheck=(pending_outcomes.PENDING_OUTCOME_INBOX_QUERY,),

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from bot.domain.members import GroupStatus
 from commands.common.context import Context
-from commands.governance.decisions.commands import IMPLEMENTATION_UPDATE_REQUEST_JOB
-from commands.governance.decisions.domain import IMPLEMENTATION_UPDATE_INTERVAL
-from commands.governance.decisions.handlers.appeals import recompute_decision_status
-from commands.governance.decisions.handlers.implementation import needs_status_update, request_status_update
-from commands.governance.decisions.selectors import list_current_challenges_and_appeals, load_implementation_history
+from commands.governance.decisions.domain.progress import IMPLEMENTATION_UPDATE_INTERVAL, needs_status_update
+from commands.governance.decisions.selectors.disputes import list_current_cases
+from commands.governance.decisions.selectors.implementation import load_implementation_history
+from commands.governance.decisions.services import appealing, implementing
+from commands.governance.decisions.services.implementing import IMPLEMENTATION_UPDATE_REQUEST_JOB
 from storage import audit
 from storage.audit_kinds import DecisionAudit
 from storage.decisions.appeals import AppealStatus
@@ -26,16 +26,16 @@ def request_quarterly_status_update(ctx: Context, decision: Decision) -> None:
     if is_closed or not needs_status_update(decision, history, history.compute_progress(ctx.now)):
         decision.status_requested_at = None
     else:
-        request_status_update(ctx, decision, repeat=True)
+        implementing.request_status_update(ctx, decision, repeat=True)
         IMPLEMENTATION_UPDATE_REQUEST_JOB.schedule(ctx.tx, decision, ctx.now + IMPLEMENTATION_UPDATE_INTERVAL)
 
 
 def lapse_unsupported_appeals(ctx: Context, decision: Decision) -> None:
     """Close the appeals against a decision that did not gather enough support in time."""
     tx = ctx.tx
-    for case in list_current_challenges_and_appeals(tx, decision):
+    for case in list_current_cases(tx, decision):
         if case.state == AppealStatus.GATHERING_SUPPORT:
             seq = audit.log_event(ctx, DecisionAudit.APPEAL_LAPSED, decision, actor=None)
             case.state = AppealStatus.LAPSED
             case.due_at = None
-            recompute_decision_status(ctx, decision, seq)
+            appealing.recompute_decision_status(ctx, decision, seq)

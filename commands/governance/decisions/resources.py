@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from datetime import datetime
 from typing import Final
 
@@ -14,48 +14,29 @@ from bot.errors import not_found_error
 from bot.framework.permissions import list_unavailable_actions, make_button_filter
 from bot.framework.resources import Mutation, Query, WebhookEventType, make_action
 from bot.i18n import Text, verbatim_text
-from bot.rendering.disclosure_labels import format_jurisdiction_conflicts
 from commands.common.context import Context
-from commands.governance.decisions import commands, schemas
-from commands.governance.decisions.handlers import implementation, show
-from commands.governance.decisions.models import (
+from commands.governance.decisions import commands, permissions, schemas
+from commands.governance.decisions.domain.progress import (
     IMPLEMENTATION_STATUS_LABELS,
     ImplementationHistory,
     ImplementationProgress,
+    filter_history,
 )
-from commands.governance.decisions.permissions import find_appeal_deadline, find_challenge_deadline
 from commands.governance.decisions.schemas import DecisionFilters, DecisionListItem
-from commands.governance.decisions.selectors import (
-    find_parent_decision,
-    load_implementation_histories,
-    load_implementation_history,
-    search_decisions,
-)
-from commands.governance.decisions.views.implementation import format_brief_progress
+from commands.governance.decisions.selectors import available_buttons, entities, implementation
 from commands.polls.commands.viewing import ShowPoll
-from commands.polls.domain.outcome import PollOutcome
 from commands.polls.selectors.outcome import get_outcome, list_outcomes
-from commands.polls.selectors.read_models import make_outcome
 from storage import disclosures
 from storage.action_items import ActionItem
 from storage.decisions import appeals, decisions
 from storage.decisions.appeals import AppealStatus
-from storage.decisions.decisions import Decision, DecisionStatus
+from storage.decisions.decisions import Decision
 from storage.members.references import get_person_refs
 from storage.polls import closed
-from storage.polls.annotations import get_annotations
 from storage.polls.closed import EndedPoll
 from storage.polls.polls import Poll
 
 RECENT_DECISION_COUNT: Final = 5
-_STATE_LABELS: Final = {
-    DecisionStatus.IN_FORCE: Text("In force"),
-    DecisionStatus.CHALLENGED: Text("Challenged"),
-    DecisionStatus.ANSWERED: Text("Challenge answered"),
-    DecisionStatus.APPEALED: Text("Under appeal"),
-    DecisionStatus.SUPERSEDED: Text("Superseded"),
-    DecisionStatus.SET_ASIDE: Text("Set aside"),
-}
 _APPEAL_STATE_LABELS: Final = {
     AppealStatus.GATHERING_SUPPORT: Text("Seeking support"),
     AppealStatus.OPEN: Text("Awaiting a response"),
@@ -71,7 +52,7 @@ def list_decisions(
     ctx: Context, command: commands.ListDecisions, filters: DecisionFilters
 ) -> CursorPage[DecisionListItem]:
     """List decisions, newest first."""
-    rows = search_decisions(ctx, filters.state, filters.search, PAGE_SIZE + 1, after_poll_id=filters.cursor)
+    rows = entities.search_decisions(ctx, filters.state, filters.search, PAGE_SIZE + 1, after_poll_id=filters.cursor)
     return CursorPage[DecisionListItem](
         items=_make_list_items(ctx, rows[:PAGE_SIZE]),
         # The items of a multipart decision share its number, so the number is no cursor.
@@ -81,7 +62,7 @@ def list_decisions(
 
 def list_recent_decisions(ctx: Context, command: commands.ListDecisions) -> CursorPage[DecisionListItem]:
     """List the five newest decisions."""
-    rows = search_decisions(ctx, None, "", RECENT_DECISION_COUNT)
+    rows = entities.search_decisions(ctx, None, "", RECENT_DECISION_COUNT)
     return CursorPage[DecisionListItem](items=_make_list_items(ctx, rows), next_cursor=None)
 
 
@@ -92,12 +73,14 @@ def get_decision(ctx: Context, command: commands.ShowDecision) -> schemas.Decisi
 
 def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Decision:
     tx = ctx.tx
-    parent = find_parent_decision(tx, decision)
-    history = implementation.filter_history(load_implementation_history(tx, parent), decision) if parent else None
+    parent = entities.find_parent_decision(tx, decision)
+    history = filter_history(implementation.load_implementation_history(tx, parent), decision) if parent else None
     progress = history.compute_progress(ctx.now) if history else None
     [disputes] = _list_disputes(ctx, [decision])
-    buttons, manage_buttons = show.list_decision_buttons(ctx, poll, decision)
-    buttons += show.list_minority_view_buttons(ctx, decision, [view.author.id for view in disputes.minority_views])
+    buttons, manage_buttons = available_buttons.list_decision_buttons(ctx, poll, decision)
+    buttons += available_buttons.list_minority_view_buttons(
+        ctx, decision, [view.author.id for view in disputes.minority_views]
+    )
     actions = [
         make_action(button, ctx.localize) for button in filter(make_button_filter(ctx), (*buttons, *manage_buttons))
     ]
@@ -106,10 +89,10 @@ def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Deci
     row = closed.get_ended_poll(tx, decision.poll_id)
     outcome = get_outcome(tx, row, public=ctx.is_outsider)
     return schemas.Decision(
-        **dict(make_list_item(ctx, outcome, decision, progress)),
+        **dict(entities.make_list_item(ctx, outcome, decision, progress)),
         review_at=decision.review_at,
-        challenge_until=find_challenge_deadline(decision),
-        appeal_until=find_appeal_deadline(tx, decision),
+        challenge_until=permissions.find_challenge_deadline(decision),
+        appeal_until=permissions.find_appeal_deadline(tx, decision),
         appeal_suspended_until=decision.appeal_suspended_until,
         superseded_by_id=f"D-{decision.replaced_by_number}" if decision.replaced_by_number else None,
         appeals=disputes.appeals,
@@ -175,50 +158,16 @@ def _list_disputes(ctx: Context, rows: Sequence[Decision]) -> list[schemas.Dispu
 
 def _make_list_items(ctx: Context, rows: Sequence[EndedPoll]) -> list[DecisionListItem]:
     listed = [(row, row.decision) for row in rows if row.decision]
-    histories = load_implementation_histories(ctx.tx, [entry for _, entry in listed if not entry.item_number])
+    histories = implementation.load_implementation_histories(
+        ctx.tx, [entry for _, entry in listed if not entry.item_number]
+    )
     progress = {key: history.compute_progress(ctx.now) for key, history in histories.items()}
     outcomes = list_outcomes(ctx.tx, rows, public=ctx.is_outsider)
     jurisdictions = disclosures.count_jurisdictions(ctx.tx, [row.poll.id for row in rows])
     return [
-        make_list_item(ctx, outcomes[row.poll.id], decision, progress.get(decision.id), jurisdictions)
+        entities.make_list_item(ctx, outcomes[row.poll.id], decision, progress.get(decision.id), jurisdictions)
         for row, decision in listed
     ]
-
-
-def make_list_item(
-    ctx: Context,
-    outcome: PollOutcome,
-    decision: Decision,
-    progress: ImplementationProgress | None,
-    jurisdictions: Mapping[int, tuple[int, int]] | None = None,
-) -> DecisionListItem:
-    """Convert a decision, given its outcome and its implementation. A list loads `jurisdictions` for all rows."""
-    if jurisdictions is None:
-        has_disclosures = get_annotations(ctx.tx, decision.poll_id).has_disclosures
-        jurisdictions = disclosures.count_jurisdictions(ctx.tx, [decision.poll_id]) if has_disclosures else {}
-    conflicts = format_jurisdiction_conflicts(jurisdictions.get(decision.poll_id))
-    return DecisionListItem(
-        id=decision.short_id,
-        poll_id=decision.poll.short_id,
-        question=ctx.localize(verbatim_text(decision.poll.question)),
-        state=decision.state,
-        state_label=ctx.localize(_STATE_LABELS[decision.state]),
-        outcome=make_outcome(ctx, outcome),
-        decided_at=decision.decided_at,
-        implementation=_summarize_progress(ctx, progress) if progress and decision.is_in_force else None,
-        jurisdiction_summary=ctx.localize(conflicts) if conflicts else None,
-    )
-
-
-def _summarize_progress(ctx: Context, progress: ImplementationProgress) -> schemas.ImplementationSummary | None:
-    if (summary := format_brief_progress(progress)) is None:
-        return None
-    return schemas.ImplementationSummary(
-        status=progress.status,
-        status_label=ctx.localize(IMPLEMENTATION_STATUS_LABELS[progress.status]),
-        is_overdue=bool(progress.overdue_action_items),
-        summary=ctx.localize(summary),
-    )
 
 
 def _make_progress(
@@ -227,7 +176,7 @@ def _make_progress(
     history: ImplementationHistory,
     progress: ImplementationProgress,
 ) -> schemas.Progress | None:
-    if (summary := _summarize_progress(ctx, progress)) is None:
+    if (summary := entities.summarize_progress(ctx, progress)) is None:
         return None
     by_item = progress.progress_by_item
     overdue = {number for number, _ in progress.overdue_action_items}

@@ -19,7 +19,7 @@ from bot.domain.schemas import (
     Schema,
     SinglePage,
 )
-from commands.governance.decisions.models import (
+from commands.governance.decisions.domain.progress import (
     REMAINING_ITEMS_MARKER,
     STATUS_UNCHANGED_KEYWORD,
     ImplementationStatus,

@@ -12,16 +12,18 @@ from bot.i18n import RelativeTime, Text
 from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
 from bot.rendering.phrases import with_label
 from commands.common.context import Context
-from commands.governance.decisions.models import (
+from commands.governance.decisions.domain.progress import (
     WHOLE_DECISION_ITEM_NUMBER,
     ImplementationHistory,
     ImplementationProgress,
     ImplementationStatus,
 )
-from commands.governance.decisions.resources import make_list_item
-from commands.governance.decisions.selectors import load_implementation_histories, load_implementation_history
-from commands.governance.decisions.views import cards
-from commands.governance.decisions.views import implementation as views
+from commands.governance.decisions.selectors import entities
+from commands.governance.decisions.selectors.implementation import (
+    load_implementation_histories,
+    load_implementation_history,
+)
+from commands.governance.decisions.views import cards, implementation
 from commands.polls.domain.outcome import PollOutcome
 from commands.polls.selectors.outcome import get_outcome, list_outcomes
 from commands.polls.summaries import minutes
@@ -134,7 +136,7 @@ def _iter_decisions_in_period(context: SummaryContext[UnitOfWork]) -> Iterable[_
 def list_implementation_report_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a report line with the outcome and status of each decision made or worked on in the period."""
     for decision, outcome, _, progress in _list_decisions_in_period(context):
-        status = views.format_brief_progress(progress)
+        status = implementation.format_brief_progress(progress)
         text = (
             Text("{word} {text}", word=outcome.label_as_sentence, text=status) if status else outcome.label_as_sentence
         )
@@ -156,12 +158,12 @@ def list_decision_count_report_lines(context: SummaryContext[UnitOfWork]) -> Ite
     not_adopted = sum(not history.adopted_item_numbers for history, _ in new)
     yield SummaryItem(
         context.since,
-        views.format_decision_totals(len(new), in_force, not_adopted, len(new) - len(in_force) - not_adopted),
+        implementation.format_decision_totals(len(new), in_force, not_adopted, len(new) - len(in_force) - not_adopted),
     )
     if earlier := [progress for decision, _, _, progress in rows if decision.decided_at <= context.since]:
         yield SummaryItem(
             context.since,
-            with_label(Text("Earlier decisions:"), views.format_progress_across_decisions(earlier)),
+            with_label(Text("Earlier decisions:"), implementation.format_progress_across_decisions(earlier)),
         )
     if multipart := [
         progress for _, _, history, progress in rows if history.item_titles and progress.has_recorded_activity
@@ -170,7 +172,7 @@ def list_decision_count_report_lines(context: SummaryContext[UnitOfWork]) -> Ite
         overdue = sum(len({number for number, _ in progress.overdue_action_items}) for progress in multipart)
         yield SummaryItem(
             context.since,
-            with_label(Text("Individual items:"), views.format_status_counts(statuses, overdue)),
+            with_label(Text("Individual items:"), implementation.format_status_counts(statuses, overdue)),
         )
 
 
@@ -189,9 +191,9 @@ def find_decision_summary(ctx: Context, short_id: str) -> DecisionSummary | None
     progress = load_implementation_history(tx, decision).compute_progress(ctx.now)
     return DecisionSummary(
         list_item=cards.make_list_item(
-            decision, outcome, views.format_brief_progress(progress) if decision.is_in_force else None
+            decision, outcome, implementation.format_brief_progress(progress) if decision.is_in_force else None
         ),
-        model=make_list_item(ctx, get_outcome(tx, row, public=ctx.is_outsider), decision, progress),
+        model=entities.make_list_item(ctx, get_outcome(tx, row, public=ctx.is_outsider), decision, progress),
         proposed_at=decision.poll.began_at,
         is_adopted=outcome.is_adopted,
         implementation_status=progress.status.value if progress.progress_by_item else "",

@@ -1,8 +1,11 @@
-"""The command declaration for disclosures."""
+"""The declaration of `/disclose`, and the button with which any feature offers it."""
 
+from functools import partial
 from typing import Annotated, Final
 
+from bot.blocks import Button
 from bot.domain.disclosures import DisclosureQuestion
+from bot.framework.calls import button_for, unparsed
 from bot.framework.commands import Command, FormSpec, Permission
 from bot.framework.params import BoolParam, ChoiceParam, EntityParam, LongTextParam, TextParam, ValueSyntax
 from bot.i18n import Text
@@ -12,6 +15,16 @@ from storage.polls.polls import Poll
 
 POLL_OR_DECISION_KIND: Final = "poll or decision"
 """The entity type of a poll that may also be named by the id of its decision."""
+
+_BUTTON_LABELS: Final = {
+    DisclosureQuestion.IMPACT: Text("State who is affected"),
+    DisclosureQuestion.AI: Text("State use of AI"),
+    DisclosureQuestion.JURISDICTION: Text("Add jurisdiction"),
+    DisclosureQuestion.INTEREST: Text("Declare interest"),
+    DisclosureQuestion.CAPACITY: Text("State capacity"),
+    DisclosureQuestion.CONTACT: Text("Record contact"),
+    DisclosureQuestion.PROPOSAL: Text("Respond"),
+}
 
 
 class Disclose(Command):
@@ -78,3 +91,9 @@ class Disclose(Command):
             is_keyword_only=True,
         ),
     ] = None
+
+
+def make_disclose_button(question: DisclosureQuestion, group_id: int, poll_key: str = "") -> Button:
+    """Make the button that opens the form of a question, in general or for one poll."""
+    call = partial(Disclose, poll=unparsed(poll_key or None), question=question)
+    return button_for(_BUTTON_LABELS[question], call, group_id)

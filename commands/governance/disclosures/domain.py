@@ -4,11 +4,7 @@ from __future__ import annotations
 
 from typing import Final, NamedTuple
 
-from bot.domain.disclosures import (
-    CHOICES_BY_QUESTION,
-    DisclosureChoice,
-    DisclosureQuestion,
-)
+from bot.domain.disclosures import CHOICES_BY_QUESTION, DisclosureChoice, DisclosureQuestion
 from bot.errors import CommandError, invalid_argument_error
 from bot.framework.params import ChoiceParam
 from bot.i18n import Code, Text, join_or

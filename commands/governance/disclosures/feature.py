@@ -8,8 +8,16 @@ from bot.framework.events import MembersChanged
 from bot.framework.feature import EntityLookup, Feature, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.governance.disclosures import commands, jobs, notifications, resources, selectors
-from commands.governance.disclosures.handlers import answers, interests, show
+from commands.governance.disclosures import (
+    commands,
+    handlers,
+    jobs,
+    listeners,
+    notifications,
+    resources,
+    selectors,
+    services,
+)
 from storage import disclosures
 from storage.audit_kinds import MemberAudit, PolicyAudit
 from storage.session import UnitOfWork
@@ -18,14 +26,14 @@ feature = Feature[UnitOfWork](
     name="disclose",
     description=Text("Statements of interest and other disclosures"),
     resources=resources.RESOURCES,
-    commands=collect_handlers(answers.router),
-    jobs=(handle_job(jobs.YEARLY_STATEMENT_JOB, jobs.request_yearly_statement_confirmation),),
+    commands=collect_handlers(handlers.router),
+    jobs=(handle_job(services.YEARLY_STATEMENT_JOB, jobs.request_yearly_statement_confirmation),),
     entity_lookups=(
         EntityLookup(
             commands.POLL_OR_DECISION_KIND,
             selectors.get_poll_by_any_id,
             lambda ctx, raw, accepts: ctx.registry.entities["poll"].suggest(ctx, raw, accepts),
-            related_details={"poll": show.get_poll_details, "decided poll": show.get_poll_details},
+            related_details={"poll": handlers.get_poll_details, "decided poll": handlers.get_poll_details},
         ),
         EntityLookup(
             selectors.STATEMENT_AUTHOR_KIND,
@@ -33,10 +41,10 @@ feature = Feature[UnitOfWork](
             format_id=str,
         ),
     ),
-    listeners=(listen_for(MembersChanged, interests.request_newcomer_statements),),
+    listeners=(listen_for(MembersChanged, listeners.request_newcomer_statements),),
     hooks=(
-        hooks.proposal_posted_hook(answers.ask_proposer),
-        hooks.proposal_reworded_hook(answers.withdraw_assurances),
+        hooks.proposal_posted_hook(listeners.ask_proposer),
+        hooks.proposal_reworded_hook(listeners.withdraw_assurances),
         hooks.make_inbox_hook(
             notifications.list_statement_items,
             notifications.list_capacity_items,

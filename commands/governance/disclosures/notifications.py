@@ -17,8 +17,7 @@ from bot.i18n import Bold, LazyText, Text, verbatim_text
 from bot.rendering.phrases import with_group_name, with_label
 from commands.common.context import Context
 from commands.community.members.commands import ShowMember
-from commands.governance.disclosures.buttons import make_disclose_button
-from commands.governance.disclosures.commands import Disclose
+from commands.governance.disclosures.commands import Disclose, make_disclose_button
 from commands.governance.disclosures.views import PROMPTS
 from storage import disclosures
 from storage.charters import policies

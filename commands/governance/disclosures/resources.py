@@ -7,9 +7,8 @@ from bot.framework.resources import Mutation, Query
 from bot.i18n import verbatim_text
 from bot.rendering.disclosure_labels import format_answer
 from commands.common.context import Context
-from commands.governance.disclosures import commands, schemas, views
-from commands.governance.disclosures.buttons import make_disclose_button
-from commands.governance.disclosures.selectors import load_poll_disclosures
+from commands.governance.disclosures import commands, schemas, selectors, views
+from commands.governance.disclosures.commands import make_disclose_button
 from commands.polls.commands.viewing import ShowPoll
 from storage.members.references import get_person_refs
 
@@ -17,7 +16,7 @@ from storage.members.references import get_person_refs
 def get_poll_disclosures(ctx: Context, command: ShowPoll) -> schemas.PollDisclosures:
     """Get the disclosures about a poll, as far as the viewer may read them."""
     poll = command.poll
-    loaded = load_poll_disclosures(ctx, poll)
+    loaded = selectors.load_poll_disclosures(ctx, poll)
     authors = {row.author_number for row in (*loaded.jurisdictions, *loaded.contacts)}
     people = get_person_refs(ctx, authors) if authors and ctx.membership_or_none else {}
 

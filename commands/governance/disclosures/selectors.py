@@ -11,7 +11,7 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from commands.governance.disclosures.permissions import can_answer
+from commands.governance.disclosures import permissions
 from commands.polls.selectors.own_vote import find_own_voter
 from storage import disclosures
 from storage.charters import policies
@@ -19,8 +19,10 @@ from storage.db.normalize import normalize_name
 from storage.disclosures import Disclosure
 from storage.members import memberships, people
 from storage.members.memberships import Member
+from storage.polls import alternates
 from storage.polls.annotations import get_annotations
 from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
 
 STATEMENT_AUTHOR_KIND: Final = "member with a statement"
 """The entity type that the yearly job looks up."""
@@ -114,5 +116,13 @@ def load_poll_disclosures(ctx: Context, poll: Poll) -> PollDisclosures:
             list_answers(DisclosureQuestion.JURISDICTION), key=lambda row: (normalize_name(row.jurisdiction), row.id)
         ),
         list_answers(DisclosureQuestion.CONTACT) if is_member else [],
-        [question for question in offered if can_answer(ctx, policy, question, poll)],
+        [question for question in offered if permissions.can_answer(ctx, policy, question, poll)],
+    )
+
+
+def has_vote(ctx: Context, poll: Poll) -> bool:
+    """Return whether the caller can vote in an open poll, even if an alternate is standing in for them."""
+    is_open = poll.state == PollStatus.OPEN and ctx.now < poll.closes_at
+    return is_open and (
+        find_own_voter(ctx, poll) is not None or alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person.id)
     )

@@ -5,16 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from bot.blocks import Block, Paragraph, Table
+from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, Table
 from bot.domain.disclosures import DisclosureQuestion
-from bot.i18n import LazyText, Text, verbatim_text
-from bot.rendering.disclosure_labels import (
-    QUESTION_LABELS,
-    format_answer,
-    render_contacts,
-)
+from bot.i18n import Bold, Code, LazyText, Text, verbatim_text
+from bot.rendering.disclosure_labels import QUESTION_LABELS, format_answer, render_contacts
 from bot.rendering.phrases import format_name_or_placeholder, format_overflow_count, with_label
+from commands.governance.disclosures.commands import make_disclose_button
 from storage.disclosures import Disclosure
+from storage.polls.polls import Poll
 
 MAX_JURISDICTIONS_IN_CHAT: Final = 25
 PROMPTS: Final = {
@@ -42,6 +40,9 @@ AUDIENCE_NOTICES: Final = {
     DisclosureQuestion.PROPOSAL: _EVERYONE_NOTICE,
 }
 """Who can read each answer. Each is also the hint of a form field, so it has at most 100 characters."""
+MUST_RECUSE_TEXT = Text("You cannot score a proposal in which you have a conflict of interest.")
+
+MAX_PENDING_QUESTIONS: Final = 10
 
 
 def format_prompt(row: Disclosure) -> LazyText:
@@ -86,3 +87,33 @@ def render_jurisdictions(rows: Sequence[Disclosure], *, shows_authors: bool) -> 
 def render_poll_contacts(rows: Sequence[Disclosure]) -> Iterator[Block]:
     """Render the lobbying contacts about a poll, each with the member who was approached."""
     return render_contacts([(format_name_or_placeholder(row.author.name), row.answered_at, row.text) for row in rows])
+
+
+def render_statement_saved(text: str, poll: Poll | None, *, is_barred: bool) -> tuple[Block, ...]:
+    """Confirm a statement of interest. `is_barred` means that its author can no longer determine the outcome."""
+    if poll is None:
+        notice = Text("Members can read your statement on your profile.")
+    elif is_barred:
+        notice = Text(
+            "Because you have declared an interest, someone else must determine the outcome of {poll}.",
+            poll=Code(poll.short_id),
+        )
+    else:
+        notice = Text("Members can read your statement in {poll}.", poll=Code(poll.short_id))
+    return Paragraph(Text("{saved} “{text}”", saved=Bold(Text("Saved:")), text=text)), Paragraph(notice)
+
+
+def render_pending_questions(
+    pending: Sequence[tuple[LazyText, tuple[Button, ...]]], general: Sequence[DisclosureQuestion], group_id: int
+) -> tuple[Block, ...]:
+    """Render each pending question with its buttons, and then a button for each other general question."""
+    blocks: list[Block] = [Heading(Text("Disclosures"))]
+    for prompt, buttons in pending[:MAX_PENDING_QUESTIONS]:
+        blocks += Paragraph(prompt), ButtonRow(buttons)
+    if not pending:
+        blocks.append(Paragraph(Text("No questions need your answer.")))
+    offered = {button.values for _, buttons in pending for button in buttons}
+    others = (make_disclose_button(question, group_id) for question in general)
+    if remaining := tuple(button for button in others if button.values not in offered):
+        blocks.append(ButtonRow(remaining))
+    return tuple(blocks)

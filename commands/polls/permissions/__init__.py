@@ -20,7 +20,7 @@ from bot.i18n import Code, LazyText, RelativeTime, ShortDateTime, ShortDay, Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.community.groups.commands import UpdateGroupSettings
-from commands.governance.disclosures.buttons import make_disclose_button
+from commands.governance.disclosures.commands import make_disclose_button
 from commands.governance.objections.commands import ObjectionKindChoice, RaiseObjection
 from commands.polls.commands.closing import CancelPoll, ChoosePollTime, ClosePoll, ReopenPoll
 from commands.polls.commands.editing import (

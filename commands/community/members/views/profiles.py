@@ -38,7 +38,7 @@ from commands.community.members.domain import ProfileDisclosures
 from commands.community.members.views.joining import make_change_and_leave_buttons
 from commands.community.members.views.labels import NONE_LABEL, format_representation
 from commands.community.members.views.reach import ReachRow, render_states
-from commands.governance.disclosures.buttons import make_disclose_button
+from commands.governance.disclosures.commands import make_disclose_button
 from storage.members.alternates import Alternate
 from storage.members.memberships import Member
 

@@ -5,13 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any, Final
 
-from bot.domain.charter_values import (
-    AbstentionPolicy,
-    AppealStage,
-    NonResponsePolicy,
-    QuorumRule,
-    format_duration,
-)
+from bot.domain.charter_values import AbstentionPolicy, AppealStage, NonResponsePolicy, QuorumRule, format_duration
 from bot.i18n import Code, LazyText, Text, TextArg, join_and
 from bot.rendering.phrases import format_appeal_deciding_body
 from commands.polls.selectors import group_rules

@@ -6,16 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from functools import partial
 
-from bot.blocks import (
-    Block,
-    Button,
-    ButtonRow,
-    FieldList,
-    Footnote,
-    Heading,
-    Paragraph,
-    StatusLine,
-)
+from bot.blocks import Block, Button, ButtonRow, FieldList, Footnote, Heading, Paragraph, StatusLine
 from bot.contracts.interactions import Reply
 from bot.domain.charter_values import format_duration
 from bot.domain.charters import DEFAULT_CITATION_PREFIX, GROUP_OVERRIDE_CITATION, Charter, PollPolicy
@@ -25,7 +16,7 @@ from bot.framework.calls import SELECTED, button_for, select_for, unparsed
 from bot.i18n import Code, LazyText, ShortDay, Text, join_and, verbatim_text
 from bot.rendering.phrases import format_charter_title, with_label
 from commands.governance.charters.commands import ProposeCharter, SetCharterQuorum, ShowCharter
-from commands.governance.charters.selectors import ORGANIZATION_NEUTRAL_PRESET_NAMES
+from commands.governance.charters.domain import ORGANIZATION_NEUTRAL_PRESET_NAMES
 from commands.governance.charters.views import labels
 from commands.polls.selectors import group_rules
 
@@ -263,3 +254,13 @@ def render_charter_poll_opened(poll_short_id: str, charter: Charter) -> StatusLi
         rules=format_charter_title(charter),
     )
     return StatusLine(Text("Posted:"), decides)
+
+
+def format_poll_question(charter: Charter, proposed: Charter) -> Text:
+    """Ask whether to replace the charter in force. A new quorum under the same preset is named."""
+    text = Text("Should the group adopt these decision rules: {rules}?", rules=format_charter_title(proposed))
+    turnout = proposed.default_poll_policy.decision_quorum
+    if turnout and proposed.preset == charter.preset and turnout != charter.default_poll_policy.decision_quorum:
+        new_quorum = Text("The quorum would be {rule}.", rule=labels.format_turnout_rule(turnout))
+        text = Text("{notice} {sentence}", notice=text, sentence=new_quorum)
+    return text

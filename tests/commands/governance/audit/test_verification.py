@@ -18,8 +18,7 @@ from adapters.console.script import parse_script
 from bot.app import check
 from bot.app.restore import restore_backup
 from bot.rendering.audit_report import format_failed_reports, format_problems
-from commands.governance.audit import resources
-from commands.governance.audit.handlers import verification as cached_verification
+from commands.governance.audit import resources, selectors
 from commands.polls.services.vote_invalidation import compute_text_versions
 from storage import audit
 from storage.audit_kinds import LogAudit, PollAudit
@@ -461,7 +460,7 @@ async def test_page_names_the_differences_to_members_only(site: Site) -> None:
 
 async def test_page_confirms_a_hash_only_after_checking_its_entry(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(resources, "MAX_UNCACHED_ENTRIES_FOR_PAGES", 0)
-    monkeypatch.setattr(cached_verification, "_cached_checks", {})
+    monkeypatch.setattr(selectors, "_cached_checks", {})
     await play_lines(site.world, "ana: /group create Oolong\nana: /group settings public:yes\n+3d")
     saved_hash = await site.world.read_db(lambda tx: audit.find_entry_hash(tx, 1, 1))
     member = await sign_in_as(site, "ana")
@@ -482,8 +481,8 @@ async def test_further_differences_are_counted(world: World, monkeypatch: pytest
 
 
 async def test_large_group_is_told_when_its_tables_were_compared(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(cached_verification, "MAX_UNCACHED_ENTRIES_FOR_COMMAND", 3)
-    monkeypatch.setattr(cached_verification, "_cached_checks", {})
+    monkeypatch.setattr(selectors, "MAX_UNCACHED_ENTRIES_FOR_COMMAND", 3)
+    monkeypatch.setattr(selectors, "_cached_checks", {})
     await create_history(world)
     ben = world.get_actor("ben")
     saved_hash = (await ben.send("/audit verify")).text.partition("Latest hash: ")[2].split()[0]

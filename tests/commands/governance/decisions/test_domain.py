@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from bot.domain.charter_values import DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT, AppealStage
-from commands.governance.decisions.domain import (
+from commands.governance.decisions.domain.outcomes import (
     DEFAULT_DESIGNATIONS,
     DesignationRuledOutMessages,
     compute_deadline,

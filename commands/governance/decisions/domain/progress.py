@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import json
 import re
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Final
 
@@ -22,7 +23,26 @@ from bot.i18n.input_words import compile_localized_pattern, make_keyword_set, ma
 from commands.polls.domain import item_lists
 from storage.action_items import ActionItem, ActionItemEvent, get_action_item_as_of
 from storage.audit_kinds import ActionItemAudit
+from storage.decisions.decisions import Decision
 from storage.decisions.implementation import StatusUpdate
+
+STATUS_UNCHANGED_KEYWORD: Final = "nothing new"
+REMAINING_ITEMS_MARKER: Final = "others"
+_ITEM_NUMBERS_ERROR: Final = Text("Specify the items by number, such as 2, 5, 12 to 15.")
+_NO_CHANGE_KEYWORDS: Final = make_keyword_set("nothing new, unchanged, no change, no news")
+_ALL_ITEMS_KEYWORDS: Final = make_keyword_set("all, all parts, everything")
+_TO_ASCII_PUNCTUATION: Final = str.maketrans("、，،；؛：＝", ",,,;;:=")
+_ASSIGNMENT_SEPARATOR: Final = r"[|;\n]|(?<=[^\W\d]),|,(?=\s*(?!{and}\b)[^\W\d])"
+"""Not every comma separates assignments, as in `implemented 1, 2, in progress 3`."""
+_ITEM_NUMBERS_PATTERN: Final = (
+    r"(?:(?:{part}s?|{recommendation}s?) )?(\d(?:[\d\s.,&–—-]|\b(?:{to}|{through}|{and}|[àaey]|al|et)\b)*)"
+)
+
+WHOLE_DECISION_ITEM_NUMBER: Final = ""
+"""The item number that stands for an entire decision."""
+
+IMPLEMENTATION_UPDATE_INTERVAL: Final = timedelta(days=91)
+"""Time after the last status update at which facilitators are asked for another."""
 
 
 class ImplementationStatus(StrEnum):
@@ -68,25 +88,11 @@ _STATUS_PARAM: Final = ChoiceParam(
         (ImplementationStatus.NOT_STARTED, "planned, todo, to do"),
     ),
 )
-
-# Parsing status updates
-
-STATUS_UNCHANGED_KEYWORD: Final = "nothing new"
-REMAINING_ITEMS_MARKER: Final = "others"
-_ITEM_NUMBERS_ERROR: Final = Text("Specify the items by number, such as 2, 5, 12 to 15.")
 ItemStatusAssignments = tuple[tuple[ImplementationStatus, str], ...]
 """Pairs of a status and the items that it applies to. An empty tuple means that nothing has changed.
 
 The items are a list of numbers as text, `REMAINING_ITEMS_MARKER`, or "" for the entire decision.
 """
-_NO_CHANGE_KEYWORDS: Final = make_keyword_set("nothing new, unchanged, no change, no news")
-_ALL_ITEMS_KEYWORDS: Final = make_keyword_set("all, all parts, everything")
-_TO_ASCII_PUNCTUATION: Final = str.maketrans("、，،；؛：＝", ",,,;;:=")
-_ASSIGNMENT_SEPARATOR: Final = r"[|;\n]|(?<=[^\W\d]),|,(?=\s*(?!{and}\b)[^\W\d])"
-"""Not every comma separates assignments, as in `implemented 1, 2, in progress 3`."""
-_ITEM_NUMBERS_PATTERN: Final = (
-    r"(?:(?:{part}s?|{recommendation}s?) )?(\d(?:[\d\s.,&–—-]|\b(?:{to}|{through}|{and}|[àaey]|al|et)\b)*)"
-)
 
 
 def parse_status_assignments(raw: str) -> ItemStatusAssignments:
@@ -153,12 +159,6 @@ def _parse_item_numbers(raw: str) -> str:
         if numbers
         else ""
     )
-
-
-# Deriving progress from the audit log
-
-WHOLE_DECISION_ITEM_NUMBER: Final = ""
-"""The item number that stands for an entire decision."""
 
 
 @frozen
@@ -239,88 +239,60 @@ class ImplementationHistory:
     """The decision's action items by number."""
 
     def compute_progress(self, as_of: datetime) -> ImplementationProgress:
-        """Replay the events up to a given time and return the resulting progress.
-
-        An action item can only move its item from "not started" to "in progress". Facilitators set every
-        other status.
-        """
+        """Replay the events up to a given time and return the resulting progress."""
+        updates = [event for event in self.events if isinstance(event, StatusUpdate) and event.created_at <= as_of]
+        reports = [(update, self._parse_statuses(update)) for update in updates]
+        work = self._replay_action_items(as_of)
         superseded = {number for number, when in self.superseded_at_by_item.items() if when <= as_of}
-        reported = {number: DecisionItemProgress() for number in self.adopted_item_numbers if number not in superseded}
-        reported_seq = dict.fromkeys(reported, 0)
-        started: dict[int, ActionItemEvent] = {}
-        ended: dict[int, ActionItemEvent] = {}
-        last_update: StatusUpdate | None = None
-        for event in (event for event in self.events if event.created_at <= as_of):
-            if isinstance(event, StatusUpdate):
-                last_update = event
-                statuses = self._parse_statuses(event)
-                for number in reported.keys() & statuses.keys():
-                    reported[number] = DecisionItemProgress(statuses[number], event.created_at, event.note)
-                    reported_seq[number] = event.seq
-                answered = statuses or reported  # A report of no change covers every item.
-                ended = {
-                    number: done._replace(kind="") if self._get_item_number(number) in answered else done
-                    for number, done in ended.items()
-                }
-            elif event.kind == ActionItemAudit.COMPLETED:
-                ended.setdefault(event.action_item_number, event)
-            elif not event.is_reschedule:
-                ended.pop(event.action_item_number, None)
-                started.pop(event.action_item_number, None)
-                if event.kind != ActionItemAudit.CANCELLED:
-                    started[event.action_item_number] = event
-        moves = [event for event in self.events if isinstance(event, ActionItemEvent) and event.is_reschedule]
-        still_open = sorted(
-            (
-                get_action_item_as_of(self.action_items_by_number[number], moves, as_of)
-                for number in started.keys() - ended.keys()
-            ),
-            key=lambda action_item: (
-                action_item.due_at is None,
-                action_item.due_at or as_of,
-                action_item.number,
-            ),
-        )
-        items = {}
-        for number, item in reported.items():
-            open_for_item = tuple(
-                action_item for action_item in still_open if self._get_item_number(action_item.number) == number
-            )
-            start_times = [
-                event.created_at
-                for event in started.values()
-                if self._get_item_number(event.action_item_number) == number and event.seq > reported_seq[number]
-            ]
-            if item.status.is_open and (
-                start_times or (open_for_item and item.status is ImplementationStatus.NOT_STARTED)
-            ):
-                item = replace(
-                    item,
-                    status=ImplementationStatus.IN_PROGRESS,
-                    updated_at=max(start_times, default=item.updated_at),
-                )
-            is_unanswered = any(
-                event.kind and self._get_item_number(event.action_item_number) == number for event in ended.values()
-            )
-            needs_confirmation = is_unanswered and not open_for_item and item.status is ImplementationStatus.IN_PROGRESS
-            items[number] = replace(
-                item, open_action_items=open_for_item, needs_completion_confirmation=needs_confirmation
-            )
+        items = {
+            number: _compute_item_progress(number, reports, work[number])
+            for number in self.adopted_item_numbers
+            if number not in superseded
+        }
         open_numbers = {number for number, item in items.items() if item.status.is_open}
-        overdue = tuple(
+        if open_numbers:
+            open_numbers.add(WHOLE_DECISION_ITEM_NUMBER)
+        overdue = [
             (number, action_item)
-            for action_item in still_open
+            for number in open_numbers
+            for action_item in work[number].open_action_items
             if action_item.due_at is not None and action_item.due_at <= as_of
-            if (number := self._get_item_number(action_item.number)) in open_numbers
-            or (number == WHOLE_DECISION_ITEM_NUMBER and open_numbers)
-        )
-        return ImplementationProgress(
-            as_of,
-            items,
-            overdue,
-            last_update.created_at if last_update else None,
-            last_update.note if last_update else "",
-        )
+        ]
+        overdue.sort(key=lambda pair: (pair[1].due_at, pair[1].number))
+        progress = ImplementationProgress(as_of, items, tuple(overdue))
+        if not updates:
+            return progress
+        return replace(progress, updated_at=updates[-1].created_at, latest_note=updates[-1].note)
+
+    def _replay_action_items(self, as_of: datetime) -> defaultdict[str, _Work]:
+        """Return the state of the action items at a given time, by the number of the item that they carry out."""
+        events = [event for event in self.events if isinstance(event, ActionItemEvent)]
+        starts: dict[int, ActionItemEvent] = {}
+        completions: dict[int, ActionItemEvent] = {}
+        for event in events:
+            if event.created_at > as_of or event.is_reschedule:
+                continue
+            if event.kind == ActionItemAudit.COMPLETED:
+                completions.setdefault(event.action_item_number, event)
+                continue
+            completions.pop(event.action_item_number, None)
+            if event.kind == ActionItemAudit.CANCELLED:
+                starts.pop(event.action_item_number, None)
+            else:
+                starts[event.action_item_number] = event
+        moves = [event for event in events if event.is_reschedule]
+        work = defaultdict[str, _Work](lambda: _Work([], [], []))
+        for number, event in starts.items():
+            work[self._get_item_number(number)].starts.append(event)
+        for number, event in completions.items():
+            work[self._get_item_number(number)].completions.append(event)
+        still_open = [
+            get_action_item_as_of(self.action_items_by_number[number], moves, as_of)
+            for number in starts.keys() - completions.keys()
+        ]
+        for action_item in sorted(still_open, key=lambda item: (item.due_at is None, item.due_at, item.number)):
+            work[self._get_item_number(action_item.number)].open_action_items.append(action_item)
+        return work
 
     def _get_item_number(self, action_number: int) -> str:
         poll = self.action_items_by_number[action_number].poll
@@ -341,3 +313,66 @@ class ImplementationHistory:
             if (status := _STATUS_PARAM.find_choice(word))
             for number in numbers
         }
+
+
+@frozen
+class _Work:
+    """The action items that carry out one item of a decision. Cancelled ones are left out."""
+
+    starts: list[ActionItemEvent]
+    completions: list[ActionItemEvent]
+    open_action_items: list[ActionItem]
+
+
+def _compute_item_progress(
+    number: str, reports: Sequence[tuple[StatusUpdate, Mapping[str, ImplementationStatus]]], work: _Work
+) -> DecisionItemProgress:
+    """Combine the facilitators' reports with the action items, which can only move an item to "in progress"."""
+    item = DecisionItemProgress()
+    reported_seq = 0
+    answered_seq = 0
+    for update, statuses in reports:
+        if number in statuses:
+            item = DecisionItemProgress(statuses[number], update.created_at, update.note)
+            reported_seq = update.seq
+        if number in statuses or not statuses:  # A report of no change covers every item.
+            answered_seq = update.seq
+    start_times = [event.created_at for event in work.starts if event.seq > reported_seq]
+    if item.status.is_open and (start_times or work.open_action_items):
+        updated_at = max(start_times, default=item.updated_at)
+        item = replace(item, status=ImplementationStatus.IN_PROGRESS, updated_at=updated_at)
+    has_finished = not work.open_action_items and any(event.seq > answered_seq for event in work.completions)
+    needs_confirmation = has_finished and item.status is ImplementationStatus.IN_PROGRESS
+    return replace(
+        item, open_action_items=tuple(work.open_action_items), needs_completion_confirmation=needs_confirmation
+    )
+
+
+def filter_history(history: ImplementationHistory, decision: Decision) -> ImplementationHistory:
+    """Restrict a history to one item if the decision is about an item."""
+    if not decision.item_number:
+        return history
+    action_items = {
+        action_item.number: action_item
+        for action_item in history.action_items_by_number.values()
+        if action_item.poll_id == decision.poll_id
+    }
+    events = [
+        event
+        for event in history.events
+        if not isinstance(event, ActionItemEvent) or event.action_item_number in action_items
+    ]
+    adopted = [number for number in history.adopted_item_numbers if number == decision.item_number]
+    return replace(history, adopted_item_numbers=adopted, events=events, action_items_by_number=action_items)
+
+
+def needs_status_update(parent: Decision, history: ImplementationHistory, progress: ImplementationProgress) -> bool:
+    """Return whether facilitators should be asked for status updates on a decision.
+
+    A decision without items may need no work, so it qualifies only once it is tracked.
+    """
+    return (
+        parent.is_in_force
+        and progress.has_unfinished_items
+        and (bool(history.item_titles) or progress.has_recorded_activity)
+    )

@@ -13,10 +13,9 @@ from bot.errors import CommandError
 from bot.i18n import Text, verbatim_text
 from bot.rendering.disclosure_labels import CHOICE_LABELS, QUESTION_LABELS
 from commands.common.context import Context
-from commands.governance.disclosures import domain, permissions, views
+from commands.governance.disclosures import domain, permissions, selectors, views
 from commands.governance.disclosures.domain import Answer
-from commands.governance.disclosures.handlers.interests import MUST_RECUSE_TEXT, has_vote
-from commands.governance.disclosures.selectors import find_previous_answer
+from commands.governance.disclosures.views import MUST_RECUSE_TEXT
 from storage.charters import policies
 from storage.polls.polls import Poll
 
@@ -40,7 +39,7 @@ def customize_disclosure_form(ctx: Context, arguments: Mapping[str, Any], form: 
         )
         return replace(form, fields=tuple(fields))
     permissions.require_can_answer(ctx, policy, question, poll)
-    previous = find_previous_answer(ctx, question, poll)
+    previous = selectors.find_previous_answer(ctx, question, poll)
     answer = Answer(jurisdiction=arguments.get("jurisdiction", ""), text=arguments.get("note", ""))
     if "answer" in arguments:
         answer = _parse_entered_answer(ctx, question, arguments["answer"], answer)
@@ -74,11 +73,7 @@ def _parse_entered_answer(ctx: Context, question: DisclosureQuestion, raw: str, 
 
 
 def _iter_fields(
-    ctx: Context,
-    form: Form,
-    question: DisclosureQuestion,
-    poll: Poll | None,
-    answer: Answer,
+    ctx: Context, form: Form, question: DisclosureQuestion, poll: Poll | None, answer: Answer
 ) -> Iterator[FormField]:
     generated = {field.name: field for field in form.fields}
     errors = {error.field: error.text for error in form.field_errors}
@@ -95,17 +90,23 @@ def _iter_fields(
             error=errors.get("jurisdiction"),
             max_length=domain.MAX_JURISDICTION_LENGTH,
         )
-    choices = CHOICES_BY_QUESTION.get(question, ())
     if field := generated.get("answer"):
-        yield replace(
-            field,
-            label=QUESTION_LABELS[question] if question is DisclosureQuestion.INTEREST else views.PROMPTS[question],
-            hint=views.AUDIENCE_NOTICES[question],
-            field_type=FieldType.RADIO if choices else field.field_type,
-            choices=tuple(Suggestion(choice.value, CHOICE_LABELS[choice]) for choice in choices),
-            value=(answer.choice or "") if choices else answer.text or field.value,
-        )
+        yield _customize_answer_field(field, question, answer)
     if (field := generated.get("note")) and (domain.takes_note(question) or field.value):
         yield replace(field, value=answer.text) if domain.takes_note(question) else field
-    if (field := generated.get("+recuse")) and question is DisclosureQuestion.INTEREST and poll and has_vote(ctx, poll):
+    if (
+        (field := generated.get("+recuse"))
+        and question is DisclosureQuestion.INTEREST
+        and poll
+        and selectors.has_vote(ctx, poll)
+    ):
         yield replace(field, value="recuse", hint=MUST_RECUSE_TEXT) if poll.is_scored else field
+
+
+def _customize_answer_field(field: FormField, question: DisclosureQuestion, answer: Answer) -> FormField:
+    label = QUESTION_LABELS[question] if question is DisclosureQuestion.INTEREST else views.PROMPTS[question]
+    choices = tuple(Suggestion(choice.value, CHOICE_LABELS[choice]) for choice in CHOICES_BY_QUESTION.get(question, ()))
+    field = replace(field, label=label, hint=views.AUDIENCE_NOTICES[question], choices=choices)
+    if choices:
+        return replace(field, field_type=FieldType.RADIO, value=answer.choice or "")
+    return replace(field, value=answer.text or field.value)

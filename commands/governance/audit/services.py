@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import json
-from datetime import datetime, timedelta
+from datetime import datetime
 
 from bot.domain import audit_chain
 from bot.domain.members import GroupStatus
-from bot.framework.events import ClickedEntityNotFound, DatabaseRestored
-from bot.i18n import ShortDay, Text
+from bot.framework.events import DatabaseRestored
 from commands.common.context import Context
 from storage import audit
 from storage.account import delivery_log
@@ -22,8 +21,6 @@ SHORT_ID_ENTITY_KINDS = ("poll", "decision", "objection", "action", "rotation", 
 """The kinds of entity that have short ids."""
 MAX_REFRESHED_CARDS = 100
 """The number of newest cards that are refreshed in each channel."""
-LOST_ENTITY_NOTICE_PERIOD = timedelta(days=90)
-"""How long after a restore a missing entity is reported as lost."""
 
 
 def record_backup_restore(ctx: Context, since: datetime) -> None:
@@ -59,16 +56,3 @@ def announce_backup_restore(ctx: Context) -> None:
             outbox.enqueue_card(tx, LogAudit.BACKUP_RESTORED, f"{group.id}/{entry.seq}", channel, entry.created_at)
         if recipients.list_paused(tx, group, ctx.now):
             delivery_log.schedule_coordinator_notification_planning(tx, group.id, ctx.now)
-
-
-def explain_entity_lost_in_restore(ctx: Context, event: ClickedEntityNotFound) -> Text | None:
-    """Return a note that the entity was lost, if the group was recently restored from a backup."""
-    if ctx.group_or_none is None:
-        return None
-    entry = audit.find_latest_of_kind(ctx.tx, ctx.group.id, "", LogAudit.BACKUP_RESTORED)
-    if entry is None or ctx.now - entry.created_at > LOST_ENTITY_NOTICE_PERIOD:
-        return None
-    return Text(
-        "This item was lost when the server was restored from a backup on {day}.",
-        day=ShortDay(entry.created_at),
-    )

@@ -13,17 +13,18 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Final
 
-from bot.domain.charter_values import (
-    DEFAULT_APPEAL_STAGE,
-    DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT,
-    AppealStage,
-)
+from bot.domain.audit_chain import AuditValue
+from bot.domain.charter_values import DEFAULT_APPEAL_STAGE, DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT, AppealStage
+from bot.frozen import frozen
 from bot.i18n import Text
 from commands.polls.domain.consensus_levels import is_adopting_designation
 from commands.polls.selectors import determination
 
-IMPLEMENTATION_UPDATE_INTERVAL: Final = timedelta(days=91)
-"""Time after the last status update at which facilitators are asked for another."""
+DEFAULT_DESIGNATIONS: Final = ("consensus", "rough consensus", "strong support", "no consensus")
+"""The designations that apply if the charter names none."""
+
+
+MAX_SUSPENSION: Final = timedelta(days=30)
 
 
 class AppealRuling(StrEnum):
@@ -37,12 +38,6 @@ APPEAL_RULING_LABELS: Final = (
     (AppealRuling.CONFIRMED, Text("Confirm outcome")),
     (AppealRuling.SET_ASIDE, Text("Set aside")),
 )
-
-
-# Outcomes
-
-DEFAULT_DESIGNATIONS: Final = ("consensus", "rough consensus", "strong support", "no consensus")
-"""The designations that apply if the charter names none."""
 
 
 class DesignationRuledOutMessages:
@@ -81,68 +76,33 @@ def find_designation_exclusion_reason(
     opposed = sustained or bool(against)
     unopposed = not opposed and against is not None
     lacks_majority = supporters is not None and against is not None and supporters <= against
-    checks: tuple[tuple[bool, Text], ...] = ()
-    match outcome:
-        case "full consensus":
-            checks = (
-                (opposed, DesignationRuledOutMessages.OPPOSED),
-                (supporters == 0, DesignationRuledOutMessages.UNSUPPORTED),
-            )
-        case "unanimity":
-            missing = evidence.in_favor_count is not None and evidence.in_favor_count < evidence.eligible_count
-            checks = (
-                (opposed, DesignationRuledOutMessages.OPPOSED),
-                (missing, DesignationRuledOutMessages.NOT_UNANIMOUS),
-            )
-        case "consensus" if "dissent" in designations:
-            checks = (
-                (sustained, DesignationRuledOutMessages.OBJECTION_SUSTAINED),
-                (evidence.in_favor_count == 0, DesignationRuledOutMessages.UNSUPPORTED),
-            )
-        case "dissent":
-            checks = ((not sustained, DesignationRuledOutMessages.NO_OBJECTION),)
-        case "consensus":
-            checks = (
-                (supporters == 0, DesignationRuledOutMessages.UNSUPPORTED),
-                (lacks_majority, DesignationRuledOutMessages.NO_MAJORITY),
-            )
-        case "strong support but significant opposition":
-            checks = (
-                (unopposed, DesignationRuledOutMessages.UNOPPOSED),
-                (lacks_majority, DesignationRuledOutMessages.NO_MAJORITY),
-            )
-        case "divergence":
-            checks = (
-                (
-                    unopposed and bool(supporters) and not evidence.has_too_few_votes,
-                    DesignationRuledOutMessages.UNOPPOSED,
-                ),
-            )
-        case "minority view":
-            has_majority = supporters is not None and not lacks_majority and not evidence.has_too_few_votes
-            checks = (
-                (supporters == 0, DesignationRuledOutMessages.UNSUPPORTED),
-                (has_majority, DesignationRuledOutMessages.MAJORITY),
-            )
-        case "rough consensus":
-            # RFC 7282: all issues are addressed, but not necessarily accommodated. No votes are required,
-            # because support may come from elsewhere, such as a mailing list, as the chair's rationale
-            # explains.
-            checks = ((evidence.unanswered_objection_count > 0, DesignationRuledOutMessages.UNANSWERED_OBJECTION),)
-        case _:
-            pass
-    if outcome in _REQUIRING_QUORUM:
-        checks = ((evidence.has_too_few_votes, DesignationRuledOutMessages.NO_QUORUM), *checks)
+    has_majority = supporters is not None and not lacks_majority
+    has_quorum = not evidence.has_too_few_votes
+    not_unanimous = evidence.in_favor_count is not None and evidence.in_favor_count < evidence.eligible_count
+
+    reasons = DesignationRuledOutMessages
+    no_quorum = (not has_quorum, reasons.NO_QUORUM)
+    no_support = (supporters == 0, reasons.UNSUPPORTED)
+    no_majority = (lacks_majority, reasons.NO_MAJORITY)
+    checks_by_designation = {
+        "full consensus": [no_quorum, (opposed, reasons.OPPOSED), no_support],
+        "unanimity": [(opposed, reasons.OPPOSED), (not_unanimous, reasons.NOT_UNANIMOUS)],
+        "consensus": [no_quorum, no_support, no_majority],
+        "dissent": [(not sustained, reasons.NO_OBJECTION)],
+        "strong support but significant opposition": [no_quorum, (unopposed, reasons.UNOPPOSED), no_majority],
+        "divergence": [(unopposed and bool(supporters) and has_quorum, reasons.UNOPPOSED)],
+        "minority view": [no_support, (has_majority and has_quorum, reasons.MAJORITY)],
+        # RFC 7282: all issues are addressed, but not necessarily accommodated. No votes are required,
+        # because support may come from elsewhere, such as a mailing list, as the chair's rationale explains.
+        "rough consensus": [(evidence.unanswered_objection_count > 0, reasons.UNANSWERED_OBJECTION)],
+    }
+    if "dissent" in designations:
+        no_stated_support = (evidence.in_favor_count == 0, reasons.UNSUPPORTED)
+        checks_by_designation["consensus"] = [no_quorum, (sustained, reasons.OBJECTION_SUSTAINED), no_stated_support]
+    checks = checks_by_designation.get(outcome, [])
     if is_adopting_designation(outcome):
-        checks = (
-            *checks,
-            (evidence.unanswered_comment_count > 0, DesignationRuledOutMessages.UNANSWERED_COMMENT),
-        )
+        checks.append((evidence.unanswered_comment_count > 0, reasons.UNANSWERED_COMMENT))
     return next((reason for applies, reason in checks if applies), None)
-
-
-_REQUIRING_QUORUM: Final = ("full consensus", "consensus", "strong support but significant opposition")
-"""Designations that cannot be chosen if too few members voted."""
 
 
 def find_designation_by_name(raw: str, designations: Sequence[str]) -> str | None:
@@ -157,9 +117,6 @@ def find_designation_by_name(raw: str, designations: Sequence[str]) -> str | Non
 
 def _normalize_words(raw: str) -> str:
     return " ".join(raw.casefold().replace("-", " ").replace("_", " ").split())
-
-
-# Deadlines and appeal stages
 
 
 def compute_deadline(start: datetime, duration: timedelta) -> datetime:
@@ -181,3 +138,21 @@ def list_appeal_stages(stages: Sequence[AppealStage]) -> tuple[AppealStage, ...]
     facilitator decides, which is represented by a stage with an empty name.
     """
     return tuple(stages[1:]) or (DEFAULT_APPEAL_STAGE,)
+
+
+@frozen
+class DeterminedOutcome:
+    """A designation together with its meaning: whether the proposal is adopted, and which options won."""
+
+    designation: str
+    is_adopted: bool
+    winning_options: tuple[str, ...] = ()
+
+
+def make_outcome_audit_facts(outcome: DeterminedOutcome) -> dict[str, AuditValue]:
+    """Return the audit entry facts that describe an outcome."""
+    facts: dict[str, AuditValue] = {
+        "outcome": outcome.designation,
+        "adopted": "yes" if outcome.is_adopted else "no",
+    }
+    return {**facts, "options": list(outcome.winning_options)} if outcome.winning_options else facts

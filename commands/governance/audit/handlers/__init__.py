@@ -1,1 +1,0 @@
-"""Handlers that show and verify the audit log, and record restores in it."""

@@ -1,0 +1,27 @@
+"""What happens when somebody clicks a button whose entity was lost in a restore."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from bot.framework.events import ClickedEntityNotFound
+from bot.i18n import ShortDay, Text
+from commands.common.context import Context
+from storage import audit
+from storage.audit_kinds import LogAudit
+
+LOST_ENTITY_NOTICE_PERIOD = timedelta(days=90)
+"""How long after a restore a missing entity is reported as lost."""
+
+
+def explain_entity_lost_in_restore(ctx: Context, event: ClickedEntityNotFound) -> Text | None:
+    """Return a note that the entity was lost, if the group was recently restored from a backup."""
+    if ctx.group_or_none is None:
+        return None
+    entry = audit.find_latest_of_kind(ctx.tx, ctx.group.id, "", LogAudit.BACKUP_RESTORED)
+    if entry is None or ctx.now - entry.created_at > LOST_ENTITY_NOTICE_PERIOD:
+        return None
+    return Text(
+        "This item was lost when the server was restored from a backup on {day}.",
+        day=ShortDay(entry.created_at),
+    )

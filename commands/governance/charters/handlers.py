@@ -1,0 +1,177 @@
+"""Handlers that show and change a group's charter."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from bot.blocks import Button
+from bot.contracts.interactions import Reply, RequestSource
+from bot.domain.charters import CharterOverride
+from bot.domain.members import GroupStatus
+from bot.errors import FormRequired
+from bot.framework import drafts
+from bot.framework.buttons import make_continue_button
+from bot.framework.calls import button_for, undo_buttons_for, unparsed
+from bot.framework.feature import RelatedDetails
+from bot.framework.payloads import ENTITY_KEY_PREFIX
+from bot.framework.permissions import can_use_command
+from bot.framework.router import CommandRouter
+from bot.framework.signature import GROUP_PARAM, get_signature
+from bot.i18n import Text
+from bot.parse import quorum
+from bot.rendering.phrases import format_charter_title
+from commands.common.context import Context
+from commands.governance.charters import domain, forms, permissions, selectors, services
+from commands.governance.charters.commands import ProposeCharter, SetCharterQuorum, ShowCharter
+from commands.governance.charters.views import overview
+from commands.polls.selectors.forecasts import render_opening_forecast
+from storage.charters import charters
+from storage.charters.charters import StoredCharter
+from storage.polls import polls
+from storage.polls.polls import Poll
+
+router = CommandRouter()
+
+
+_CONFIRM_LABEL = Text("Put to a vote")
+
+
+@router.command()
+def show_charter(ctx: Context, command: ShowCharter) -> Reply:
+    """Show the charter in force, an earlier version of it, or a preset."""
+    stored = charters.get_current(ctx.tx, ctx.group.id)
+    if command.preset is not None:
+        return _show_preset(ctx, command, stored)
+    selected = selectors.get_version(ctx, command.version) if command.version else stored
+    charter = selected.rules
+    assert selected.version is not None
+    assert selected.adopted_at is not None
+    if not command.all_ and selected.id == stored.id:
+        is_forming = ctx.group.status is GroupStatus.FORMING
+        other_preset = next(name for name in selectors.load_presets() if name != charter.preset)
+        return overview.render_charter_summary(
+            ctx.group,
+            charter,
+            selectors.describe_quorum(ctx, charter),
+            selected.version,
+            selected.adopted_at,
+            other_preset,
+            is_forming=is_forming,
+            is_coordinator=ctx.is_coordinator,
+        )
+    history = [
+        (adopted.version, format_charter_title(adopted.rules), adopted.adopted_at)
+        for adopted in charters.list_adopted(ctx.tx, ctx.group.id)
+        if adopted.version is not None and adopted.adopted_at is not None
+    ]
+    return overview.render_charter_version(
+        ctx.group,
+        charter,
+        selectors.describe_quorum(ctx, charter),
+        selected.version,
+        selected.adopted_at,
+        domain.format_overrides(selected.overrides),
+        history,
+    )
+
+
+def _show_preset(ctx: Context, command: ShowCharter, stored: StoredCharter) -> Reply:
+    assert command.preset is not None
+    return overview.render_preset(
+        ctx.group,
+        command.preset,
+        selectors.describe_quorum(ctx, command.preset),
+        list(selectors.load_presets().values()),
+        stored.rules,
+        can_propose=can_use_command(ctx, get_signature(ProposeCharter)),
+        in_full=command.all_,
+    )
+
+
+def get_charter_poll_details(ctx: Context, poll: Poll) -> RelatedDetails:
+    """Return a button that shows the proposed preset, for the details of a poll on a charter."""
+    stored = charters.get_proposed(ctx.tx, poll) if poll.purpose == polls.CHARTER_BINDING_POLL_KIND else None
+    if stored is None:
+        return RelatedDetails()
+    read = button_for(
+        Text("View these rules"), partial(ShowCharter, preset=unparsed(stored.rules.preset), all_=True), ctx.group.id
+    )
+    return RelatedDetails(buttons=(read,))
+
+
+@router.command()
+def propose_charter(ctx: Context, command: ProposeCharter) -> Reply:
+    """Adopt a charter at once if the caller may, or else open a poll under the current one.
+
+    The group's own quorum is carried over, unless the new preset or an override defines one.
+    Before a poll opens, a caller who used a button or a form is asked to confirm.
+    """
+    stored = charters.get_current(ctx.tx, ctx.group.id)
+    group = ctx.group
+    sets_quorum = any(override.setting_path == "decision_quorum" for override in command.overrides)
+    if not (sets_quorum or ctx.is_undo):
+        kept = domain.list_kept_overrides(stored.overrides, command.preset)
+        command = replace(command, overrides=(*command.overrides, *kept))
+    restore = partial(
+        ProposeCharter,
+        preset=unparsed(stored.rules.preset),
+        overrides=unparsed(domain.format_overrides(stored.overrides) or None),
+    )
+    confirm = button_for(
+        _CONFIRM_LABEL, partial(ProposeCharter, preset=unparsed(command.preset.preset), confirmed=True), group.id
+    )
+    if command.overrides and not permissions.can_adopt_without_vote(ctx) and not command.confirmed:
+        # Overrides can be too long for a button.
+        raw = domain.format_overrides(command.overrides)
+        arguments = {**dict(confirm.values), GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{group.id}", "overrides": raw}
+        confirm = make_continue_button(_CONFIRM_LABEL, drafts.save_draft(ctx, get_signature(ProposeCharter), arguments))
+    return _adopt_or_open_poll(ctx, command, confirm, undo_buttons_for(restore, group.id))
+
+
+@router.command(customize_form=forms.customize_quorum_form, precondition=permissions.require_adjustable_quorum)
+def set_charter_quorum(ctx: Context, command: SetCharterQuorum) -> Reply:
+    """Adopt or propose the charter in force with a different quorum, as `propose_charter` does.
+
+    Raises:
+        CommandError: The charter defines its own quorum.
+        FormRequired: The caller chose to enter a custom number.
+    """
+    if command.quorum == quorum.CUSTOM_QUORUM_PLACEHOLDER:
+        raise FormRequired(SetCharterQuorum.path, {"quorum": "another"})
+    stored = charters.get_current(ctx.tx, ctx.group.id)
+    overrides = tuple(override for override in stored.overrides if override.setting_path != "decision_quorum")
+    if command.quorum != quorum.DEFAULT_QUORUM:
+        overrides += (CharterOverride("decision_quorum", str(command.quorum)),)
+    previous = stored.rules.default_poll_policy.decision_quorum or quorum.DEFAULT_QUORUM
+    confirm = button_for(
+        _CONFIRM_LABEL,
+        partial(SetCharterQuorum, quorum=unparsed(quorum.format_quorum_argument(command.quorum)), confirmed=True),
+        ctx.group.id,
+    )
+    undo_buttons = undo_buttons_for(
+        partial(SetCharterQuorum, quorum=unparsed(quorum.format_quorum_argument(previous))), ctx.group.id
+    )
+    proposal = ProposeCharter(
+        preset=selectors.load_presets()[stored.rules.preset], overrides=overrides, confirmed=command.confirmed
+    )
+    return _adopt_or_open_poll(ctx, proposal, confirm, undo_buttons)
+
+
+def _adopt_or_open_poll(
+    ctx: Context, command: ProposeCharter, confirm: Button, undo_buttons: tuple[Button, ...]
+) -> Reply:
+    """Adopt the charter at once if the caller may, or else open a poll on it.
+
+    Before a poll is opened, callers who used a button or a form are asked to click `confirm`.
+    """
+    stored = charters.get_current(ctx.tx, ctx.group.id)
+    proposed = services.make_proposed_charter(ctx, command, stored)
+    if permissions.can_adopt_without_vote(ctx):
+        services.adopt_without_vote(ctx, proposed, command.overrides)
+        return overview.render_charter_adopted_reply(proposed, selectors.describe_quorum(ctx, proposed), *undo_buttons)
+    if ctx.request.source in (RequestSource.CLICK, RequestSource.FORM) and not command.confirmed:
+        duration = selectors.get_charter_poll_duration(stored.rules)
+        return overview.render_charter_poll_confirmation_prompt(confirm, proposed, duration)
+    poll = services.open_charter_poll(ctx, stored.rules, proposed, command.overrides)
+    return Reply((overview.render_charter_poll_opened(poll.short_id, proposed), *render_opening_forecast(ctx, poll)))

@@ -1,0 +1,120 @@
+"""Handlers for what follows a decision: status updates, minority views, reviews and superseding it."""
+
+from __future__ import annotations
+
+from bot.blocks import ButtonRow
+from bot.contracts.interactions import Reply
+from bot.framework.router import CommandRouter
+from bot.framework.undo import make_undo_buttons, render_undoable_change
+from bot.i18n import Plural, ShortDay, Text
+from commands.common.context import Context
+from commands.governance.decisions import forms, permissions
+from commands.governance.decisions.commands import (
+    AddMinorityView,
+    CancelOrKeepSuspendedActionItems,
+    DeleteMinorityView,
+    ScheduleDecisionReview,
+    SupersedeDecision,
+    SuspendedActionItemChoice,
+    UpdateImplementationStatus,
+)
+from commands.governance.decisions.selectors.available_buttons import list_implementation_buttons
+from commands.governance.decisions.selectors.entities import has_own_minority_view
+from commands.governance.decisions.selectors.implementation import load_implementation_history
+from commands.governance.decisions.services import implementing, reviewing
+from commands.governance.decisions.services.implementing import StatusUpdate
+from commands.governance.decisions.services.reviewing import DeletedMinorityView
+from commands.governance.decisions.views import implementation
+from storage.decisions import decisions
+from storage.decisions.decisions import Decision
+
+router = CommandRouter(Decision)
+
+
+def undo_status_update(ctx: Context, saved: StatusUpdate) -> Reply:
+    """Restore the statuses from before an update, unless the decision or its progress has since changed."""
+    parent = decisions.find_by_key(ctx.tx, saved.decision_key)
+    assert parent is not None, "a decision is never deleted"
+    history = load_implementation_history(ctx.tx, parent)
+    progress = implementing.restore_statuses(ctx, parent, history, saved)
+    summary = implementation.render_progress_summary(history, progress)
+    return Reply((summary, ButtonRow(list_implementation_buttons(ctx, parent))))
+
+
+@router.command(
+    guards={"decision": permissions.get_top_level_decision_to_implement},
+    customize_form=forms.customize_status_form,
+    undo=undo_status_update,
+)
+def update_implementation_status(ctx: Context, command: UpdateImplementationStatus) -> Reply:
+    """Record a facilitator's status update for a decision or some of its items, and offer to undo it."""
+    parent = permissions.get_top_level_decision_to_implement(ctx, command.decision)
+    history = load_implementation_history(ctx.tx, parent)
+    saved, progress = implementing.update_statuses(ctx, command, parent, history)
+    undo = make_undo_buttons(ctx, UpdateImplementationStatus, saved) if saved.old_statuses else ()
+    blocks = implementation.render_status_saved(
+        parent, history, progress, command.note, is_new=bool(saved.old_statuses)
+    )
+    return Reply((*blocks, ButtonRow((*undo, *list_implementation_buttons(ctx, parent)))))
+
+
+@router.command(guards={"decision": permissions.require_in_force})
+def add_minority_view(ctx: Context, command: AddMinorityView) -> Reply:
+    """Record the caller's minority view on a decision, replacing their previous one."""
+    reviewing.set_minority_view(ctx, command.decision, command.text)
+    return Reply.from_text(Text("Your minority view has been recorded: “{text}”", text=command.text))
+
+
+def undo_delete_minority_view(ctx: Context, saved: DeletedMinorityView) -> Reply:
+    """Restore the caller's minority view, unless they have added another since."""
+    reviewing.restore_minority_view(ctx, saved)
+    return Reply.from_text(Text("Your minority view is visible again."))
+
+
+@router.command(suggestion_filters={"decision": has_own_minority_view}, undo=undo_delete_minority_view)
+def delete_minority_view(ctx: Context, command: DeleteMinorityView) -> Reply:
+    """Delete the caller's minority view. It records dissent, so nobody else can remove it."""
+    decision = command.decision
+    saved = reviewing.remove_minority_view(ctx, decision)
+    undo = make_undo_buttons(ctx, DeleteMinorityView, saved)
+    subject = Text("Your minority view on “{question}”", question=decision.poll.question)
+    return Reply(render_undoable_change(Text("Deleted:"), subject, buttons=undo))
+
+
+@router.command(guards={"decision": permissions.require_in_force})
+def schedule_decision_review(ctx: Context, command: ScheduleDecisionReview) -> Reply:
+    """Set a decision's review date, on which the facilitators are notified."""
+    reviewing.schedule_review(ctx, command.decision, command.when)
+    return Reply.from_text(Text("This decision is scheduled for review on {day}.", day=ShortDay(command.when)))
+
+
+@router.command(
+    guards={"decision": permissions.require_can_supersede, "by": permissions.require_undisputed},
+    customize_form=forms.customize_supersede_form,
+)
+def supersede_decision(ctx: Context, command: SupersedeDecision) -> Reply:
+    """Replace a decision with a later one."""
+    decision = command.decision
+    later = command.by
+    reviewing.mark_superseded(ctx, decision, later)
+    return Reply.from_text(
+        Text("“{earlier}” has been superseded by “{later}”.", later=later.poll.question, earlier=decision.poll.question)
+    )
+
+
+@router.command(guards={"decision": permissions.require_suspended_action_items})
+def cancel_or_keep_suspended_action_items(ctx: Context, command: CancelOrKeepSuspendedActionItems) -> Reply:
+    """Cancel all suspended action items of a decision or resume them, as the caller chose."""
+    cancel = command.choice is SuspendedActionItemChoice.CANCEL
+    count = reviewing.end_suspension(ctx, command.decision, cancel=cancel)
+    if cancel:
+        return Reply.from_text(
+            Plural("{n} action item has been cancelled.", "{n} action items have been cancelled.", n=count)
+        )
+    return Reply.from_text(
+        Plural(
+            "{n} action item for this decision remains open, and its reminders will resume.",
+            "{n} action items for this decision remain open, and their reminders will resume.",
+            n=count,
+        )
+    )

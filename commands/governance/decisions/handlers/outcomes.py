@@ -1,0 +1,169 @@
+"""Handlers that determine an outcome, and that show and list decisions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from bot.blocks import Block, ButtonRow, to_blocks
+from bot.contracts.interactions import Reply
+from bot.framework.calls import page_button_for
+from bot.framework.feature import RelatedDetails
+from bot.framework.inbox import InboxItem
+from bot.framework.permissions import can_use_command
+from bot.framework.router import CommandRouter
+from bot.framework.signature import get_signature
+from bot.i18n import Text
+from bot.rendering.disclosure_labels import format_jurisdiction_conflicts
+from bot.rendering.phrases import join_lines
+from commands.common.context import Context
+from commands.governance.decisions import forms, permissions
+from commands.governance.decisions.commands import DetermineOutcome, ListDecisions, ShowDecision
+from commands.governance.decisions.domain.progress import filter_history
+from commands.governance.decisions.selectors import available_buttons, entities, implementation
+from commands.governance.decisions.services import determining
+from commands.governance.decisions.views import cards
+from commands.governance.decisions.views.implementation import make_add_action_button, render_progress_summary
+from commands.polls.selectors import determination
+from commands.polls.selectors.outcome import get_outcome, list_outcomes
+from storage import disclosures
+from storage.decisions import appeals, decisions
+from storage.decisions.decisions import Decision
+from storage.polls import closed, pending_outcomes
+from storage.polls.polls import Poll
+
+router = CommandRouter(Poll)
+
+MAX_RECENT_OUTCOMES = 5
+"""Number of recent outcomes that `/outcome` shows."""
+
+
+DECISIONS_PER_PAGE = 10
+
+
+def show_outcome_overview(ctx: Context) -> Reply | None:
+    """Reply to a bare `/outcome` with pending and recent outcomes, or return None outside a group."""
+    if ctx.group_or_none is None:
+        return None
+    latest = closed.list_decided_polls(ctx.tx, ctx.group.id, "", MAX_RECENT_OUTCOMES * 4)
+    determined = [row for row in latest if row.decision and row.decision.is_declared][:MAX_RECENT_OUTCOMES]
+    outcomes = list_outcomes(ctx.tx, determined, public=False)
+    recent = [(row.decision, outcomes[row.poll.id]) for row in determined if row.decision]
+    return Reply(cards.render_outcome_overview([*_render_pending_outcomes(ctx)], recent))
+
+
+def _render_pending_outcomes(ctx: Context) -> Iterator[InboxItem]:
+    """Yield a request for each outcome that the caller may determine. For any other, say who will."""
+    pending_polls = [pending.poll for pending in pending_outcomes.list_for_group(ctx.tx, ctx.group.id)]
+    neutrality = determination.Neutrality(ctx.tx, pending_polls)
+    can_determine = can_use_command(ctx, get_signature(DetermineOutcome))
+    requested = [
+        poll
+        for poll in pending_polls
+        if can_determine and neutrality.find_determiner_conflict(poll, ctx.membership) is None
+    ]
+    evidence = determination.collect_evidence_by_poll(ctx.tx, requested)
+    for poll in pending_polls:
+        if poll.id in evidence:
+            yield cards.render_determination_request(poll, evidence[poll.id], None)
+        else:
+            names = [member.name for member in neutrality.list_determiners(poll)]
+            yield cards.render_pending_determination(poll, names)
+
+
+@router.command(
+    guards={"poll": permissions.require_can_determine_outcome},
+    customize_form=forms.customize_determination_form,
+    render_overview_without_arguments=show_outcome_overview,
+)
+def determine_outcome(ctx: Context, command: DetermineOutcome) -> Reply:
+    """Determine the outcome of a poll, or of all pending items if it is a multipart poll."""
+    poll = command.poll
+    determine = determining.determine_item_outcomes if poll.item_count else determining.determine_single_outcome
+    challenge_until = determine(ctx, command)
+    outcome = get_outcome(ctx.tx, poll)
+    saved = cards.format_determination_confirmation(poll, outcome.label, challenge_until)
+    summary = outcome.consensus_level_summary if poll.item_count else None
+    return Reply.from_text(join_lines(saved, summary) if summary else saved)
+
+
+@router.command()
+def show_decision(ctx: Context, command: ShowDecision) -> Reply:
+    """Show a decision with its outcome, progress, disputes and the caller's buttons."""
+    decision = command.decision
+    poll = decision.poll
+    outcome = get_outcome(ctx.tx, poll, public=ctx.is_outsider)
+    buttons = (
+        *available_buttons.list_implementation_buttons(ctx, decision),
+        *available_buttons.list_member_buttons(ctx, decision),
+    )
+    details = (
+        *_render_implementation_section(ctx, decision),
+        *_render_appeals_and_minority_views(ctx, decision),
+        *ctx.registry.collect_related_details(ctx, "decided poll", poll).blocks,
+    )
+    return Reply(
+        cards.render_decision(decision, outcome, details, buttons),
+        list_item=cards.make_list_item(decision, outcome),
+    )
+
+
+@router.command()
+def show_decision_list(ctx: Context, command: ListDecisions) -> Reply:
+    """Show a page of the group's decisions, optionally filtered by status or search words."""
+    offset = (command.page - 1) * DECISIONS_PER_PAGE
+    rows = entities.search_decisions(ctx, command.state, command.search, offset + DECISIONS_PER_PAGE + 1)[offset:]
+    next_page = page_button_for(
+        Text("Older decisions"),
+        partial(ListDecisions, state=command.state, search=command.search, page=command.page + 1),
+        ctx.group.id,
+    )
+    jurisdictions = disclosures.count_jurisdictions(ctx.tx, [row.poll.id for row in rows])
+    shown = rows[:DECISIONS_PER_PAGE]
+    outcomes = list_outcomes(ctx.tx, shown, public=ctx.is_outsider)
+    statuses = implementation.describe_implementation_statuses(ctx, [row.decision for row in shown if row.decision])
+    lines = [
+        (
+            row.decision,
+            outcomes[row.poll.id],
+            statuses.get(row.decision.id),
+            format_jurisdiction_conflicts(jurisdictions.get(row.poll.id)),
+        )
+        for row in shown
+        if row.decision
+    ]
+    return Reply(cards.render_decision_list(lines, ctx.group.name, next_page if rows[DECISIONS_PER_PAGE:] else None))
+
+
+def render_decision_details_for_poll(ctx: Context, poll: Poll) -> RelatedDetails:
+    """Return a decision's contribution to its poll's details: progress, disputes and the caller's buttons.
+
+    If the poll has no decision yet, there is at most a button to determine its outcome.
+    """
+    decision = decisions.find_for_poll(ctx.tx, poll.id)
+    buttons, manage = available_buttons.list_decision_buttons(ctx, poll, decision)
+    if decision is None:
+        return RelatedDetails(buttons=buttons)
+    progress = _render_implementation_section(ctx, decision)
+    # The poll's details already have an "Add action item" button.
+    buttons = tuple(button for button in buttons if button != make_add_action_button(decision))
+    return RelatedDetails((*progress, *_render_appeals_and_minority_views(ctx, decision)), buttons, manage)
+
+
+def _render_appeals_and_minority_views(ctx: Context, decision: Decision) -> tuple[Block, ...]:
+    cases = appeals.list_for_decision(ctx.tx, decision.id)
+    minority = appeals.list_minority_views(ctx.tx, decision.id)
+    buttons = available_buttons.list_minority_view_buttons(ctx, decision, [view.author_number for view in minority])
+    return to_blocks([cards.render_appeals_and_minority_views(decision, cases, minority), ButtonRow(buttons)])
+
+
+def _render_implementation_section(ctx: Context, decision: Decision) -> tuple[Block, ...]:
+    """Render the implementation section of a decision's details. It is empty if untracked."""
+    parent = entities.find_parent_decision(ctx.tx, decision)
+    if parent is None:
+        return ()
+    history = filter_history(implementation.load_implementation_history(ctx.tx, parent), decision)
+    progress = history.compute_progress(ctx.now)
+    if not progress.has_recorded_activity:
+        return ()
+    return (render_progress_summary(history, progress),)

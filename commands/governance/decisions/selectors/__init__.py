@@ -1,0 +1,1 @@
+"""Reading decisions, their possible outcomes, their disputes and their implementation."""

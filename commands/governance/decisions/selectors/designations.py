@@ -1,0 +1,224 @@
+"""The outcomes that a poll can be given: listing, suggesting and parsing them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.contracts.interactions import Suggestion
+from bot.errors import CommandError, invalid_argument_error
+from bot.framework.feature import SuggestionFilter
+from bot.framework.payloads import ENTITY_KEY_PREFIX
+from bot.i18n import Text, join_and
+from bot.parse.values import uses_entity_keys
+from commands.common.context import Context
+from commands.governance.decisions.domain.outcomes import (
+    DEFAULT_DESIGNATIONS,
+    DesignationRuledOutMessages,
+    DeterminedOutcome,
+    find_designation_by_name,
+    find_designation_exclusion_reason,
+)
+from commands.polls.domain import item_lists
+from commands.polls.domain.consensus_levels import is_adopting_designation
+from commands.polls.selectors import determination, group_rules
+from commands.polls.selectors.public_calls import make_respond_buttons
+from commands.polls.views.determinations import format_consensus_level, get_lowercase_level_translations
+from storage.db.normalize import normalize_name
+from storage.decisions import decisions
+from storage.decisions.decisions import Decision
+from storage.polls import polls
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
+
+ADOPTED_MEANING = "adopted"
+NOT_ADOPTED_MEANING = "not adopted"
+"""The meanings that can be chosen when a designation does not imply one."""
+
+
+def list_consensus_designations(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
+    """List the designations that the poll's rules allow, or the tied options after a tie.
+
+    If the rules name none, `DEFAULT_DESIGNATIONS` apply.
+    """
+    return (
+        determination.list_casting_vote_options(poll)
+        or group_rules.get_poll_policy(tx, poll).designations
+        or DEFAULT_DESIGNATIONS
+    )
+
+
+def list_designations_consistent_with_votes(tx: UnitOfWork, poll: Poll) -> Sequence[str]:
+    """List the poll's designations that its votes and objections do not contradict."""
+    designations = list_consensus_designations(tx, poll)
+    evidence = determination.collect_evidence(tx, poll)
+    return [
+        designation
+        for designation in designations
+        if find_designation_exclusion_reason(designation, designations, evidence) is None
+    ]
+
+
+def suggest_consensus_designations(ctx: Context, raw: str, accepts: SuggestionFilter) -> Sequence[Suggestion]:
+    """Suggest the designations that the poll's votes and objections do not contradict.
+
+    Only those that match the input are suggested. Without a poll that has a result, the defaults are used.
+    """
+    poll = _find_named_poll(ctx)
+    outcomes = (
+        list_designations_consistent_with_votes(ctx.tx, poll)
+        if poll is not None and poll.has_result
+        else DEFAULT_DESIGNATIONS
+    )
+    query = normalize_name(raw)
+    return [
+        Suggestion(outcome, format_consensus_level(outcome))
+        for outcome in outcomes
+        if query in normalize_name(outcome) and accepts(outcome)
+    ]
+
+
+def suggest_adoption_meanings_of_designation(ctx: Context, raw: str, accepts: SuggestionFilter) -> Sequence[Suggestion]:
+    """Suggest meanings, such as "adopted", for designations that do not imply one."""
+    poll = _find_named_poll(ctx)
+    query = normalize_name(raw)
+    meanings = (
+        _list_meanings(ctx, poll) if poll is not None and poll.has_result else (ADOPTED_MEANING, NOT_ADOPTED_MEANING)
+    )
+    return [
+        Suggestion(meaning, format_consensus_level(meaning))
+        for meaning in meanings
+        if query in normalize_name(meaning) and accepts(meaning)
+    ]
+
+
+def _list_meanings(ctx: Context, poll: Poll) -> tuple[str, ...]:
+    per_outcome = (
+        determination.list_possible_designation_outcomes(poll, outcome)
+        for outcome in list_designations_consistent_with_votes(ctx.tx, poll)
+    )
+    return tuple(dict.fromkeys(meaning for choices in per_outcome for meaning in choices))
+
+
+def _find_named_poll(ctx: Context) -> Poll | None:
+    """Return the poll that the request names, directly or through its decision, or None."""
+    arguments = ctx.request.arguments
+    for name in ("poll", "decision"):
+        if ctx.group_or_none is not None and (raw := arguments.get(name)):
+            is_key = uses_entity_keys(ctx.request) or raw.startswith(ENTITY_KEY_PREFIX)
+            try:
+                entity = ctx.registry.entities[name].get(ctx, raw.removeprefix(ENTITY_KEY_PREFIX), is_key=is_key)
+            except CommandError:
+                return None
+            return entity.poll if isinstance(entity, Decision) else entity
+    return None
+
+
+def parse_outcome(ctx: Context, poll: Poll, raw: str, raw_meaning: str) -> DeterminedOutcome:
+    """Parse a designation and, if it does not imply one, its meaning.
+
+    Raises:
+        CommandError: The designation is unknown or contradicted by the votes, or a required meaning is missing.
+    """
+    designation = _parse_designation(ctx, poll, raw)
+    choices = determination.list_possible_designation_outcomes(poll, designation)
+    if not choices:
+        has_casting_vote = designation in determination.list_casting_vote_options(poll)
+        winners = (designation,) if has_casting_vote else ()
+        return DeterminedOutcome(
+            designation,
+            is_adopted=has_casting_vote or is_adopting_designation(designation) is True,
+            winning_options=winners,
+        )
+    by_label = {
+        normalize_name(label): choice
+        for choice in choices
+        for label in (choice, *get_lowercase_level_translations(choice))
+    }
+    chosen = by_label.get(normalize_name(raw_meaning))
+    if chosen is None:
+        offered = ((format_consensus_level(choice), choice) for choice in choices)
+        raise invalid_argument_error("effect", Text("Effect of the outcome"), *offered)
+    winners = (chosen,) if chosen in poll.options else ()
+    return DeterminedOutcome(designation, is_adopted=chosen != NOT_ADOPTED_MEANING, winning_options=winners)
+
+
+def _parse_designation(ctx: Context, poll: Poll, raw: str) -> str:
+    designations = list_consensus_designations(ctx.tx, poll)
+    normalized = normalize_name(raw)
+    chosen = find_designation_by_name(raw, designations) or next(
+        (designation for designation in designations if normalized in get_lowercase_level_translations(designation)),
+        None,
+    )
+    if chosen is None:
+        raise _make_unknown_designation_error(raw, designations)
+    if reason := find_designation_exclusion_reason(chosen, designations, determination.collect_evidence(ctx.tx, poll)):
+        outcome = format_consensus_level(chosen)
+        text = Text("The outcome cannot be recorded as “{outcome}”. {reason}", outcome=outcome, reason=reason)
+        if reason is DesignationRuledOutMessages.UNANSWERED_COMMENT:
+            raise CommandError(text, buttons=make_respond_buttons(ctx.tx, poll.group_id, poll.id))
+        raise invalid_argument_error("designation", text)
+    return chosen
+
+
+def _make_unknown_designation_error(raw: str, designations: Sequence[str]) -> CommandError:
+    text = Text(
+        "“{input}” is not a valid outcome for this poll. The possible outcomes are {outcomes}.",
+        input=raw,
+        outcomes=join_and(*map(format_consensus_level, designations)),
+    )
+    return invalid_argument_error("designation", text)
+
+
+def parse_item_outcomes(
+    ctx: Context, parent: Poll, raw: str, raw_meaning: str
+) -> list[tuple[DeterminedOutcome, list[Poll]]]:
+    """Group the pending items by their outcome, given as in `full consensus = others | consensus = 2, 12 to 15`.
+
+    Raises:
+        CommandError: An item has no outcome or two, or its votes contradict the outcome.
+    """
+    designations = list_consensus_designations(ctx.tx, parent)
+    by_number = {item.item_number: item for item in list_pending_items(ctx.tx, parent)}
+    chosen: dict[str, str] = {}
+    default = ""
+    for clause in filter(None, map(str.strip, raw.split("|"))):
+        name, _, raw_numbers = (text.strip() for text in clause.partition("="))
+        outcome = find_designation_by_name(name, designations)
+        if outcome is None:
+            raise _make_unknown_designation_error(name, designations)
+        if item_lists.refers_to_remaining_items(raw_numbers):
+            default = outcome
+            continue
+        try:
+            numbers = item_lists.parse_item_numbers(raw_numbers, [*by_number])
+        except item_lists.UnknownItemError as unknown:
+            raise invalid_argument_error(
+                "designation",
+                Text("Item {item} is not one of the items that still need an outcome.", item=unknown.args[0]),
+            ) from None
+        if duplicates := [number for number in numbers if number in chosen]:
+            raise invalid_argument_error(
+                "designation", Text("Item {item} is listed more than once.", item=duplicates[0])
+            )
+        chosen |= dict.fromkeys(numbers, outcome)
+    if missing := [number for number in by_number if number not in chosen and not default]:
+        items = join_and(*item_lists.format_item_ranges(missing, [*by_number]))
+        raise invalid_argument_error(
+            "designation", Text("The following items still need an outcome: {items}.", items=items)
+        )
+    by_outcome: dict[DeterminedOutcome, list[Poll]] = {}
+    for number, item in by_number.items():
+        declared = parse_outcome(ctx, item, chosen.get(number, default), raw_meaning)
+        by_outcome.setdefault(declared, []).append(item)
+    return sorted(by_outcome.items(), key=lambda pair: designations.index(pair[0].designation))
+
+
+def list_pending_items(tx: UnitOfWork, parent: Poll) -> list[Poll]:
+    """List the closed items of a multipart poll that have no outcome yet."""
+    decided_ids = {decision.poll_id for decision in decisions.list_for_poll_items(tx, parent.id)}
+    return [
+        item
+        for item in polls.list_poll_items(tx, parent.id)
+        if item.state == PollStatus.CLOSED and item.id not in decided_ids
+    ]

@@ -1,0 +1,146 @@
+"""A decision's cases, which are its challenges and appeals, and who handles them."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from functools import cached_property
+
+from bot.domain.charter_values import AppealStage
+from bot.ids import ParticipantNumber
+from commands.common.context import Context
+from commands.common.offices import procedures
+from commands.common.offices.procedures import StaffingHistory
+from commands.governance.decisions.domain.outcomes import list_appeal_stages
+from commands.polls.selectors import determination, group_rules
+from storage.decisions import appeals
+from storage.decisions.appeals import AppealCase, AppealStatus
+from storage.decisions.decisions import Decision
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
+
+
+def list_current_cases(tx: UnitOfWork, decision: Decision) -> list[AppealCase]:
+    """List the challenges and appeals against a decision's current outcome."""
+    return appeals.filter_current_cases(appeals.list_for_decision(tx, decision.id))
+
+
+def list_own_cases(ctx: Context, decision: Decision) -> list[AppealCase]:
+    """List the caller's challenges and appeals against a decision's current outcome."""
+    return [
+        case
+        for case in list_current_cases(ctx.tx, decision)
+        if case.appellant_number == ctx.membership.participant_number
+    ]
+
+
+def list_open_cases(tx: UnitOfWork, decision: Decision) -> list[AppealCase]:
+    """List the challenges and appeals that are awaiting a response or a ruling."""
+    return [
+        case for case in list_current_cases(tx, decision) if case.state == AppealStatus.OPEN and not case.is_settled
+    ]
+
+
+def list_challenges(ctx: Context, decision: Decision) -> list[AppealCase]:
+    """List a decision's current challenges, which are its cases at level 0. Higher levels are appeals."""
+    cases = list_current_cases(ctx.tx, decision)
+    return [case for case in cases if not case.level]
+
+
+def find_next_appeal_stage(tx: UnitOfWork, decision: Decision) -> tuple[int, AppealStage] | None:
+    """Return the level (from 1) and the stage of the next appeal, or None if no stage is left.
+
+    No appeal body is asked twice.
+    """
+    stages = list_appeal_stages(group_rules.get_poll_policy(tx, decision.poll).appeal_stages)
+    levels = [
+        case.level
+        for case in list_current_cases(tx, decision)
+        if case.state in (AppealStatus.CONFIRMED, AppealStatus.OPEN)
+    ]
+    level = max(levels, default=0)
+    return (level + 1, stages[level]) if level < len(stages) else None
+
+
+def can_appeal_further(tx: UnitOfWork, decision: Decision) -> bool:
+    """Return whether the poll's rules provide another appeal stage."""
+    return find_next_appeal_stage(tx, decision) is not None
+
+
+class DisputeFacilitators:
+    """Who handles the disputes about some decisions. Each kind of fact is loaded for all of them at once."""
+
+    def __init__(self, tx: UnitOfWork, disputed: Sequence[Decision]) -> None:
+        self._tx = tx
+        self._decisions = disputed
+
+    @cached_property
+    def _cases(self) -> list[appeals.AppealCase]:
+        return appeals.list_for_decisions(self._tx, [decision.id for decision in self._decisions])
+
+    @cached_property
+    def _supporters(self) -> list[tuple[int, ParticipantNumber]]:
+        return appeals.list_supporter_numbers(self._tx, [case.id for case in self._cases])
+
+    @cached_property
+    def _neutrality(self) -> determination.Neutrality:
+        return determination.Neutrality(self._tx, [decision.poll for decision in self._decisions])
+
+    @cached_property
+    def _staffing(self) -> dict[int, StaffingHistory]:
+        subjects = defaultdict[int, list[str]](list)
+        for decision in self._decisions:
+            subjects[decision.group_id] += procedures.list_decision_subjects(decision)
+        return {group_id: StaffingHistory.load(self._tx, group_id, subjects[group_id]) for group_id in subjects}
+
+    def list_parties(self, decision: Decision) -> frozenset[ParticipantNumber]:
+        """List the participant numbers of those who determined, defended or contested an outcome."""
+        return procedures.list_parties(decision, self.list_cases(decision), self._supporters)
+
+    def list_interested(self, decision: Decision) -> frozenset[ParticipantNumber]:
+        """List the participant numbers of the parties, the poll's proposer, and the facilitators whom they chose."""
+        return self._staffing[decision.group_id].list_interested(
+            decision, self.list_parties(decision), self._neutrality.facilitators[decision.group_id]
+        )
+
+    def list_uninvolved_coordinators(self, decision: Decision) -> list[Member]:
+        """List the coordinators who can appoint somebody to rule on an appeal."""
+        involved = self.list_interested(decision)
+        return [
+            member
+            for member in self._neutrality.facilitators[decision.group_id]
+            if member.is_coordinator and member.participant_number not in involved
+        ]
+
+    def list_cases(self, decision: Decision) -> list[appeals.AppealCase]:
+        """List a decision's challenges and appeals, oldest first."""
+        return [case for case in self._cases if case.decision_id == decision.id]
+
+    def list_responders(self, decision: Decision) -> list[ParticipantNumber]:
+        """List the participant numbers of those who must respond to a challenge.
+
+        This is the person who determined the outcome. For an automatic determination, it is everyone who could
+        have made it except the challengers, or else the neutral facilitators.
+        """
+        if decision.declarer_number:
+            return [decision.declarer_number]
+        challengers = {case.appellant_number for case in appeals.filter_current_cases(self.list_cases(decision))}
+        eligible = self._neutrality.list_determiners(decision.poll)
+        numbers = [member.participant_number for member in eligible if member.participant_number not in challengers]
+        return numbers or self.list_neutral(decision, for_appeal=False)
+
+    def list_neutral(self, decision: Decision, *, for_appeal: bool = True) -> list[ParticipantNumber]:
+        """List the participant numbers of the facilitators who are not involved in a decision.
+
+        Anyone who determined or disputed the outcome, proposed the poll, objected or declared an interest is
+        involved. With `for_appeal`, so is anyone who responded to a challenge, or whom a party has chosen.
+        """
+        if for_appeal:
+            involved = self.list_interested(decision)
+        else:
+            responders = {case.responder_number for case in self.list_cases(decision)}
+            involved = self.list_parties(decision) - (responders - {decision.declarer_number})
+        poll = decision.poll
+        neutrality = self._neutrality
+        numbers = (member.participant_number for member in neutrality.facilitators[decision.group_id])
+        return [number for number in numbers if number not in involved and not neutrality.find_conflict(poll, number)]

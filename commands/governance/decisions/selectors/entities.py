@@ -1,0 +1,159 @@
+"""Finding, searching and suggesting decisions, and converting them for lists."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from bot.contracts.interactions import Suggestion, SystemActor
+from bot.errors import not_found_error
+from bot.framework.feature import SuggestionFilter
+from bot.framework.form_limits import MAX_MENU_OPTIONS
+from bot.i18n import Text, verbatim_text
+from bot.parse.tokenizer import parse_short_id_with_item
+from bot.rendering.disclosure_labels import format_jurisdiction_conflicts
+from commands.common.context import Context
+from commands.governance.decisions import schemas
+from commands.governance.decisions.domain.progress import IMPLEMENTATION_STATUS_LABELS, ImplementationProgress
+from commands.governance.decisions.schemas import DecisionListItem
+from commands.governance.decisions.views import cards
+from commands.governance.decisions.views.implementation import format_brief_progress
+from commands.polls.domain.outcome import PollOutcome
+from commands.polls.selectors.outcome import list_outcomes
+from commands.polls.selectors.read_models import make_outcome
+from storage import disclosures
+from storage.db.normalize import contains_words, filter_matches, normalize_name
+from storage.decisions import appeals, decisions
+from storage.decisions.decisions import Decision, DecisionStatus
+from storage.members import people
+from storage.polls import closed
+from storage.polls.annotations import get_annotations
+from storage.polls.closed import EndedPoll
+from storage.session import UnitOfWork
+
+MAX_DECISIONS_SEARCHED = 1000
+_STATE_LABELS: Final = {
+    DecisionStatus.IN_FORCE: Text("In force"),
+    DecisionStatus.CHALLENGED: Text("Challenged"),
+    DecisionStatus.ANSWERED: Text("Challenge answered"),
+    DecisionStatus.APPEALED: Text("Under appeal"),
+    DecisionStatus.SUPERSEDED: Text("Superseded"),
+    DecisionStatus.SET_ASIDE: Text("Set aside"),
+}
+
+
+def get_decision(ctx: Context, raw: str, *, is_key: bool) -> Decision:
+    """Return the decision that a key, its short id or its poll's short id refers to.
+
+    Users can reach only the current group's decisions. A job can reach any group's, and locks that group
+    before the decision is read.
+
+    Raises:
+        CommandError: There is no such decision.
+    """
+    is_job = ctx.request.actor is SystemActor.SCHEDULER
+    if is_key or is_job:
+        decision = decisions.find_by_key(ctx.tx, raw)
+    elif raw.strip()[:1] in "pP":
+        decision = decisions.find_by_poll_number(ctx.tx, ctx.group.id, *parse_short_id_with_item(raw, "p"))
+    else:
+        decision = decisions.find_by_number(ctx.tx, ctx.group.id, *parse_short_id_with_item(raw, "d"))
+    if decision is None or not (is_job or decision.group_id == ctx.group.id):
+        raise not_found_error(Text("That decision was not found in this group."))
+    if is_job:
+        people.lock_group(ctx.tx, decision.group_id)
+        ctx.tx.refresh(decision)
+        ctx.tx.refresh(decision.poll)
+    return decision
+
+
+def search_decisions(
+    ctx: Context,
+    state: DecisionStatus | None,
+    search: str,
+    limit: int,
+    after_poll_id: int | None = None,
+) -> list[EndedPoll]:
+    """List the decisions that the caller may see and that contain the search words, newest first."""
+    words = normalize_name(search)
+    rows = closed.list_decided_polls(
+        ctx.tx,
+        ctx.group.id,
+        state or "",
+        MAX_DECISIONS_SEARCHED if words else limit,
+        ctx.visible_since,
+        after_poll_id,
+    )
+    return [row for row in rows if row.decision and contains_words(_make_search_text(row.decision), words)][:limit]
+
+
+def _make_search_text(decision: Decision) -> str:
+    poll = decision.poll
+    return f"{decision.short_id} {poll.short_id} {poll.question} {poll.text} {decision.rationale}"
+
+
+def suggest_decisions(ctx: Context, raw: str, accepts: SuggestionFilter) -> Sequence[Suggestion]:
+    """Suggest the group's recent decisions that match the input, newest first."""
+    if ctx.group_or_none is None:
+        return ()
+    newest = closed.list_decided_polls(ctx.tx, ctx.group.id, "", 4 * MAX_MENU_OPTIONS)
+    rows = {row.decision.id: row for row in newest if row.decision}
+    candidates = [row.decision for row in newest if row.decision]
+    matches = filter_matches(candidates, raw, accepts, lambda decision: f"{decision.short_id} {decision.poll.question}")
+    shown = matches[:MAX_MENU_OPTIONS]
+    outcomes = list_outcomes(ctx.tx, [rows[decision.id] for decision in shown], public=ctx.is_outsider)
+    return [
+        Suggestion(decision.short_id, cards.format_decision_line(decision, outcomes[decision.poll_id]))
+        for decision in shown
+    ]
+
+
+def find_parent_decision(tx: UnitOfWork, decision: Decision) -> Decision | None:
+    """Return the decision on the multipart poll that an item's decision belongs to.
+
+    Returns:
+        The given decision if it is not about an item. None while other items have no outcome yet.
+    """
+    return decisions.find_by_number(tx, decision.group_id, decision.number) if decision.item_number else decision
+
+
+def make_list_item(
+    ctx: Context,
+    outcome: PollOutcome,
+    decision: Decision,
+    progress: ImplementationProgress | None,
+    jurisdictions: Mapping[int, tuple[int, int]] | None = None,
+) -> DecisionListItem:
+    """Convert a decision, given its outcome and its implementation. A list loads `jurisdictions` for all rows."""
+    if jurisdictions is None:
+        has_disclosures = get_annotations(ctx.tx, decision.poll_id).has_disclosures
+        jurisdictions = disclosures.count_jurisdictions(ctx.tx, [decision.poll_id]) if has_disclosures else {}
+    conflicts = format_jurisdiction_conflicts(jurisdictions.get(decision.poll_id))
+    return DecisionListItem(
+        id=decision.short_id,
+        poll_id=decision.poll.short_id,
+        question=ctx.localize(verbatim_text(decision.poll.question)),
+        state=decision.state,
+        state_label=ctx.localize(_STATE_LABELS[decision.state]),
+        outcome=make_outcome(ctx, outcome),
+        decided_at=decision.decided_at,
+        implementation=summarize_progress(ctx, progress) if progress and decision.is_in_force else None,
+        jurisdiction_summary=ctx.localize(conflicts) if conflicts else None,
+    )
+
+
+def summarize_progress(ctx: Context, progress: ImplementationProgress) -> schemas.ImplementationSummary | None:
+    """Convert a decision's progress, or return None if it is not tracked."""
+    if (summary := format_brief_progress(progress)) is None:
+        return None
+    return schemas.ImplementationSummary(
+        status=progress.status,
+        status_label=ctx.localize(IMPLEMENTATION_STATUS_LABELS[progress.status]),
+        is_overdue=bool(progress.overdue_action_items),
+        summary=ctx.localize(summary),
+    )
+
+
+def has_own_minority_view(ctx: Context, decision: Decision) -> bool:
+    """Return whether the caller has added a minority view to a decision."""
+    return appeals.find_minority_view(ctx.tx, decision.id, ctx.membership.participant_number) is not None

@@ -1,0 +1,304 @@
+"""Challenging and appealing an outcome.
+
+A member challenges an outcome, and the person who determined it responds. The member can then appeal, and
+someone neutral decides.
+
+A mediation is an action item. While a decision's first one is open, its appeal period is suspended. The deadline
+moves by the longest possible suspension at the start, and moves back by the unused part when the item ends.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime, timedelta
+from itertools import groupby
+from typing import Final
+
+from bot.domain import audit_chain
+from bot.domain.audit_chain import AuditKind
+from bot.domain.charter_values import DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT, AppealStage
+from bot.domain.delivery_log import Speed
+from bot.framework.events import DecisionSuspensionEnded
+from bot.frozen import frozen
+from bot.ids import ParticipantNumber, PersonId
+from commands.common.context import Context
+from commands.governance.decisions.commands import RespondToChallenge
+from commands.governance.decisions.domain import outcomes
+from commands.governance.decisions.domain.outcomes import MAX_SUSPENSION, AppealRuling, DeterminedOutcome
+from commands.governance.decisions.selectors import disputes
+from commands.governance.decisions.selectors.designations import parse_outcome
+from commands.governance.decisions.selectors.disputes import DisputeFacilitators
+from commands.governance.decisions.services import reviewing
+from commands.governance.decisions.views import cards
+from commands.polls.selectors import group_rules
+from commands.polls.selectors.outcome import get_outcome
+from commands.polls.services.closing.announcing import announce_changed_outcome
+from storage import audit
+from storage.account import change_notices, delivery_log, notifications
+from storage.audit_kinds import DecisionAudit
+from storage.decisions import appeals, decisions
+from storage.decisions.appeals import AppealCase, AppealStatus, AppealSupporter
+from storage.decisions.decisions import Decision, DecisionStatus
+from storage.engine import outbox
+from storage.engine.outbox import JobType
+from storage.members import memberships
+
+# Job kinds are stored in the database, so changing one needs a migration.
+LAPSE_APPEALS_JOB: Final = JobType[Decision]("appeal lapse", "decision")
+
+
+def add_challenge(ctx: Context, decision: Decision, reason: str) -> tuple[list[ParticipantNumber], datetime]:
+    """Record the caller's challenge, and return who is asked to respond and by when."""
+    stages = group_rules.get_poll_policy(ctx.tx, decision.poll).appeal_stages
+    due_at = outcomes.compute_deadline(ctx.now, outcomes.get_challenge_response_period(stages))
+    seq = audit.log_event(ctx, DecisionAudit.CHALLENGED, decision, reason=reason)
+    _add_appeal_case(ctx, decision, seq, 0, AppealStage(""), due_at)
+    recompute_decision_status(ctx, decision, seq)
+    responders = DisputeFacilitators(ctx.tx, [decision]).list_responders(decision)
+    delivery_log.schedule_participant_notification_planning(ctx.tx, decision.group_id, responders, ctx.now)
+    return responders, due_at
+
+
+def answer_challenges(ctx: Context, command: RespondToChallenge) -> tuple[list[AppealCase], list[PersonId]]:
+    """Maintain or change an outcome. Return the challenges that this answers, and who is told."""
+    decision = command.decision
+    assert decision.outcome is not None, "only a declared outcome can be challenged"
+    before = DeterminedOutcome(decision.outcome, decision.is_adopted, decision.winning_options)
+    designation = command.designation.removeprefix(cards.UNCHANGED_DESIGNATION_MARKER) or decision.outcome
+    after = before
+    if designation != decision.outcome or command.effect:
+        after = parse_outcome(ctx, decision.poll, designation, command.effect)
+    changed = after != before
+    until = _find_appeal_deadline(ctx, decision)
+    facts = {
+        **outcomes.make_outcome_audit_facts(after),
+        "appeal_until": audit_chain.format_timestamp(until) if until else "",
+    }
+    rationale = command.text if changed else ""
+    seq = audit.log_event(
+        ctx, DecisionAudit.CHALLENGE_ANSWERED, decision, facts, answer=command.text, rationale=rationale
+    )
+    challenges = disputes.list_open_cases(ctx.tx, decision)
+    responder = memberships.get_participant(ctx.tx, ctx.group.id, ctx.membership.participant_number)
+    for case in challenges:
+        case.record_response(AppealStatus.OUTCOME_CHANGED if changed else AppealStatus.MAINTAINED, responder, seq)
+    decision.mark_changed(seq, ctx.now)
+    decision.appeal_until = until
+    if changed:
+        decision.outcome = after.designation
+        decision.is_adopted = after.is_adopted
+        decision.winning_options = after.winning_options
+        decision.rationale_seq = seq
+        decision.decided_at = ctx.now
+    recompute_decision_status(ctx, decision, seq)
+    if changed:
+        announce_changed_outcome(ctx, decision.poll)
+    person_ids = _list_appellant_ids(ctx, challenges)
+    delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now)
+    return challenges, person_ids
+
+
+def accept_response(ctx: Context, decision: Decision) -> None:
+    """Settle the caller's challenges that have a response."""
+    seq = audit.log_event(ctx, DecisionAudit.RESPONSE_ACCEPTED, decision)
+    for case in disputes.list_own_cases(ctx, decision):
+        if case.is_response_awaiting_acceptance:
+            case.is_settled = True
+    recompute_decision_status(ctx, decision, seq)
+
+
+@frozen
+class RulingRequest:
+    """Who has been asked to act on an appeal, and by when."""
+
+    person_ids: list[PersonId]
+    due_at: datetime
+    coordinator_names: list[str] | None = None
+    """Those who can appoint a neutral facilitator, or None if there is one."""
+
+
+def add_appeal(ctx: Context, decision: Decision, reason: str) -> tuple[AppealStage, RulingRequest | None]:
+    """Open an appeal at the next stage, and settle the caller's earlier challenges and appeals.
+
+    If the stage requires supporters, no ruling is requested yet, and the appeal lapses when the appeal period ends.
+    """
+    next_stage = disputes.find_next_appeal_stage(ctx.tx, decision)
+    assert next_stage is not None, "require_can_appeal ensures that a stage is left"
+    level, stage = next_stage
+    facts = {"to": stage.deciding_body} if stage.deciding_body else {}
+    seq = audit.log_event(ctx, DecisionAudit.APPEALED, decision, facts, reason=reason)
+    for case in disputes.list_own_cases(ctx, decision):
+        case.is_settled = True
+    due_at = _compute_ruling_deadline(ctx, stage) if stage.min_supporters == 1 else None
+    _add_appeal_case(ctx, decision, seq, level, stage, due_at)
+    recompute_decision_status(ctx, decision, seq)
+    if due_at is not None:
+        return stage, _request_ruling(ctx, decision, due_at)
+    if until := _find_appeal_deadline(ctx, decision):
+        LAPSE_APPEALS_JOB.schedule(ctx.tx, decision, until)
+    return stage, None
+
+
+def add_support(ctx: Context, decision: Decision, appeal: AppealCase) -> tuple[int, RulingRequest | None]:
+    """Add the caller's support. Return the number of supporters and, once they suffice, the request for a ruling."""
+    seq = audit.log_event(ctx, DecisionAudit.APPEAL_SUPPORTED, decision)
+    caller = ctx.membership.participant_number
+    ctx.tx.add(AppealSupporter(case_id=appeal.id, group_id=appeal.group_id, participant_number=caller))
+    count = 1 + len(appeals.list_case_supporters(ctx.tx, appeal.id))
+    request = None
+    if count >= appeal.required_supporter_count:
+        stages = outcomes.list_appeal_stages(group_rules.get_poll_policy(ctx.tx, decision.poll).appeal_stages)
+        appeal.state = AppealStatus.OPEN
+        appeal.due_at = _compute_ruling_deadline(ctx, stages[appeal.level - 1])
+        LAPSE_APPEALS_JOB.cancel(ctx.tx, decision)
+        request = _request_ruling(ctx, decision, appeal.due_at)
+    recompute_decision_status(ctx, decision, seq)
+    return count, request
+
+
+def _request_ruling(ctx: Context, decision: Decision, due_at: datetime) -> RulingRequest:
+    """Notify the neutral facilitators or, if there are none, the coordinators."""
+    facilitators = DisputeFacilitators(ctx.tx, [decision])
+    if neutral := facilitators.list_neutral(decision):
+        person_ids = notifications.list_person_ids_for_participants(ctx.tx, decision.group_id, neutral)
+        delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now)
+        return RulingRequest(person_ids, due_at)
+    delivery_log.schedule_coordinator_notification_planning(ctx.tx, decision.group_id, ctx.now)
+    uninvolved = facilitators.list_uninvolved_coordinators(decision)
+    return RulingRequest([member.person_id for member in uninvolved], due_at, [member.name for member in uninvolved])
+
+
+def record_ruling(
+    ctx: Context, decision: Decision, ruling: AppealRuling, text: str
+) -> tuple[AppealCase, list[PersonId]]:
+    """Record the ruling on the open appeal. Return that appeal, and who is told.
+
+    Setting the outcome aside suspends the decision's action items and is announced to the group.
+    """
+    appeal = disputes.list_open_cases(ctx.tx, decision)[-1]
+    until = _find_appeal_deadline(ctx, decision)
+    facts = {"disposition": ruling.value, "appeal_until": audit_chain.format_timestamp(until) if until else ""}
+    seq = audit.log_event(ctx, DecisionAudit.APPEAL_DECIDED, decision, facts, answer=text)
+    responder = memberships.get_participant(ctx.tx, ctx.group.id, ctx.membership.participant_number)
+    appeal.record_response(AppealStatus(ruling), responder, seq)
+    if ruling is AppealRuling.CONFIRMED and not disputes.can_appeal_further(ctx.tx, decision):
+        appeal.is_settled = True
+    decision.mark_changed(seq, ctx.now)
+    decision.appeal_until = until
+    recompute_decision_status(ctx, decision, seq)
+    person_ids = _list_appellant_ids(ctx, [appeal])
+    change_notices.add_change_notice(ctx, seq, decision.poll.question, person_ids, speed=Speed.AT_ONCE)
+    if ruling is AppealRuling.SET_ASIDE:
+        announce_changed_outcome(ctx, decision.poll)
+    return appeal, person_ids
+
+
+def suspend_appeal_period(ctx: Context, decision: Decision) -> bool:
+    """Suspend an appeal period for a mediation. Return False if there is none, or it was suspended before."""
+    if decision.appeal_until is None or decision.appeal_suspended_until is not None:
+        return False
+    move_appeal_deadline(ctx, decision, DecisionAudit.APPEAL_PERIOD_SUSPENDED, MAX_SUSPENSION)
+    return True
+
+
+def move_appeal_deadline(ctx: Context, decision: Decision, audit_kind: AuditKind, shift: timedelta) -> None:
+    """Move the end of the suspension and the appeal deadline together, and replan the challengers' reminders."""
+    until = decision.appeal_until and decision.appeal_until + shift
+    facts = {"appeal_until": audit_chain.format_timestamp(until) if until else ""}
+    decision.mark_changed(audit.log_event(ctx, audit_kind, decision, facts), ctx.now)
+    decision.appeal_until = until
+    decision.appeal_suspended_until = (decision.appeal_suspended_until or ctx.now) + shift
+    challengers = [case.appellant_number for case in disputes.list_challenges(ctx, decision)]
+    delivery_log.schedule_participant_notification_planning(ctx.tx, decision.group_id, challengers, ctx.now)
+
+
+def _list_appellant_ids(ctx: Context, cases: Iterable[AppealCase]) -> list[PersonId]:
+    """List who brought these cases. Somebody who has been removed from the group is included."""
+    members = (memberships.find_latest_by_number(ctx.tx, case.group_id, case.appellant_number) for case in cases)
+    return [member.person_id for member in members if member is not None and member.keeps_standing]
+
+
+def _get_undisputed_status(cases: Iterable[AppealCase]) -> DecisionStatus:
+    is_awaiting_acceptance = any(case.is_response_awaiting_acceptance for case in cases)
+    return DecisionStatus.ANSWERED if is_awaiting_acceptance else DecisionStatus.IN_FORCE
+
+
+def _find_appeal_deadline(ctx: Context, decision: Decision) -> datetime | None:
+    """Return the deadline for appealing against a response or ruling made now, or None if there is none.
+
+    During a mediation, the period starts when the suspension ends.
+    """
+    period = group_rules.get_poll_policy(ctx.tx, decision.poll).challenge_period
+    return (
+        outcomes.compute_deadline(max(ctx.now, decision.appeal_suspended_until or ctx.now), period) if period else None
+    )
+
+
+def _compute_ruling_deadline(ctx: Context, stage: AppealStage) -> datetime:
+    return outcomes.compute_deadline(ctx.now, stage.time_limit or DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT)
+
+
+def _add_appeal_case(
+    ctx: Context, decision: Decision, seq: int, level: int, stage: AppealStage, due_at: datetime | None
+) -> None:
+    """Add a challenge (level 0) or an appeal, and schedule a notice to the caller for its deadline."""
+    row = AppealCase(
+        group_id=decision.group_id,
+        decision_id=decision.id,
+        level=level,
+        appeal_body=stage.deciding_body,
+        state=AppealStatus.OPEN if stage.min_supporters == 1 else AppealStatus.GATHERING_SUPPORT,
+        appellant_number=ctx.membership.participant_number,
+        reason_seq=seq,
+        required_supporter_count=stage.min_supporters,
+        due_at=due_at,
+    )
+    ctx.tx.add(row)
+    if due_at is not None and ctx.person.id is not None:
+        delivery_log.schedule_notification_planning(ctx.tx, ctx.person.id, due_at)
+
+
+def recompute_decision_status(ctx: Context, decision: Decision, seq: int) -> None:
+    """Derive a decision's status from all of its challenges and appeals, store it, and refresh its card.
+
+    Different members may be at different stages. Setting a decision aside suspends its action items.
+    Decisions that it superseded are restored if it is no longer adopted. `seq` is the audit entry that
+    caused the change.
+    """
+    cases = disputes.list_current_cases(ctx.tx, decision)
+    pending = [
+        case
+        for case in cases
+        if case.state in (AppealStatus.OPEN, AppealStatus.GATHERING_SUPPORT) and not case.is_settled
+    ]
+    if not cases:  # A ruling that sets the outcome aside ends all cases.
+        status = DecisionStatus.SET_ASIDE
+    elif pending:
+        status = DecisionStatus.APPEALED if any(case.level for case in pending) else DecisionStatus.CHALLENGED
+    else:
+        status = _get_undisputed_status(cases)
+    decision.mark_changed(seq, ctx.now)
+    decision.state = status
+    if status is DecisionStatus.SET_ASIDE:
+        reviewing.suspend_action_items(ctx, decision)
+    outbox.refresh_cards(ctx.tx, "poll card", decision.poll.key)
+    _restore_superseded(ctx, decision)
+
+
+def _restore_superseded(ctx: Context, changed: Decision) -> None:
+    """Put earlier decisions back in force if the decision that superseded them is no longer adopted."""
+    tx = ctx.tx
+    for later in filter(None, (changed, decisions.find_by_number(tx, changed.group_id, changed.number))):
+        earlier = decisions.list_superseded_by(tx, later.id)
+        if not earlier or get_outcome(tx, later.poll).is_adopted:
+            continue
+        for _, (first, *item_decisions) in groupby(earlier, lambda decision: decision.changed_seq):
+            seq = audit.log_event(ctx, DecisionAudit.RESTORED, first, {"previous": later.short_id}, actor=None)
+            for decision in (first, *item_decisions):
+                status = _get_undisputed_status(disputes.list_current_cases(tx, decision))
+                decision.mark_changed(seq, ctx.now)
+                decision.state = status
+                decision.replaced_by_id = None
+            ctx.emit_event(DecisionSuspensionEnded(first.id))
+            announce_changed_outcome(ctx, first.poll)
+            outbox.refresh_cards(tx, "poll card", first.poll.key)
