@@ -133,15 +133,15 @@ def test_wording_that_cases_rule_out_exists() -> None:
 @pytest.mark.parametrize(
     "check",
     [
-        'assert "Kettle on" not in text',
-        'assert f"Kettle on{suffix}" not in text',
-        'assert not any("Kettle on" in post for post in posts)',
-        'assert [post for post in posts if "Kettle on" in post] == []',
-        'assert not re.search("Yes|Kettle on", text)',
-        'assert not simulation.has_message("Kettle on")',
-        'for phrase in ("Yes", "Kettle on"): assert phrase not in text',
+        'assert "Gong rung" not in text',
+        'assert f"Gong rung{suffix}" not in text',
+        'assert not any("Gong rung" in post for post in posts)',
+        'assert [post for post in posts if "Gong rung" in post] == []',
+        'assert not re.search("Yes|Gong rung", text)',
+        'assert not simulation.has_message("Gong rung")',
+        'for phrase in ("Yes", "Gong rung"): assert phrase not in text',
     ],
 )
 def test_vanished_wording_is_found(check: str) -> None:
-    assert list_vanished(SourceFile("test.py", check)) == ["test.py:1: 'Kettle on'"]
-    assert list_vanished(SourceFile("test.py", f'{check}\nsend("/remind Kettle on")')) == []
+    assert list_vanished(SourceFile("test.py", check)) == ["test.py:1: 'Gong rung'"]
+    assert list_vanished(SourceFile("test.py", f'{check}\nsend("/remind Gong rung")')) == []
