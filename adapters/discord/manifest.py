@@ -1,6 +1,6 @@
 """The commands in Discord's picker, with their options and translations.
 
-`_ROWS` chooses the commands and their options. Descriptions and types come from the declarations. Modules and plugins
+`_ROWS` chooses the commands. Their options come from the declarations (see `PickerOption`). Modules and plugins
 add no rows, because Discord cannot vary its picker by channel; `/convenor` runs their commands.
 `command_tree.py` turns this layout into `discord.app_commands` objects.
 """
@@ -28,6 +28,7 @@ from bot.framework.params import (
     DateTimeParam,
     EntityParam,
     LongTextParam,
+    PickerOption,
     TextParam,
     ValueSyntax,
 )
@@ -53,13 +54,12 @@ SETUP_COMMAND: Final = "setup"
 
 @frozen
 class _Row:
-    """A row of the picker, with the names of the parameters that it offers as options."""
+    """A row of the picker."""
 
     name: str
     path: str | None = None
     """The path of its command, if that differs from `name`."""
-    required: tuple[str, ...] = ()
-    optional: tuple[str, ...] = ()
+    has_preview: bool = False
 
 
 _PREVIEW_NAME: Final = Text("preview:").source.removesuffix(":")  # `Text` puts the name into the catalogues.
@@ -68,52 +68,46 @@ PREVIEW_PARAM: Final = Param(
 )
 """The only option that no command declares. The adapter handles it (see `previews.py`)."""
 _ROWS: Final = (
-    _Row(
-        "poll open",
-        required=("question",),
-        optional=("options", "method", "closes", "threshold", "votes", "binding", "preview"),
-    ),
-    _Row("poll list", optional=("state", "search")),
-    _Row("poll show", required=("poll",)),
-    _Row("poll extend", required=("poll", "until", "reason")),
-    _Row("poll close", required=("poll",)),
-    _Row("poll cancel", required=("poll",), optional=("reason",)),
-    _Row("vote", path="poll vote", required=("poll",), optional=("choice", "reason")),
-    _Row("call", required=("question",), optional=("closes", "text", "link", "preview")),
-    _Row("object", path="objection raise", required=("poll", "text"), optional=("item",)),
-    _Row("decision list", optional=("search", "state")),
-    _Row("decision show", required=("decision",)),
-    _Row("action add", required=("text",), optional=("who", "due", "each", "decision")),
-    _Row("action list", optional=("who", "state")),
-    _Row("action show", required=("action",)),
-    _Row("action done", required=("action",), optional=("note",)),
-    _Row("action edit", required=("action",), optional=("text", "due")),
-    _Row("action assign", required=("action", "who")),
-    _Row("action cancel", required=("action",), optional=("reason",)),
-    _Row("rotation show", optional=("rotation",)),
-    _Row("rotation create", required=("role", "every"), optional=("starts", "pool")),
-    _Row("rotation swap", required=("turn", "who")),
-    _Row("rotation decline", required=("turn",), optional=("reason",)),
-    _Row("remind", path="reminder add", required=("text", "when"), optional=("to",)),
+    _Row("poll open", has_preview=True),
+    _Row("poll list"),
+    _Row("poll show"),
+    _Row("poll extend"),
+    _Row("poll close"),
+    _Row("poll cancel"),
+    _Row("vote", path="poll vote"),
+    _Row("call", has_preview=True),
+    _Row("object", path="objection raise"),
+    _Row("decision list"),
+    _Row("decision show"),
+    _Row("action add"),
+    _Row("action list"),
+    _Row("action show"),
+    _Row("action done"),
+    _Row("action edit"),
+    _Row("action assign"),
+    _Row("action cancel"),
+    _Row("rotation show"),
+    _Row("rotation create"),
+    _Row("rotation swap"),
+    _Row("rotation decline"),
+    _Row("remind", path="reminder add"),
     _Row("reminder list"),
-    _Row("reminder cancel", required=("reminder",)),
+    _Row("reminder cancel"),
     _Row("digest show"),
-    _Row("digest schedule", required=("every",), optional=("to",)),
-    _Row("join", path="member join", optional=("stakeholder",)),
-    _Row("away", path="member away", required=("until",), optional=("since",)),
-    _Row("member list", optional=("stakeholder",)),
-    _Row("member add", required=("who",), optional=("stakeholder", "role")),
+    _Row("digest schedule"),
+    _Row("join", path="member join"),
+    _Row("away", path="member away"),
+    _Row("member list"),
+    _Row("member add"),
     _Row("group show"),
     _Row("inbox"),
-    _Row("search", required=("text",)),
+    _Row("search"),
     _Row("new"),
     _Row("settings"),
     _Row("manage"),
     _Row("undo"),
-    _Row("help", optional=("topic",)),
-    _Row(
-        SETUP_COMMAND, path="group create", required=("name",), optional=("rules", "zone", "stakeholders", "language")
-    ),
+    _Row("help"),
+    _Row(SETUP_COMMAND, path="group create"),
 )
 
 
@@ -243,10 +237,11 @@ def _group_by_noun(specs_by_name: Mapping[str, SlashCommandSpec]) -> list[SlashC
 
 
 def _plan_command(row: _Row, signature: CommandSignature) -> SlashCommandSpec:
-    params = {PREVIEW_PARAM.name: PREVIEW_PARAM, **signature.params_by_name}
-    options = tuple(
-        _plan_option(params[name], is_required=name in row.required) for name in (*row.required, *row.optional)
-    )
+    offered = [(param, param.picker) for param in signature.params if param.picker]
+    offered.sort(key=lambda pair: (not pair[1].is_required, pair[1].order))
+    if row.has_preview:
+        offered.append((PREVIEW_PARAM, PickerOption()))
+    options = tuple(_plan_option(param, is_required=picker.is_required) for param, picker in offered)
     name = _localize_command_name(row.name.split()[-1])
     return SlashCommandSpec(name, _localize_text(signature.command.description), signature, options)
 

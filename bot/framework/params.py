@@ -39,6 +39,20 @@ def get_edited_value(argument: V | Cleared | None, current: V | None) -> V | Non
     return current if argument is None else argument
 
 
+@frozen(kw_only=True)
+class PickerOption:
+    """How a platform's command picker offers a parameter. It follows the parameter's type in the declaration.
+
+        reason: Annotated[str, TextParam(description=Text("why")), PickerOption()] = ""
+
+    Without it, a picker offers only the required parameters. Forms and typed lines are not affected.
+    """
+
+    is_required: bool = False
+    order: int = 0
+    """Lower numbers come first, and equal ones as they are declared. Required options precede all others."""
+
+
 class ValueSyntax(Enum):
     """How a value is written in a typed line (docs/reference/grammar.md). Each parameter type has a default."""
 

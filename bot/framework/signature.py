@@ -23,6 +23,7 @@ from bot.framework.params import (
     LongTextParam,
     ParamType,
     PersonParam,
+    PickerOption,
     TextParam,
     ValueSyntax,
 )
@@ -93,6 +94,8 @@ class Param:
     required: bool
     value_type: object = None
     """The Python type of its field, or None for a parameter that the engine adds."""
+    picker: PickerOption | None = None
+    """How a command picker offers it, or None if it does not."""
 
     @cached_property
     def syntax(self) -> ValueSyntax:
@@ -314,7 +317,11 @@ def _make_signature(command: type[Command]) -> CommandSignature:
         if len(param_types) != 1:
             raise TypeError(f"{command.__name__}.{field.name} needs exactly one parameter type")
         required = field.default is MISSING and field.default_factory is MISSING
-        declared.append(Param(field.name.rstrip("_"), field.name, param_types[0], required, annotations[0]))
+        default_picker = PickerOption(is_required=True) if required else None
+        picker = next(
+            (annotation for annotation in annotations if isinstance(annotation, PickerOption)), default_picker
+        )
+        declared.append(Param(field.name.rstrip("_"), field.name, param_types[0], required, annotations[0], picker))
     params = [*declared]
     if command.confirm.when and SKIP_CONFIRMATION_PARAM not in hints:
         params.append(

@@ -7,7 +7,7 @@ from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.dates.rrule import Frequency
 from bot.errors import ParseError
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, NewMenuItem, Permission
-from bot.framework.params import ChoiceParam, Cleared, CustomParam, IntParam, ValueSyntax
+from bot.framework.params import ChoiceParam, Cleared, CustomParam, IntParam, PickerOption, ValueSyntax
 from bot.framework.series import BREAK_PARAM, REMOVED_BREAK_PARAM
 from bot.i18n import Code, Text, join_or
 
@@ -82,7 +82,7 @@ class ScheduleDigest(Command):
             is_clearable=True,
         ),
     ]
-    to: Annotated[DigestAudience, _AUDIENCE_PARAM] = DigestAudience.COORDINATORS
+    to: Annotated[DigestAudience, _AUDIENCE_PARAM, PickerOption()] = DigestAudience.COORDINATORS
 
 
 class PauseDigest(Command):

@@ -20,7 +20,15 @@ from bot.framework.commands import (
     Shortcut,
     SlashCommand,
 )
-from bot.framework.params import BoolParam, ChoiceParam, DateTimeParam, EntityParam, TextParam, ValueSyntax
+from bot.framework.params import (
+    BoolParam,
+    ChoiceParam,
+    DateTimeParam,
+    EntityParam,
+    PickerOption,
+    TextParam,
+    ValueSyntax,
+)
 from bot.framework.series import SeriesEdit
 from bot.i18n import Text
 from commands.reminders.domain import AUTHOR, Audience
@@ -111,7 +119,7 @@ class AddReminder(Command):
 
     text: Annotated[str, _TEXT_PARAM]
     when: Annotated[str, _SCHEDULE_PARAM]
-    to: Annotated[Audience, _AUDIENCE_PARAM] = AUTHOR
+    to: Annotated[Audience, _AUDIENCE_PARAM, PickerOption()] = AUTHOR
 
 
 class ListReminders(Command):

@@ -32,6 +32,7 @@ from bot.framework.params import (
     LongTextParam,
     PersonParam,
     PersonRef,
+    PickerOption,
     TextParam,
     ValueSyntax,
 )
@@ -151,8 +152,9 @@ class CreateRotation(Command):
             date_only=True,
             is_keyword_only=True,
         ),
+        PickerOption(),
     ] = None
-    pool: Annotated[tuple[str, ...], _POOL_PARAM] = ()
+    pool: Annotated[tuple[str, ...], _POOL_PARAM, PickerOption()] = ()
     share: Annotated[TurnSharingRule, _SHARE_PARAM] = TurnSharingRule.EQUAL
     holders: Annotated[int, _HOLDERS_PARAM] = 1
     platform_role: Annotated[tuple[str, ...], _PLATFORM_ROLE_PARAM] = ()
@@ -303,6 +305,7 @@ class ShowRotation(Command):
     rotation: Annotated[
         Rotation | Turn | None,
         EntityParam("rotation or turn", description=Text("the rotation or turn, such as R-1 or T-1"), bare=True),
+        PickerOption(),
     ] = None
     section: Annotated[
         RotationSection | None,
@@ -339,6 +342,7 @@ class DeclineTurn(Command):
             label=_REASON_LABEL,
             max_length=MAX_REASON_LENGTH,
         ),
+        PickerOption(),
     ] = ""
 
 

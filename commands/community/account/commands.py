@@ -15,7 +15,7 @@ from bot.framework.commands import (
     Permission,
     SlashCommand,
 )
-from bot.framework.params import BoolParam, ChoiceParam, IntParam, TextParam, ValueSyntax
+from bot.framework.params import BoolParam, ChoiceParam, IntParam, PickerOption, TextParam, ValueSyntax
 from bot.i18n import Text, verbatim_text
 from bot.parse import preferences
 
@@ -54,6 +54,7 @@ class ShowHelp(Command):
         TextParam(
             description=Text("a help topic or command name"), max_length=60, is_filter=False, has_suggestions=True
         ),
+        PickerOption(),
     ] = ""
 
 

@@ -28,6 +28,7 @@ from bot.framework.params import (
     IntParam,
     ListParam,
     LongTextParam,
+    PickerOption,
     TextParam,
 )
 from bot.framework.series import BREAK_PARAM, REMOVED_BREAK_PARAM
@@ -144,6 +145,7 @@ class CreateGroup(Command):
                 ),
             ),
         ),
+        PickerOption(),
     ] = None
     stakeholders: Annotated[
         tuple[str, ...],
@@ -153,10 +155,11 @@ class CreateGroup(Command):
             max_length=2 * MAX_STAKEHOLDER_NAME_LENGTH + 3,
             allow_user_groups=True,
         ),
+        PickerOption(order=1),
     ] = ()
     quorum: Annotated[QuorumRule | None, QUORUM_PARAM] = None
-    language: Annotated[str, _LANGUAGE_PARAM] = ""
-    zone: Annotated[str, preferences.make_timezone_param(_TIMEZONE_DESCRIPTION, Text("City"))] = ""
+    language: Annotated[str, _LANGUAGE_PARAM, PickerOption(order=2)] = ""
+    zone: Annotated[str, preferences.make_timezone_param(_TIMEZONE_DESCRIPTION, Text("City")), PickerOption()] = ""
     public: Annotated[bool, _PUBLIC_PARAM] = False
     channel: Annotated[
         str,

@@ -31,6 +31,7 @@ from bot.framework.params import (
     LongTextParam,
     PersonParam,
     PersonRef,
+    PickerOption,
     TextParam,
 )
 from bot.i18n import Text
@@ -95,7 +96,7 @@ class JoinGroup(Command):
     example = Text("/join civil society")
     form = FormSpec(Text("Save"), ("stakeholder",))
     entry_points = (SlashCommand("join"), MenuItem(Menu.PAGES))
-    stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM] = None
+    stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM, PickerOption()] = None
     role: Annotated[
         SelfAssignedRoleChoice | None,
         ChoiceParam(
@@ -126,8 +127,8 @@ class AddMembers(Command):
         PersonRef | PlatformUserGroup | tuple[PersonRef, ...],
         PersonParam(description=Text("the people or user group, mentioned with @"), label=Text("Who?"), multiple=True),
     ]
-    stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM] = None
-    role: Annotated[Role, _ROLE_PARAM] = Role.MEMBER
+    stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM, PickerOption()] = None
+    role: Annotated[Role, _ROLE_PARAM, PickerOption()] = Role.MEMBER
     vote: Annotated[bool, _VOTE_PARAM] = True
     region: Annotated[str, _REGION_PARAM] = ""
     affiliation: Annotated[str, _AFFILIATION_PARAM] = ""
@@ -397,7 +398,7 @@ class ListMembers(Command):
     read_only = True
     example = Text("/member list government")
     entry_points = (MenuItem(Menu.MANAGE), Modal())
-    stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM] = None
+    stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM, PickerOption()] = None
     page: Annotated[int, IntParam(description=Text("the page number"), min_value=1, max_value=1000)] = 1
 
 
@@ -430,6 +431,7 @@ class SetAbsence(Command):
             boundary=DayBoundary.FIRST_DAY,
             is_keyword_only=True,
         ),
+        PickerOption(),
     ] = None
     until: Annotated[
         datetime,

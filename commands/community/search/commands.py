@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Annotated
 
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Page, Permission
-from bot.framework.params import TextParam
+from bot.framework.params import PickerOption, TextParam
 from bot.i18n import Text
 
 
@@ -21,4 +21,6 @@ class Search(Command):
     form = FormSpec(Text("Search"), ("text",))
     entry_points = (MenuItem(Menu.MORE), Page("search"))
 
-    text: Annotated[str, TextParam(description=Text("the words to search for"), max_length=200)] = ""
+    text: Annotated[
+        str, TextParam(description=Text("the words to search for"), max_length=200), PickerOption(is_required=True)
+    ] = ""

@@ -19,6 +19,7 @@ from bot.framework.params import (
     HideReasonParam,
     IntParam,
     LongTextParam,
+    PickerOption,
     TextParam,
 )
 from bot.i18n import Text
@@ -95,6 +96,7 @@ class RaiseObjection(Command):
             max_length=20,
             has_suggestions=True,
         ),
+        PickerOption(),
     ] = ""
     kind: Annotated[
         ObjectionKindChoice,

@@ -3,7 +3,7 @@
 from typing import Annotated
 
 from bot.framework.commands import Confirm, ConfirmWhen, FormSpec
-from bot.framework.params import TextParam
+from bot.framework.params import PickerOption, TextParam
 from bot.i18n import Text
 from commands.polls.commands.params import LongReasonParam, PollCommand
 
@@ -50,7 +50,7 @@ class CancelPoll(PollCommand):
         when=ConfirmWhen.IMPLICIT | ConfirmWhen.BATCH,
     )
 
-    reason: LongReasonParam = ""
+    reason: Annotated[LongReasonParam, PickerOption()] = ""
 
 
 class ReopenPoll(PollCommand):

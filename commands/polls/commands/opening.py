@@ -21,6 +21,7 @@ from bot.framework.params import (
     IntParam,
     ListParam,
     LongTextParam,
+    PickerOption,
     TextParam,
     ValueSyntax,
 )
@@ -32,6 +33,8 @@ from commands.polls.commands.params import (
     MAX_OPTIONS,
     MAX_QUESTION_LENGTH,
     SHARE_PATTERN,
+    BackgroundLink,
+    BackgroundText,
     MaxChoicesParam,
     PollTextCommand,
     QuorumParam,
@@ -90,7 +93,7 @@ class NewPollCommand(PollTextCommand):
         ),
     ] = ""
 
-    closes: Annotated[datetime | None, CLOSES_PARAM] = None
+    closes: Annotated[datetime | None, CLOSES_PARAM, PickerOption()] = None
     kind: Annotated[
         str,
         TextParam(
@@ -264,6 +267,7 @@ class OpenPoll(NewPollCommand):
             follows_question=True,
             other_names=("choices", "answers"),
         ),
+        PickerOption(),
     ] = ()
     method: Annotated[
         VotingMethod | None,
@@ -292,6 +296,7 @@ class OpenPoll(NewPollCommand):
             ),
             default_label=Text("Group default"),
         ),
+        PickerOption(),
     ] = None
     opens: Annotated[
         datetime | None,
@@ -305,6 +310,7 @@ class OpenPoll(NewPollCommand):
     closes: Annotated[
         datetime | None,
         replace(CLOSES_PARAM, range_start_param="opens", other_names=("ends", "expires")),
+        PickerOption(order=1),
     ] = None
     every: Annotated[
         SeriesPhrase | None,
@@ -338,6 +344,7 @@ class OpenPoll(NewPollCommand):
                 ("live", VoteVisibilityChoice.OPEN),
             ),
         ),
+        PickerOption(order=3),
     ] = None
     draft: Annotated[
         bool,
@@ -363,6 +370,7 @@ class OpenPoll(NewPollCommand):
             label=Text("Binding result"),
             flags=(("advisory", "no"),),
         ),
+        PickerOption(order=4),
     ] = None
     quorum: QuorumParam = None
     threshold: Annotated[
@@ -375,6 +383,7 @@ class OpenPoll(NewPollCommand):
             list_examples=lambda: (">1/2", "60%", "2/3", "3/4"),
             hint=_THRESHOLD_HINT,
         ),
+        PickerOption(order=2),
     ] = ""
     group_quorum: Annotated[
         Fraction | None,
@@ -506,6 +515,8 @@ class OpenConsensusOrPublicCall(NewPollCommand):
             max_length=MAX_QUESTION_LENGTH,
         ),
     ]
+    text: Annotated[BackgroundText, PickerOption(order=1)] = ""
+    link: Annotated[BackgroundLink, PickerOption(order=2)] = ""
     asks_: Annotated[
         CallTypeChoice,
         ChoiceParam(

@@ -97,6 +97,26 @@ class PollCommand(Command):
     poll: Annotated[Poll, EntityParam("poll", description=Text("the poll, such as P-1"))]
 
 
+BackgroundText = Annotated[
+    str,
+    LongTextParam(
+        description=Text("background information, shown under Details"),
+        label=Text("Background"),
+        max_length=MAX_BACKGROUND_LENGTH,
+        is_keyword_only=True,
+    ),
+]
+BackgroundLink = Annotated[
+    str,
+    TextParam(
+        description=Text("a link to a related document"),
+        label=Text("Link"),
+        max_length=MAX_LINK_LENGTH,
+        syntax=ValueSyntax.LINK,
+    ),
+]
+
+
 class PollTextCommand(Command):
     """Base class of the commands that take a question with its background and link.
 
@@ -112,21 +132,5 @@ class PollTextCommand(Command):
             max_length=MAX_QUESTION_LENGTH,
         ),
     ]
-    text: Annotated[
-        str,
-        LongTextParam(
-            description=Text("background information, shown under Details"),
-            label=Text("Background"),
-            max_length=MAX_BACKGROUND_LENGTH,
-            is_keyword_only=True,
-        ),
-    ] = ""
-    link: Annotated[
-        str,
-        TextParam(
-            description=Text("a link to a related document"),
-            label=Text("Link"),
-            max_length=MAX_LINK_LENGTH,
-            syntax=ValueSyntax.LINK,
-        ),
-    ] = ""
+    text: BackgroundText = ""
+    link: BackgroundLink = ""

@@ -4,7 +4,7 @@ from enum import StrEnum
 from typing import Annotated
 
 from bot.framework.commands import Command, Modal, Page, Permission
-from bot.framework.params import ChoiceParam, TextParam
+from bot.framework.params import ChoiceParam, PickerOption, TextParam
 from bot.i18n import Text
 from commands.polls.commands.params import PageNumberParam, PollCommand
 
@@ -103,6 +103,9 @@ class ListPolls(Command):
                 (PollStatusChoice.CANCELLED, "canceled"),
             ),
         ),
+        PickerOption(),
     ] = None
-    search: Annotated[str, TextParam(description=Text("words to search for in the question"), max_length=100)] = ""
+    search: Annotated[
+        str, TextParam(description=Text("words to search for in the question"), max_length=100), PickerOption()
+    ] = ""
     page: PageNumberParam = 1

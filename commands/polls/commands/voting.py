@@ -13,6 +13,7 @@ from bot.framework.params import (
     LongTextParam,
     PersonParam,
     PersonRef,
+    PickerOption,
     TextParam,
 )
 from bot.i18n import Text
@@ -48,8 +49,9 @@ class CastVote(Command):
             bare=True,
             allow_colons=True,
         ),
+        PickerOption(),
     ]
-    reason: LongReasonParam = ""
+    reason: Annotated[LongReasonParam, PickerOption()] = ""
     for_: Annotated[
         PersonRef | None,
         PersonParam(
