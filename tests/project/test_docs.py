@@ -311,7 +311,7 @@ def test_new_feature_tutorial_works(tmp_path: Path, tests: tuple[str, ...]) -> N
     (tmp_path / "tests/commands/community/memos/__init__.py").touch()
     (tmp_path / "commands/community/memos/__init__.py").write_text('"""Memos."""\n')
     features = tmp_path / "commands" / "__init__.py"
-    features.write_text(features.read_text().replace('    "polls",\n', '    "polls",\n    "general.memos",\n'))
+    features.write_text(features.read_text().replace('    "polls",\n', '    "polls",\n    "community.memos",\n'))
     result = subprocess.run(
         [sys.executable, "-P", "-c", _TUTORIAL_SCRIPT, *tests],
         cwd=tmp_path,
