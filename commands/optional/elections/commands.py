@@ -2,40 +2,18 @@
 
 from datetime import datetime
 from enum import StrEnum
-from typing import Annotated, Final
+from typing import Annotated
 
 from bot.contracts.auth import AuthLevel
-from bot.domain.members import ROLE_ALIASES, GroupProfile
-from bot.framework.commands import (
-    Command,
-    Confirm,
-    ConfirmWhen,
-    FormSpec,
-    Menu,
-    MenuItem,
-    NewMenuItem,
-    Permission,
-)
-from bot.framework.params import (
-    ChoiceParam,
-    DateTimeParam,
-    EntityParam,
-    IntParam,
-    TextParam,
-)
+from bot.domain.members import ROLE_ALIASES
+from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, NewMenuItem, Permission
+from bot.framework.params import ChoiceParam, DateTimeParam, EntityParam, IntParam, TextParam
 from bot.i18n import Text
-from storage.engine.outbox import JobType, format_id_subject
 from storage.polls.polls import Poll
-
-# The kinds of jobs. They are stored in the database, so changing one needs a migration.
-
 
 MAX_SEATS = 25
 ELECTION_JOB_GROUP_ENTITY_TYPE = "group with terms"
 """The entity type that the election jobs take as their subject."""
-EXPIRE_SEAT_OFFERS_JOB: Final = JobType[GroupProfile](
-    "election expire_offers", ELECTION_JOB_GROUP_ENTITY_TYPE, format_subject=format_id_subject, subject_table="group"
-)
 
 _POLL_PARAM = EntityParam("poll", description=Text("the election, such as P-1"))
 

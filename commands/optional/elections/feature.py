@@ -10,14 +10,18 @@ from bot.framework.hooks import ButtonSlot
 from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.optional.elections import commands, jobs, notifications, permissions, resources, selectors
-from commands.optional.elections.handlers import (
-    candidacy,
-    details,
-    nominations,
-    results,
-    vacancies,
+from commands.optional.elections import (
+    commands,
+    handlers,
+    jobs,
+    listeners,
+    notifications,
+    permissions,
+    resources,
+    selectors,
+    summaries,
 )
+from commands.optional.elections.services import vacancies
 from commands.polls.domain.events import BindingPollEnded, BindingPollExtending
 from storage.audit_kinds import ElectionAudit
 from storage.offices import elections
@@ -37,23 +41,23 @@ feature = Feature[UnitOfWork](
             find_obligation=permissions.find_module_obligation,
         ),
     ),
-    commands=collect_handlers(candidacy.router, nominations.router),
-    jobs=(handle_job(commands.EXPIRE_SEAT_OFFERS_JOB, jobs.expire_seat_offers),),
+    commands=collect_handlers(handlers.router),
+    jobs=(handle_job(vacancies.EXPIRE_SEAT_OFFERS_JOB, jobs.expire_seat_offers),),
     resources=resources.RESOURCES,
     entity_lookups=(
         EntityLookup(
             commands.ELECTION_JOB_GROUP_ENTITY_TYPE,
             selectors.get_group_by_id,
             format_id=lambda group: str(group.id),
-            related_details={"poll": details.render_election_details},
+            related_details={"poll": summaries.render_election_details},
         ),
     ),
     listeners=(
-        listen_for(BindingPollEnded, results.open_vote_or_seat_winners),
-        listen_for(BindingPollExtending, candidacy.require_valid_extension),
-        listen_for(MemberLeft, vacancies.refresh_elections_after_membership_change),
-        listen_for(MembersChanged, vacancies.refresh_elections_after_membership_change),
-        listen_for(MembersRemoved, vacancies.refresh_elections_after_membership_change),
+        listen_for(BindingPollEnded, listeners.open_vote_or_seat_winners),
+        listen_for(BindingPollExtending, listeners.require_valid_extension),
+        listen_for(MemberLeft, listeners.refresh_elections_after_membership_change),
+        listen_for(MembersChanged, listeners.refresh_elections_after_membership_change),
+        listen_for(MembersRemoved, listeners.refresh_elections_after_membership_change),
     ),
     hooks=(
         hooks.help_topics_hook({"candidate": "election nominate", "nomination": "election nominate"}),

@@ -6,10 +6,8 @@ from dataclasses import replace
 
 from bot.domain.members import SEAT_OFFER_ACCEPTANCE_PERIOD, GroupProfile, GroupStatus
 from commands.common.context import Context
-from commands.common.offices.elections import (
-    get_latest_election_poll,
-)
-from commands.optional.elections.handlers.vacancies import update_seat_offers
+from commands.common.offices.elections import get_latest_election_poll
+from commands.optional.elections.services import vacancies
 from storage import audit
 from storage.audit_kinds import ElectionAudit
 from storage.members import people
@@ -40,4 +38,4 @@ def expire_seat_offers(ctx: Context, group: GroupProfile) -> None:
                 audit.log_event(
                     ctx, ElectionAudit.OFFER_EXPIRED, poll, {"participant": candidate.participant_number}, actor=None
                 )
-        update_seat_offers(ctx, election)
+        vacancies.update_seat_offers(ctx, election)

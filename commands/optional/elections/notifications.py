@@ -12,13 +12,10 @@ from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.common.offices.elections import (
-    get_latest_election_poll,
-)
+from commands.common.offices.elections import get_latest_election_poll
 from commands.community.groups.commands import SwitchModules
-from commands.optional.elections import views
+from commands.optional.elections import selectors, views
 from commands.optional.elections.commands import ElectedRole, OpenElection
-from commands.optional.elections.selectors import list_winners_who_vacated_seat
 from storage import audit
 from storage.groups import groups
 from storage.members import memberships
@@ -66,14 +63,7 @@ def _list_calls_to_stand(ctx: Context, election: Election) -> Iterable[InboxItem
     member = memberships.find_latest_for_person(tx, election.group_id, ctx.person_id)
     if member is None or not member.is_active or member.role.rank > election.role.rank:
         return
-    own_candidate = next(
-        (
-            candidate
-            for candidate in elections.list_candidates(tx, election.id)
-            if candidate.participant_number == member.participant_number
-        ),
-        None,
-    )
+    own_candidate = selectors.find_candidate(elections.list_candidates(tx, election.id), member.participant_number)
     if own_candidate is None or (
         own_candidate.status == CandidateStatus.NOT_STANDING and not own_candidate.has_unanswered_nomination
     ):
@@ -92,7 +82,9 @@ def _list_vacancy_items(ctx: Context, election: Election) -> Iterator[InboxItem]
         return
     poll = get_latest_election_poll(tx, election.id)
     other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, election.group_id)
-    for leaver, successor in zip(list_winners_who_vacated_seat(tx, election, candidates), offered, strict=False):
+    for leaver, successor in zip(
+        selectors.list_winners_who_vacated_seat(tx, election, candidates), offered, strict=False
+    ):
         deadline = min((successor.offered_at or ctx.now) + SEAT_OFFER_ACCEPTANCE_PERIOD, election.term_ends_at)
         if successor.participant_number == member.participant_number:
             yield views.render_seat_offer(poll, election, deadline, other_group)

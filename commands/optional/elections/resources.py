@@ -9,8 +9,7 @@ from bot.i18n import Text
 from bot.rendering.role_labels import format_role
 from commands.common.context import Context
 from commands.common.offices.elections import get_latest_election_poll
-from commands.optional.elections import commands, schemas, selectors, views
-from commands.optional.elections.handlers.details import list_election_buttons
+from commands.optional.elections import commands, schemas, selectors, summaries, views
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.commands.voting import NominateCandidate
 from storage.members.references import get_person_refs
@@ -64,7 +63,9 @@ def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
             for stage in binding_polls.list_for_election(tx, election.id)
             if stage.opens_at >= ctx.visible_since
         ],
-        actions=[make_action(button, ctx.localize) for button in list_election_buttons(ctx, poll, entries, latest)],
+        actions=[
+            make_action(button, ctx.localize) for button in summaries.list_election_buttons(ctx, poll, entries, latest)
+        ],
     )
 
 

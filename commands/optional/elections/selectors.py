@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.domain.members import GroupProfile
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from storage.members import memberships, people
 from storage.offices import elections
@@ -13,12 +14,16 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
+def find_candidate(candidates: Iterable[Candidate], number: ParticipantNumber) -> Candidate | None:
+    """Return a participant's entry among the candidates, or None."""
+    return next((candidate for candidate in candidates if candidate.participant_number == number), None)
+
+
 def find_own_candidacy(ctx: Context, candidates: Iterable[Candidate]) -> Candidate | None:
     """Return the caller's entry among the candidates, or None."""
     if ctx.membership_or_none is None:
         return None
-    number = ctx.membership.participant_number
-    return next((candidate for candidate in candidates if candidate.participant_number == number), None)
+    return find_candidate(candidates, ctx.membership.participant_number)
 
 
 def list_outgoing_office_holders(tx: UnitOfWork, election: Election) -> list[memberships.Member]:

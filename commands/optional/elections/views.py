@@ -12,17 +12,7 @@ from bot.contracts.interactions import Reply
 from bot.domain.delivery_log import Speed
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem
-from bot.i18n import (
-    Bold,
-    LazyText,
-    Plural,
-    RelativeTime,
-    ShortDateTime,
-    Text,
-    TextArg,
-    join_and,
-    verbatim_text,
-)
+from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, TextArg, join_and, verbatim_text
 from bot.rendering.phrases import (
     ensure_full_stop,
     format_name_or_placeholder,

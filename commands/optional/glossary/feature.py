@@ -9,7 +9,7 @@ from bot.framework.hooks import ButtonSlot
 from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.optional.glossary import commands, handlers, resources, selectors
+from commands.optional.glossary import commands, handlers, resources, selectors, summaries
 from storage.optional import glossary
 from storage.optional.audit_kinds import GlossaryAudit
 from storage.session import UnitOfWork
@@ -39,9 +39,9 @@ feature = Feature[UnitOfWork](
         ),
     ),
     hooks=(
-        hooks.definitions_hook(handlers.list_definitions),
-        hooks.slot_buttons_hook({ButtonSlot.WELCOME: handlers.list_welcome_buttons}),
-        hooks.group_page_section_hook(handlers.list_overview_sections),
+        hooks.definitions_hook(summaries.list_definitions),
+        hooks.slot_buttons_hook({ButtonSlot.WELCOME: summaries.list_welcome_buttons}),
+        hooks.group_page_section_hook(summaries.list_overview_sections),
     ),
     audit_kinds={
         GlossaryAudit.ADDED: OrdinaryAct(Text("Glossary term added")),

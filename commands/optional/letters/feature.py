@@ -9,8 +9,7 @@ from bot.framework.modules import Module
 from bot.framework.resources import Mutation
 from bot.framework.router import collect_handlers
 from bot.i18n import Plural, Text
-from commands.optional.letters import commands, handlers
-from commands.optional.letters.notifications import list_edited_letter_inbox_items
+from commands.optional.letters import commands, handlers, notifications
 from commands.polls.commands.voting import SignLetter
 from storage.audit_kinds import PollAudit
 from storage.polls import polls, signatures
@@ -36,7 +35,9 @@ feature = Feature[UnitOfWork](
     ),
     hooks=(
         hooks.help_topics_hook({"sign-on letter": "signature"}),
-        hooks.make_inbox_hook(list_edited_letter_inbox_items, precheck=(signatures.OPEN_LETTER_INBOX_QUERY,)),
+        hooks.make_inbox_hook(
+            notifications.list_edited_letter_inbox_items, precheck=(signatures.OPEN_LETTER_INBOX_QUERY,)
+        ),
     ),
     audit_kinds={
         PollAudit.SIGNED: OrdinaryAct(Text("Letter signed"), visibility=AuditVisibility.PUBLIC),

@@ -11,10 +11,7 @@ from bot.errors import CommandError, ErrorCode
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Text
-from bot.rendering.phrases import (
-    join_lines,
-    join_sentences,
-)
+from bot.rendering.phrases import join_lines, join_sentences
 from commands.optional.letters.commands import VerifySignature
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.commands.voting import SigningCapacityChoice, SignLetter

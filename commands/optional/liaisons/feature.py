@@ -10,9 +10,17 @@ from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.optional.liaisons import commands, jobs, notifications, resources, selectors, summaries
-from commands.optional.liaisons.handlers import mediation, requests, show, transitions
-from commands.optional.liaisons.handlers.transitions import FOLLOW_UP_JOB
+from commands.optional.liaisons import (
+    commands,
+    handlers,
+    jobs,
+    listeners,
+    notifications,
+    resources,
+    selectors,
+    summaries,
+)
+from commands.optional.liaisons.services import transitions
 from commands.optional.subgroups.commands import ApplyToParentGroup
 from storage.optional import liaisons, subgroups
 from storage.optional.audit_kinds import LiaisonAudit
@@ -31,9 +39,9 @@ feature = Feature[UnitOfWork](
             record_queries=(*liaisons.RECORD_QUERIES, *subgroups.RECORD_QUERIES),
         ),
     ),
-    commands=collect_handlers(requests.router, show.router, mediation.router),
+    commands=collect_handlers(handlers.router),
     resources=resources.RESOURCES,
-    jobs=(handle_job(FOLLOW_UP_JOB, jobs.lapse_offer_or_send_reminder),),
+    jobs=(handle_job(transitions.FOLLOW_UP_JOB, jobs.lapse_offer_or_send_reminder),),
     entity_lookups=(
         EntityLookup(
             "liaison",
@@ -55,9 +63,9 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(transitions.RESPONSE_CARD_KIND, notifications.render_response_message),
     ),
     listeners=(
-        listen_for(ParticipantErasing, transitions.refresh_erased_members_offers),
-        listen_for(MemberLeft, requests.withdraw_departed_members_offers),
-        listen_for(GroupClosing, requests.withdraw_or_decline_closing_groups_requests),
+        listen_for(ParticipantErasing, listeners.refresh_erased_members_offers),
+        listen_for(MemberLeft, listeners.withdraw_departed_members_offers),
+        listen_for(GroupClosing, listeners.withdraw_or_decline_closing_groups_requests),
     ),
     hooks=(
         hooks.open_request_count_hook(liaisons.OPEN_REQUEST_COUNT_QUERY),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from commands.common.context import Context
-from commands.optional.liaisons.handlers import transitions
+from commands.optional.liaisons.services import transitions
 from storage.optional.liaisons import LiaisonEventKind, LiaisonSide, LiaisonStatus
 
 

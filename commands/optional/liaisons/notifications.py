@@ -18,10 +18,8 @@ from bot.framework.summaries import SummaryContext
 from bot.i18n import verbatim_text
 from bot.rendering.phrases import join_lines, with_group_name
 from commands.common.context import Context
-from commands.optional.liaisons import views
-from commands.optional.liaisons.domain import DUE_SOON_OR_RECENT_CHANGE_PERIOD
-from commands.optional.liaisons.permissions import list_allowed_buttons
-from commands.optional.liaisons.selectors import make_liaison_view
+from commands.optional.liaisons import domain, permissions, selectors, views
+from commands.optional.liaisons.views import LiaisonRequestView
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.optional import liaisons
@@ -43,9 +41,9 @@ def list_liaison_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         ids = {side.request_id for side, _ in requests}
         return liaisons.list_request_sides(tx, *ids), liaisons.list_events(tx, *ids)
 
-    def make_view(side: LiaisonSide) -> views.LiaisonRequestView:
+    def make_view(side: LiaisonSide) -> LiaisonRequestView:
         parties, events = load_details()
-        return make_liaison_view(tx, side, ctx.now, loaded_sides=parties, loaded_events=events)
+        return selectors.make_liaison_view(tx, side, ctx.now, loaded_sides=parties, loaded_events=events)
 
     return islice(
         filter(
@@ -60,13 +58,13 @@ def list_liaison_inbox_items(ctx: Context) -> Iterable[InboxItem]:
 
 
 def _get_new_window(ctx: Context) -> timedelta:
-    return NEW_ITEM_NOTIFICATION_WINDOW if ctx.is_planning_notifications else DUE_SOON_OR_RECENT_CHANGE_PERIOD
+    return NEW_ITEM_NOTIFICATION_WINDOW if ctx.is_planning_notifications else domain.DUE_SOON_OR_RECENT_CHANGE_PERIOD
 
 
 def _make_inbox_item(
     ctx: Context,
     side: LiaisonSide,
-    make_view: Callable[[LiaisonSide], views.LiaisonRequestView],
+    make_view: Callable[[LiaisonSide], LiaisonRequestView],
     *,
     is_responsible: bool,
 ) -> InboxItem | None:
@@ -82,7 +80,7 @@ def _make_inbox_item(
     is_offered = is_offered and people.is_email_only(tx, ctx.person_id)
     is_urgent = (
         state in (LiaisonStatus.WAITING, LiaisonStatus.DISPUTED)
-        or request.due_at <= now + DUE_SOON_OR_RECENT_CHANGE_PERIOD
+        or request.due_at <= now + domain.DUE_SOON_OR_RECENT_CHANGE_PERIOD
     )
     must_respond = request.needs_response and request.assigned_group_id == group_id and is_urgent
     must_review = is_sender and state == LiaisonStatus.ANSWERED
@@ -112,7 +110,7 @@ def _make_inbox_item(
             )
         )
         text = views.format_response_needed_notice(view) if must_respond else views.format_event_notice(view, last)
-        buttons = tuple(list_allowed_buttons(group_ctx, side)[: 4 if must_respond else 2])
+        buttons = tuple(permissions.list_allowed_buttons(group_ctx, side)[: 4 if must_respond else 2])
         due = request.due_at if must_respond else None
     elif is_recent and by_others and not is_bystander:
         text = views.format_event_notice(view, last)
@@ -155,7 +153,7 @@ def list_response_email_updates(context: SummaryContext[UnitOfWork]) -> Iterable
     ):
         return
     for side in changed:
-        view = make_liaison_view(tx, side, context.now, with_events=True)
+        view = selectors.make_liaison_view(tx, side, context.now, with_events=True)
         for event_view in view.events:
             if (
                 event_view.event.kind == LiaisonEventKind.RESPONDED
@@ -177,15 +175,13 @@ def list_response_email_updates(context: SummaryContext[UnitOfWork]) -> Iterable
                 )
 
 
-def _find_channel_view(
-    context: MessageContext[UnitOfWork], key: str
-) -> tuple[views.LiaisonRequestView, UserLocale] | None:
+def _find_channel_view(context: MessageContext[UnitOfWork], key: str) -> tuple[LiaisonRequestView, UserLocale] | None:
     """Return the request as the channel's group sees it, with that group's locale."""
     group = groups.find_by_channel(context.tx, context.address)
     side = liaisons.find_by_key(context.tx, group.id, key) if group else None
     if group is None or side is None:
         return None
-    return make_liaison_view(context.tx, side, context.now, with_events=True), group.locale
+    return selectors.make_liaison_view(context.tx, side, context.now, with_events=True), group.locale
 
 
 def render_offer_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:

@@ -13,16 +13,8 @@ from bot.framework.signature import get_signature
 from bot.i18n import ShortDay, Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from commands.optional.liaisons import views
+from commands.optional.liaisons import domain, selectors, views
 from commands.optional.liaisons.commands import ListLiaisonRequests
-from commands.optional.liaisons.domain import (
-    MAX_DAILY_REQUESTS_PER_RECIPIENT,
-    MAX_EVENTS_PER_REQUEST,
-    MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT,
-    WEEK,
-    WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED,
-)
-from commands.optional.liaisons.selectors import find_offering_member, make_liaison_view_for_caller
 from storage.optional import liaisons, subgroups
 from storage.optional.liaisons import LiaisonSide, LiaisonStatus
 from storage.optional.subgroups import LiaisonTargetGroup
@@ -32,7 +24,7 @@ _MAX_OFFERS_SCANNED = 1000
 
 def _make_status_error(ctx: Context, side: LiaisonSide, text: Text) -> CommandError:
     """Make an error that includes the request's status, which tells who has to act next."""
-    status = views.format_status(make_liaison_view_for_caller(ctx, side))
+    status = views.format_status(selectors.make_liaison_view_for_caller(ctx, side))
     return CommandError(
         Text("{notice} {sentence}", notice=text, sentence=status), buttons=(views.make_details_button(side),)
     )
@@ -73,7 +65,7 @@ def require_assigned_to_callers_group(ctx: Context, side: LiaisonSide) -> None:
 
 def require_below_event_limit(ctx: Context, side: LiaisonSide) -> None:
     """Check that the request's history has not reached `MAX_EVENTS_PER_REQUEST`."""
-    if len(liaisons.list_events(ctx.tx, side.request_id)) >= MAX_EVENTS_PER_REQUEST:
+    if len(liaisons.list_events(ctx.tx, side.request_id)) >= domain.MAX_EVENTS_PER_REQUEST:
         raise CommandError(Text("This request has reached the maximum number of updates. Close it and send a new one."))
 
 
@@ -98,7 +90,7 @@ def require_can_claim(ctx: Context, side: LiaisonSide) -> None:
     """
     request = side.request
     if request.helper_number:
-        if request.state != LiaisonStatus.OFFERED or find_offering_member(ctx.tx, side) is None:
+        if request.state != LiaisonStatus.OFFERED or selectors.find_offering_member(ctx.tx, side) is None:
             raise CommandError(Text("This offer is no longer available."))
         if _is_callers_offer(ctx, side):
             raise CommandError(Text("You cannot request your own offer."))
@@ -141,7 +133,7 @@ def require_can_dispute_response(ctx: Context, side: LiaisonSide) -> None:
     """
     require_can_accept_response(ctx, side)
     require_below_event_limit(ctx, side)
-    if make_liaison_view_for_caller(ctx, side).is_assigned_group_closed:
+    if selectors.make_liaison_view_for_caller(ctx, side).is_assigned_group_closed:
         raise CommandError(Text("The group has been closed."), buttons=(views.make_details_button(side),))
     if side.request.state == LiaisonStatus.DISPUTED:
         raise _make_status_error(
@@ -172,15 +164,17 @@ def would_request_be_unsolicited(ctx: Context, other: LiaisonTargetGroup) -> boo
     """
     if other.is_related_or_joined:
         return False
-    recent = liaisons.list_between_groups(ctx.tx, ctx.group.id, other.group.id, MAX_DAILY_REQUESTS_PER_RECIPIENT)
+    recent = liaisons.list_between_groups(ctx.tx, ctx.group.id, other.group.id, domain.MAX_DAILY_REQUESTS_PER_RECIPIENT)
     if not recent:
         return not liaisons.list_between_groups(ctx.tx, other.group.id, ctx.group.id, 1)
     return (
         recent[0].is_unsolicited
         or recent[0].request.state == LiaisonStatus.DECLINED
-        or any(side.request.state == LiaisonStatus.DECLINED and side.changed_at > ctx.now - WEEK for side in recent)
-        or [side.request.state for side in recent[:WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED]]
-        == [LiaisonStatus.WITHDRAWN] * WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED
+        or any(
+            side.request.state == LiaisonStatus.DECLINED and side.changed_at > ctx.now - domain.WEEK for side in recent
+        )
+        or [side.request.state for side in recent[: domain.WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED]]
+        == [LiaisonStatus.WITHDRAWN] * domain.WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED
     )
 
 
@@ -196,18 +190,18 @@ def require_can_send(ctx: Context, other: LiaisonTargetGroup) -> None:
     group = other.group
     require_subgroup_mandate_not_ended(ctx, group.id)
     buttons = (button_for(Text("View liaison requests"), ListLiaisonRequests, sender_id),)
-    if liaisons.count_unclaimed_from_group(tx, sender_id, group.id) >= MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT:
+    if liaisons.count_unclaimed_from_group(tx, sender_id, group.id) >= domain.MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT:
         text = Text(
             "Your group already has {maximum} requests pending with {group}. Withdraw one, or wait until"
             " that group acts on one.",
-            maximum=MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT,
+            maximum=domain.MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT,
             group=group.name,
         )
         raise CommandError(text, buttons=buttons)
-    recent = liaisons.list_between_groups(tx, sender_id, group.id, MAX_DAILY_REQUESTS_PER_RECIPIENT)
+    recent = liaisons.list_between_groups(tx, sender_id, group.id, domain.MAX_DAILY_REQUESTS_PER_RECIPIENT)
     if (
         ctx.registry.enforces_quotas
-        and len(recent) == MAX_DAILY_REQUESTS_PER_RECIPIENT
+        and len(recent) == domain.MAX_DAILY_REQUESTS_PER_RECIPIENT
         and recent[-1].received_at >= get_quota_day_start(ctx)
     ):
         raise CommandError(Text("Your group has reached the daily limit for liaison requests. Try again tomorrow."))
@@ -220,7 +214,7 @@ def require_can_send(ctx: Context, other: LiaisonTargetGroup) -> None:
         )
         raise CommandError(text, buttons=buttons)
     ended = [side.changed_at for side in recent if not side.is_open]
-    if ended and (allowed_at := max(ended) + WEEK) > ctx.now:
+    if ended and (allowed_at := max(ended) + domain.WEEK) > ctx.now:
         raise CommandError(
             Text(
                 "You can send another request to {group} from {day}.",
@@ -228,7 +222,7 @@ def require_can_send(ctx: Context, other: LiaisonTargetGroup) -> None:
                 day=ShortDay(allowed_at),
             )
         )
-    if liaisons.count_unsolicited(tx, group.id, ctx.now - WEEK) >= MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT:
+    if liaisons.count_unsolicited(tx, group.id, ctx.now - domain.WEEK) >= domain.MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT:
         text = Text(
             "{group} has reached its weekly limit for requests from groups that are not linked to it. Try"
             " again next week, or become a member of that group first.",
@@ -247,27 +241,30 @@ def require_can_offer_to_related_groups(ctx: Context, helper_number: Participant
         side
         for is_open in (True, False)
         for side in liaisons.list_requests(
-            ctx.tx, sender_id, _MAX_OFFERS_SCANNED if is_open else MAX_DAILY_REQUESTS_PER_RECIPIENT, is_open=is_open
+            ctx.tx,
+            sender_id,
+            _MAX_OFFERS_SCANNED if is_open else domain.MAX_DAILY_REQUESTS_PER_RECIPIENT,
+            is_open=is_open,
         )
         if side.request.is_offer and side.request.sender_group_id == sender_id
     ]
     own = [side for side in posted if side.request.helper_number == helper_number]
-    if sum(side.request.state == LiaisonStatus.OFFERED for side in own) >= MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT:
+    if sum(side.request.state == LiaisonStatus.OFFERED for side in own) >= domain.MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT:
         text = Text(
             "Your group already has {maximum} liaison requests waiting for a related group to claim them."
             " Withdraw one before sending another.",
-            maximum=MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT,
+            maximum=domain.MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT,
         )
         if helper_number:
             text = Text(
                 "You already have {maximum} open offers. Withdraw one before posting another.",
-                maximum=MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT,
+                maximum=domain.MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT,
             )
         raise CommandError(text, buttons=(button_for(Text("View liaison requests"), ListLiaisonRequests, sender_id),))
     day_start = get_quota_day_start(ctx)
     if ctx.registry.enforces_quotas and (
-        sum(side.request.sent_at >= day_start for side in own) >= MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT
-        or sum(side.request.sent_at >= day_start for side in posted) >= MAX_DAILY_REQUESTS_PER_RECIPIENT
+        sum(side.request.sent_at >= day_start for side in own) >= domain.MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT
+        or sum(side.request.sent_at >= day_start for side in posted) >= domain.MAX_DAILY_REQUESTS_PER_RECIPIENT
     ):
         raise CommandError(
             Text("The daily limit for offers has been reached. Try again tomorrow.")

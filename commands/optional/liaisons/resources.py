@@ -11,14 +11,8 @@ from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Mutation, Query, list_after_cursor, make_action
 from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
-from commands.optional.liaisons import commands, schemas, views
-from commands.optional.liaisons.permissions import list_allowed_buttons
-from commands.optional.liaisons.selectors import (
-    MAX_REQUESTS_COUNTED_IN_TOTALS,
-    list_liaison_views_for_caller,
-    list_visible_requests,
-    make_liaison_view_for_caller,
-)
+from commands.optional.liaisons import commands, permissions, schemas, selectors, views
+from commands.optional.liaisons.views import LiaisonRequestView
 
 _NO_LIMIT = 2**31 - 1
 
@@ -30,12 +24,12 @@ def list_requests(
 ) -> schemas.LiaisonRequestPage:
     """List the open requests in the order of their due dates, or the closed ones, latest first."""
     limit = _NO_LIMIT if filters.cursor else PAGE_SIZE + 1
-    listed = list_visible_requests(ctx, is_open=not filters.closed, limit=limit)
+    listed = selectors.list_visible_requests(ctx, is_open=not filters.closed, limit=limit)
     rows = list_after_cursor(listed, filters.cursor, lambda side: side.number)
-    open_rows = list_visible_requests(ctx, is_open=True, limit=MAX_REQUESTS_COUNTED_IN_TOTALS)
+    open_rows = selectors.list_visible_requests(ctx, is_open=True, limit=selectors.MAX_REQUESTS_COUNTED_IN_TOTALS)
     new = button_for(Text("New liaison request"), commands.SendLiaisonRequest, ctx.group.id)
     return schemas.LiaisonRequestPage(
-        items=[_make_list_item(ctx, view) for view in list_liaison_views_for_caller(ctx, rows[:PAGE_SIZE])],
+        items=[_make_list_item(ctx, view) for view in selectors.list_liaison_views_for_caller(ctx, rows[:PAGE_SIZE])],
         next_cursor=str(rows[PAGE_SIZE - 1].number) if rows[PAGE_SIZE:] else None,
         open_count=len(open_rows),
         overdue_count=sum(row.is_overdue(ctx.now) for row in open_rows),
@@ -47,7 +41,7 @@ def list_requests(
 
 def get_request(ctx: Context, command: commands.ShowLiaisonRequest) -> schemas.LiaisonRequest:
     """Get a liaison request with its history."""
-    view = make_liaison_view_for_caller(ctx, command.request, with_events=True)
+    view = selectors.make_liaison_view_for_caller(ctx, command.request, with_events=True)
     return schemas.LiaisonRequest(
         **dict(_make_list_item(ctx, view)),
         events=[
@@ -58,11 +52,13 @@ def get_request(ctx: Context, command: commands.ShowLiaisonRequest) -> schemas.L
             )
             for entry in view.events
         ],
-        actions=[make_action(button, ctx.localize) for button in list_allowed_buttons(ctx, command.request)],
+        actions=[
+            make_action(button, ctx.localize) for button in permissions.list_allowed_buttons(ctx, command.request)
+        ],
     )
 
 
-def _make_list_item(ctx: Context, view: views.LiaisonRequestView) -> schemas.LiaisonRequestListItem:
+def _make_list_item(ctx: Context, view: LiaisonRequestView) -> schemas.LiaisonRequestListItem:
     side = view.side
     request = side.request
     # A group that passed a request on learns nothing of what happened afterwards.

@@ -2,21 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
 
 from bot.contracts.interactions import Suggestion, SystemActor
+from bot.domain.notifications import MemberState
 from bot.errors import not_found_error
 from bot.framework.feature import SuggestionFilter, accept_all_entities
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Code, LazyText, Text, verbatim_text
 from bot.i18n.input_words import make_keyword_set
+from bot.ids import PersonId
 from bot.parse.tokenizer import parse_short_id_number
-from bot.rendering.phrases import ensure_full_stop, prevent_url_autolinking, with_badge
+from bot.rendering.phrases import ensure_full_stop, mark_essential, prevent_url_autolinking, with_badge
 from commands.common.context import Context
 from commands.optional.liaisons import views
 from commands.optional.liaisons.views import LiaisonEventView, LiaisonRequestView
 from commands.polls.selectors.outcome import get_outcome
+from storage.account import notifications, reach
 from storage.db.normalize import filter_matches, normalize_name
 from storage.members import memberships, people
 from storage.members.memberships import Member
@@ -143,23 +146,7 @@ def make_liaison_view(
         for party in loaded_sides or liaisons.list_request_sides(tx, side.request_id)
         if party.request_id == side.request_id
     }
-    known: set[int | None] = {side.group_id}
-    if not public:
-        known |= {
-            side.from_group_id,
-            *(party.group_id for party in parties.values() if party.from_group_id == side.group_id),
-        }
-        if parties.keys() - known:
-            related = tx.read_once(
-                (make_liaison_view, side.group_id),
-                lambda: subgroups.list_related_groups(tx, side.group_id),
-            )
-            known |= {group.id for group in related}
-    names = {
-        party.group_id: verbatim_text(party.group.name)
-        for party in parties.values()
-        if party.group_id in known or party.was_public(now)
-    }
+    names = _get_visible_group_names(tx, side, parties, now, public=public)
     text = request.text
     if side.is_unsolicited:  # Any group can call itself "Board of ICANN".
         names[request.sender_group_id] = with_badge(
@@ -192,6 +179,28 @@ def make_liaison_view(
     )
 
 
+def _get_visible_group_names(
+    tx: UnitOfWork, side: LiaisonSide, parties: Mapping[int, LiaisonSide], now: datetime, *, public: bool
+) -> dict[int, LazyText]:
+    known: set[int | None] = {side.group_id}
+    if not public:
+        known |= {
+            side.from_group_id,
+            *(party.group_id for party in parties.values() if party.from_group_id == side.group_id),
+        }
+        if parties.keys() - known:
+            related = tx.read_once(
+                (make_liaison_view, side.group_id),
+                lambda: subgroups.list_related_groups(tx, side.group_id),
+            )
+            known |= {group.id for group in related}
+    return {
+        party.group_id: verbatim_text(party.group.name)
+        for party in parties.values()
+        if party.group_id in known or party.was_public(now)
+    }
+
+
 def _make_event_view(
     tx: UnitOfWork, event: LiaisonEvent, party: LiaisonSide | None, side: LiaisonSide, *, public: bool
 ) -> LiaisonEventView:
@@ -216,4 +225,30 @@ def list_visible_requests(ctx: Context, *, is_open: bool, limit: int, offset: in
     """List the group's open or finished requests that the caller may see."""
     return liaisons.list_requests(
         ctx.tx, ctx.group.id, limit, offset, ctx.visible_since, is_open=is_open, public=ctx.sees_only_public_content
+    )
+
+
+def list_responsible_people(tx: UnitOfWork, side: LiaisonSide, group_id: int) -> list[PersonId]:
+    """List a group's facilitators, and its member who has claimed the request."""
+    request = side.request
+    claimant = (
+        notifications.list_person_ids_for_participants(tx, group_id, [request.claimant_number])
+        if request.assigned_group_id == group_id and request.claimant_number is not None
+        else []
+    )
+    return [*{member.person_id for member in memberships.list_facilitators(tx, group_id)}.union(claimant)]
+
+
+def find_reach_warning(ctx: Context, side: LiaisonSide) -> LazyText | None:
+    """Return a warning if nobody in the other group hears of a request. It names none of that group's members."""
+    other_id = side.request.assigned_group_id
+    if other_id is None or other_id == side.group_id:
+        other_id = side.request.sender_group_id
+    if other_id == side.group_id:
+        return None
+    states = reach.get_member_states(ctx.tx, other_id, ctx.now, list_responsible_people(ctx.tx, side, other_id))
+    if {MemberState.DIRECT, MemberState.MENTION}.intersection(states.values()):
+        return None
+    return mark_essential(
+        Text("No one who handles the other group’s requests can be reached. Contact them in another way.")
     )

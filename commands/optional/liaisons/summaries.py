@@ -8,13 +8,7 @@ from bot.domain.schemas import OverviewEntry, OverviewSection
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
-from commands.optional.liaisons import views
-from commands.optional.liaisons.selectors import (
-    MAX_REQUESTS_COUNTED_IN_TOTALS,
-    list_liaison_views_for_caller,
-    list_visible_requests,
-    make_liaison_view,
-)
+from commands.optional.liaisons import selectors, views
 from storage.optional import liaisons
 from storage.session import UnitOfWork
 
@@ -26,8 +20,8 @@ def list_overview_sections(ctx: Context) -> Iterable[OverviewSection]:
     """Yield the first open requests for the group's page, if the group has any requests."""
     if ctx.tx.count_open_items(ctx.group.id, liaisons.OPEN_REQUEST_COUNT_QUERY).liaison_request_count is None:
         return
-    open_requests = list_visible_requests(ctx, is_open=True, limit=MAX_REQUESTS_COUNTED_IN_TOTALS)
-    if not open_requests and not list_visible_requests(ctx, is_open=False, limit=1):
+    open_requests = selectors.list_visible_requests(ctx, is_open=True, limit=selectors.MAX_REQUESTS_COUNTED_IN_TOTALS)
+    if not open_requests and not selectors.list_visible_requests(ctx, is_open=False, limit=1):
         return
     yield OverviewSection(
         title=ctx.localize(Text("Liaison requests")),
@@ -37,7 +31,9 @@ def list_overview_sections(ctx: Context) -> Iterable[OverviewSection]:
                 note=ctx.localize(views.format_status(view)),
                 page=view.side.short_id,
             )
-            for view in list_liaison_views_for_caller(ctx, open_requests[: views.MAX_REQUESTS_OR_EVENTS_IN_PREVIEW])
+            for view in selectors.list_liaison_views_for_caller(
+                ctx, open_requests[: views.MAX_REQUESTS_OR_EVENTS_IN_PREVIEW]
+            )
         ],
         summary=ctx.localize(views.format_totals(open_requests, ctx.now)),
         page="requests",
@@ -51,7 +47,7 @@ def summarize_pending_requests(context: SummaryContext[UnitOfWork]) -> Iterable[
     """
     for side in liaisons.list_requests(context.tx, context.group.id, MAX_REQUESTS_ON_PINNED_CARD, is_open=True):
         if side.request.needs_response and not side.is_unsolicited:
-            text = views.format_pinned_card_line(make_liaison_view(context.tx, side, context.now))
+            text = views.format_pinned_card_line(selectors.make_liaison_view(context.tx, side, context.now))
             yield SummaryItem(
                 side.request.due_at,
                 text,

@@ -6,39 +6,17 @@ Every group reads the same sentences, with its own short ids and the names that 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import partial, reduce
 from typing import Final
 
-from bot.blocks import (
-    Block,
-    Button,
-    ButtonRow,
-    Footnote,
-    Heading,
-    ListItem,
-    Paragraph,
-    StatusLine,
-    Tone,
-    to_blocks,
-)
-from bot.framework.calls import SELECTED, button_for, select_for
+from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, ListItem, Paragraph, StatusLine, Tone, to_blocks
+from bot.framework.calls import SELECTED, button_for, page_button_for, select_for
 from bot.frozen import frozen
 from bot.i18n import Bold, DueDate, LazyText, Plural, ShortDay, Text, verbatim_text
 from bot.rendering.phrases import ensure_full_stop, join_lines, with_label
-from commands.optional.liaisons.commands import (
-    AcceptResponse,
-    ClaimLiaisonRequest,
-    DeclineLiaisonRequest,
-    DisputeResponse,
-    OfferHelp,
-    ReferLiaisonRequest,
-    RequestLiaisonMediation,
-    RespondToLiaisonRequest,
-    ShowLiaisonRequest,
-    WithdrawLiaisonRequest,
-)
+from commands.optional.liaisons import commands
 from storage.optional.liaisons import LiaisonEvent, LiaisonEventKind, LiaisonSide, LiaisonStatus
 
 _EXCERPT_LENGTH: Final = 100
@@ -46,6 +24,10 @@ _EXCERPT_LENGTH: Final = 100
 MAX_REQUESTS_OR_EVENTS_IN_PREVIEW: Final = 5
 """The number of requests on the group's page, and of events in a chat reply."""
 _ANONYMOUS_GROUP: Final = Text("Another group")
+
+NOT_PUBLIC_NOTE: Final = Text(
+    "This request will not appear on the recipient’s public page, because your group does not have a public page."
+)
 
 
 @frozen
@@ -96,6 +78,7 @@ def format_menu_label(side: LiaisonSide) -> LazyText:
 
 
 # Status
+
 
 STATUS_LABELS: Final[Mapping[LiaisonStatus, tuple[Text, Tone]]] = {
     LiaisonStatus.OFFERED: (Text("Unclaimed", context="request"), Tone.OPEN),
@@ -215,40 +198,40 @@ def format_event(view: LiaisonRequestView, event_view: LiaisonEventView) -> Lazy
 
 def make_details_button(side: LiaisonSide) -> Button:
     """Make the button that shows a request."""
-    return button_for(Text("Details"), partial(ShowLiaisonRequest, request=side), side.group_id)
+    return button_for(Text("Details"), partial(commands.ShowLiaisonRequest, request=side), side.group_id)
 
 
 def make_respond_button(side: LiaisonSide) -> Button:
     """Make the button that responds to a request."""
-    return button_for(Text("Respond"), partial(RespondToLiaisonRequest, request=side), side.group_id)
+    return button_for(Text("Respond"), partial(commands.RespondToLiaisonRequest, request=side), side.group_id)
 
 
 def make_claim_button(side: LiaisonSide) -> Button:
     """Make the button that claims an open request, or requests help that is on offer."""
     label = Text("Request this") if side.request.helper_number else Text("Claim request")
-    return button_for(label, partial(ClaimLiaisonRequest, request=side), side.group_id)
+    return button_for(label, partial(commands.ClaimLiaisonRequest, request=side), side.group_id)
 
 
 def make_offer_help_button(group_id: int) -> Button:
     """Make the button that opens the form for an offer of help."""
-    return button_for(Text("Offer help"), OfferHelp, group_id)
+    return button_for(Text("Offer help"), commands.OfferHelp, group_id)
 
 
 def make_mediation_button(side: LiaisonSide) -> Button:
     """Make the button that asks for a mediator in a dispute."""
-    return button_for(Text("Request mediation"), partial(RequestLiaisonMediation, request=side), side.group_id)
+    return button_for(Text("Request mediation"), partial(commands.RequestLiaisonMediation, request=side), side.group_id)
 
 
 def make_all_request_buttons(side: LiaisonSide) -> tuple[Button, ...]:
     """Make a button for each action on a request, commonest first. The guards decide which are shown."""
     return (
         make_claim_button(side),
-        button_for(Text("Accept response"), partial(AcceptResponse, request=side), side.group_id),
-        button_for(Text("Dispute response"), partial(DisputeResponse, request=side), side.group_id),
+        button_for(Text("Accept response"), partial(commands.AcceptResponse, request=side), side.group_id),
+        button_for(Text("Dispute response"), partial(commands.DisputeResponse, request=side), side.group_id),
         make_respond_button(side),
-        button_for(Text("Decline request"), partial(DeclineLiaisonRequest, request=side), side.group_id),
-        button_for(Text("Refer request"), partial(ReferLiaisonRequest, request=side), side.group_id),
-        button_for(Text("Withdraw"), partial(WithdrawLiaisonRequest, request=side), side.group_id),
+        button_for(Text("Decline request"), partial(commands.DeclineLiaisonRequest, request=side), side.group_id),
+        button_for(Text("Refer request"), partial(commands.ReferLiaisonRequest, request=side), side.group_id),
+        button_for(Text("Withdraw"), partial(commands.WithdrawLiaisonRequest, request=side), side.group_id),
     )
 
 
@@ -410,8 +393,21 @@ def render_request_list(
         options = ((format_menu_label(view.side), view.side.key) for view in request_views)
         yield select_for(
             Text("Choose a request"),
-            partial(ShowLiaisonRequest, request=SELECTED),
+            partial(commands.ShowLiaisonRequest, request=SELECTED),
             request_views[0].side.group_id,
             options,
         )
     yield ButtonRow(tuple(buttons))
+
+
+def make_list_navigation_buttons(
+    command: commands.ListLiaisonRequests, group_id: int, *, has_more: bool
+) -> Iterator[Button]:
+    """Yield the buttons that lead to the next page, and switch between open and closed requests."""
+    if has_more:
+        next_page = partial(commands.ListLiaisonRequests, closed=command.closed, page=command.page + 1)
+        yield page_button_for(Text("Next", context="page"), next_page, group_id)
+    if command.closed:
+        yield button_for(Text("View open requests"), commands.ListLiaisonRequests, group_id)
+    else:
+        yield button_for(Text("View closed requests"), partial(commands.ListLiaisonRequests, closed=True), group_id)

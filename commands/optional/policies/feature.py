@@ -8,7 +8,7 @@ from bot.framework.feature import Feature
 from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.optional.policies import commands, handlers, resources
+from commands.optional.policies import commands, handlers, permissions, resources
 from storage.audit_kinds import PolicyAudit
 from storage.charters import policies
 from storage.session import UnitOfWork
@@ -24,7 +24,7 @@ feature = Feature[UnitOfWork](
             features=("policy",),
             starts=(commands.SetParticipationPolicy,),
             record_queries=policies.RECORD_QUERIES,
-            find_obligation=handlers.find_module_obligation,
+            find_obligation=permissions.find_module_obligation,
         ),
     ),
     commands=collect_handlers(handlers.router),

@@ -7,12 +7,11 @@ from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Query
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.optional.policies import schemas
-from commands.optional.policies.commands import NAMED_QUESTION_LABELS, SetParticipationPolicy, ShowParticipationPolicy
+from commands.optional.policies import commands, schemas
 from storage.charters import policies
 
 
-def get_policy(ctx: Context, command: ShowParticipationPolicy) -> schemas.Policy:
+def get_policy(ctx: Context, command: commands.ShowParticipationPolicy) -> schemas.Policy:
     """Get the group's terms and standing questions."""
     policy = policies.get_policy(ctx.tx, ctx.group.id)
     named = policy.named_questions
@@ -21,10 +20,10 @@ def get_policy(ctx: Context, command: ShowParticipationPolicy) -> schemas.Policy
         proposal_question=policy.proposal_question or None,
         member_question=policy.member_question or None,
         disclosure_labels=[
-            ctx.localize(label) for question, label in NAMED_QUESTION_LABELS.items() if question in named
+            ctx.localize(label) for question, label in commands.NAMED_QUESTION_LABELS.items() if question in named
         ],
-        actions=list_allowed_actions(ctx, [button_for(Text("Edit"), SetParticipationPolicy, ctx.group.id)]),
+        actions=list_allowed_actions(ctx, [button_for(Text("Edit"), commands.SetParticipationPolicy, ctx.group.id)]),
     )
 
 
-RESOURCES = (Query("policy", ShowParticipationPolicy, get_policy),)
+RESOURCES = (Query("policy", commands.ShowParticipationPolicy, get_policy),)

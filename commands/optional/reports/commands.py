@@ -2,15 +2,7 @@
 
 from typing import Annotated
 
-from bot.framework.commands import (
-    ANY_PERIOD_PAGE_PATH,
-    Command,
-    Menu,
-    MenuItem,
-    Modal,
-    Page,
-    Permission,
-)
+from bot.framework.commands import ANY_PERIOD_PAGE_PATH, Command, Menu, MenuItem, Modal, Page, Permission
 from bot.framework.params import BoolParam, TextParam
 from bot.i18n import Text
 

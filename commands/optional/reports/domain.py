@@ -17,12 +17,7 @@ from bot.dates.tokenizer import MONTH_PATTERN, MONTHS, normalize_phrase, to_gram
 from bot.errors import ParseError
 from bot.frozen import frozen
 from bot.i18n import LazyText, ShortDay, Text
-from bot.i18n.input_words import (
-    compile_localized_pattern,
-    list_all_input_languages,
-    load_vocabulary,
-    make_keyword_set,
-)
+from bot.i18n.input_words import compile_localized_pattern, list_all_input_languages, load_vocabulary, make_keyword_set
 
 _DAY: Final = timedelta(days=1)
 _MONTHS_PER_UNIT: Final = {"month": 1, "quarter": 3, "semester": 6, "year": 12}
@@ -36,7 +31,6 @@ _RANGE_SEPARATOR: Final = (
     r"|(?<=[^\W\d_]{3})-(?=[^\W\d_])|(?<=\d{4})-(?=\d{4}$)|(?<=q\d)-(?=q)"
 )
 """A bare hyphen is a separator only between two values of the same kind, as in `july-september`."""
-
 
 _RELATIVE_PERIODS: Final = make_keyword_set("this year, last year, this quarter, last quarter, this month, last month")
 """Other dates never look back, so each language's vocabulary lists these phrases specifically."""
@@ -168,22 +162,8 @@ def _parse_single_period(raw: str, today: date, latest: date) -> ReportingPeriod
     for language in list_all_input_languages():
         if phrase := to_grammar_terms(normalize_phrase(raw), language):
             phrase = re.sub(r"\b(?:the|of) ", "", phrase)
-            if relative := re.fullmatch(r"(this|last|next) (\d\d? )?(month|quarter|semester|year)", phrase):
-                periods_ago = ("next", "this", "last").index(relative[1]) - 1
-                length = _MONTHS_PER_UNIT[relative[3]]
-                first = ReportingPeriod.containing(today, length, periods_ago * max(int(relative[2] or 1), 1))
-                last = ReportingPeriod.containing(today, length, periods_ago)
-                return ReportingPeriod(min(first.first_day, last.first_day), max(first.last_day, last.last_day))
-            if relative := re.fullmatch(r"last (\d{1,3}) (day|week)", phrase):
-                return ReportingPeriod(today - int(relative[1]) * (7 if relative[2] == "week" else 1) * _DAY, today)
-            monday = today - today.weekday() * _DAY
-            if days := {
-                "today": (today, today),
-                "yesterday": (today - _DAY, today - _DAY),
-                "this week": (monday, monday + 6 * _DAY),
-                "last week": (monday - 7 * _DAY, monday - _DAY),
-            }.get(phrase):
-                return ReportingPeriod(*days)
+            if relative := _find_relative_period(phrase, today):
+                return relative
             if named := re.fullmatch(rf"(?:{_NAMED_PERIOD_PATTERN})(?: {_YEAR_PATTERN})?", phrase):
                 month = MONTHS.index(named["month"]) + 1 if named["month"] else None
                 components = named["quarter"], named["half"], month, named["day"] or named["after"]
@@ -207,3 +187,24 @@ def _make_period_in_year(year: int, quarter: str, half: str, month: int | None, 
         return ReportingPeriod.containing(date(year, int(quarter or half or 1) * months, 1), months)
     first = date(year, month, int(day or 1))
     return ReportingPeriod(first, first) if day else ReportingPeriod.containing(first, 1)
+
+
+def _find_relative_period(phrase: str, today: date) -> ReportingPeriod | None:
+    """Return the period that a phrase such as `last quarter` or `yesterday` means, or None."""
+    if relative := re.fullmatch(r"(this|last|next) (\d\d? )?(month|quarter|semester|year)", phrase):
+        periods_ago = ("next", "this", "last").index(relative[1]) - 1
+        length = _MONTHS_PER_UNIT[relative[3]]
+        first = ReportingPeriod.containing(today, length, periods_ago * max(int(relative[2] or 1), 1))
+        last = ReportingPeriod.containing(today, length, periods_ago)
+        return ReportingPeriod(min(first.first_day, last.first_day), max(first.last_day, last.last_day))
+    if relative := re.fullmatch(r"last (\d{1,3}) (day|week)", phrase):
+        return ReportingPeriod(today - int(relative[1]) * (7 if relative[2] == "week" else 1) * _DAY, today)
+    monday = today - today.weekday() * _DAY
+    if days := {
+        "today": (today, today),
+        "yesterday": (today - _DAY, today - _DAY),
+        "this week": (monday, monday + 6 * _DAY),
+        "last week": (monday - 7 * _DAY, monday - _DAY),
+    }.get(phrase):
+        return ReportingPeriod(*days)
+    return None

@@ -7,15 +7,14 @@ from bot.framework.feature import Feature
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.optional.reports import resources, summaries
-from commands.optional.reports.handlers import show
+from commands.optional.reports import handlers, resources, summaries
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="report",
     description=Text("Activity reports for any period"),
     # Reports belong to no module, so that no coordinator can hide their use of powers.
-    commands=collect_handlers(show.router),
+    commands=collect_handlers(handlers.router),
     resources=resources.RESOURCES,
     hooks=(
         hooks.summary_items_hook(

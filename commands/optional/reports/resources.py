@@ -13,11 +13,9 @@ from bot.i18n import LazyText, Text, verbatim_text
 from bot.i18n.catalog import format_short_month
 from bot.rendering.phrases import round_percent
 from commands.common.context import Context
-from commands.optional.reports import commands, schemas, views
+from commands.optional.reports import commands, schemas, selectors, views
 from commands.optional.reports.domain import ReportingPeriod
-from commands.optional.reports.handlers import show, statistics
-from commands.optional.reports.handlers.statistics import PollTurnout, ReportContext
-from commands.optional.reports.selectors import get_reporting_period
+from commands.optional.reports.selectors import PollTurnout, ReportContext
 from storage import audit
 from storage.action_items import ActionItem
 from storage.groups import groups
@@ -38,39 +36,39 @@ def get_report(ctx: Context, command: commands.ShowReport, filters: schemas.Repo
     period = _get_period(ctx, filters)
     index = StakeholderGroupIndex(ctx)
     context = _make_context(ctx, period)
-    done, on_time = reports.count_completed_action_items(*statistics.get_query_args(context))
+    done, on_time = reports.count_completed_action_items(*selectors.get_query_args(context))
     decisions = [
         (item.timestamp > context.since, _make_line(ctx, " ".join(item.agenda_short_ids), item.title, item.text))
         for item in context.registry.list_summary_items(SummarySection.IMPLEMENTATION, context)
     ]
-    periods = dict.fromkeys((period, _get_recent_period(ctx), *show.list_periods(ctx)))
+    periods = dict.fromkeys((period, _get_recent_period(ctx), *selectors.list_periods(ctx)))
     return schemas.Report(
         period=_make_period(ctx, period),
         as_of=context.until,
         available_periods=[_make_period(ctx, other) for other in periods],
-        key_figures=[*map(ctx.localize, statistics.list_key_figure_lines(context))],
+        key_figures=[*map(ctx.localize, selectors.list_key_figure_lines(context))],
         turnout=_make_turnout_history(ctx, context, index),
-        objections=statistics.count_objections(context),
+        objections=selectors.count_objections(context),
         action_items=schemas.ActionItemCounts(done=done, on_time=on_time),
         balance=None if ctx.is_outsider else _make_balance(ctx, context, index),
         decisions=[line for is_new, line in decisions if is_new],
         earlier_decisions=[line for is_new, line in decisions if not is_new],
         public_comment_periods=[
             _make_line(ctx, poll.short_id, poll.question, views.format_consultation_result(poll))
-            for poll in statistics.list_public_comment_summaries(context)
+            for poll in selectors.list_public_comment_summaries(context)
         ],
         labels=[
-            _make_label_progress(ctx, items, context.until) for items in statistics.group_action_items_by_label(context)
+            _make_label_progress(ctx, items, context.until) for items in selectors.group_action_items_by_label(context)
         ],
         administrative_actions=_list_administrative_actions(ctx, context) if ctx.membership_or_none else None,
-        notes=[*map(ctx.localize, show.list_footnotes(ctx, period))],
+        notes=[*map(ctx.localize, selectors.list_footnotes(ctx, period))],
     )
 
 
 def get_report_text(ctx: Context, command: commands.ShowReport, filters: schemas.ReportFilters) -> schemas.ReportText:
     """Get the report for a period as plain text for people outside the group."""
     period = _get_period(ctx, filters)
-    lines = show.format_report_for_copying(ctx, period)
+    lines = selectors.format_report_for_copying(ctx, period)
     return schemas.ReportText(period=_make_period(ctx, period), lines=[*map(ctx.localize, lines)])
 
 
@@ -79,7 +77,7 @@ def _localize_verbatim_text(ctx: Context, text: str) -> str:
 
 
 def _get_period(ctx: Context, filters: schemas.ReportFilters) -> ReportingPeriod:
-    return get_reporting_period(ctx, filters.period) if filters.period else _get_recent_period(ctx)
+    return selectors.get_reporting_period(ctx, filters.period) if filters.period else _get_recent_period(ctx)
 
 
 def _make_period(ctx: Context, period: ReportingPeriod) -> schemas.Period:
@@ -105,7 +103,7 @@ def _make_label_progress(ctx: Context, items: Sequence[ActionItem], until: datet
 
 
 def _make_balance(ctx: Context, context: ReportContext, index: StakeholderGroupIndex) -> schemas.Balance:
-    shares = statistics.list_activity_counts_by_stakeholder(context)
+    shares = selectors.list_activity_counts_by_stakeholder(context)
     seats = voter_rolls.count_eligible_voters(ctx.tx, ctx.group.id)
     names = dict.fromkeys(
         (
@@ -136,7 +134,7 @@ def _list_administrative_actions(ctx: Context, context: ReportContext) -> list[s
             actor_name=ctx.localize(views.format_act_actor(act, names)),
             target=ctx.localize(views.format_act_target(act, names)),
         )
-        for act in statistics.list_privileged_acts(context)
+        for act in selectors.list_privileged_acts(context)
     ]
 
 
@@ -152,12 +150,12 @@ def _get_recent_period(ctx: Context) -> ReportingPeriod:
 
 
 def _make_context(ctx: Context, period: ReportingPeriod) -> ReportContext:
-    return statistics.make_report_context(ctx, period, is_outside=ctx.is_outsider)
+    return selectors.make_report_context(ctx, period, is_outside=ctx.is_outsider)
 
 
 def _make_turnout_history(ctx: Context, context: ReportContext, index: StakeholderGroupIndex) -> schemas.TurnoutHistory:
     def make_turnout(rows: Sequence[PollTurnout]) -> schemas.Turnout:
-        lines = statistics.compute_turnout(rows)
+        lines = selectors.compute_turnout(rows)
         voted = sum(line.voted_count for line in lines)
         eligible = sum(line.eligible_count for line in lines)
         return schemas.Turnout(
@@ -177,7 +175,7 @@ def _make_turnout_history(ctx: Context, context: ReportContext, index: Stakehold
         )
 
     timezone = ctx.group.timezone
-    polls = statistics.list_poll_turnouts(context)
+    polls = selectors.list_poll_turnouts(context)
     month = max(to_local_date(context.since + datetime.resolution, timezone), _get_history_start(ctx)).replace(day=1)
     by_month: dict[date, list[PollTurnout]] = {}
     while month <= to_local_date(context.until, timezone):

@@ -1,13 +1,47 @@
-"""Finding reporting periods."""
+"""Reporting periods, their statistics, and the lines of a report.
+
+The figures are computed rather than entered, and members and the public both get them from this module.
+"""
 
 from __future__ import annotations
 
+import re
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from datetime import datetime, timedelta
+from typing import Final, NamedTuple
+
+from bot.blocks import Paragraph
 from bot.dates.timezones import to_local_date
+from bot.domain.polls.results import ResultRow
 from bot.errors import ParseError, invalid_argument_error, not_found_error
-from bot.i18n import LongDate, Text
+from bot.framework import hooks
+from bot.framework.audit_kinds import AuditVisibility, PrivilegedAct
+from bot.framework.summaries import CountsByStakeholderGroup, SummaryContext, SummarySection
+from bot.i18n import LazyText, LongDate, ShortDay, Text
+from bot.rendering.phrases import ensure_full_stop, join_lines
 from commands.common.context import Context
-from commands.optional.reports.domain import ReportingPeriod, parse_reporting_period
+from commands.optional.reports import domain, views
+from commands.optional.reports.domain import ReportingPeriod
+from commands.optional.reports.schemas import ObjectionCounts
+from commands.optional.reports.views import PublicCommentSummary, StakeholderTurnout
+from commands.polls.selectors.outcome import load_visible_result
+from storage import audit
+from storage.action_items import ActionItem, ActionItemEvent, get_action_item_as_of
 from storage.groups import groups
+from storage.members import memberships
+from storage.objections import comments
+from storage.optional import reports
+from storage.polls import closed
+from storage.polls.polls import Poll
+from storage.session import UnitOfWork
+
+ReportContext = SummaryContext[UnitOfWork]
+TERM_END_LOOKAHEAD: Final = timedelta(days=93)
+"""A report mentions the terms of office that end within a quarter after its period."""
+
+MAX_ACTION_ITEM_LABELS_IN_FULL_REPORT: Final = 100
+"""Maximum number of labels in the text to copy."""
 
 
 def get_reporting_period(ctx: Context, raw: str) -> ReportingPeriod:
@@ -19,7 +53,7 @@ def get_reporting_period(ctx: Context, raw: str) -> ReportingPeriod:
     """
     timezone = ctx.group.timezone
     try:
-        period = parse_reporting_period(raw, to_local_date(ctx.now, timezone))
+        period = domain.parse_reporting_period(raw, to_local_date(ctx.now, timezone))
     except ParseError as misread:
         raise invalid_argument_error("period", misread.text) from None
     if period.get_start(timezone) > ctx.now:
@@ -34,3 +68,241 @@ def get_reporting_period(ctx: Context, raw: str) -> ReportingPeriod:
             Text("This group was created on {day}. Choose a later period.", day=LongDate(created_at)),
         )
     return period
+
+
+def list_periods(ctx: Context) -> list[ReportingPeriod]:
+    """List the current and previous quarter and year."""
+    group = ctx.group
+    today = to_local_date(ctx.now, group.timezone)
+    created_at = max(ctx.visible_since, groups.get_group_row(ctx.tx, group.id).created_at)
+    periods = (ReportingPeriod.containing(today, months, periods_ago) for months in (3, 12) for periods_ago in (0, 1))
+    return [period for period in periods if period.get_end(group.timezone) > created_at]
+
+
+def make_report_context(ctx: Context, period: ReportingPeriod, *, is_outside: bool) -> ReportContext:
+    """Return the summary context for the part of a period that has passed and that the caller may see.
+
+    `is_outside` restricts it to what non-members may see.
+    """
+    group = ctx.group
+    since, until = (
+        bound - datetime.resolution for bound in (period.get_start(group.timezone), period.get_end(group.timezone))
+    )
+    return SummaryContext(
+        registry=ctx.registry,
+        tx=ctx.tx,
+        now=ctx.now,
+        group=group,
+        since=since,
+        until=min(until, ctx.now),
+        is_for_coordinator=False,
+        is_for_outsider=is_outside,
+        visible_since=ctx.visible_since,
+    )
+
+
+def get_query_args(context: ReportContext) -> tuple[UnitOfWork, int, datetime, datetime, datetime]:
+    """Return the arguments that the queries in `storage.optional.reports` share."""
+    return context.tx, context.group.id, context.since, context.until, context.visible_since
+
+
+def list_key_figure_lines(context: ReportContext) -> list[LazyText]:
+    """List a report's key figures, one line per subject. They name no person and no poll question."""
+    count_meetings = context.registry.find_hook(hooks.held_meeting_count_hook)
+    numbers = (
+        views.format_turnout(compute_turnout(list_poll_turnouts(context))),
+        views.format_objection_counts(count_objections(context)),
+        views.format_consultation_totals(list_public_comment_summaries(context)),
+        views.format_meeting_count(count_meetings(context) if count_meetings else 0),
+        views.format_member_count(
+            reports.count_members_at(context.tx, context.group.id, context.until),
+            _list_next_term_ends(context),
+        ),
+        views.format_privileged_act_counts([*_format_act_counts(context)]),
+    )
+    return [
+        *(item.text for item in context.registry.list_summary_items(SummarySection.REPORT_FIGURES, context)),
+        *filter(None, numbers),
+    ]
+
+
+def count_objections(context: ReportContext) -> ObjectionCounts:
+    """Count the objections that were raised in the period, as they stand now."""
+    raised = reports.list_raised_objections(*get_query_args(context))
+    return ObjectionCounts(
+        total=len(raised),
+        answered=sum(row.is_answered for row in raised),
+        withdrawn=sum(row.state in ("withdrawn", "resolved") and not row.is_answered for row in raised),
+    )
+
+
+def _list_next_term_ends(context: ReportContext) -> list[datetime]:
+    """List the end time of each term of office that ends next, if that is within the horizon.
+
+    A report on an old period therefore says nothing about current terms.
+    """
+    ends = (membership.term_ends_at for membership in memberships.list_with_term_end(context.tx, context.group.id))
+    soon = [end for end in ends if end is not None and context.now < end <= context.until + TERM_END_LOOKAHEAD]
+    return [end for end in soon if end == soon[0]]
+
+
+class PollTurnout(NamedTuple):
+    """The rows of a closed poll's result that the reader may see. A poll without a vote has none."""
+
+    ended_at: datetime
+    rows: Sequence[ResultRow]
+
+
+def list_poll_turnouts(context: ReportContext) -> list[PollTurnout]:
+    """List the turnout of each poll that closed in the period, oldest first."""
+
+    def load(stored: Poll) -> PollTurnout:
+        assert stored.ended_at is not None, "the poll is closed"
+        result = load_visible_result(stored, public=context.is_for_outsider)
+        return PollTurnout(stored.ended_at, (result.stakeholder_rows or (result.overall_row,)) if result else ())
+
+    # Several sections of a report need them, and parsing the results takes most of its time.
+    return context.tx.read_once(
+        (list_poll_turnouts, context),
+        lambda: [*map(load, closed.list_closed_between(*get_query_args(context)))],
+    )
+
+
+def compute_turnout(polls: Iterable[PollTurnout]) -> list[StakeholderTurnout]:
+    """Return the turnout by stakeholder group in closed polls.
+
+    An outsider's figures are sums of the rows that they see in each poll, so no period reveals more than its polls.
+    A stakeholder group that shared a row in any of them is counted with the others.
+    """
+    voted: Counter[str] = Counter()
+    eligible: Counter[str] = Counter()
+    merged: set[str] = set()
+    for poll in polls:
+        for line in poll.rows:
+            name = line.stakeholder_name or ""
+            voted[name] += line.voted_count
+            eligible[name] += line.eligible_count
+            if line.eligible_count and not name:
+                merged.update(("", *line.combined_names))
+    names = [name for name in eligible if eligible[name]]
+    separate = [StakeholderTurnout(name, voted[name], eligible[name]) for name in names if name not in merged]
+    others = StakeholderTurnout("", sum(voted[name] for name in merged), sum(eligible[name] for name in merged))
+    return [*separate, others] if merged else separate
+
+
+def list_privileged_acts(context: ReportContext) -> list[reports.LoggedAct]:
+    """List every use of a role's power in the period, oldest first, including those that were later reversed.
+
+    Acts from before `visible_since`, and those on entities that the reader may not see, are left out.
+    """
+    return context.tx.read_once((list_privileged_acts, context), lambda: _load_privileged_acts(context))
+
+
+def _load_privileged_acts(context: ReportContext) -> list[reports.LoggedAct]:
+    kinds = context.registry.audit.privileged_acts
+    hidden = audit.get_private_short_ids(context.tx, context.group.id, context.visible_since)
+    since = max(context.since, context.visible_since)
+    acts = reports.list_logged_acts(context.tx, context.group.id, kinds.keys(), since, context.until)
+    return [act for act in acts if act.short_id not in hidden and _is_use_of_power(act, kinds[act.kind])]
+
+
+def _is_use_of_power(act: reports.LoggedAct, kind: PrivilegedAct) -> bool:
+    if act.actor_number is None:
+        return kind.visibility is AuditVisibility.ANONYMOUS
+    return not kind.only_on_others or any(number != act.actor_number for number in act.affected_numbers)
+
+
+def _format_act_counts(context: ReportContext) -> Iterable[LazyText]:
+    counts = Counter(act.kind for act in list_privileged_acts(context))
+    return (
+        kind.format_count(counts[name]) for name, kind in context.registry.audit.privileged_acts.items() if counts[name]
+    )
+
+
+def list_public_comment_summaries(context: ReportContext) -> list[PublicCommentSummary]:
+    """List the period's public comment polls with their current counts.
+
+    The counts are not cut off at the end of the period, because responses often come later.
+    """
+    polls = reports.list_public_comment_polls(*get_query_args(context))
+    ids = [poll.id for poll in polls]
+    counts = comments.count_comments_by_poll(context.tx, ids)
+    accepted = comments.count_accepted_by_poll(context.tx, ids)
+    return [
+        PublicCommentSummary(f"P-{poll.number}", poll.question, counts[poll.id], accepted[poll.id]) for poll in polls
+    ]
+
+
+def group_action_items_by_label(context: ReportContext) -> list[list[ActionItem]]:
+    """Return labelled action items as they were at the end of the period, grouped by label.
+
+    Cancelled items and those completed before the period are left out. Labels ignore case and accents.
+    """
+    events: dict[int, list[ActionItemEvent]] = {}
+    for event in reports.list_labeled_action_item_events(*get_query_args(context)):
+        events.setdefault(event.action_item_number, []).append(event)
+    by_label: dict[str, list[ActionItem]] = {}
+    for current in reports.list_labeled_action_items(*get_query_args(context)):
+        action_item = get_action_item_as_of(current, events.get(current.number, ()), context.until)
+        if action_item.ended_at is None or (action_item.state == "done" and action_item.ended_at > context.since):
+            by_label.setdefault(action_item.normalized_label, []).append(action_item)
+    # Padding the numbers sorts C2 before C10.
+    in_order = sorted(by_label, key=lambda label: re.sub("[0-9]+", lambda number: number[0].zfill(9), label))
+    return [by_label[label] for label in in_order]
+
+
+def list_activity_counts_by_stakeholder(context: ReportContext) -> list[CountsByStakeholderGroup]:
+    """List how each activity was divided among the stakeholder groups. This is for members only.
+
+    Votes are those of the turnout. Members without a stakeholder group are left out, and so are activities in
+    which nobody took part.
+    """
+    turnout = compute_turnout(list_poll_turnouts(context))
+    votes = {row.stakeholder_group_name: row.voted_count for row in turnout if row.stakeholder_group_name}
+    shares = [CountsByStakeholderGroup(Text("Share of votes"), votes)]
+    for provider in context.registry.get_hooks(hooks.stakeholder_shares_hook):
+        shares += provider(context)
+    return [share for share in shares if any(share.counts_by_stakeholder.values())]
+
+
+def list_footnotes(ctx: Context, period: ReportingPeriod) -> Iterable[LazyText]:
+    """Yield what a report's figures leave out."""
+    timezone = ctx.group.timezone
+    if period.get_end(timezone) > ctx.now:
+        yield views.format_period_not_ended_note(ctx.now, timezone)
+    created_at = groups.get_group_row(ctx.tx, ctx.group.id).created_at
+    if ctx.visible_since > max(period.get_start(timezone), created_at):
+        yield Text(
+            "These figures include only activity that started on or after {day}.",
+            day=ShortDay(ctx.visible_since, timezone),
+        )
+
+
+def format_report_for_copying(ctx: Context, period: ReportingPeriod, max_results: int | None = None) -> list[LazyText]:
+    """Format a report for people outside the group, with up to `max_results` decisions and consultations."""
+    context = make_report_context(ctx, period, is_outside=True)
+    sections = (
+        Paragraph(join_lines(*list_key_figure_lines(context))),
+        *views.render_action_item_progress_by_label(
+            group_action_items_by_label(context),
+            context.until,
+            MAX_ACTION_ITEM_LABELS_IN_FULL_REPORT,
+        ),
+    )
+    lines = [*_list_result_lines(context)]
+    notes = [*list_footnotes(ctx, period)]
+    if max_results and (more := len(lines[max_results:])):
+        lines[max_results:] = (Text("and {count} more", count=more),)
+        notes.append(Text("To copy the full report, choose a shorter period or open the report on the web."))
+    texts = (block.text for block in sections if isinstance(block, Paragraph))
+    return [views.format_report_title(ctx.group, period), *texts, *lines, *notes]
+
+
+def _list_result_lines(context: SummaryContext[UnitOfWork]) -> Iterable[LazyText]:
+    """Yield one line for each decision and each consultation."""
+    decisions = context.registry.list_summary_items(SummarySection.IMPLEMENTATION, context)
+    rows = [(" ".join(item.agenda_short_ids), item.title, item.text) for item in decisions]
+    consultations = list_public_comment_summaries(context)
+    rows += [(poll.short_id, poll.question, views.format_consultation_result(poll)) for poll in consultations]
+    for short_id, question, result in rows:
+        yield Text("{id} {question} {result}", id=short_id, question=ensure_full_stop(question), result=result)

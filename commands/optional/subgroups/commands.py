@@ -2,27 +2,12 @@
 
 from dataclasses import replace
 from datetime import datetime
-from typing import Annotated, Final
+from typing import Annotated
 
-from bot.framework.commands import (
-    Command,
-    Confirm,
-    ConfirmWhen,
-    FormSpec,
-    Menu,
-    MenuItem,
-    Modal,
-    Page,
-    Permission,
-)
+from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Modal, Page, Permission
 from bot.framework.params import DateTimeParam, EntityParam, LongTextParam, TextParam
 from bot.i18n import Text
-from storage.engine.outbox import JobType
 from storage.optional.subgroups import LiaisonTargetGroup, ParentLink
-
-# The kinds of jobs. They are stored in the database, so changing one needs a migration.
-ANNOUNCE_MANDATE_END_JOB: Final = JobType[ParentLink]("subgroup mandate_end", "parent link")
-
 
 _UNTIL_PARAM = DateTimeParam(
     description=Text("the date on which the group’s mandate ends"),

@@ -8,7 +8,7 @@ from bot.framework.feature import EntityLookup, Feature, handle_job
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
-from commands.optional.subgroups import commands, handlers, jobs, notifications, resources, selectors, summaries
+from commands.optional.subgroups import handlers, jobs, notifications, resources, selectors, services, summaries
 from storage.optional import subgroups
 from storage.optional.audit_kinds import SubgroupAudit
 from storage.session import UnitOfWork
@@ -18,7 +18,7 @@ feature = Feature[UnitOfWork](
     description=Text("Parent groups and subgroups"),
     commands=collect_handlers(handlers.router),
     resources=resources.RESOURCES,
-    jobs=(handle_job(commands.ANNOUNCE_MANDATE_END_JOB, jobs.announce_mandate_end),),
+    jobs=(handle_job(services.ANNOUNCE_MANDATE_END_JOB, jobs.announce_mandate_end),),
     entity_lookups=(
         EntityLookup(
             "other group",

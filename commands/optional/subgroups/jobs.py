@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from commands.common.context import Context
-from commands.optional.subgroups.notifications import notify_coordinators
+from commands.optional.subgroups import notifications
 from storage.digests import pinned_card
 from storage.optional.subgroups import ParentLink
 
@@ -11,5 +11,5 @@ from storage.optional.subgroups import ParentLink
 def announce_mandate_end(ctx: Context, link: ParentLink) -> None:
     """Tell both groups that a subgroup's mandate ends in a month, or has ended."""
     for group_id in (link.parent_id, link.group_id):
-        notify_coordinators(ctx, group_id)
+        notifications.notify_coordinators(ctx, group_id)
     pinned_card.refresh_pinned_card(ctx.tx, link.group_id)

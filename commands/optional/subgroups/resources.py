@@ -6,13 +6,12 @@ from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Query
 from bot.i18n import verbatim_text
 from commands.common.context import Context
-from commands.optional.subgroups import selectors, views
-from commands.optional.subgroups.commands import ListRelatedGroups
+from commands.optional.subgroups import commands, selectors, views
 from commands.optional.subgroups.schemas import RelatedGroup, RelatedGroups
 from storage.optional.subgroups import ParentLinkStatus
 
 
-def list_related_groups(ctx: Context, command: ListRelatedGroups) -> RelatedGroups:
+def list_related_groups(ctx: Context, command: commands.ListRelatedGroups) -> RelatedGroups:
     """List the parent group and the subgroups."""
     group_id = ctx.group.id
     links = selectors.list_visible_links(ctx)
@@ -32,4 +31,4 @@ def list_related_groups(ctx: Context, command: ListRelatedGroups) -> RelatedGrou
     return RelatedGroups(items=items, actions=list_allowed_actions(ctx, buttons))
 
 
-RESOURCES = (Query("subgroups", ListRelatedGroups, list_related_groups),)
+RESOURCES = (Query("subgroups", commands.ListRelatedGroups, list_related_groups),)

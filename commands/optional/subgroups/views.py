@@ -6,7 +6,8 @@ from collections.abc import Iterable
 from datetime import datetime
 from functools import partial
 
-from bot.blocks import Button
+from bot.blocks import Button, ButtonRow, Paragraph
+from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for
 from bot.i18n import LazyText, ShortDay, Text, verbatim_text
 from commands.optional.subgroups.commands import ApplyToParentGroup, ApproveSubgroup, EndSubgroupLink, ExtendMandate
@@ -86,3 +87,16 @@ def make_application_buttons(links: Iterable[ParentLink], group_id: int) -> tupl
     if any(link.group_id == group_id for link in links):
         return ()
     return (button_for(Text("Become a subgroup"), ApplyToParentGroup, group_id),)
+
+
+def render_application(link: ParentLink, now: datetime, *, can_approve: bool) -> Reply:
+    """Render the confirmation of an application. `can_approve` says whether the applicant coordinates the parent."""
+    approve = make_link_buttons(link, link.parent_id)[:1] if can_approve else ()
+    buttons = (*approve, *make_link_buttons(link, link.group_id))
+    notice = Paragraph(
+        Text(
+            "A coordinator of the parent group must approve the application. The parent group’s other"
+            " subgroups can then see your group’s name and send you liaison requests."
+        )
+    )
+    return Reply((Paragraph(format_link_status(link, now)), notice, ButtonRow(buttons)))

@@ -287,6 +287,9 @@ def _format_priority_reason(first: Speech, reason: SpeakerPriorityReason) -> Laz
             return Text("Participants who belong to no stakeholder group have spoken less often than others.")
 
 
+# Confirmations
+
+
 def render_queue_joined(
     meeting: Meeting, speech: Speech, name: str, *, is_next: bool, is_public: bool, was_queued: bool
 ) -> tuple[Block, ...]:

@@ -1,4 +1,4 @@
-"""Mediation in a dispute over a response. It is an ordinary action item."""
+"""Customisers of the forms that send a request and ask for mediation."""
 
 from __future__ import annotations
 
@@ -7,19 +7,27 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import Any, Final
 
-from bot.contracts.interactions import FieldType, Form, FormField, Reply
-from bot.framework.router import CommandRouter
+from bot.contracts.interactions import FieldType, Form, FormField
 from bot.i18n import Text
 from bot.rendering.formatter import format_plain_text
-from commands.action_items.services.lifecycle import add_mediation
 from commands.common.context import Context
-from commands.optional.liaisons.commands import RequestLiaisonMediation
+from commands.optional.liaisons import domain
 from storage.optional.liaisons import LiaisonSide
 
-router = CommandRouter()
-
-
 _MAX_QUOTED_LENGTH: Final = 200
+
+
+def customize_send_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Make the recipient a text field, since public groups are in no menu, and prefill the due date."""
+
+    def customize(field: FormField) -> FormField:
+        if field.name == "who":
+            return replace(field, field_type=FieldType.TEXT, max_length=200)
+        if field.name == "due" and not field.value:
+            return replace(field, value="in 4 weeks", initial_datetime=ctx.now + domain.DEFAULT_RESPONSE_PERIOD)
+        return field
+
+    return form.map_fields(customize)
 
 
 def customize_mediation_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
@@ -38,12 +46,6 @@ def customize_mediation_form(ctx: Context, arguments: Mapping[str, Any], form: F
                 return field
 
     return form.map_fields(customize_field)
-
-
-@router.command(customize_form=customize_mediation_form)
-def request_mediation(ctx: Context, command: RequestLiaisonMediation) -> Reply:
-    """Ask a member to mediate, by adding an action item for them."""
-    return add_mediation(ctx, command)
 
 
 def _describe_dispute(ctx: Context, side: LiaisonSide) -> Text:

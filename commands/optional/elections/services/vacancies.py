@@ -6,13 +6,12 @@ Each is offered to the runners-up in the voters' order, as at OpenSSF. Coordinat
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from typing import Final
 
-from bot.contracts.interactions import Reply
-from bot.domain.members import SEAT_OFFER_ACCEPTANCE_PERIOD
+from bot.domain.members import SEAT_OFFER_ACCEPTANCE_PERIOD, GroupProfile
 from bot.errors import CommandError
-from bot.framework.events import MemberLeft, MembersChanged, MembersRemoved
+from bot.framework.events import MembersChanged
 from bot.i18n import Text
-from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.common.offices import office_announcements, office_changes, office_guards, office_holders, seat_limits
 from commands.common.offices.elections import (
@@ -20,20 +19,88 @@ from commands.common.offices.elections import (
     list_affiliation_shortages,
     list_holders_counted_for_affiliation_limit,
 )
-from commands.optional.elections import domain, views
-from commands.optional.elections.commands import EXPIRE_SEAT_OFFERS_JOB
-from commands.optional.elections.handlers import results
-from commands.optional.elections.selectors import list_winners_who_vacated_seat
-from commands.polls.services.notices import refresh_poll_card
+from commands.optional.elections import domain, selectors, views
+from commands.optional.elections.commands import ELECTION_JOB_GROUP_ENTITY_TYPE
+from commands.optional.elections.services import results
 from storage import audit
 from storage.account import delivery_log
 from storage.audit_kinds import ElectionAudit
+from storage.engine.outbox import JobType, format_id_subject
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.offices import elections
 from storage.offices.elections import Candidate, CandidateStatus, Election
 from storage.offices.seat_limits import SeatHolder
 from storage.polls.polls import Poll
+
+# The kind of a job is stored in the database, so changing it needs a migration.
+EXPIRE_SEAT_OFFERS_JOB: Final = JobType[GroupProfile](
+    "election expire_offers", ELECTION_JOB_GROUP_ENTITY_TYPE, format_subject=format_id_subject, subject_table="group"
+)
+
+
+def update_seat_offers(ctx: Context, election: Election) -> None:
+    """Offer each vacant seat to a runner-up, and withdraw offers that no longer apply.
+
+    Each new offer is logged, announced to the runner-up and the coordinators, and scheduled to expire.
+    """
+    tx = ctx.tx
+    candidates = elections.list_candidates(tx, election.id)
+    successors = _list_successors(
+        ctx, election, candidates, len(selectors.list_winners_who_vacated_seat(tx, election, candidates))
+    )
+    for candidate in candidates:
+        if candidate.status == CandidateStatus.OFFERED_VACANCY and candidate not in successors:
+            candidate.status = CandidateStatus.STANDING
+            candidate.offered_at = None
+        elif candidate.status != CandidateStatus.OFFERED_VACANCY and candidate in successors:
+            candidate.status = CandidateStatus.OFFERED_VACANCY
+            candidate.offered_at = ctx.now
+            poll = get_latest_election_poll(tx, election.id)
+            audit.log_event(
+                ctx, ElectionAudit.VACANCY_OFFERED, poll, {"participant": candidate.participant_number}, actor=None
+            )
+            EXPIRE_SEAT_OFFERS_JOB.schedule(tx, tx.get_group(election.group_id), ctx.now + SEAT_OFFER_ACCEPTANCE_PERIOD)
+            delivery_log.schedule_participant_notification_planning(
+                tx, election.group_id, [candidate.participant_number], ctx.now
+            )
+            delivery_log.schedule_coordinator_notification_planning(tx, election.group_id, ctx.now)
+
+
+def accept_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> Election:
+    """Give the caller the vacant seat for the rest of its term.
+
+    Raises:
+        CommandError: A seat limit has been reached since the offer was made, or the caller uses an API token.
+    """
+    office_guards.require_no_api_token(ctx)
+    tx = ctx.tx
+    election = elections.get_for_poll(tx, poll)
+    candidates = elections.list_candidates(tx, election.id)
+    leavers = selectors.list_winners_who_vacated_seat(tx, election, candidates)
+    if candidate not in _list_successors(ctx, election, candidates, len(leavers)):
+        text = Text(
+            "You cannot take this seat, because a seat limit that applies to you has been reached since"
+            " the offer was made."
+        )
+        raise CommandError(text, buttons=(views.make_decline_button(poll),))
+    leaver = memberships.find_latest_by_number(tx, election.group_id, leavers[0].participant_number)
+    if leaver is not None and leaver.ended_at is not None:
+        office_changes.end_term(ctx, leaver, election.role)
+    leavers[0].has_seat = False
+    if entry := results.award_seat(ctx, poll, election, candidate, ElectionAudit.VACANCY_FILLED):
+        office_announcements.announce_change(ctx, entry)
+    candidate.status = CandidateStatus.FILLED_VACANCY
+    candidate.has_seat = True
+    ctx.emit_event(MembersChanged((candidate.participant_number,)))
+    return election
+
+
+def decline_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> None:
+    """Decline a vacant seat, which is then offered to the next runner-up."""
+    candidate.status = CandidateStatus.DECLINED
+    audit.log_event(ctx, ElectionAudit.VACANCY_DECLINED, poll, {"participant": candidate.participant_number})
+    update_seat_offers(ctx, elections.get_for_poll(ctx.tx, poll))
 
 
 def _list_successors(ctx: Context, election: Election, candidates: Iterable[Candidate], limit: int) -> list[Candidate]:
@@ -77,85 +144,3 @@ def _is_eligible(ctx: Context, election: Election, member: Member, others: Seque
     except CommandError:
         return False
     return True
-
-
-def update_seat_offers(ctx: Context, election: Election) -> None:
-    """Offer each vacant seat to a runner-up, and withdraw offers that no longer apply.
-
-    Each new offer is logged, announced to the runner-up and the coordinators, and scheduled to expire.
-    """
-    tx = ctx.tx
-    candidates = elections.list_candidates(tx, election.id)
-    successors = _list_successors(
-        ctx, election, candidates, len(list_winners_who_vacated_seat(tx, election, candidates))
-    )
-    for candidate in candidates:
-        if candidate.status == CandidateStatus.OFFERED_VACANCY and candidate not in successors:
-            candidate.status = CandidateStatus.STANDING
-            candidate.offered_at = None
-        elif candidate.status != CandidateStatus.OFFERED_VACANCY and candidate in successors:
-            candidate.status = CandidateStatus.OFFERED_VACANCY
-            candidate.offered_at = ctx.now
-            poll = get_latest_election_poll(tx, election.id)
-            audit.log_event(
-                ctx, ElectionAudit.VACANCY_OFFERED, poll, {"participant": candidate.participant_number}, actor=None
-            )
-            EXPIRE_SEAT_OFFERS_JOB.schedule(tx, tx.get_group(election.group_id), ctx.now + SEAT_OFFER_ACCEPTANCE_PERIOD)
-            delivery_log.schedule_participant_notification_planning(
-                tx, election.group_id, [candidate.participant_number], ctx.now
-            )
-            delivery_log.schedule_coordinator_notification_planning(tx, election.group_id, ctx.now)
-
-
-def accept_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> Reply:
-    """Give the caller the vacant seat for the rest of its term.
-
-    Raises:
-        CommandError: A seat limit has been reached since the offer was made, or the caller uses an API token.
-    """
-    office_guards.require_no_api_token(ctx)
-    tx = ctx.tx
-    election = elections.get_for_poll(tx, poll)
-    candidates = elections.list_candidates(tx, election.id)
-    leavers = list_winners_who_vacated_seat(tx, election, candidates)
-    if candidate not in _list_successors(ctx, election, candidates, len(leavers)):
-        text = Text(
-            "You cannot take this seat, because a seat limit that applies to you has been reached since"
-            " the offer was made."
-        )
-        raise CommandError(text, buttons=(views.make_decline_button(poll),))
-    leaver = memberships.find_latest_by_number(tx, election.group_id, leavers[0].participant_number)
-    if leaver is not None and leaver.ended_at is not None:
-        office_changes.end_term(ctx, leaver, election.role)
-    leavers[0].has_seat = False
-    if entry := results.award_seat(ctx, poll, election, candidate, ElectionAudit.VACANCY_FILLED):
-        office_announcements.announce_change(ctx, entry)
-    candidate.status = CandidateStatus.FILLED_VACANCY
-    candidate.has_seat = True
-    ctx.emit_event(MembersChanged((candidate.participant_number,)))
-    return Reply.from_text(Text("Your role is {role}.", role=views.format_elected_role_and_term_end(election)))
-
-
-def decline_vacancy(ctx: Context, poll: Poll, candidate: Candidate) -> Reply:
-    """Decline a vacant seat, which is then offered to the next runner-up."""
-    candidate.status = CandidateStatus.DECLINED
-    audit.log_event(ctx, ElectionAudit.VACANCY_DECLINED, poll, {"participant": candidate.participant_number})
-    update_seat_offers(ctx, elections.get_for_poll(ctx.tx, poll))
-    return Reply.from_text(Text("You have declined the vacant seat."))
-
-
-def refresh_elections_after_membership_change(
-    ctx: Context, event: MemberLeft | MembersChanged | MembersRemoved
-) -> None:
-    """Update the cards that name these members, and the offers of vacant seats."""
-    changed: Sequence[ParticipantNumber] = (
-        (event.participant_number,) if isinstance(event, MemberLeft) else event.participant_numbers
-    )
-    for election in elections.list_with_unexpired_terms(ctx.tx, ctx.group.id, ctx.now):
-        poll = get_latest_election_poll(ctx.tx, election.id)
-        if poll.ended_at is not None:
-            update_seat_offers(ctx, election)
-        elif any(
-            candidate.participant_number in changed for candidate in elections.list_candidates(ctx.tx, election.id)
-        ):
-            refresh_poll_card(ctx.tx, poll)

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 
 from bot.domain.audit_chain import AuditKind
 from bot.domain.members import Role
 from bot.errors import CommandError
-from bot.framework.events import MembersChanged, PollEndReason
+from bot.framework.events import MembersChanged
 from bot.i18n import Text
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
@@ -19,8 +19,7 @@ from commands.common.offices.elections import list_affiliation_shortages, list_h
 from commands.common.offices.seat_limits import SeatShortage
 from commands.common.offices.terms_of_office import Office
 from commands.optional.elections import domain, selectors, views
-from commands.optional.elections.domain import get_time_for_counting_free_seats
-from commands.optional.elections.handlers import candidacy
+from commands.optional.elections.services import candidacy
 from commands.polls.domain.events import BindingPollEnded
 from commands.polls.selectors.charter_limits import get_min_poll_duration
 from commands.polls.services.opening.binding_polls import open_election_or_recall
@@ -35,57 +34,7 @@ from storage.polls import office_votes, personnel, voter_rolls
 from storage.polls.polls import Poll, PollMotion
 
 
-def open_vote_or_seat_winners(ctx: Context, event: BindingPollEnded) -> None:
-    """Open the vote after a call for nominations has ended, or seat the winners after the vote.
-
-    Cancelled polls and polls outside elections are ignored. If a vote with a quorum elects nobody, the
-    outgoing officers who stood are disqualified from appointment.
-
-    Raises:
-        CommandError: Nobody stood, the vote could not open, or nobody was elected.
-    """
-    poll = event.poll
-    if (
-        poll.purpose not in (elections.NOMINATION_BINDING_POLL_KIND, elections.ELECTION_BINDING_POLL_KIND)
-        or event.end_reason is PollEndReason.CANCELLED
-    ):
-        return
-    election = elections.get_for_poll(ctx.tx, poll)
-    if poll.purpose == elections.NOMINATION_BINDING_POLL_KIND:
-        _open_vote(ctx, poll, election)
-    elif event.end_reason is PollEndReason.PASSED:
-        _seat_winners(ctx, event, election)
-    else:
-        if event.is_quorate:
-            _disqualify_rejected(ctx, election)
-        raise CommandError(
-            Text("No one was elected. You can reopen nominations."),
-            buttons=(views.make_repeat_election_button(poll),),
-        )
-
-
-def _disqualify_rejected(ctx: Context, election: Election) -> None:
-    """Disqualify the outgoing officers who stood and were not re-elected, so that no appointment renews them.
-
-    They also lose any claim to a vacant seat of that role.
-    """
-    if not _is_for_officers(election):
-        return
-    for candidate in elections.list_candidates(ctx.tx, election.id):
-        if (
-            candidate.is_term_at_stake
-            and candidate.option_number
-            and (member := memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant_number))
-        ):
-            office_changes.disqualify_member(ctx, member, election.role, election.term_ends_at)
-            elections.forfeit_vacancy_offers(ctx.tx, election.group_id, candidate.participant_number, election.role)
-
-
-def _is_for_officers(election: Election) -> bool:
-    return election.role.rank > Role.MEMBER.rank
-
-
-def _open_vote(ctx: Context, call: Poll, election: Election) -> None:
+def open_vote(ctx: Context, call: Poll, election: Election) -> None:
     """Open the vote: yes or no on a single candidate, approval if there is a seat for each, and otherwise a ranking."""
     tx = ctx.tx
     standing = [candidate for candidate in elections.list_candidates(tx, election.id) if candidate.is_standing]
@@ -144,53 +93,7 @@ def _open_vote(ctx: Context, call: Poll, election: Election) -> None:
         )
 
 
-def _count_fillable(seats: int, members: Sequence[Member], shortages: Iterable[SeatShortage]) -> int:
-    """Return the most seats that can be filled. Limits of different kinds may exclude the same candidates."""
-    excess = Counter[SeatLimitKind]()
-    for shortage in shortages:
-        excess[shortage.kind] += len(shortage.applicant_indexes) - shortage.free_seats
-    return min(seats, len(members) - max(excess.values(), default=0))
-
-
-def _list_group_shortages(
-    ctx: Context,
-    election: Election,
-    members: Sequence[Member],
-    closes_at: datetime,
-    to_fill: int,
-) -> list[SeatShortage]:
-    """List the limits in the group's settings that the result could exceed.
-
-    A voter who stands for facilitator or coordinator needs no further seat, even if they were just made an observer.
-    """
-    tx = ctx.tx
-    group_id = election.group_id
-    counted_at = get_time_for_counting_free_seats(election, closes_at)
-    shortages = seat_limits.list_candidate_shortages(tx, group_id, counted_at, members, to_fill)
-    if not shortages or not _is_for_officers(election):
-        return shortages
-    roll = office_votes.make_office_vote_roll(tx, group_id, ctx.now, closes_at)
-    candidates = [None if roll.has_participant(member.participant_number) else member for member in members]
-    return seat_limits.list_candidate_shortages(tx, group_id, counted_at, candidates, to_fill)
-
-
-def _mark_passed_over(ctx: Context, election: Election, candidate: Candidate) -> None:
-    """Store which limit has no room for a candidate, now that the winners are seated."""
-    tx = ctx.tx
-    candidate.was_passed_over = True
-    if (member := memberships.find_by_number(tx, election.group_id, candidate.participant_number)) is None:
-        return
-    member = replace(member, affiliation=candidate.organization)
-    holders = list_holders_counted_for_affiliation_limit(tx, election, excluding=(member,))
-    shortages = list_affiliation_shortages(election, holders, [member]) or seat_limits.list_candidate_shortages(
-        tx, election.group_id, get_time_for_counting_free_seats(election, ctx.now), [member], 0
-    )
-    if shortages:
-        candidate.blocking_seat_limit = shortages[0].kind
-        candidate.blocking_seat_count = shortages[0].max_seats
-
-
-def _seat_winners(ctx: Context, event: BindingPollEnded, election: Election) -> None:
+def seat_winners(ctx: Context, event: BindingPollEnded, election: Election) -> None:
     """Seat the winners, rank the runners-up and end the outgoing holders' terms.
 
     A winner who left before a tiebreak leaves a vacancy, like anyone who leaves early.
@@ -199,19 +102,7 @@ def _seat_winners(ctx: Context, event: BindingPollEnded, election: Election) -> 
     poll = event.poll
     candidates = elections.list_candidates(tx, election.id)
     by_option = {candidate.option_number - 1: candidate for candidate in candidates if candidate.option_number}
-    standing = [candidate for candidate in candidates if candidate.option_number and candidate.is_standing]
-    winners = [by_option[index] for index in event.winner_indexes] if poll.options else standing
-    if standing and not winners:
-        text = Text("None of the remaining candidates won a seat. You can reopen nominations.")
-        raise CommandError(text, buttons=(views.make_repeat_election_button(poll),))
-    if not any(candidate.is_standing for candidate in winners):
-        text = Text("All candidates have withdrawn or left the group. You can reopen nominations.")
-        raise CommandError(text, buttons=(views.make_repeat_election_button(poll),))
-    if election.term_ends_at <= ctx.now:
-        raise CommandError(
-            Text("The term of office for this election has already ended. Start a new election."),
-            buttons=(views.make_new_election_button(poll.group_id),),
-        )
+    winners = _get_winners(ctx, event, election, by_option)
     outgoing = [candidate for candidate in candidates if candidate.is_term_at_stake and candidate not in winners]
     for candidate in outgoing:  # Before this election has runners-up, so that only earlier ones are affected.
         elections.forfeit_vacancy_offers(tx, election.group_id, candidate.participant_number, election.role)
@@ -228,6 +119,27 @@ def _seat_winners(ctx: Context, event: BindingPollEnded, election: Election) -> 
     for index in event.seat_limited_option_indexes:
         _mark_passed_over(ctx, election, by_option[index])
     ctx.emit_event(MembersChanged(tuple(candidate.participant_number for candidate in (*winners, *outgoing))))
+
+
+def _get_winners(
+    ctx: Context, event: BindingPollEnded, election: Election, by_option: Mapping[int, Candidate]
+) -> list[Candidate]:
+    """Return the winners, or raise `CommandError` if none of them can take office."""
+    poll = event.poll
+    standing = [candidate for candidate in by_option.values() if candidate.is_standing]
+    winners = [by_option[index] for index in event.winner_indexes] if poll.options else standing
+    if standing and not winners:
+        text = Text("None of the remaining candidates won a seat. You can reopen nominations.")
+        raise CommandError(text, buttons=(views.make_repeat_election_button(poll),))
+    if not any(candidate.is_standing for candidate in winners):
+        text = Text("All candidates have withdrawn or left the group. You can reopen nominations.")
+        raise CommandError(text, buttons=(views.make_repeat_election_button(poll),))
+    if election.term_ends_at <= ctx.now:
+        raise CommandError(
+            Text("The term of office for this election has already ended. Start a new election."),
+            buttons=(views.make_new_election_button(poll.group_id),),
+        )
+    return winners
 
 
 def award_seat(ctx: Context, poll: Poll, election: Election, candidate: Candidate, kind: AuditKind) -> int | None:
@@ -251,6 +163,73 @@ def award_seat(ctx: Context, poll: Poll, election: Election, candidate: Candidat
     if member.role.rank <= election.role.rank:
         office_changes.change_office(ctx, member, office, poll)
     return entry
+
+
+def disqualify_rejected(ctx: Context, election: Election) -> None:
+    """Disqualify the outgoing officers who stood and were not re-elected, so that no appointment renews them.
+
+    They also lose any claim to a vacant seat of that role.
+    """
+    if not _is_for_officers(election):
+        return
+    for candidate in elections.list_candidates(ctx.tx, election.id):
+        if (
+            candidate.is_term_at_stake
+            and candidate.option_number
+            and (member := memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant_number))
+        ):
+            office_changes.disqualify_member(ctx, member, election.role, election.term_ends_at)
+            elections.forfeit_vacancy_offers(ctx.tx, election.group_id, candidate.participant_number, election.role)
+
+
+def _is_for_officers(election: Election) -> bool:
+    return election.role.rank > Role.MEMBER.rank
+
+
+def _count_fillable(seats: int, members: Sequence[Member], shortages: Iterable[SeatShortage]) -> int:
+    """Return the most seats that can be filled. Limits of different kinds may exclude the same candidates."""
+    excess = Counter[SeatLimitKind]()
+    for shortage in shortages:
+        excess[shortage.kind] += len(shortage.applicant_indexes) - shortage.free_seats
+    return min(seats, len(members) - max(excess.values(), default=0))
+
+
+def _list_group_shortages(
+    ctx: Context,
+    election: Election,
+    members: Sequence[Member],
+    closes_at: datetime,
+    to_fill: int,
+) -> list[SeatShortage]:
+    """List the limits in the group's settings that the result could exceed.
+
+    A voter who stands for facilitator or coordinator needs no further seat, even if they were just made an observer.
+    """
+    tx = ctx.tx
+    group_id = election.group_id
+    counted_at = domain.get_time_for_counting_free_seats(election, closes_at)
+    shortages = seat_limits.list_candidate_shortages(tx, group_id, counted_at, members, to_fill)
+    if not shortages or not _is_for_officers(election):
+        return shortages
+    roll = office_votes.make_office_vote_roll(tx, group_id, ctx.now, closes_at)
+    candidates = [None if roll.has_participant(member.participant_number) else member for member in members]
+    return seat_limits.list_candidate_shortages(tx, group_id, counted_at, candidates, to_fill)
+
+
+def _mark_passed_over(ctx: Context, election: Election, candidate: Candidate) -> None:
+    """Store which limit has no room for a candidate, now that the winners are seated."""
+    tx = ctx.tx
+    candidate.was_passed_over = True
+    if (member := memberships.find_by_number(tx, election.group_id, candidate.participant_number)) is None:
+        return
+    member = replace(member, affiliation=candidate.organization)
+    holders = list_holders_counted_for_affiliation_limit(tx, election, excluding=(member,))
+    shortages = list_affiliation_shortages(election, holders, [member]) or seat_limits.list_candidate_shortages(
+        tx, election.group_id, domain.get_time_for_counting_free_seats(election, ctx.now), [member], 0
+    )
+    if shortages:
+        candidate.blocking_seat_limit = shortages[0].kind
+        candidate.blocking_seat_count = shortages[0].max_seats
 
 
 def _end_term(ctx: Context, poll: Poll, election: Election, candidate: Candidate) -> None:

@@ -11,35 +11,24 @@ from typing import Final, TypedDict, Unpack
 
 from pydantic import BaseModel
 
-from bot.blocks import Button
 from bot.domain import audit_chain
 from bot.domain.audit_chain import AuditValue
-from bot.domain.notifications import MemberState
-from bot.framework.commands import Command
-from bot.framework.events import ParticipantErasing
-from bot.framework.undo import make_undo_buttons, undo_conflict_error
+from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen
-from bot.i18n import LazyText, Text
-from bot.ids import ParticipantNumber, PersonId
-from bot.rendering.phrases import mark_essential
+from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from commands.optional.liaisons.domain import get_next_reminder_time
+from commands.optional.liaisons import domain, selectors
 from storage import audit
-from storage.account import delivery_log, notifications, reach
+from storage.account import delivery_log
 from storage.db.short_ids import allocate_number
 from storage.digests import pinned_card
 from storage.engine import outbox
 from storage.engine.outbox import JobType
 from storage.groups import groups
-from storage.members import memberships, people
+from storage.members import people
 from storage.optional import liaisons, subgroups
 from storage.optional.audit_kinds import LiaisonAudit
-from storage.optional.liaisons import (
-    LiaisonEvent,
-    LiaisonEventKind,
-    LiaisonSide,
-    LiaisonStatus,
-)
+from storage.optional.liaisons import LiaisonEvent, LiaisonEventKind, LiaisonSide, LiaisonStatus
 from storage.session import UnitOfWork
 
 OPEN_REQUEST_OFFER_CARD_KIND = "liaison offer"
@@ -56,50 +45,6 @@ class LiaisonRequestChanges(TypedDict, total=False):
     assigned_group_id: int | None
     claimant_number: ParticipantNumber | None
     due_at: datetime
-
-
-def add_group_as_request_party(
-    ctx: Context,
-    request_id: int,
-    group_id: int,
-    from_group_id: int | None,
-    *,
-    is_from_subgroup: bool = False,
-    is_unsolicited: bool = False,
-) -> LiaisonSide:
-    """Make a group a party to a request, and return its side. A group that was one before keeps its number for it."""
-    tx = ctx.tx
-    people.lock_group(tx, group_id)
-    party = tx.get(LiaisonSide, (request_id, group_id))
-    if party is None:
-        number = allocate_number(tx, group_id, "liaison")
-        party = LiaisonSide(
-            request_id=request_id,
-            group_id=group_id,
-            number=number,
-            from_group_id=from_group_id,
-            received_at=ctx.now,
-        )
-    party.from_group_id = from_group_id
-    party.is_from_subgroup = is_from_subgroup
-    party.is_unsolicited = is_unsolicited
-    party.last_visible_event_id = None
-    party.is_open = True
-    party.changed_at = ctx.now
-    return tx.save(party)
-
-
-def offer_to_related_groups(ctx: Context, side: LiaisonSide) -> None:
-    """Add all groups related to the sender as parties, and post the offer in their channels."""
-    request = side.request
-    tx = ctx.tx
-    others = [group.id for group in subgroups.list_related_groups(tx, request.sender_group_id)]
-    for group_id in others:
-        add_group_as_request_party(ctx, side.request_id, group_id, request.sender_group_id)
-    for group_id in (request.sender_group_id, *others):
-        for channel in groups.list_channel_addresses(tx, group_id):
-            outbox.enqueue_card(tx, OPEN_REQUEST_OFFER_CARD_KIND, side.key, channel, ctx.now)
-        delivery_log.schedule_email_only_notification_planning(tx, group_id, ctx.now)
 
 
 def apply_request_event(
@@ -175,6 +120,50 @@ def apply_request_event(
     _schedule_follow_up(ctx, side)
 
 
+def add_group_as_request_party(
+    ctx: Context,
+    request_id: int,
+    group_id: int,
+    from_group_id: int | None,
+    *,
+    is_from_subgroup: bool = False,
+    is_unsolicited: bool = False,
+) -> LiaisonSide:
+    """Make a group a party to a request, and return its side. A group that was one before keeps its number for it."""
+    tx = ctx.tx
+    people.lock_group(tx, group_id)
+    party = tx.get(LiaisonSide, (request_id, group_id))
+    if party is None:
+        number = allocate_number(tx, group_id, "liaison")
+        party = LiaisonSide(
+            request_id=request_id,
+            group_id=group_id,
+            number=number,
+            from_group_id=from_group_id,
+            received_at=ctx.now,
+        )
+    party.from_group_id = from_group_id
+    party.is_from_subgroup = is_from_subgroup
+    party.is_unsolicited = is_unsolicited
+    party.last_visible_event_id = None
+    party.is_open = True
+    party.changed_at = ctx.now
+    return tx.save(party)
+
+
+def offer_to_related_groups(ctx: Context, side: LiaisonSide) -> None:
+    """Add all groups related to the sender as parties, and post the offer in their channels."""
+    request = side.request
+    tx = ctx.tx
+    others = [group.id for group in subgroups.list_related_groups(tx, request.sender_group_id)]
+    for group_id in others:
+        add_group_as_request_party(ctx, side.request_id, group_id, request.sender_group_id)
+    for group_id in (request.sender_group_id, *others):
+        for channel in groups.list_channel_addresses(tx, group_id):
+            outbox.enqueue_card(tx, OPEN_REQUEST_OFFER_CARD_KIND, side.key, channel, ctx.now)
+        delivery_log.schedule_email_only_notification_planning(tx, group_id, ctx.now)
+
+
 def _log_for_party(
     ctx: Context,
     party: LiaisonSide,
@@ -191,34 +180,9 @@ def _log_for_party(
         pinned_card.refresh_pinned_card(ctx.tx, party.group_id)
 
 
-def _list_responsible_people(tx: UnitOfWork, side: LiaisonSide, group_id: int) -> list[PersonId]:
-    request = side.request
-    claimant = (
-        notifications.list_person_ids_for_participants(tx, group_id, [request.claimant_number])
-        if request.assigned_group_id == group_id and request.claimant_number is not None
-        else []
-    )
-    return [*{member.person_id for member in memberships.list_facilitators(tx, group_id)}.union(claimant)]
-
-
-def find_reach_warning(ctx: Context, side: LiaisonSide) -> LazyText | None:
-    """Return a warning if nobody in the other group hears of a request. It names none of that group's members."""
-    other_id = side.request.assigned_group_id
-    if other_id is None or other_id == side.group_id:
-        other_id = side.request.sender_group_id
-    if other_id == side.group_id:
-        return None
-    states = reach.get_member_states(ctx.tx, other_id, ctx.now, _list_responsible_people(ctx.tx, side, other_id))
-    if {MemberState.DIRECT, MemberState.MENTION}.intersection(states.values()):
-        return None
-    return mark_essential(
-        Text("No one who handles the other group’s requests can be reached. Contact them in another way.")
-    )
-
-
 def _notify_party(ctx: Context, side: LiaisonSide, party: LiaisonSide) -> None:
     delivery_log.schedule_bulk_notification_planning(
-        ctx.tx, _list_responsible_people(ctx.tx, side, party.group_id), ctx.now
+        ctx.tx, selectors.list_responsible_people(ctx.tx, side, party.group_id), ctx.now
     )
 
 
@@ -231,7 +195,7 @@ def _schedule_follow_up(ctx: Context, side: LiaisonSide) -> None:
     if request.state == LiaisonStatus.OFFERED:
         FOLLOW_UP_JOB.schedule(tx, side, max(request.due_at, ctx.now))
     elif request.needs_response:
-        FOLLOW_UP_JOB.schedule(tx, side, get_next_reminder_time(request.due_at, ctx.now))
+        FOLLOW_UP_JOB.schedule(tx, side, domain.get_next_reminder_time(request.due_at, ctx.now))
 
 
 def send_request_reminder(ctx: Context, side: LiaisonSide) -> None:
@@ -242,7 +206,7 @@ def send_request_reminder(ctx: Context, side: LiaisonSide) -> None:
     for party in parties:
         if not party.is_group_closed and (party.group_id == side.request.assigned_group_id or side.is_overdue(ctx.now)):
             pinned_card.refresh_pinned_card(ctx.tx, party.group_id)
-            for person_id in _list_responsible_people(ctx.tx, side, party.group_id):
+            for person_id in selectors.list_responsible_people(ctx.tx, side, party.group_id):
                 delivery_log.schedule_notification_planning(ctx.tx, person_id, ctx.now)
     _schedule_follow_up(ctx, side)
 
@@ -289,16 +253,6 @@ class UndoableEvent:
     before: RequestSnapshot
 
 
-def make_event_undo_buttons(
-    ctx: Context,
-    command: type[Command],
-    side: LiaisonSide,
-    before: RequestSnapshot,
-) -> tuple[Button, ...]:
-    """Make the Undo button for the event that was just recorded."""
-    return make_undo_buttons(ctx, command, UndoableEvent(liaisons.list_events(ctx.tx, side.request_id)[-1].id, before))
-
-
 def restore_undo_snapshot(ctx: Context, saved: UndoableEvent) -> LiaisonSide:
     """Delete a request's latest event and restore the state before it.
 
@@ -326,9 +280,3 @@ def restore_undo_snapshot(ctx: Context, saved: UndoableEvent) -> LiaisonSide:
     side.request.due_at = saved.before.due_at
     _schedule_follow_up(ctx, side)
     return side
-
-
-def refresh_erased_members_offers(ctx: Context, event: ParticipantErasing) -> None:
-    """Queue an edit of the cards that show a participant's offers of help."""
-    for key in liaisons.list_offer_keys(ctx.tx, event.group_id, event.participant_number):
-        outbox.refresh_cards(ctx.tx, OPEN_REQUEST_OFFER_CARD_KIND, key)

@@ -1,0 +1,94 @@
+"""The commands that open an election, nominate a candidate and withdraw."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from bot.blocks import Paragraph
+from bot.contracts.interactions import Reply
+from bot.domain.delivery_log import Speed
+from bot.errors import FormRequired
+from bot.framework.feature import passes_guard
+from bot.framework.router import CommandRouter
+from bot.framework.undo import make_undo_buttons
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.common.delivery import forecast
+from commands.optional.elections import forms, permissions, selectors, views
+from commands.optional.elections.commands import OpenElection, WithdrawCandidacy
+from commands.optional.elections.services import candidacy, new_election, vacancies
+from commands.optional.elections.services.candidacy import Withdrawal
+from commands.polls.commands.voting import NominateCandidate
+from storage.polls.polls import Poll
+
+router = CommandRouter(Poll)
+
+
+@router.command(guards={"like": permissions.get_election}, customize_form=forms.prefill_election_form)
+def open_election(ctx: Context, command: OpenElection) -> Reply:
+    """Call for nominations, and say when members will hear of it."""
+    opened = new_election.open_election(ctx, command)
+    if (
+        len(opened.invited) > forecast.MAX_RECIPIENTS
+    ):  # Looking for those who are not reached would hold up other commands.
+        planned = forecast.Forecast(ctx.now, len(opened.invited))
+    else:
+        planned = forecast.make_forecast(
+            ctx, opened.invited, Speed.DAILY, deadline=opened.poll.closes_at, ignores_holiday=True
+        )
+    return views.render_election_opened(opened.poll, opened.election, opened.outgoing).followed_by(*planned.render())
+
+
+@router.command(
+    guards={"poll": permissions.require_nominations_open_or_seat_offer},
+    is_implied_target=partial(passes_guard, permissions.require_nominations_open),
+    customize_form=forms.customize_candidacy_form,
+)
+def stand_nominate_or_accept_seat(ctx: Context, command: NominateCandidate) -> Reply:
+    """Nominate the person who is named. Without one, stand for election or accept a vacant seat."""
+    poll = command.poll
+    if command.other and command.who is None:
+        raise FormRequired(NominateCandidate.path)
+    if command.who is not None and command.who.membership_id != ctx.membership.id:
+        member = candidacy.nominate_member(ctx, poll, command.who, command.statement)
+        confirmation = Text(
+            "{name} has been nominated and will be listed as a candidate if they accept.", name=member.name
+        )
+        notified = forecast.make_participant_forecast(
+            ctx, [member.participant_number], deadline=poll.closes_at, ignores_holiday=True
+        )
+        return Reply((Paragraph(confirmation), *notified.render()))
+    if offer := selectors.find_own_seat_offer(ctx, poll):
+        election = vacancies.accept_vacancy(ctx, poll, offer)
+        return Reply.from_text(Text("Your role is {role}.", role=views.format_elected_role_and_term_end(election)))
+    candidate = candidacy.add_candidacy(ctx, poll, command.statement)
+    return views.render_candidacy_saved(poll, candidate.statement)
+
+
+def undo_withdrawal(ctx: Context, saved: Withdrawal) -> Reply:
+    """Undo the withdrawal of the caller's candidacy."""
+    candidacy.undo_withdrawal(ctx, saved)
+    return Reply.from_text(Text("Your candidacy has been reinstated."))
+
+
+@router.command(
+    guards={"poll": permissions.require_can_withdraw},
+    suggestion_filters={"poll": selectors.is_poll_open_or_offering_caller_a_seat},
+    undo=undo_withdrawal,
+)
+def withdraw_candidacy(ctx: Context, command: WithdrawCandidacy) -> Reply:
+    """Withdraw from an election, or decline a nomination or a vacant seat."""
+    poll = command.poll
+    if offer := selectors.find_own_seat_offer(ctx, poll):
+        vacancies.decline_vacancy(ctx, poll, offer)
+        return Reply.from_text(Text("You have declined the vacant seat."))
+    candidate = permissions.get_withdrawable_candidate(ctx, poll)
+    if not candidate.has_unanswered_nomination:
+        poll = candidacy.withdraw_candidate(ctx, poll, candidate)
+        return views.render_candidacy_withdrawn(
+            poll, make_undo_buttons(ctx, WithdrawCandidacy, Withdrawal(poll_key=poll.key))
+        )
+    person_ids = candidacy.decline_nomination(ctx, poll, candidate)
+    return Reply.from_text(
+        Text("You have declined the nomination. You can still nominate yourself until nominations close.")
+    ).followed_by(*forecast.render_warnings(ctx, person_ids))

@@ -1,1 +1,0 @@
-"""Command handlers and event listeners for elections."""

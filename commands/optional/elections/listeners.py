@@ -1,0 +1,84 @@
+"""Reactions to the end or extension of an election's poll, and to changes of membership."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.errors import CommandError, invalid_argument_error
+from bot.framework.events import MemberLeft, MembersChanged, MembersRemoved, PollEndReason
+from bot.i18n import ShortDateTime, Text
+from bot.ids import ParticipantNumber
+from commands.common.context import Context
+from commands.common.offices.elections import get_latest_election_poll
+from commands.optional.elections import domain, permissions, views
+from commands.optional.elections.services import new_election, results, vacancies
+from commands.polls.domain.events import BindingPollEnded, BindingPollExtending
+from commands.polls.selectors.charter_limits import get_min_poll_duration
+from commands.polls.services.notices import refresh_poll_card
+from storage.offices import elections
+
+
+def open_vote_or_seat_winners(ctx: Context, event: BindingPollEnded) -> None:
+    """Open the vote after a call for nominations has ended, or seat the winners after the vote.
+
+    Cancelled polls and polls outside elections are ignored. If a vote with a quorum elects nobody, the
+    outgoing officers who stood are disqualified from appointment.
+
+    Raises:
+        CommandError: Nobody stood, the vote could not open, or nobody was elected.
+    """
+    poll = event.poll
+    if (
+        poll.purpose not in (elections.NOMINATION_BINDING_POLL_KIND, elections.ELECTION_BINDING_POLL_KIND)
+        or event.end_reason is PollEndReason.CANCELLED
+    ):
+        return
+    election = elections.get_for_poll(ctx.tx, poll)
+    if poll.purpose == elections.NOMINATION_BINDING_POLL_KIND:
+        results.open_vote(ctx, poll, election)
+    elif event.end_reason is PollEndReason.PASSED:
+        results.seat_winners(ctx, event, election)
+    else:
+        if event.is_quorate:
+            results.disqualify_rejected(ctx, election)
+        raise CommandError(
+            Text("No one was elected. You can reopen nominations."),
+            buttons=(views.make_repeat_election_button(poll),),
+        )
+
+
+def require_valid_extension(ctx: Context, event: BindingPollExtending) -> None:
+    """Check that extended nominations keep to the limits that applied when they opened. Other polls are ignored.
+
+    Raises:
+        CommandError: They would last too long, or the vote would close after the end of the term.
+    """
+    call = event.poll
+    if call.purpose != elections.NOMINATION_BINDING_POLL_KIND:
+        return
+    new_election.require_max_nomination_period(event.until - call.opens_at, "until")
+    shortest = get_min_poll_duration(ctx.tx, call.group_id, call)
+    result_at = domain.compute_vote_deadline(ctx.group, call.opens_at, event.until, shortest)
+    if permissions.get_election(ctx, call).term_ends_at <= result_at:
+        text = Text(
+            "Voting would close {closes}, after the term of office has ended. Choose an earlier date.",
+            closes=ShortDateTime(result_at),
+        )
+        raise invalid_argument_error("until", text)
+
+
+def refresh_elections_after_membership_change(
+    ctx: Context, event: MemberLeft | MembersChanged | MembersRemoved
+) -> None:
+    """Update the cards that name these members, and the offers of vacant seats."""
+    changed: Sequence[ParticipantNumber] = (
+        (event.participant_number,) if isinstance(event, MemberLeft) else event.participant_numbers
+    )
+    for election in elections.list_with_unexpired_terms(ctx.tx, ctx.group.id, ctx.now):
+        poll = get_latest_election_poll(ctx.tx, election.id)
+        if poll.ended_at is not None:
+            vacancies.update_seat_offers(ctx, election)
+        elif any(
+            candidate.participant_number in changed for candidate in elections.list_candidates(ctx.tx, election.id)
+        ):
+            refresh_poll_card(ctx.tx, poll)

@@ -1,0 +1,147 @@
+"""Standing for election, nominating another member, declining and withdrawing."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.domain.delivery_log import Speed
+from bot.errors import CommandError, invalid_argument_error, require_change
+from bot.framework.params import PersonRef
+from bot.framework.undo import undo_conflict_error
+from bot.frozen import frozen
+from bot.i18n import Text
+from bot.ids import PersonId
+from commands.common.context import Context
+from commands.common.offices import terms_of_office
+from commands.common.offices.elections import get_latest_election_poll
+from commands.optional.elections import permissions, selectors, views
+from commands.polls.permissions import require_poll_open
+from commands.polls.services.notices import refresh_poll_card
+from storage import audit
+from storage.account import change_notices, delivery_log, notifications
+from storage.audit_kinds import ElectionAudit
+from storage.members import memberships
+from storage.offices import elections
+from storage.offices.elections import Candidate, CandidateStatus, Election
+from storage.polls import polls
+from storage.polls.polls import Poll
+
+
+def add_candidacy(ctx: Context, poll: Poll, statement: str) -> Candidate:
+    """Make the caller a candidate, or update their statement if they already are one.
+
+    It is refused if nominations are closed, the caller is not eligible, nothing would change, the ballot is
+    full or the daily quota is used up.
+    """
+    tx = ctx.tx
+    permissions.require_nominations_open(ctx, poll)
+    election = elections.get_for_poll(tx, poll)
+    member = memberships.find_member(tx, ctx.membership.id)
+    assert member is not None, "the caller is a member of the group"
+    permissions.require_eligible_candidate(ctx, poll, election, member)
+    candidates = elections.list_candidates(tx, election.id)
+    existing = selectors.find_own_candidacy(ctx, candidates)
+    statement = statement or (existing.statement if existing else "")
+    organization, term = get_affiliation_and_consecutive_term_count(member, election)
+    before = existing and (existing.status, existing.statement, existing.organization, existing.term_number)
+    require_change(before, (CandidateStatus.STANDING, statement, organization, term))
+    permissions.require_room_for_candidate_on_ballot(candidates, existing)
+    permissions.require_nomination_quota(ctx)
+    candidate = existing or elections.add_candidate(tx, election, member.participant_number, ctx.now)
+    if candidate.status in (CandidateStatus.NOT_STANDING, CandidateStatus.DECLINED):
+        candidate.entered_at = ctx.now
+    candidate.status = CandidateStatus.STANDING
+    candidate.statement = statement
+    candidate.organization = organization
+    candidate.term_number = term
+    audit.log_event(
+        ctx, ElectionAudit.CANDIDATE_ADDED, poll, {"participant": member.participant_number}, statement=statement
+    )
+    refresh_poll_card(tx, poll)
+    return candidate
+
+
+def nominate_member(ctx: Context, poll: Poll, person: PersonRef, reason: str) -> memberships.Member:
+    """Nominate another member, who becomes a candidate only by accepting, and return them."""
+    tx = ctx.tx
+    permissions.require_nominations_open(ctx, poll)
+    member = memberships.find_member(tx, person.membership_id) if person.membership_id else None
+    if member is None or not member.is_active:
+        text = Text(
+            "{name} is not a member of {group}. Only members can be nominated.",
+            name=person.name,
+            group=ctx.group.name,
+        )
+        raise invalid_argument_error("who", text)
+    election = elections.get_for_poll(tx, poll)
+    nominee = selectors.find_candidate(elections.list_candidates_for_poll(tx, poll), member.participant_number)
+    if nominee is not None and nominee.is_standing:
+        raise CommandError(
+            Text("{name} is already a candidate.", name=member.name),
+            buttons=(views.make_details_button(poll),),
+        )
+    if nominee is not None and (nominee.nomination_seq or nominee.status != CandidateStatus.NOT_STANDING):
+        text = Text("{name} has already been nominated. It is up to them whether to accept.", name=member.name)
+        raise CommandError(text)
+    permissions.require_eligible_candidate(ctx, poll, election, member)
+    permissions.require_nomination_quota(ctx)
+    # The entry does not name the nominee, who is not listed anywhere unless they accept.
+    entry = audit.log_event(ctx, ElectionAudit.NOMINATED, poll, reason=reason)
+    candidate = nominee or elections.add_candidate(tx, election, member.participant_number, ctx.now)
+    candidate.nomination_seq = entry
+    delivery_log.schedule_notification_planning(tx, member.person_id, ctx.now)
+    return member
+
+
+def decline_nomination(ctx: Context, poll: Poll, candidate: Candidate) -> Sequence[PersonId]:
+    """Decline the caller's nomination, and return the people who are notified."""
+    candidate.status = CandidateStatus.DECLINED
+    seq = audit.log_event(ctx, ElectionAudit.NOMINATION_DECLINED, poll)
+    # Whoever nominated them may want to look for somebody else.
+    nomination_seq = candidate.nomination_seq
+    assert nomination_seq is not None, "they have been nominated"
+    entries = audit.list_non_ballot_entries_between(ctx.tx, poll.group_id, nomination_seq - 1, nomination_seq + 1, 1)
+    numbers = [entry.actor_number for entry in entries if entry.actor_number is not None]
+    person_ids = notifications.list_person_ids_for_participants(ctx.tx, poll.group_id, numbers)
+    change_notices.add_change_notice(ctx, seq, poll.question, person_ids, speed=Speed.AT_ONCE, deadline=poll.closes_at)
+    return person_ids
+
+
+@frozen
+class Withdrawal:
+    """The poll from which a candidate withdrew, and in which Undo reinstates them."""
+
+    poll_key: str
+
+
+def withdraw_candidate(ctx: Context, named_poll: Poll, candidate: Candidate) -> Poll:
+    """Withdraw a candidate, and return the current poll. Votes for them pass to each voter's next choice."""
+    tx = ctx.tx
+    poll = get_latest_election_poll(tx, named_poll.get_motion().get_election_id())
+    candidate.status = CandidateStatus.WITHDRAWN
+    audit.log_event(ctx, ElectionAudit.CANDIDATE_WITHDRAWN, poll, {"participant": candidate.participant_number})
+    refresh_poll_card(tx, poll)
+    return poll
+
+
+def undo_withdrawal(ctx: Context, saved: Withdrawal) -> None:
+    """Reinstate the caller's candidacy, as long as the same poll is open.
+
+    Members who voted in the meantime may have left the candidate out.
+    """
+    tx = ctx.tx
+    poll = polls.get_by_key(tx, saved.poll_key)
+    candidates = elections.list_candidates_for_poll(tx, poll)
+    candidate = selectors.find_own_candidacy(ctx, candidates)
+    if candidate is None or candidate.status != CandidateStatus.WITHDRAWN:
+        raise undo_conflict_error()
+    require_poll_open(poll, ctx.now)
+    permissions.require_room_for_candidate_on_ballot(candidates, candidate)
+    candidate.status = CandidateStatus.STANDING
+    audit.log_event(ctx, ElectionAudit.CANDIDATE_ADDED, poll, {"participant": candidate.participant_number})
+    refresh_poll_card(tx, poll)
+
+
+def get_affiliation_and_consecutive_term_count(member: memberships.Member, election: Election) -> tuple[str, int]:
+    """Return a candidate's organisation and which consecutive term they would serve, as shown to voters."""
+    return member.affiliation, terms_of_office.get_next_term_number(member, election.role)

@@ -1,0 +1,31 @@
+"""Customisers of the forms that add and edit an entry."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from bot.contracts.interactions import Form
+from bot.i18n import Text, verbatim_text
+from commands.common.context import Context
+from storage.optional.glossary import GlossaryEntry
+
+
+def customize_add_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Label the form for a resource."""
+    if arguments.get("resource"):
+        labels = {"term": Text("Title"), "meaning": Text("Description")}
+        return replace(form, title=Text("Add resource")).map_fields(
+            lambda field: replace(field, label=labels.get(field.name, field.label))
+        )
+    return form
+
+
+def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Prefill the form with the current meaning of the term."""
+    entry: GlossaryEntry | None = arguments.get("term")
+    if entry is None:
+        return form
+    form = form.with_initial_values({"meaning": entry.definition, "link": entry.link})
+    return replace(form, subtitle=verbatim_text(entry.term))

@@ -1,1 +1,0 @@
-"""Command handlers and state transitions for liaison requests."""

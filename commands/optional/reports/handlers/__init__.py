@@ -1,1 +1,0 @@
-"""Command handlers and statistics for reports."""
