@@ -21,12 +21,12 @@ from bot.framework.params import PersonRef
 from bot.i18n import ShortDay, Text
 from bot.ids import ParticipantNumber
 from bot.rendering.formatter import format_plain_text
+from bot.rendering.role_labels import format_role
 from commands.common.context import Context
 from commands.common.offices import office_announcements, office_changes, office_holders
 from commands.common.offices.terms_of_office import Office
 from commands.community.members import permissions, selectors
 from commands.community.members.commands import ProposeRecall
-from commands.community.members.views.roles import format_recall_question
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.selectors.details import was_poll_posting_undone
 from commands.polls.selectors.forecasts import render_opening_forecast
@@ -39,7 +39,7 @@ from storage.audit_kinds import MemberAudit, OfficeAudit, PollAudit
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.offices import elections
-from storage.polls import binding_polls, office_votes, voter_rolls
+from storage.polls import binding_polls, office_votes, personnel, voter_rolls
 from storage.polls.office_votes import OfficeRoll
 from storage.polls.polls import Poll, PollMotion
 from storage.polls.states import PollStatus
@@ -80,7 +80,7 @@ def open_recall_poll(
     require_daily_quota(ctx)
     poll = open_election_or_recall(
         ctx,
-        format_plain_text(format_recall_question(recall), group.locale),
+        format_plain_text(_make_question(recall), group.locale),
         purpose=office_votes.RECALL_BINDING_POLL_KIND,
         motion=PollMotion(recall=recall, requires_half_turnout=len(roll.voters) <= MAX_VOTERS_FOR_HALF_QUORUM),
         participants=tuple(filter(None, (recall.successor_number, recall.holder_number))),
@@ -268,3 +268,14 @@ def _log_change(ctx: Context, poll: Poll, before: Member) -> None:
     subject = audit.AuditSubject(member.group_id, f"#{member.participant_number}")
     seq = audit.log_event(ctx, OfficeAudit.CHANGED_BY_VOTE, subject, facts, actor=None)
     office_announcements.announce_change(ctx, seq)
+
+
+def _make_question(recall: Recall) -> Text:
+    """Return the question of a recall, with placeholders for the names."""
+    name = personnel.format_name_placeholder(recall.successor_number)
+    if recall.holder_number is None:
+        return Text("Should {name} become a coordinator?", name=name)
+    other = personnel.format_name_placeholder(recall.holder_number)
+    if recall.role is Role.COORDINATOR:
+        return Text("Should {name} replace {other} as coordinator?", name=name, other=other)
+    return Text("Should {name} replace {other} as {role}?", name=name, other=other, role=format_role(recall.role))

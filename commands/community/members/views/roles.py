@@ -9,7 +9,6 @@ from functools import partial
 from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupProfile, Role
-from bot.domain.polls.motions import Recall
 from bot.framework.calls import button_for, by_number, undo_buttons_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, ShortDateTime, StakeholderName, Text, verbatim_text
@@ -21,7 +20,6 @@ from commands.community.groups.commands import ShowGroup
 from commands.community.members.commands import SetMemberRole
 from commands.polls.commands.closing import CancelPoll
 from storage.members.memberships import Member
-from storage.polls import personnel
 from storage.polls.polls import Poll
 
 
@@ -102,17 +100,6 @@ def make_role_changed_item(group: GroupProfile, member: Member, role: Role) -> I
         public_line=description,
         change_fingerprint=str(member.role_changed_at),
     )
-
-
-def format_recall_question(recall: Recall) -> Text:
-    """Return the question of a recall, with placeholders for the names."""
-    name = personnel.format_name_placeholder(recall.successor_number)
-    if recall.holder_number is None:
-        return Text("Should {name} become a coordinator?", name=name)
-    other = personnel.format_name_placeholder(recall.holder_number)
-    if recall.role is Role.COORDINATOR:
-        return Text("Should {name} replace {other} as coordinator?", name=name, other=other)
-    return Text("Should {name} replace {other} as {role}?", name=name, other=other, role=format_role(recall.role))
 
 
 def render_recall_opened(poll: Poll, forecast: Sequence[Block]) -> Reply:
