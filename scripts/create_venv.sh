@@ -12,6 +12,14 @@ venv=$1
 lock=$2
 shift 2
 
+system=$(uname -sm)
+case $system in
+    CYGWIN* | MINGW* | MSYS*)
+        echo "Convenor needs Linux or macOS, so on Windows run it in WSL: https://learn.microsoft.com/windows/wsl/"
+        exit 1
+        ;;
+esac
+
 describe='import sys; print(sys.version_info[:2], sys.base_prefix); sys.exit(sys.version_info < (3, 11))'
 if ! interpreter=$("$python" -c "$describe" 2> /dev/null); then
     echo "Convenor needs Python 3.11 or newer, and '$python' is older or missing."
@@ -28,17 +36,30 @@ if [ $# = 0 ] && grep -qsxF -e "$(make_stamp "$lock")" -e "$(make_stamp requirem
     exit
 fi
 
+# Copying pip takes longer than installing everything else, so prefer the Python's own. It has --python since 22.3.
+has_pip() {
+    "$python" -c 'import pip; assert int(pip.__version__.split(".")[0]) >= 23' 2> /dev/null
+}
+
+if ! has_pip && ! "$python" -c 'import ensurepip' 2> /dev/null; then
+    echo "'$python' cannot install libraries. On Debian or Ubuntu, run: sudo apt install python3-venv"
+    exit 1
+fi
+
 report_failure() {
     echo "The set-up did not finish, and the lines above say why. If the package index did not answer,"
     echo "check the connection, HTTPS_PROXY and PIP_INDEX_URL. Then run the same command again."
+    if [ "$system" = "Darwin x86_64" ]; then
+        echo "An Intel Mac also needs a compiler, Rust and OpenSSL to build the library cryptography:"
+        echo "https://cryptography.io/en/latest/installation/"
+    fi
 }
 trap report_failure EXIT
 
 echo "Setting up Convenor in the folder $venv. This is done once."
 "$python" -m venv --clear --without-pip "$venv"
 
-# Copying pip takes longer than installing everything else, so use the Python's own. It has --python since 22.3.
-if ! "$python" -c 'import pip; assert int(pip.__version__.split(".")[0]) >= 23' 2> /dev/null; then
+if ! has_pip; then
     python=$venv/bin/python
     "$python" -m ensurepip > /dev/null
 fi
