@@ -20,7 +20,7 @@ from benchmarks.group_builder import temporary_folder
 from benchmarks.measure import Measurement, Throughput, compare_throughput
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import FakeDiscord
-from tests.support.processes.fork_server import ForkedProcess
+from tests.support.processes.child import ChildProcess
 from tests.support.processes.program import get_free_port, make_environment, start_program
 
 ROUNDS, CALLS, WARM = 5, 500, 100
@@ -94,7 +94,7 @@ async def _measure_bot(results: Results, directory: Path, *, bare: bool) -> None
         CONVENOR_DISCORD_GATEWAY_URL=f"ws://127.0.0.1:{discord.port}/gateway",
         CONVENOR_WEB_PORT=str(get_free_port()),
     )
-    process: asyncio.subprocess.Process | ForkedProcess
+    process: asyncio.subprocess.Process | ChildProcess
     with (directory / "log").open("wb") as log:
         if bare:
             args = "-m", "benchmarks.bare_discord", discord.base_url, discord.token

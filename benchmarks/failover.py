@@ -53,7 +53,7 @@ from tests.adapters.slack.users import (
 )
 from tests.support.database.pgbouncer import start_pgbouncer
 from tests.support.processes.instance import Instance, run_instance
-from tests.support.processes.program import ROOT, run_convenor, run_play_script
+from tests.support.processes.program import ROOT, run_convenor_process
 
 YEAR_SCRIPT = ROOT / "tests" / "data" / "published-rules" / "working-group-year.play"
 SLACK_MEMBERS, DISCORD_MEMBERS = ("ana", "ben", "chloe"), ("ana", "diego", "esra")
@@ -91,7 +91,7 @@ async def simulate_failover(postgres_url: str, folder: Path, kills: int) -> Faul
         for instance in balancer.instances:
             assert "Traceback" not in instance.read_log(), instance.read_log()
     assert slack.violations == []
-    checked = run_convenor("check", folder=folder, CONVENOR_DATABASE_URL=postgres_url)
+    checked = await run_convenor_process("check", folder=folder, CONVENOR_DATABASE_URL=postgres_url)
     assert "in 2 groups verified" in checked.stdout, checked
 
     actual = _count_stored_effects(postgres_url)
@@ -110,7 +110,9 @@ async def _play_year_and_copy(folder: Path, target_url: str, accounts: Sequence[
     """Play the year so that it ends in the past, move the group to the platforms, and copy the database."""
     url, now = f"sqlite:///{folder}/year.db", SystemClock().now()
     start = f"{now - timedelta(days=400):%Y-%m-%dT09:00Z}"
-    run_play_script(YEAR_SCRIPT.read_text("utf-8"), folder, "--start", start, "--database", url, "--all-modules")
+    options = ("--start", start, "--database", url, "--all-modules")
+    played = await run_convenor_process("play", YEAR_SCRIPT, *options, folder=folder)
+    assert (played.returncode, played.stderr) == (0, "")
 
     def add_platforms(tx: UnitOfWork) -> None:
         for name, account in accounts:
@@ -125,7 +127,7 @@ async def _play_year_and_copy(folder: Path, target_url: str, accounts: Sequence[
 
     with closing(Store(Database(url))) as store:
         await store.write(add_platforms)
-    copied = run_convenor("copy-database", url, target_url, folder=folder)
+    copied = await run_convenor_process("copy-database", url, target_url, folder=folder)
     assert copied.returncode == 0, copied.stderr
 
 

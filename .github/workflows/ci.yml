@@ -14,13 +14,21 @@ concurrency:
 
 jobs:
   test:
-    name: Python ${{ matrix.python }}
+    name: ${{ matrix.tasks }} (Python ${{ matrix.python }})
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        python: ["3.11", "3.14"] # The oldest and newest supported versions.
+        python: ["3.11"] # The oldest supported version runs everything, and the newest the quick suite.
+        tasks:
+          - test test-core check site
+          - test-slow ARGS=--shard=1/3
+          - test-slow ARGS=--shard=2/3
+          - test-slow ARGS=--shard=3/3
+        include:
+          - python: "3.14"
+            tasks: test
     # .ci/run installs Debian's Chromium as root. Ubuntu offers Chromium only as a snap.
     container:
       image: python:${{ matrix.python }}-bookworm
@@ -29,9 +37,27 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.tasks }}
         env:
           PYTHON: python${{ matrix.python }}
+
+  # This job has not run yet: it was written without access to a Mac.
+  macos:
+    name: macOS
+    runs-on: macos-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.14"
+      - run: make test
+      - name: Open the demo
+        run: |
+          make run &
+          curl --fail --retry 60 --retry-delay 5 --retry-connrefused http://127.0.0.1:8321/healthz
 
   image:
     name: Container image

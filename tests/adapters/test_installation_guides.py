@@ -19,7 +19,12 @@ from tests.adapters.discord.users import DiscordUser
 from tests.adapters.slack.fake_server import APP_TOKEN, BOT_TOKEN, BOT_USER, FakeSlack
 from tests.adapters.slack.test_end_to_end import wait_for_card
 from tests.adapters.slack.users import CHANNEL, add_slack_user, make_socket_transport
-from tests.support.processes.program import get_free_port, make_environment, run_convenor, start_program
+from tests.support.processes.program import (
+    get_free_port,
+    make_environment,
+    run_convenor_process,
+    start_program,
+)
 
 GUIDES = Path(__file__).parents[2] / "docs" / "how-to"
 
@@ -38,7 +43,7 @@ async def start_as_told(step: str, folder: Path, env: dict[str, str]) -> AsyncIt
     assert start.strip() == "make run", "other tasks install the development tools"
     await asyncio.to_thread(subprocess.run, ["/bin/sh", "-ec", "\n".join(preparation)], cwd=folder, check=True)
     env = env | {"CONVENOR_WEB_PORT": str(get_free_port())}
-    checked = await asyncio.to_thread(run_convenor, "check", folder=folder, **env)
+    checked = await run_convenor_process("check", folder=folder, **env)
     assert checked.returncode == 0, checked.stdout
     with (folder / "log").open("ab") as log:
         process = start_program(["run"], folder, make_environment(folder, **env), out=log, err=log)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import AsyncIterator, Sequence
 from pathlib import Path
 from typing import Any
@@ -29,7 +28,7 @@ from tests.adapters.slack.fake_server import APP_TOKEN, BOT_TOKEN, FakeSlack
 from tests.adapters.slack.fake_server import InjectedFault as SlackFault
 from tests.support.chat.parsing import SIGNATURES
 from tests.support.harness import START
-from tests.support.processes.program import run_convenor
+from tests.support.processes.program import run_convenor_process
 
 ALL_PASSED = [
     "can post a card",
@@ -150,7 +149,7 @@ async def test_command_selects_the_platform_by_the_channel(
         (payloads.CHANNEL_ID, "ok     Discord live test: can", len(ALL_PASSED) + 1),
         ("#tea", "error  live test: “#tea” is not a channel ID", 1),
     ):
-        checked = await asyncio.to_thread(run_convenor, "check", "--live", channel, folder=tmp_path, **environment)
+        checked = await run_convenor_process("check", "--live", channel, folder=tmp_path, **environment)
         assert checked.stdout.count(expected) == checked.stdout.count("live test:") == count, checked.stdout
         assert checked.stderr == ""
         assert "versions: Convenor " in checked.stdout

@@ -15,7 +15,6 @@ from benchmarks import __main__ as bench
 from benchmarks import abuse, faults, venue, vote
 from benchmarks.measure import Measurement
 from tests.support.processes.program import ROOT
-from tests.support.table_cases import mark_cases
 
 pytestmark = pytest.mark.threads
 
@@ -67,7 +66,8 @@ def mask_sizes(name: str) -> str:
 
 
 @linux_only
-@pytest.mark.parametrize("name", mark_cases(bench.BENCHES, pytest.mark.fuzz, except_for=("vote", "slack")))
+@pytest.mark.bench
+@pytest.mark.parametrize("name", bench.BENCHES)
 def test_bench_reports_every_measurement_in_speed_doc(name: str, request: pytest.FixtureRequest) -> None:
     if name == "scaling":
         request.getfixturevalue("databases")  # This skips the test if there is no PostgreSQL.
@@ -94,12 +94,13 @@ def test_failing_bench_keeps_earlier_results(
     assert bench.main(["dispach"]) == 2
 
 
+@pytest.mark.bench
 def test_vote_bench_prints_a_row_per_step(capsys: pytest.CaptureFixture[str]) -> None:
     vote.main()
     assert capsys.readouterr().out.count("\n") == len(vote.STEPS) + 4
 
 
-@pytest.mark.fuzz
+@pytest.mark.bench
 @linux_only
 @pytest.mark.skipif(shutil.which("caddy") is None, reason="there is no caddy (run .ci/install)")
 def test_abuse_bench_reports_votes_during_an_attack(capsys: pytest.CaptureFixture[str]) -> None:
@@ -107,13 +108,14 @@ def test_abuse_bench_reports_votes_during_an_attack(capsys: pytest.CaptureFixtur
     assert re.search(r"^silent +\d+", capsys.readouterr().out, re.MULTILINE)
 
 
-@pytest.mark.fuzz
+@pytest.mark.bench
 def test_venue_bench_lets_every_member_vote(capsys: pytest.CaptureFixture[str]) -> None:
     venue.main([])
     assert capsys.readouterr().out.count("'voted': 2") == 2
 
 
 @pytest.mark.logs_errors("clock_jumped")
+@pytest.mark.bench
 def test_faults_bench_prints_its_table(capsys: pytest.CaptureFixture[str]) -> None:
     """Each fault has its own test in tests/benchmarks/test_faults.py."""
     assert faults.main(["clock"]) == 0

@@ -299,7 +299,7 @@ _TESTS_OF_EVERY_FEATURE = (
 def test_new_feature_tutorial_works(tmp_path: Path, tests: tuple[str, ...]) -> None:
     """Follow docs/development/new-feature.md in a copy of the project."""
     for folder in ("bot", "adapters", "commands", "storage", "scripts", "tests"):
-        shutil.copytree(ROOT / folder, tmp_path / folder)
+        shutil.copytree(ROOT / folder, tmp_path / folder, ignore=shutil.ignore_patterns("node_modules"))
     shutil.copy(ROOT / "pyproject.toml", tmp_path)
     files = dict(_TUTORIAL_FILE.findall((ROOT / "docs/development/new-feature.md").read_text(encoding="utf-8")))
     assert len(files) == 9
@@ -313,7 +313,7 @@ def test_new_feature_tutorial_works(tmp_path: Path, tests: tuple[str, ...]) -> N
     features = tmp_path / "commands" / "__init__.py"
     features.write_text(features.read_text().replace('    "polls",\n', '    "polls",\n    "community.memos",\n'))
     result = subprocess.run(
-        [sys.executable, "-P", "-c", _TUTORIAL_SCRIPT, *tests],
+        [sys.executable, "-P", "-c", _TUTORIAL_SCRIPT, "-m", "not fuzz", *tests],
         cwd=tmp_path,
         env={**os.environ, "PYTHONPATH": str(tmp_path), "CONVENOR_REQUIRE_POSTGRES": "", "FUZZ_SEED": ""},
         capture_output=True,

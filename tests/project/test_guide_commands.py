@@ -37,7 +37,13 @@ from tests.adapters.slack.fake_server import APP_TOKEN, BOT_TOKEN, FakeSlack
 from tests.support.chat.parsing import SIGNATURES, parse_line
 from tests.support.docs.documents import DEMO_DOCUMENTS, DOCUMENTS, CodeBlock, iter_code, play_block
 from tests.support.harness import World
-from tests.support.processes.program import get_free_port, run_convenor, run_play_script, start_piped_program
+from tests.support.processes.program import (
+    get_free_port,
+    run_convenor,
+    run_convenor_process,
+    run_play_script,
+    start_piped_program,
+)
 from tests.support.snapshot import WorldSnapshot
 from tests.support.web.site import SECRET, FakeMailServer, fetch_public_page, start_smtp_server
 
@@ -265,5 +271,5 @@ async def test_command_line_succeeds(line: str, installation: Path, tmp_path: Pa
         if arguments[0] == "run":
             await asyncio.to_thread(serve_until_ready, arguments, folder, settings)
         else:
-            result = await asyncio.to_thread(run_convenor, *arguments, folder=folder, input_text=typed, **settings)
+            result = await run_convenor_process(*arguments, folder=folder, input_text=typed, **settings)
             assert result.returncode == 0, result.stdout + result.stderr

@@ -26,7 +26,7 @@ from storage.polls.states import PollStatus, VoteVisibility
 from storage.services import group_export
 from tests.support.database.verification import update_with_log
 from tests.support.harness import World
-from tests.support.processes.program import ROOT, run_convenor
+from tests.support.processes.program import ROOT, run_convenor_process
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_kinds
 from tests.support.scenarios.web_members import AMINA_EMAIL, add_web_member, create_web_group
@@ -272,15 +272,16 @@ async def test_command_line(tmp_path: Path) -> None:
         await create_web_group(old)
         await add_web_member(old)
     arguments = "export", "Harmattan", "--out", "group.db", "--database", "sqlite:///old.db"
-    exported = run_convenor(*arguments, folder=tmp_path, CONVENOR_SECRET_KEY=SECRET)
+    exported = await run_convenor_process(*arguments, folder=tmp_path, CONVENOR_SECRET_KEY=SECRET)
     assert exported.returncode == 0, exported.stderr
     assert (tmp_path / "group.db").stat().st_mode & 0o777 == 0o600
     assert not (tmp_path / "group.db.lock").exists()
-    assert "already exists" in run_convenor(*arguments, folder=tmp_path, CONVENOR_SECRET_KEY=SECRET).stderr
+    again = await run_convenor_process(*arguments, folder=tmp_path, CONVENOR_SECRET_KEY=SECRET)
+    assert "already exists" in again.stderr
     last_hash, key = re.findall(r"(?:Last hash|Transfer key): (\S+)", exported.stdout)
 
-    def run_import(file: str, database: str, typed: str) -> str:
-        result = run_convenor(
+    async def run_import(file: str, database: str, typed: str) -> str:
+        result = await run_convenor_process(
             *("import", file, "--database", f"sqlite:///{database}"),
             folder=tmp_path,
             input_text=typed,
@@ -289,11 +290,11 @@ async def test_command_line(tmp_path: Path) -> None:
         assert bool(result.returncode) == bool(result.stderr)
         return result.stdout + result.stderr
 
-    assert "There is no file" in run_import("missing.db", "new.db", key)
+    assert "There is no file" in await run_import("missing.db", "new.db", key)
     (tmp_path / "notes.db").write_text("These are not the rows of a group. " * 9)
-    assert "Traceback" not in run_import("notes.db", "new.db", key)
-    assert "transfer key does not match" in run_import("group.db", "new.db", "key-wrong")
-    assert "only into an empty database" in run_import("group.db", "old.db", key)
-    imported = run_import("group.db", "new.db", f"{key}\n")
+    assert "Traceback" not in await run_import("notes.db", "new.db", key)
+    assert "transfer key does not match" in await run_import("group.db", "new.db", "key-wrong")
+    assert "only into an empty database" in await run_import("group.db", "old.db", key)
+    imported = await run_import("group.db", "new.db", f"{key}\n")
     assert "Imported Harmattan, and verified its audit log." in imported
     assert f"Last hash: {last_hash}" in imported

@@ -25,8 +25,8 @@ from adapters.console.terminal import CompletionCandidate
 from bot.app.bootstrap import build_app
 from bot.contracts.interactions import UserLocale
 from bot.system import VirtualClock
+from tests.support.processes.child import ChildProcess
 from tests.support.processes.fake_terminal import CTRL_C, CTRL_D, FakeTerminal
-from tests.support.processes.fork_server import ForkedProcess
 from tests.support.processes.program import run_convenor, start_piped_program
 
 START = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
@@ -334,7 +334,7 @@ def test_output_language_follows_lang_variable(tmp_path: Path) -> None:
 class PtyDriver:
     """A driver for a console process that runs prompt_toolkit in a pseudo-terminal."""
 
-    process: ForkedProcess
+    process: ChildProcess
     master_fd: int
     buffer: str = ""
 

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 import socket
+import subprocess
+import sys
 from datetime import timedelta
 from pathlib import Path
 
@@ -12,7 +14,13 @@ import pytest
 from adapters.console.script import ClickLine, CommandLine, RestartLine, ScriptLine, WaitLine, parse_script
 from adapters.console.users import parse_console_mentions
 from bot.errors import ErrorCode
-from tests.support.processes.program import make_environment, run_convenor, run_play_script, start_program
+from tests.support.processes.program import (
+    PROGRAM_COMMAND,
+    make_environment,
+    run_convenor,
+    run_play_script,
+    start_program,
+)
 
 # Parsing
 
@@ -180,12 +188,21 @@ def test_jobs_run_at_due_time_and_survive_restart(tmp_path: Path) -> None:
 
 def test_unicode_round_trips_under_c_locale(tmp_path: Path) -> None:
     script = SETUP_SCRIPT + "李雷: /member join civil\nana: /poll open “绿茶还是红茶? שלום 🍵”\n"
-    process = run_convenor("play", "--json", "-", folder=tmp_path, input_text=script, LANG="C", LC_ALL="C")
+    process = subprocess.run(
+        [*PROGRAM_COMMAND, "play", "--json", "-"],
+        cwd=tmp_path,
+        env=make_environment(tmp_path, LANG="C", LC_ALL="C"),
+        input=script,
+        capture_output=True,
+        encoding="utf-8",
+        check=False,
+    )
     assert process.returncode == 0, process.stderr
     assert "绿茶还是红茶? שלום 🍵" in json.loads(process.stdout.splitlines()[-1])["posts"][0]["text"]
     assert "绿茶还是红茶" in process.stdout
 
 
+@pytest.mark.skipif(sys.platform == "darwin", reason="macOS has no SOCK_SEQPACKET")
 def test_each_step_is_flushed_separately(tmp_path: Path) -> None:
     (tmp_path / "a.play").write_text(SETUP_SCRIPT + "ana: /inbox\n")
     # SOCK_SEQPACKET preserves write boundaries.

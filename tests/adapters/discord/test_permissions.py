@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 from pathlib import Path
 from typing import Any
 
@@ -21,7 +20,7 @@ from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import FakeDiscord, InjectedFault
 from tests.adapters.discord.harness import DiscordHarness
 from tests.adapters.discord.test_platform import discord, make_platform, run_checks
-from tests.support.processes.program import run_convenor
+from tests.support.processes.program import run_convenor_process
 
 __all__ = ["discord"]
 
@@ -188,9 +187,7 @@ async def test_check_command_inspects_channels_from_database(discord_bot: Discor
         "DISCORD_TOKEN": discord_bot.server.token,
         "CONVENOR_DISCORD_API_URL": discord_bot.server.base_url,
     }
-    checked = await asyncio.to_thread(
-        run_convenor, "check", "--database", discord_bot.database_url, folder=tmp_path, **given
-    )
+    checked = await run_convenor_process("check", "--database", discord_bot.database_url, folder=tmp_path, **given)
     assert "a Convenor instance is using this database" in checked.stdout
     assert f"Discord's channel {payloads.CHANNEL_ID} in “Working groups”: no longer exists" in checked.stdout
     assert checked.stderr == ""

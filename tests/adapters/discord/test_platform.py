@@ -26,7 +26,7 @@ from tests.adapters.discord.native_commands import list_registered_commands
 from tests.adapters.discord.test_manifest import walk_definitions
 from tests.adapters.discord.users import DiscordUser
 from tests.support.chat.parsing import SIGNATURES
-from tests.support.processes.program import run_convenor
+from tests.support.processes.program import run_convenor_process
 
 
 @pytest.fixture
@@ -151,7 +151,7 @@ def test_command_diff_ignores_order_and_unrelated_fields() -> None:
 
 async def test_check_command_fails_on_invalid_token(discord: FakeDiscord, tmp_path: Path) -> None:
     environment = {"DISCORD_TOKEN": "wrong", "CONVENOR_DISCORD_API_URL": discord.base_url}
-    checked = await asyncio.to_thread(run_convenor, "check", folder=tmp_path, **environment)
+    checked = await run_convenor_process("check", folder=tmp_path, **environment)
     assert checked.returncode != 0
     assert "Discord refuses DISCORD_TOKEN" in checked.stdout + checked.stderr
     assert "Traceback" not in checked.stderr

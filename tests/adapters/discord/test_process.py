@@ -18,7 +18,7 @@ from bot.system import SystemClock
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import TIMEOUT_SECONDS, FakeDiscord
 from tests.adapters.discord.users import DiscordUser, get_text
-from tests.support.processes.fork_server import ForkedProcess
+from tests.support.processes.child import ChildProcess
 from tests.support.processes.program import get_free_port, make_environment, start_program
 from tests.support.scenarios.rotations import list_names_in
 
@@ -31,7 +31,7 @@ class BotProcess:
     folder: Path
     extra_env: dict[str, str] = field(default_factory=dict)
     port: int = field(default_factory=get_free_port)
-    process: ForkedProcess | None = None
+    process: ChildProcess | None = None
 
     async def start(self) -> None:
         given = {

@@ -12,7 +12,7 @@ import pytest
 
 from tests.adapters.slack.fake_server import APP_TOKEN, BOT_TOKEN, TIMEOUT_SECONDS, FakeSlack
 from tests.adapters.slack.users import SIGNING_SECRET
-from tests.support.processes.fork_server import ForkedProcess
+from tests.support.processes.child import ChildProcess
 from tests.support.processes.program import get_free_port, make_environment, start_program
 
 OAUTH_SECRETS = ("hush", "a-long-random-text", "c0de")
@@ -26,7 +26,7 @@ class BotProcess:
     slack: FakeSlack
     folder: Path
     port: int
-    process: ForkedProcess | None = None
+    process: ChildProcess | None = None
 
     @property
     def url(self) -> str:

@@ -1,4 +1,4 @@
-"""The pages of a group that uses only the core. `make test-core` also visits them without the optional features."""
+"""The pages of a group that uses only the core."""
 
 import re
 

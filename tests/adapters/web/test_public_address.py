@@ -15,7 +15,7 @@ from bot.settings import Settings
 from bot.system import VirtualClock
 from storage.session import UnitOfWork
 from tests.support.harness import START
-from tests.support.processes.program import get_free_port, run_convenor
+from tests.support.processes.program import get_free_port, run_convenor, run_convenor_process
 from tests.support.scenarios.invitations import open_draft_poll
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.site import SECRET, Site, get_email_link, open_site
@@ -145,7 +145,8 @@ async def test_check_detects_changed_secret_key(tmp_path: Path) -> None:
         await ana.send("/member import Kaja <kaja@example.org>")
         await ana.click("Send invitations")
     for key, state in ((SECRET, "ok   "), ("n" * 32, "error"), ("", "error")):
-        assert f"{state}  secret key: " in run_convenor("check", folder=tmp_path, CONVENOR_SECRET_KEY=key).stdout
+        checked = await run_convenor_process("check", folder=tmp_path, CONVENOR_SECRET_KEY=key)
+        assert f"{state}  secret key: " in checked.stdout
 
 
 def test_handover_page_is_filled_in_without_secrets(tmp_path: Path) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import os
 import re
@@ -10,10 +11,10 @@ import signal
 import socket
 import sqlite3
 import subprocess
+import sys
 import termios
 import tomllib
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
 from pathlib import Path
 
@@ -26,13 +27,14 @@ from storage.db.database import Database, get_latest_schema_version
 from storage.services.database_vault import DatabaseVault
 from storage.services.migrate import upgrade_schema
 from storage.services.store import Store
-from tests.support.processes.fork_server import DROP_CAPABILITIES
+from tests.support.processes.child import DROP_CAPABILITIES
 from tests.support.processes.program import (
     PROGRAM_COMMAND,
     ROOT,
     get_free_port,
     make_environment,
     run_convenor,
+    run_convenor_process,
     run_play_script,
     start_piped_program,
     start_program,
@@ -92,6 +94,15 @@ def test_no_arguments_prints_usage(tmp_path: Path) -> None:
     result = run_convenor(folder=tmp_path)
     assert result.returncode == 0
     assert result.stdout.startswith("usage: convenor")
+
+
+def test_windows_is_referred_to_wsl(tmp_path: Path) -> None:
+    script = (
+        "import sys; sys.modules.update(fcntl=None, resource=None, termios=None);"
+        "from bot.app.cli import main; sys.platform = 'win32'; sys.exit(main(['run']))"
+    )
+    result = subprocess.run([sys.executable, "-c", script], cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert_one_line_error(result, "WSL")
 
 
 # Configuration
@@ -209,7 +220,7 @@ def test_database_from_a_newer_version_is_refused(line: str, tmp_path: Path) -> 
 
 @pytest.mark.parametrize("line", ["export Tea --out group.db", "copy-database sqlite:///convenor.db sqlite:///new.db"])
 def test_copying_works_in_a_new_interpreter(line: str, tmp_path: Path) -> None:
-    """A forked program has already imported its modules, so it cannot reveal a circular import."""
+    """Other tests have already imported the modules, so they cannot reveal a circular import."""
     run_play_script(SCRIPT, tmp_path, "--database", "sqlite:///convenor.db")
     args = [*PROGRAM_COMMAND, *line.split()]
     result = subprocess.run(
@@ -225,30 +236,31 @@ def test_migrate_creates_a_missing_database(tmp_path: Path) -> None:
     assert Database(f"sqlite:///{tmp_path / 'convenor.db'}").read_schema_version() == get_latest_schema_version()
 
 
-def test_locked_database_is_reported(tmp_path: Path) -> None:
-    def run(command: str) -> None:
+async def test_locked_database_is_reported(tmp_path: Path) -> None:
+    async def run(command: str) -> None:
         with closing(sqlite3.connect(tmp_path / f"{command}.db")) as other:
             other.execute("BEGIN EXCLUSIVE")
-            result = run_convenor(command, "--database", f"sqlite:///{command}.db", folder=tmp_path)
+            result = await run_convenor_process(command, "--database", f"sqlite:///{command}.db", folder=tmp_path)
         assert_one_line_error(result, "locked by another program")
 
     commands = ("console", "migrate")
     databases = [Database(f"sqlite:///{tmp_path / command}.db") for command in commands]
     upgrade_schema(databases[0])
     shutil.copy(tmp_path / "console.db", tmp_path / "migrate.db")
-    with ThreadPoolExecutor() as executor:  # Each command waits for the lock until it times out.
-        assert len(list(executor.map(run, commands))) == len(commands)
+    await asyncio.gather(*map(run, commands))  # Each command waits for the lock until it times out.
     assert [database.read_schema_version() for database in databases] == [get_latest_schema_version()] * 2
 
 
-def test_read_only_database_is_reported(tmp_path: Path) -> None:
+async def test_read_only_database_is_reported(tmp_path: Path) -> None:
     folder = tmp_path / "folder"
     folder.mkdir()
     path = folder / "kept.db"
     make_database(path)
     path.chmod(0o444)
     folder.chmod(0o555)
-    result = run_convenor("console", "--database", f"sqlite:///{path}", folder=tmp_path, **{DROP_CAPABILITIES: "1"})
+    result = await run_convenor_process(
+        "console", "--database", f"sqlite:///{path}", folder=tmp_path, **{DROP_CAPABILITIES: "1"}
+    )
     folder.chmod(0o755)
     assert_one_line_error(result, "write permission")
 
@@ -415,10 +427,10 @@ def test_backup_can_be_checked_and_restored(tmp_path: Path) -> None:
     assert "will notify 1 group" in run_convenor("restore", folder=tmp_path).stdout, "a snapshot has no mark"
 
 
-async def test_restore_refuses_a_wrong_secret_key(tmp_path: Path) -> None:
+def test_restore_refuses_a_wrong_secret_key(tmp_path: Path) -> None:
     make_database(tmp_path / "convenor.db")
     store = Store(Database(f"sqlite:///{tmp_path}/convenor.db"))
-    await DatabaseVault(store, "a" * 32).put("tokens", "workspace", "hush")
+    asyncio.run(DatabaseVault(store, "a" * 32).put("tokens", "workspace", "hush"))
     store.close()
     assert run_convenor("backup", "copy.db", folder=tmp_path).returncode == 0
     shutil.copy(tmp_path / "copy.db", tmp_path / "other.db")

@@ -1,6 +1,6 @@
 """Make every run of the tests the same, except under `make fuzz`, which sets `FUZZ_SEED`.
 
-Without a seed, Hypothesis derives its examples from each test's source, and tests marked `fuzz` are deselected.
+Without a seed, Hypothesis derives its examples from each test's source, and suites leave out tests marked `fuzz`.
 With one, examples, keys and histories follow from the seed, so the same seed repeats a failure. Slow tests
 with a fixed scenario are then deselected, because they would only repeat CI.
 
@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, Phase, settings
@@ -20,9 +19,9 @@ from hypothesis.internal.conjecture import providers
 from hypothesis.internal.constants_ast import Constants
 
 from tests.support.keys import derive_keys_from
+from tests.support.plugins.suites import QUICK_SUITE, is_suite_run
 
 FUZZ_SEED = int(os.environ["FUZZ_SEED"]) if os.environ.get("FUZZ_SEED") else None
-_QUICK_SUITE = tuple((Path(__file__).parents[2] / "suites" / "quick.txt").read_text().splitlines())
 
 # A slow machine must not fail a test, and no run may depend on an earlier one.
 _BASE = settings(deadline=None, database=None, suppress_health_check=[HealthCheck.too_slow], print_blob=True)
@@ -57,16 +56,22 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Deselect the tests that do not belong to this kind of run."""
-    config.hook.pytest_deselected(items=[item for item in items if not _is_selected(item)])
-    items[:] = filter(_is_selected, items)
+    """Deselect the tests that do not belong to this kind of run, unless the command line asks for them."""
+    if is_suite_run(config) and not config.option.keyword:
+        config.hook.pytest_deselected(items=[item for item in items if not _is_selected(item)])
+        items[:] = filter(_is_selected, items)
+    elif FUZZ_SEED is None:
+        named = {argument.partition("::")[2] for argument in config.args}
+        for item in items:
+            if item.get_closest_marker("fuzz") and named.isdisjoint((item.name, item.name.partition("[")[0])):
+                item.add_marker(pytest.mark.skip(reason="a fuzz case runs in `make fuzz`, or if named as FILE::TEST"))
 
 
 def _is_selected(item: pytest.Item) -> bool:
     markers = {marker.name for marker in item.iter_markers()}
     if FUZZ_SEED is None:
         return "fuzz" not in markers
-    return item.nodeid.startswith(_QUICK_SUITE) or not markers.isdisjoint(("fuzz", "seeds", "hypothesis"))
+    return item.nodeid.startswith(QUICK_SUITE) or not markers.isdisjoint(("fuzz", "seeds", "hypothesis"))
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:

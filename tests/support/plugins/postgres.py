@@ -45,8 +45,7 @@ def pytest_configure(config: pytest.Config) -> None:
         folder = postgres.make_folder()
         config.stash[_WATCHER] = postgres.start_watchdog(folder)
     config.stash[_FOLDER] = folder
-    # The folder is in memory where possible, so `tmp_path` uses it too, unless --basetemp is given.
-    os.environ["PYTEST_DEBUG_TEMPROOT"] = str(folder)
+    os.environ.setdefault("PYTEST_DEBUG_TEMPROOT", postgres.get_temp_root())  # The parent of `tmp_path`.
 
 
 @pytest.hookimpl(optionalhook=True)

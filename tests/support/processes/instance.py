@@ -9,7 +9,7 @@ from pathlib import Path
 
 from aiohttp import ClientError, ClientSession
 
-from tests.support.processes.fork_server import ForkedProcess
+from tests.support.processes.child import ChildProcess
 from tests.support.processes.program import get_free_port, make_environment, start_program
 
 START_TIMEOUT_SECONDS = 120
@@ -18,7 +18,7 @@ START_TIMEOUT_SECONDS = 120
 class Instance:
     """A process with its own folder and HTTP port. `settings` are environment variables."""
 
-    process: ForkedProcess
+    process: ChildProcess
 
     def __init__(self, folder: Path, settings: Mapping[str, str]) -> None:
         port = get_free_port()
@@ -45,8 +45,7 @@ class Instance:
 
     async def kill(self) -> None:
         """End the process with SIGKILL, if it is running."""
-        with suppress(ProcessLookupError):
-            self.process.kill()
+        self.process.kill()
         await self.process.wait()
 
     def read_log(self) -> str:

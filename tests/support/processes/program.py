@@ -1,28 +1,33 @@
-"""Run the `convenor` program as a separate process, with its own working and home directory."""
+"""Run the `convenor` program in the test's process or in another, with its own working and home directory."""
 
 from __future__ import annotations
 
-import atexit
+import asyncio
+import gc
 import json
+import logging
 import os
 import socket
 import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
-from functools import cache, partial
+from contextlib import chdir, contextmanager, suppress
+from functools import partial
+from io import StringIO
 from pathlib import Path
 from typing import IO, Any
+from unittest.mock import patch
 
+from bot.app.cli import main
 from bot.frozen import frozen
-from tests.support.processes.fork_server import ForkClient, ForkedProcess, start_fork_server
+from tests.support.processes.child import ChildProcess
+from tests.support.source_tree import PRODUCT_PACKAGES
 
 ROOT = Path(__file__).parents[3]
 PROGRAM_COMMAND = [sys.executable, "-m", "bot"]
 PROGRAM_TIMEOUT_SECONDS = 600
 """A limit that only a hanging program reaches, however slow the machine is."""
-_SOCKET_VARIABLE = "TEST_PROGRAM_SOCKET"
 
 
 def get_free_port() -> int:
@@ -64,18 +69,18 @@ def make_environment(folder: Path, **extra_env: str) -> dict[str, str]:
 
 def start_program(
     arguments: Sequence[str], folder: Path, env: Mapping[str, str], *, out: IO[bytes] | None, err: IO[bytes]
-) -> ForkedProcess:
-    """Start the program through the fork server, with an empty stdin."""
+) -> ChildProcess:
+    """Start the program in a child process, with an empty stdin."""
     with Path(os.devnull).open("r+b") as devnull:
         streams = (devnull.fileno(), (out or devnull).fileno(), err.fileno())
-        return _get_fork_client().start(arguments, folder, env, streams)
+        return ChildProcess(arguments, folder, env, streams)
 
 
 @frozen
 class PipedProcess:
     """A running program and the test's ends of its standard streams."""
 
-    process: ForkedProcess
+    process: ChildProcess
     stdin: IO[str]
     stdout: IO[str]
     stderr: IO[str]
@@ -100,7 +105,7 @@ def start_piped_program(
     )
     child_fds = (child_stdin, child_stdout, child_stderr)
     streams = child_fds if terminal is None else (terminal,) * 3
-    process = _get_fork_client().start([*map(str, arguments)], folder, make_environment(folder, **extra_env), streams)
+    process = ChildProcess([*map(str, arguments)], folder, make_environment(folder, **extra_env), streams)
     for descriptor in child_fds:
         os.close(descriptor)
     open_text = partial(os.fdopen, encoding="utf-8", buffering=1)
@@ -108,72 +113,62 @@ def start_piped_program(
         try:
             yield PipedProcess(process, stdin, stdout, stderr)
         finally:
-            if process.returncode is None:
-                with suppress(ProcessLookupError):
-                    process.kill()
-                process.wait_blocking(PROGRAM_TIMEOUT_SECONDS)
-
-
-def start_shared_fork_server() -> None:
-    """Start the fork server that this process and its future workers share."""
-    folder = tempfile.TemporaryDirectory(prefix="convenor-")
-    address = Path(folder.name, "socket")
-    atexit.register(folder.cleanup)
-    atexit.register(start_fork_server(address, make_environment(address.parent)).communicate)
-    os.environ[_SOCKET_VARIABLE] = str(address)
-
-
-@cache
-def _get_fork_client() -> ForkClient:
-    if _SOCKET_VARIABLE not in os.environ:
-        start_shared_fork_server()
-    address = Path(os.environ[_SOCKET_VARIABLE])
-    return ForkClient(address, make_environment(address.parent))
+            process.kill()
+            process.wait_blocking(PROGRAM_TIMEOUT_SECONDS)
 
 
 def run_convenor(
     *args: str | Path, folder: Path, input_text: str | bytes = "", **extra_env: str
 ) -> subprocess.CompletedProcess[str]:
-    """Run the program in `folder` until it exits, with `input_text` on its stdin.
+    """Call the command line in this process, in `folder` and with `input_text` on its stdin.
 
-    Further keyword arguments are environment variables. A real subprocess is used if the fork server cannot
-    reproduce the environment.
+    Further keyword arguments are environment variables. Asynchronous tests use `run_convenor_process`, because
+    most subcommands run an event loop of their own.
     """
-    stdin = input_text.encode() if isinstance(input_text, str) else input_text
     arguments = [str(argument) for argument in args]
-    env = make_environment(folder, **extra_env)
-    if not _get_fork_client().supports_environment(env):
-        completed = subprocess.run(
-            [*PROGRAM_COMMAND, *arguments],
-            cwd=folder,
-            env=env,
-            input=stdin,
-            capture_output=True,
-            timeout=PROGRAM_TIMEOUT_SECONDS,
-            check=False,
-        )
-        return subprocess.CompletedProcess(
-            completed.args,
-            completed.returncode,
-            completed.stdout.decode("utf-8"),
-            completed.stderr.decode("utf-8"),
-        )
-    with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
-        child_stdin, stdin_fd = os.pipe()
-        process = _get_fork_client().start(arguments, folder, env, (child_stdin, out.fileno(), err.fileno()))
-        os.close(child_stdin)
-        with suppress(BrokenPipeError), os.fdopen(stdin_fd, "wb") as pipe:
-            pipe.write(stdin)
+    stdout = StringIO()
+    stderr = StringIO()
+    with (
+        tempfile.TemporaryFile("w+", encoding="utf-8") as stdin,
+        chdir(folder),
+        patch.dict(os.environ, make_environment(folder, **extra_env), clear=True),
+        patch.multiple(sys, stdin=stdin, stdout=stdout, stderr=stderr),
+        patch.object(tempfile, "tempdir", None),
+        _isolate_logging(),
+    ):
+        stdin.buffer.write(input_text.encode() if isinstance(input_text, str) else input_text)
+        stdin.seek(0)
         try:
-            code = process.wait_blocking(PROGRAM_TIMEOUT_SECONDS)
-        except TimeoutError:
-            process.kill()
-            raise
-        for file in (out, err):
-            file.seek(0)
-        return subprocess.CompletedProcess(
-            [*PROGRAM_COMMAND, *arguments], code, out.read().decode("utf-8"), err.read().decode("utf-8")
-        )
+            code = main(arguments)
+        except SystemExit as error:  # Raised by argparse.
+            code = int(error.code or 0)
+        finally:
+            gc.unfreeze()  # The program has frozen all objects, including the garbage of earlier tests.
+    return subprocess.CompletedProcess(arguments, code, stdout.getvalue(), stderr.getvalue())
+
+
+@contextmanager
+def _isolate_logging() -> Iterator[None]:
+    """Let the program configure logging from scratch, and restore pytest's configuration afterwards."""
+    loggers = map(logging.getLogger, ("root", "apscheduler", *PRODUCT_PACKAGES))
+    levels = {logger: logger.level for logger in loggers}
+    try:
+        with patch.object(logging.root, "handlers", []):
+            yield
+    finally:
+        for logger, level in levels.items():
+            logger.setLevel(level)
+
+
+async def run_convenor_process(
+    *args: str | Path, folder: Path, input_text: str = "", **extra_env: str
+) -> subprocess.CompletedProcess[str]:
+    """Do what `run_convenor` does in a child process, while the test's own servers keep answering."""
+    with start_piped_program(*args, folder=folder, terminal=None, **extra_env) as running:
+        running.stdin.write(input_text)
+        running.stdin.close()
+        output = await asyncio.gather(asyncio.to_thread(running.stdout.read), asyncio.to_thread(running.stderr.read))
+        return subprocess.CompletedProcess(args, await running.process.wait(), *output)
 
 
 def run_play_script(script: str, folder: Path, *arguments: str, **extra_env: str) -> list[dict[str, Any]]:
