@@ -11,9 +11,11 @@ import pytest
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.browser import Browser, list_accessibility_violations
 from tests.support.web.site import Site
+from tests.support.web.site_snapshot import cached_site_setup
 
 
 @pytest.fixture
+@cached_site_setup
 async def html(site: Site) -> str:
     """The email that tells Amina of what Ana did one night."""
     ana = await create_web_group(site)

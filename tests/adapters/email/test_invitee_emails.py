@@ -15,10 +15,12 @@ from tests.support.harness import Actor
 from tests.support.scenarios.invitations import HLA, KAJA, send_invitations
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.site import Site, get_email_link, get_email_text, open_site
+from tests.support.web.site_snapshot import cached_site_setup
 
 KAJAS_LINE = f"Kaja <{KAJA}>, civil society"
 
 
+@cached_site_setup
 async def invite_kaja(site: Site) -> tuple[Actor, EmailMessage]:
     """Create a group on a Tuesday at 09:00, and return its coordinator and Kaja's invitation."""
     ana = await create_web_group(site, is_public=False)

@@ -7,16 +7,18 @@ import re
 import pytest
 
 from bot.domain.schemas import PAGE_SIZE
-from tests.support.scenarios.web_members import create_web_group, join_by_email
+from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site, WebClient, WebPage
+from tests.support.web.site_snapshot import cached_site_setup
 
 
 @pytest.fixture
+@cached_site_setup
 async def amina(site: Site) -> WebClient:
     """A signed-in member of a public group with three action items. A-2 is hers, and is overdue."""
     await create_web_group(site)
-    client, ana = site.make_client(), site.world.get_actor("ana")
-    await join_by_email(site, client)
+    ana = site.world.get_actor("ana")
+    client = await add_web_member(site)
     await ana.send('/action add "Book the room" who:me due:"in 20 days" workstream:Venue')
     await ana.send('/action add "Send the <b>budget</b>" who:"Amina Diallo" due:tomorrow')
     await ana.send('/action add "Archive 100% of the minutes" who:me')

@@ -7,16 +7,17 @@ import re
 import pytest
 
 from bot.domain.audit_export import parse_checkpoint
-from tests.support.scenarios.web_members import create_web_group, join_by_email
+from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site, WebClient, get_email_text
+from tests.support.web.site_snapshot import cached_site_setup
 
 
 @pytest.fixture
+@cached_site_setup
 async def amina(site: Site) -> WebClient:
     """A signed-in member of a group with a decision and an action item that is due tomorrow."""
     ana = await create_web_group(site)
-    client = site.make_client()
-    await join_by_email(site, client)
+    client = await add_web_member(site)
     for line in ('/poll "Adopt the <b>draft</b>?"', "/vote yes", '/action add "Book the room" who:me due:tomorrow'):
         await ana.send(line)
     await client.click("Yes", await client.get("/harmattan/digest"))

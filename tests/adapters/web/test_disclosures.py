@@ -5,10 +5,12 @@ from __future__ import annotations
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.api_client import create_api_client
 from tests.support.web.site import Site, WebClient, get_email_text
+from tests.support.web.site_snapshot import cached_site_setup
 
 HOSTILE = "<script>alert(1)</script>"
 
 
+@cached_site_setup
 async def open_poll(site: Site) -> WebClient:
     """Have Ana ask all questions and propose P-1, and return the browser of the member Amina."""
     await create_web_group(site)

@@ -11,9 +11,11 @@ from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.browser import Browser
 from tests.support.web.journey import open_journey, with_and_without_scripts
 from tests.support.web.site import Site, WebClient, get_email_link, get_email_text
+from tests.support.web.site_snapshot import cached_site_setup
 
 
 @pytest.fixture
+@cached_site_setup
 async def amina(site: Site) -> WebClient:
     """A member by email, in a public group in which Ben has commented on Ana's poll."""
     ana = await create_web_group(site)

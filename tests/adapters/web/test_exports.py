@@ -12,7 +12,7 @@ import pytest
 
 from adapters.web.services import pages as page_service
 from bot.domain.schemas import PAGE_SIZE
-from tests.support.scenarios.web_members import create_web_group, join_by_email
+from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site, WebClient
 
 
@@ -20,9 +20,7 @@ from tests.support.web.site import Site, WebClient
 async def amina(site: Site) -> WebClient:
     """A signed-in member of a public group."""
     await create_web_group(site)
-    client = site.make_client()
-    await join_by_email(site, client)
-    return client
+    return await add_web_member(site)
 
 
 async def read_rows(client: WebClient, url: str) -> list[dict[str, str]]:

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from tests.support.scenarios.web_members import create_web_group, join_by_email
+from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site, WebPage
 
 
 async def test_chairing_a_meeting_takes_eight_clicks(site: Site) -> None:
     await create_web_group(site)
-    ana, amina = site.world.get_actor("ana"), site.make_client()
-    await join_by_email(site, amina)
+    ana = site.world.get_actor("ana")
+    amina = await add_web_member(site)
     await ana.send('/member role "Amina Diallo" facilitator')
     await ana.send('/meet "in 1 hour"')
     for agenda_item in ("The budget", "The garden"):

@@ -6,20 +6,21 @@ import re
 
 import pytest
 
-from tests.support.scenarios.web_members import create_web_group, join_by_email
+from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.api_client import create_api_client
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site, WebClient, fetch_page_as
+from tests.support.web.site_snapshot import cached_site_setup
 
 OPTIONS = 'options:"Accra, Lima, Oslo"'
 
 
 @pytest.fixture
+@cached_site_setup
 async def amina(site: Site) -> WebClient:
     """A signed-in member from civil society. Ana and Ben are from government."""
     await create_web_group(site)
-    client = site.make_client()
-    await join_by_email(site, client)
+    client = await add_web_member(site)
     await site.world.get_actor("ben").send("/member join government")
     return client
 

@@ -16,9 +16,11 @@ from tests.support.scenarios.consensus_group import GNSO, create_determined_deci
 from tests.support.scenarios.groups import publish_group
 from tests.support.scenarios.web_members import create_web_group, join_by_email
 from tests.support.web.site import Site, WebClient, fetch_public_page
+from tests.support.web.site_snapshot import cached_site_setup
 
 
 @pytest.fixture
+@cached_site_setup
 async def amina(site: Site) -> WebClient:
     """A signed-in member from civil society. Ana and Ben are from government. A-1 predates the public page."""
     ana = await create_web_group(site, is_public=False)

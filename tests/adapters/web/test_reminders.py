@@ -12,11 +12,13 @@ from tests.support.web.browser import Browser
 from tests.support.web.journey import open_journey, with_and_without_scripts
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site, WebClient
+from tests.support.web.site_snapshot import cached_site_setup
 
 PATH = "/harmattan/reminders"
 
 
 @pytest.fixture
+@cached_site_setup
 async def ana(site: Site) -> WebClient:
     """The coordinator, for whom N-1 and N-2 are due. N-3 repeats for the group, and N-4 and N-5 are Ben's own."""
     coordinator = await create_web_group(site)

@@ -10,11 +10,13 @@ from tests.support.web.browser import Browser
 from tests.support.web.journey import open_journey, with_and_without_scripts
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site, WebClient, fetch_page_as
+from tests.support.web.site_snapshot import cached_site_setup
 
 PATH = "/harmattan/rotation"
 
 
 @pytest.fixture
+@cached_site_setup
 async def ana(site: Site) -> WebClient:
     """The coordinator, who holds the running turn of a weekly rotation that Ben has joined since."""
     coordinator = await create_web_group(site)

@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from tests.support.scenarios.groups import create_group
-from tests.support.scenarios.web_members import create_web_group, join_by_email
+from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.api_client import create_api_client
 from tests.support.web.site import Site
 
 
 async def test_member_shares_offers_and_votes_in_the_browser(site: Site) -> None:
     await create_web_group(site)
-    ana, amina, public = site.world.get_actor("ana"), site.make_client(), site.make_client()
-    await join_by_email(site, amina)
+    ana, public = site.world.get_actor("ana"), site.make_client()
+    amina = await add_web_member(site)
     assert "/library" not in (await amina.get("/harmattan")).text
 
     form = await amina.click("Add resource", await amina.get("/harmattan/library"))
