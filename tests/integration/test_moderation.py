@@ -180,7 +180,6 @@ async def test_author_retracts_a_minority_view(site: Site, members: list[Actor])
     assert INSULT not in await fetch_page_as(ana, "/tea/D-1")
 
 
-@pytest.mark.optional
 async def test_statement_is_withdrawn_with_the_candidacy(members: list[Actor]) -> None:
     ana, ben, cleo, dan = members
     await ana.send('/election open "Who pours?" facilitator until:2030-12-31 closes:"in 1 hour"')

@@ -106,7 +106,6 @@ async def test_restore_keeps_proxy_votes_and_items_but_restarts_a_secret_ballot(
     await assert_verified(world)
 
 
-@pytest.mark.optional
 async def test_comment_period_letter_and_nominations_resume_and_members_are_told(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await ana.send("/group settings public:yes address:tea")

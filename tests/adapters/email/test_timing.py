@@ -63,7 +63,6 @@ async def test_withdrawn_time_is_corrected_for_those_who_heard_of_it(site: Site,
     assert "22 Dec" in get_email_text(email)
 
 
-@pytest.mark.optional
 async def test_undoing_a_meeting_cancels_the_invitations_that_were_sent(site: Site) -> None:
     ana = await prepare_group(site, day=8, hour=8)
     await site.world.advance(minutes=55)  # The daily email goes out while Undo is still possible.
@@ -109,7 +108,6 @@ SENDING_COMMANDS = {
 }
 
 
-@pytest.mark.optional
 @pytest.mark.parametrize("lines", SENDING_COMMANDS.values(), ids=SENDING_COMMANDS)
 async def test_every_sender_reads_when_the_email_arrives(site: Site, lines: list[str]) -> None:
     ana = await prepare_group(site, day=8)
@@ -131,7 +129,6 @@ async def test_member_who_is_away_until_a_poll_closes_is_not_counted(site: Site)
     assert "will not be notified in time" in (await ana.send(SENDING_COMMANDS["scheduled poll"][0])).text
 
 
-@pytest.mark.optional
 async def test_public_call_says_that_it_sends_no_emails(site: Site) -> None:
     ana = await prepare_group(site, day=8)
     await ana.send("/group settings public:yes")

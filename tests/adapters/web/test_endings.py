@@ -63,7 +63,6 @@ async def submit_line(client: WebClient, token: str, line: str) -> WebPage:
 
 
 @pytest.mark.sqlite
-@pytest.mark.optional
 async def test_every_writing_command_ends_with_a_toast_or_in_a_sheet(site: Site) -> None:
     await create_group(site.world, members=dict.fromkeys(MEMBERS, GOVERNMENT))
     clients = {name: await sign_in_as(site, name) for name in MEMBERS}

@@ -73,7 +73,6 @@ async def test_turns_include_those_that_the_page_no_longer_shows(site: Site, ami
     assert not any(row["backup"] for row in await download_csv(site.make_client(), "rotation"))
 
 
-@pytest.mark.optional
 async def test_meetings_and_requests_have_their_own_dates(site: Site, amina: WebClient) -> None:
     ana = site.world.get_actor("ana")
     await ana.send('/meeting schedule when:"2027-01-20 15:00 UTC" about:Plenary')

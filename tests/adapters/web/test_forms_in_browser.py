@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
 from playwright.async_api import expect
 
 from tests.support.web.browser import Browser
@@ -83,7 +82,6 @@ async def test_pasted_lines_become_rows(chair: WebClient, browser: Browser) -> N
         await journey.check_page()
 
 
-@pytest.mark.optional
 @with_and_without_scripts
 async def test_times_from_two_weeks_lead_to_a_meeting(
     site: Site, chair: WebClient, browser: Browser, *, scripts: bool

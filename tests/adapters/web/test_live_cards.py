@@ -46,7 +46,6 @@ async def test_card_needs_the_same_access_as_its_page(site: Site) -> None:
     await assert_card_follows(visitor, link, "turnout", ana, "/vote P-1 yes")
 
 
-@pytest.mark.optional
 async def test_meeting_card_is_unchanged_although_its_form_token_is_new(site: Site, chair: WebClient) -> None:
     ana, ben = site.world.get_actors("ana", "ben")
     await ana.send('/meet "in 1 hour" about:"Q&A"')

@@ -20,7 +20,6 @@ async def test_new_menu_begins_with_the_five_core_features(site: Site) -> None:
     assert 'id="new"' not in (await site.make_client().get("/harmattan")).text
 
 
-@pytest.mark.optional
 async def test_standing_questions_are_read_and_edited_on_their_page(site: Site) -> None:
     founder = await create_web_group(site)
     await founder.send("/group settings checklist:no")

@@ -19,7 +19,6 @@ SCHEDULING = '/poll "When?" method:availability options:"2027-05-03 10:00 | 2027
             '/call "Letter" asks:signatures',
             '/signature add P-1 "Harbour Co-op"',
             ["Harbour Co-op,organisation,no"],
-            marks=pytest.mark.optional,
         ),
     ],
 )

@@ -65,7 +65,6 @@ async def test_one_of_two_holidays_is_removed_on_the_overview(site: Site, ana: W
         await expect(journey.page.locator("main")).to_contain_text("is paused on Wed 6 Jan")
 
 
-@pytest.mark.optional
 async def test_order_and_meetings_are_chosen_in_the_form(site: Site, ana: WebClient, browser: Browser) -> None:
     await site.world.get_actor("ana").send('/meet "Plenary" "every other thursday 14:00"')
     async with open_journey(browser, ana, PATH, scripts=True, width=1280) as journey:

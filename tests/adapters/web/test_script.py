@@ -121,7 +121,6 @@ async def test_vote_changed_during_a_slow_request_counts(site: Site, ana: WebCli
         await expect(journey.toast).to_contain_text("Coffee")
 
 
-@pytest.mark.optional
 async def test_button_counts_again_after_its_opposite(site: Site, ana: WebClient, browser: Browser) -> None:
     await site.world.get_actor("ana").send('/meet "in 3 days"')
     async with open_journey(browser, ana, "/harmattan/M-1") as journey:
@@ -175,7 +174,6 @@ async def test_secret_has_a_copy_button_and_escape_closes_its_dialog(ana: WebCli
         await expect(page.locator("body")).not_to_contain_text("whsec_")
 
 
-@pytest.mark.optional
 async def test_live_cards_and_times_follow_without_a_reload(site: Site, ana: WebClient, browser: Browser) -> None:
     chair, cleo = site.world.get_actors("ana", "cleo")
     await chair.send('/meet "in 1 hour"')

@@ -238,7 +238,6 @@ async def test_coordinator_gets_one_digest_per_group(world: World) -> None:
     assert [("Tea?" in message, "Beans?" in message) for message in messages] == [(True, False), (False, True)]
 
 
-@pytest.mark.optional
 async def test_balance_shows_votes_and_contributions_as_percentages(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await open_weekly_poll(ana, "Tea?", "in 3 days")

@@ -237,7 +237,6 @@ def check_digest(history: History, texts: list[str], reader: str | None, since: 
     )
 
 
-@pytest.mark.optional
 @pytest.mark.seeds(1, fuzz=5)
 async def test_digests_omit_nothing_and_say_nothing_false(world: World, seed: int) -> None:
     random = Random(seed)

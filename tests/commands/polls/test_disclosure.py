@@ -188,7 +188,6 @@ async def test_small_groups_score_cannot_be_derived_from_the_averages(world: Wor
 @pytest.mark.parametrize(
     "line", ["/report show", "/poll show P-1", "/poll show P-1 section:minutes", "/decision show D-1"]
 )
-@pytest.mark.optional
 async def test_outsider_in_the_channel_sees_no_figure_of_a_one_person_group(world: World, line: str) -> None:
     ana = await hold_poll(world, "group_threshold:majority", "yes yes yes yes yes yes yes yes yes yes yes no")
     assert TECHNICAL in (await read_reply(ana, line)).lower()

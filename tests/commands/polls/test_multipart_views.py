@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from tests.support.chat.notation import format_view
@@ -28,7 +27,6 @@ async def open_call_with_objections(world: World, rules: str = "") -> list[Actor
     return people
 
 
-@pytest.mark.optional
 async def test_multipart_call_matches_approved_views(world: World, snapshot: SnapshotAssertion) -> None:
     ana, _, _, dan = await open_call_with_objections(world)
     assert format_view(await ana.open_form("/call")) == snapshot(name="call-form")

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from bot.contracts.interactions import Form
 from tests.support.database.verification import assert_verified
 from tests.support.harness import World, make_app_with_quotas
@@ -57,7 +55,6 @@ async def test_secret_and_binding_results_are_final(world: World) -> None:
     assert "is final" in (await ana.send("/poll reopen P-2", expect="refusal")).text
 
 
-@pytest.mark.optional
 async def test_quick_poll_is_no_agenda_item(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send(LUNCH)

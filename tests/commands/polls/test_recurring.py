@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import re
 
-import pytest
-
 from adapters.console.simulation import MAIN_CHANNEL
 from bot.contracts.interactions import Form
 from tests.support.harness import World
@@ -144,7 +142,6 @@ async def test_binding_recurring_poll_posts_a_card_and_result_each_round(world: 
     assert len(list_channel_messages(world, "Pay the bills?")) == 7, "four cards and three results"
 
 
-@pytest.mark.optional
 async def test_objection_to_a_check_in_is_not_on_the_agenda_or_in_minutes(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world)
     await ana.send('/poll "Are you well?" "every tuesday 9:00" method:consent')

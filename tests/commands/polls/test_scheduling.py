@@ -73,7 +73,6 @@ async def test_chosen_time_closes_the_poll_and_is_announced(world: World) -> Non
     await ana.send("/audit verify")
 
 
-@pytest.mark.optional
 @pytest.mark.parametrize(
     "line",
     [BUDGET_CALL, '/meet 10 dec 14:00-15:30, 11 dec 9:00-9:45 about:"Budget call" link:https://example.org/call'],
@@ -112,7 +111,6 @@ async def test_opening_date_is_moved_in_the_same_words_as_other_dates(world: Wor
     assert "opens Wed 9 Dec, 14:00" in (await ana.send("/poll reschedule P-1 2 days later")).text
 
 
-@pytest.mark.optional
 async def test_undo_reopens_the_poll_and_cancels_its_meeting(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send(BUDGET_CALL)

@@ -101,7 +101,6 @@ async def test_call_shows_an_edit_notice_even_without_votes(world: World) -> Non
     assert "The question was edited" in (await ana.send(f'/poll P-1 edit "{PUBLISH}" confirmed:yes')).get_post()
 
 
-@pytest.mark.optional
 async def test_text_agreed_in_a_meeting_cannot_be_edited(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/meet "in 2 hours"')
@@ -213,7 +212,6 @@ def test_option_cannot_be_corrected_into_another_option() -> None:
 # Sign-on letters
 
 
-@pytest.mark.optional
 async def test_signature_counts_only_for_the_letter_that_was_read(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)

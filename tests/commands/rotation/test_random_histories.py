@@ -253,7 +253,6 @@ async def test_rotation_keeps_its_promises(world: World, seed: int, *, has_secon
             await history.check_rounds()
 
 
-@pytest.mark.optional
 @pytest.mark.seeds(1, fuzz=3)
 async def test_rotation_by_meeting_in_a_chosen_order_keeps_its_promises(world: World, seed: int) -> None:
     await create_group(world, members={"zed": ""}, timezone="Pacific/Auckland")

@@ -86,7 +86,6 @@ async def test_administrator_of_another_server_has_no_power(simulation: Simulati
         assert "Only a coordinator" in (await at_home.run_line(line)).text
 
 
-@pytest.mark.optional
 async def test_event_needs_the_permission_of_whoever_schedules_it(simulation: Simulation, ana: Member) -> None:
     await ana.run_line('meet when:"every friday 14:00" about:Allowed')
     simulation.deny_permissions(ana.actor.id, fake_permissions.CREATE_EVENTS)

@@ -11,7 +11,6 @@ from tests.support.docs import new_features
 from tests.support.harness import World
 
 
-@pytest.mark.optional
 async def test_help_lists_more_commands_for_privileged_roles(world: World, snapshot: SnapshotAssertion) -> None:
     ana, ben = world.get_actors("ana", "ben")
     await ana.send('/group create "Tea" rules:balanced')  # Only facilitators can open polls.
@@ -54,7 +53,6 @@ async def test_help_all_lists_what_the_reader_may_use(world: World) -> None:
         ("meeting", "/help agenda"),
     ],
 )
-@pytest.mark.optional
 async def test_help_explains_terms_of_the_field(world: World, topic: str, expected: str) -> None:
     response = await world.get_actor("ana").send(f"/help {topic}")
     assert expected in response.text
@@ -70,7 +68,6 @@ async def test_roles_can_be_given_by_their_names_in_the_field(world: World, word
 
 
 @pytest.mark.small
-@pytest.mark.optional
 async def test_help_omits_the_settings_of_modules_that_are_off(world: World) -> None:
     ana = world.get_actor("ana")
     await ana.send("/group create Tea")

@@ -187,7 +187,6 @@ async def send_as_administrator(actor: Actor, line: str, *, expect: Expectation 
     return await actor.submit_request(request, expect=expect)
 
 
-@pytest.mark.optional
 async def test_administrator_can_appoint_a_coordinator_only_if_none_is_left(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -303,7 +302,6 @@ async def test_recalled_coordinator_cannot_become_acting_coordinator(world: Worl
     await ben.send("/member role @dan observer")
 
 
-@pytest.mark.optional
 async def test_only_an_elected_coordinator_can_close_a_group_that_has_one(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -319,7 +317,6 @@ async def test_only_an_elected_coordinator_can_close_a_group_that_has_one(
 
 
 @pytest.mark.parametrize("line", ["/member resign", "/member role @gus member"])
-@pytest.mark.optional
 async def test_resigning_keeps_the_membership(world: World, steering_group: list[Actor], line: str) -> None:
     ana, ben, *_, gus = steering_group
     await elect_gus(world, "facilitator")

@@ -41,8 +41,6 @@ from tests.support.snapshot import cached_setup
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site
 
-pytestmark = pytest.mark.optional
-
 HISTORY = """
 ana: /group create Tea stakeholders:"government | business"
 ana: /member import @ana, government, coordinator | @ben, government, facilitator | @cleo, business | @dan, business

@@ -25,7 +25,6 @@ async def test_action_items_do_not_reopen_a_closed_status(world: World) -> None:
     assert "Adopt the review" not in await read_reply(ana, "/inbox")
 
 
-@pytest.mark.optional
 async def test_partly_implemented_is_derived_and_cannot_be_set(world: World) -> None:
     ana, *_ = await adopt_report(world, (1, 2, 3, 4, 5))
     for status in ("partly implemented", "partly-implemented", "partly-implemented = 1"):

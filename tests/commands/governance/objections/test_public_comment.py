@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from bot.blocks import Tone
 from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
@@ -77,7 +75,6 @@ async def test_identical_comments_share_one_response_and_abuse_can_be_hidden(wor
     assert (await ana.send("/objection show O-41")).text == "Hidden by ana: It insults somebody."
 
 
-@pytest.mark.optional
 async def test_sign_on_letter_lists_each_organization_once(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)
@@ -114,7 +111,6 @@ async def test_sign_on_letter_lists_each_organization_once(world: World) -> None
     assert "Signed by 1 person." in read_poll_card(world)
 
 
-@pytest.mark.optional
 async def test_public_call_cannot_close_early_but_offers_the_form_to_cancel(world: World) -> None:
     ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)
