@@ -209,7 +209,7 @@ def update_catalog(path: Path, template_path: Path, *imported: str) -> None:
     A reworded message keeps its translation as fuzzy, with the previous English. A removed one becomes obsolete.
     Babel's own merge is not used, because it cannot read the previous English back.
     """
-    combined = subprocess.check_output(["msgcat", "--use-first", *imported, path])
+    combined = subprocess.check_output(["msgcat", "--use-first", "--force-po", *imported, path])
     options = ["--quiet", "--previous", "--no-location", "--no-wrap"]
     merged = subprocess.check_output(["msgmerge", *options, "-", template_path], input=combined)
     # Babel, which reads the file at run time, warns about the previous English of an obsolete entry.

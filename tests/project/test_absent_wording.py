@@ -84,6 +84,8 @@ def iter_literals(node: ast.expr, source: SourceFile) -> Iterator[ast.Constant]:
             loop = max(earlier, key=lambda loop: loop.iter.lineno, default=None)
             if loop and not re.search(rf"send\(.*\{{{name}\}}", ast.unparse(loop)):  # That makes it the test's input.
                 yield from iter_literals(loop.iter, source)
+        case _:
+            pass
 
 
 def collect_absent_phrases(source: SourceFile) -> dict[ast.Constant, list[str]]:
