@@ -9,8 +9,8 @@ from bot.framework.inbox import InboxItem
 from commands.common.context import Context
 from commands.common.delivery import planner
 from commands.common.delivery.pending import collect_pending_inbox_items
-from commands.community.account.handlers import email_updates
-from commands.community.account.notifications import refresh_daily_messages
+from commands.community.account.notifications import daily_message
+from commands.community.account.selectors import delivery
 from storage.account import delivery_log, notifications, reach
 from storage.account.delivery_log import NotificationPlanningBatch
 from storage.account.notifications import NotificationSettings, NotifiedItem
@@ -29,7 +29,7 @@ def run_notification_planning(ctx: Context, settings: NotificationSettings, *, a
     now = ctx.now
     routes = reach.get_own_mention_routes(tx, settings, now)
     pending = collect_pending_inbox_items(ctx.registry, tx, now, settings, routes)
-    updates = email_updates.list_updates_for_email_member(ctx.registry, tx, settings, now)
+    updates = delivery.list_updates_for_email_member(ctx.registry, tx, settings, now)
     planner.plan_notifications(ctx, settings, pending, updates, routes, after_refusal=after_refusal)
     if settings.is_reachable_by_email(now) and memberships.get_availability_by_group(tx, settings.person_id, now):
         # The weekly digest is due at the recipient's own hour, which no group's job knows.
@@ -37,7 +37,7 @@ def run_notification_planning(ctx: Context, settings: NotificationSettings, *, a
             tx, settings.person_id, settings.weekly_digest_schedule.get_next_send_time(now)
         )
     elif settings.was_notified_today(now):
-        refresh_daily_messages(
+        daily_message.refresh_daily_messages(
             tx,
             (
                 item

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from bot.blocks import Paragraph
 from bot.domain.members import GroupStatus
 from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
@@ -15,9 +14,8 @@ from bot.i18n.catalog import negotiate_language
 from bot.rendering.role_labels import format_deactivation_notice
 from commands.common.context import Context
 from commands.community.account import commands, schemas
-from commands.community.account.handlers import settings
-from commands.community.account.handlers.delivery_log import describe_own_states, render_recent_deliveries
-from commands.community.account.handlers.inbox import make_create_buttons
+from commands.community.account.selectors import delivery
+from commands.community.account.views import inbox, settings
 from commands.community.members.commands import LinkAccount, UnlinkAccount
 from commands.community.privacy.commands import ShowPrivacySummary
 from storage.account import linking
@@ -36,7 +34,7 @@ def get_inbox(ctx: Context, command: commands.ShowInbox) -> schemas.PersonalInbo
     """List the items that need the caller's attention in all their groups."""
     groups = [] if ctx.person.id is None else activity.list_group_activity(ctx.tx, ctx.person.id, ctx.now)
     addresses: dict[int | None, str] = {group.group_id: group.address for group in groups}
-    buttons = make_create_buttons(None) if any(group.is_active for group in groups) else []
+    buttons = inbox.make_create_buttons(None) if any(group.is_active for group in groups) else []
     return schemas.PersonalInbox(
         items=[_to_schema(ctx, item, addresses) for item in ctx.registry.list_inbox_items(ctx)],
         groups=[_convert_group(ctx, group) for group in groups],
@@ -49,7 +47,7 @@ def get_account(ctx: Context, command: commands.ShowInbox) -> schemas.Account:
     person_id = ctx.person.id
     web = ctx.web_links
     accounts = [ctx.account] if person_id is None else linking.list_accounts(ctx.tx, person_id)
-    schedule, is_email_only = settings.get_own_schedule(ctx)
+    schedule, is_email_only = delivery.get_own_schedule(ctx)
     buttons = {
         "settings": [button_for(Text("Change settings"), commands.UpdatePersonalSettings, open_form=True)],
         "accounts": [
@@ -72,12 +70,9 @@ def get_account(ctx: Context, command: commands.ShowInbox) -> schemas.Account:
             schedule_label=ctx.localize(settings.format_frequency(schedule, is_email_only=is_email_only)),
             quiet_days=[day for number, day in enumerate(commands.Weekday) if number in schedule.quiet_weekdays],
             quiet_days_label=ctx.localize(settings.format_quiet_days(schedule)) if schedule.quiet_weekdays else None,
-            state_labels=[*map(ctx.localize, describe_own_states(ctx))],
+            state_labels=[*map(ctx.localize, delivery.describe_own_states(ctx))],
             recent_deliveries=[
-                line
-                for block in render_recent_deliveries(ctx)
-                if isinstance(block, Paragraph)
-                for line in ctx.localize(block.text).splitlines()
+                line for text in delivery.describe_recent_deliveries(ctx) for line in ctx.localize(text).splitlines()
             ],
         ),
         actions={

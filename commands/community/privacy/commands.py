@@ -1,28 +1,12 @@
 """Declarations of the privacy commands."""
 
-from typing import Annotated, Final
+from typing import Annotated
 
 from bot.contracts.auth import AuthLevel
-from bot.framework.commands import (
-    Command,
-    Confirm,
-    ConfirmWhen,
-    FormSpec,
-    GroupScope,
-    Menu,
-    MenuItem,
-    Permission,
-)
+from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, GroupScope, Menu, MenuItem, Permission
 from bot.framework.params import EntityParam, IntParam
 from bot.i18n import Text
-from storage.engine.outbox import JobType
 from storage.members.memberships import Member
-
-# The kinds of jobs. They are stored in the database, so changing one needs a migration.
-ERASURE_WARNING_DELIVERED_JOB: Final = JobType[str](
-    "retention warned", None, format_subject=str, subject_table="person"
-)
-ERASE_IDLE_PERSON_JOB: Final = JobType[str]("retention erase", None, format_subject=str, subject_table="person")
 
 
 class ShowPrivacySummary(Command):

@@ -1,10 +1,18 @@
-"""Pagination of a personal data export, within the limits of every platform."""
+"""The jobs of data retention, and the pagination of a data export within the limits of every platform."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Final
 
 from bot.i18n import Text
+from storage.engine.outbox import JobType
+
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+ERASURE_WARNING_DELIVERED_JOB: Final = JobType[str](
+    "retention warned", None, format_subject=str, subject_table="person"
+)
+ERASE_IDLE_PERSON_JOB: Final = JobType[str]("retention erase", None, format_subject=str, subject_table="person")
 
 MAX_EXPORT_PAGE_ROWS = 12
 MAX_EXPORT_PAGE_LENGTH = 2400

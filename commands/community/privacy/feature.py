@@ -8,8 +8,7 @@ from bot.framework.events import PollEnded
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Plural, Text
-from commands.community.privacy import commands, jobs, notifications, selectors
-from commands.community.privacy.handlers import erasure, show
+from commands.community.privacy import commands, domain, handlers, jobs, listeners, notifications, selectors
 from storage.audit_kinds import MemberAudit
 from storage.services import retention
 from storage.session import UnitOfWork
@@ -17,11 +16,11 @@ from storage.session import UnitOfWork
 feature = Feature[UnitOfWork](
     name="privacy",
     description=Text("Data stored about you, and how to export or erase it"),
-    commands=collect_handlers(show.router, erasure.router),
+    commands=collect_handlers(handlers.router),
     jobs=(
         handle_job(retention.SWEEP_JOB, jobs.warn_idle_people_and_count_down_erasures, long_running=True),
-        handle_job(commands.ERASURE_WARNING_DELIVERED_JOB, jobs.start_erasure_notice_period),
-        handle_job(commands.ERASE_IDLE_PERSON_JOB, jobs.erase_idle_person, long_running=True),
+        handle_job(domain.ERASURE_WARNING_DELIVERED_JOB, jobs.start_erasure_notice_period),
+        handle_job(domain.ERASE_IDLE_PERSON_JOB, jobs.erase_idle_person, long_running=True),
     ),
     entity_lookups=(
         EntityLookup(
@@ -44,5 +43,5 @@ feature = Feature[UnitOfWork](
             lambda n: Plural("{n} person’s data erased", "{n} people’s data erased", n=n),
         ),
     },
-    listeners=(listen_for(PollEnded, erasure.erase_voter_data_after_poll),),
+    listeners=(listen_for(PollEnded, listeners.erase_voter_data_after_poll),),
 )

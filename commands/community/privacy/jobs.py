@@ -14,13 +14,7 @@ from bot.addresses import ChannelRef
 from bot.domain.notifications import DAY
 from bot.ids import PersonId
 from commands.common.context import Context
-from commands.community.privacy.commands import ERASE_IDLE_PERSON_JOB
-from commands.community.privacy.handlers.erasure import erase_person
-from commands.community.privacy.notifications import (
-    ERASURE_NOTICE_DAYS,
-    ERASURE_WARNING_MESSAGE,
-    list_ids_without_account,
-)
+from commands.community.privacy import domain, notifications, services
 from storage.account import delivery_log, linking
 from storage.engine import outbox
 from storage.members import people
@@ -72,10 +66,10 @@ def warn_idle_people_and_count_down_erasures(ctx: Context, subject: str) -> None
 def _count_day(ctx: Context, countdown: RetentionCountdown) -> None:
     countdown.elapsed_days += 1
     countdown.last_counted_at = ctx.now
-    if countdown.elapsed_days < ERASURE_NOTICE_DAYS:
+    if countdown.elapsed_days < notifications.ERASURE_NOTICE_DAYS:
         return
     if countdown.is_warned and not retention.has_bounced_since(ctx.tx, countdown.person_id, countdown.started_at):
-        ERASE_IDLE_PERSON_JOB.schedule(ctx.tx, str(countdown.person_id), ctx.now)
+        domain.ERASE_IDLE_PERSON_JOB.schedule(ctx.tx, str(countdown.person_id), ctx.now)
     else:
         _send_warning(ctx, countdown.person_id)
 
@@ -87,7 +81,7 @@ def _send_warning(ctx: Context, person_id: PersonId) -> None:
     coordinators of their groups are notified instead.
     """
     tx = ctx.tx
-    is_unreachable = bool(list_ids_without_account(tx, [person_id]))
+    is_unreachable = bool(notifications.list_ids_without_account(tx, [person_id]))
     retention.save_countdown(
         tx,
         RetentionCountdown(person_id=person_id, started_at=ctx.now, last_counted_at=ctx.now, is_warned=is_unreachable),
@@ -97,7 +91,7 @@ def _send_warning(ctx: Context, person_id: PersonId) -> None:
     for account in linking.list_accounts(tx, person_id):
         outbox.enqueue_unless_pending(
             tx,
-            ERASURE_WARNING_MESSAGE,
+            notifications.ERASURE_WARNING_MESSAGE,
             str(person_id),
             ChannelRef.for_private_conversation(account),
             ctx.now,
@@ -142,11 +136,13 @@ def erase_idle_person(ctx: Context, subject: str) -> None:
     merging.lock_people(tx, person_id)
     countdown = retention.find_countdown(tx, person_id)
     person = people.find_person(tx, person_id)
-    is_due = countdown is not None and countdown.is_warned and countdown.elapsed_days >= ERASURE_NOTICE_DAYS
+    is_due = (
+        countdown is not None and countdown.is_warned and countdown.elapsed_days >= notifications.ERASURE_NOTICE_DAYS
+    )
     if (
         is_due
         and person
         and retention_period
         and retention.is_person_inactive_since(tx, person_id, ctx.now - retention_period)
     ):
-        erase_person(replace(ctx, person=person), person_id, is_self_requested=False)
+        services.erase_person(replace(ctx, person=person), person_id, is_self_requested=False)

@@ -16,11 +16,8 @@ from bot.i18n import LazyText, Plural, Text
 from bot.ids import PersonId
 from bot.rendering.phrases import join_lines, join_with_overflow_count
 from commands.common.context import Context
-from commands.community.privacy.commands import (
-    ERASURE_WARNING_DELIVERED_JOB,
-    PostponeAutomaticErasure,
-    ShowPrivacySummary,
-)
+from commands.community.privacy import domain
+from commands.community.privacy.commands import PostponeAutomaticErasure, ShowPrivacySummary
 from storage.account import notifications
 from storage.members import people
 from storage.services import retention
@@ -99,7 +96,7 @@ def render_erasure_warning(context: MessageContext[UnitOfWork]) -> MessageConten
         blocks,
         settings.locale,
         notification_text=Text("Your data will be erased"),
-        on_posted_job=ERASURE_WARNING_DELIVERED_JOB.kind,
+        on_posted_job=domain.ERASURE_WARNING_DELIVERED_JOB.kind,
     )
 
 

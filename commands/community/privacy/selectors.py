@@ -1,18 +1,34 @@
-"""Finding members whose data a coordinator may erase."""
+"""Finding the caller's stored data, and members whose data a coordinator may erase."""
 
 from __future__ import annotations
 
 import re
 
+from bot.contracts.auth import AuthLevel
 from bot.domain.members import JoinMethod
 from bot.errors import not_found_error, permission_denied_error
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from storage.account import delegations
+from storage.account import delegations, erased_accounts
 from storage.db.normalize import normalize_name
 from storage.members import memberships, people
 from storage.members.memberships import Member
+from storage.services import personal_data
+from storage.services.personal_data import ExportedRow
+
+
+def list_exportable_records(ctx: Context) -> list[ExportedRow]:
+    """List the stored rows about the caller that their sign-in allows them to read."""
+    records = [] if ctx.person.id is None else list(personal_data.export_personal_data(ctx.tx, ctx.person.id))
+    if ctx.auth_level < AuthLevel.SESSION_WITH_CHANGE_NOTICE:  # An unsent form may hold a secret vote.
+        return [record for record in records if record.table_name != "draft"]
+    return records
+
+
+def was_caller_erased(ctx: Context) -> bool:
+    """Return whether the data of the caller's account has been erased before."""
+    return bool(erased_accounts.filter_erased_accounts(ctx.tx, [ctx.account]))
 
 
 def get_member_without_account(ctx: Context, text: str, *, is_key: bool) -> Member:

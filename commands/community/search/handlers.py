@@ -2,39 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import replace
-from typing import Any, Final
+from collections.abc import Sequence
+from typing import Final
 
 from bot.blocks import Footnote, ListItem, Part, Quote
-from bot.contracts.interactions import Form, Reply
+from bot.contracts.interactions import Reply
 from bot.errors import FormRequired
 from bot.framework.router import CommandRouter
 from bot.i18n import Code, Plural, Text, verbatim_text
 from commands.common.context import Context
-from commands.community.search import matching, resources
+from commands.community.search import forms
 from commands.community.search.commands import Search
 from commands.community.search.schemas import SearchResult, TextSpan
+from commands.community.search.selectors import matching, records
 
 router = CommandRouter()
 RESULTS_IN_CHAT: Final = 5
 
 
-def customize_search_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Require the words. The command does not, because its page opens without them."""
-    return form.map_fields(lambda field: replace(field, required=True))
-
-
-@router.command(customize_form=customize_search_form)
+@router.command(customize_form=forms.customize_search_form)
 def search_records(ctx: Context, command: Search) -> Reply:
     """Show the caller the best results."""
     words = matching.parse_words(command.text)
     if not words:
         raise FormRequired(Search.path, {})
-    found = resources.find_records(ctx, words)
+    found = records.list_matching_records(ctx, words)
     if not found:
         return Reply.from_parts(Text("Nothing matches “{words}”. Try fewer or different words.", words=command.text))
-    return _render_results(resources.make_results(ctx, found[:RESULTS_IN_CHAT], words), len(found))
+    return _render_results(records.make_results(ctx, found[:RESULTS_IN_CHAT], words), len(found))
 
 
 def _render_results(results: Sequence[SearchResult], total: int) -> Reply:

@@ -9,7 +9,7 @@ from bot.framework.feature import EntityLookup, Feature, listen_for
 from bot.framework.member_events import MemberDeactivated
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.integrations.recipients import commands, handlers, notifications, selectors
+from commands.integrations.recipients import commands, handlers, listeners, notifications, selectors
 from storage.audit_kinds import RecipientAudit
 from storage.integrations import recipients
 from storage.session import UnitOfWork
@@ -30,9 +30,9 @@ feature = Feature[UnitOfWork](
         hooks.make_inbox_hook(notifications.list_inbox_items, precheck=recipients.EXTERNAL_RECIPIENT_INBOX_QUERIES),
     ),
     listeners=(
-        listen_for(MemberDeactivated, notifications.notify_coordinators_if_paused),
-        listen_for(MemberLeft, notifications.notify_coordinators_if_paused),
-        listen_for(MembersRemoved, notifications.notify_coordinators_if_paused),
+        listen_for(MemberDeactivated, listeners.notify_coordinators_if_paused),
+        listen_for(MemberLeft, listeners.notify_coordinators_if_paused),
+        listen_for(MembersRemoved, listeners.notify_coordinators_if_paused),
     ),
     audit_kinds={
         RecipientAudit.RESUMED: OrdinaryAct(Text("Delivery to a webhook or mailing list resumed")),

@@ -8,17 +8,15 @@ from functools import partial
 from bot.blocks import Button
 from bot.domain.delivery_log import Speed
 from bot.framework.calls import button_for, unparsed
-from bot.framework.events import Event
 from bot.framework.inbox import InboxItem
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import with_group_name
 from commands.common.context import Context
 from commands.community.groups.commands import ManageChannels
+from commands.integrations.recipients import selectors
 from commands.integrations.recipients.commands import ListRecipients, ResumeRecipient
-from commands.integrations.recipients.selectors import format_recipient_label, make_recipient_button_id
 from commands.integrations.webhooks.commands import RemoveWebhook
 from storage import audit
-from storage.account import delivery_log
 from storage.groups import groups
 from storage.integrations import recipients
 from storage.integrations.recipients import ExternalRecipient, RecipientKind
@@ -28,7 +26,7 @@ from storage.session import UnitOfWork
 
 def explain_why_recipient_is_paused(tx: UnitOfWork, group_id: int, recipient: ExternalRecipient) -> LazyText:
     """Return why a recipient is paused: a backup was restored, or its owner has left the group."""
-    label = format_recipient_label(recipient)
+    label = selectors.format_recipient_label(recipient)
     if recipient.owner_number is None:
         return Text(
             "{recipient}: paused as a precaution because Convenor was restored from a backup. Resume delivery?",
@@ -45,7 +43,7 @@ def make_resume_and_remove_buttons(group_id: int, recipient: ExternalRecipient) 
     """Return Resume, and a button that leads to the command which removes such a recipient."""
     resume = button_for(
         ResumeRecipient.title,
-        partial(ResumeRecipient, recipient=unparsed(make_recipient_button_id(recipient))),
+        partial(ResumeRecipient, recipient=unparsed(selectors.make_recipient_button_id(recipient))),
         group_id,
     )
     match RecipientKind(recipient.kind):
@@ -55,12 +53,6 @@ def make_resume_and_remove_buttons(group_id: int, recipient: ExternalRecipient) 
             )
         case RecipientKind.MAILING_LIST:
             return resume, button_for(Text("Channels"), ManageChannels, group_id)
-
-
-def notify_coordinators_if_paused(ctx: Context, event: Event) -> None:
-    """Notify the coordinators if a departure has left a recipient paused."""
-    if recipients.list_paused(ctx.tx, ctx.group, ctx.now):
-        delivery_log.schedule_coordinator_notification_planning(ctx.tx, ctx.group.id, ctx.now)
 
 
 def list_inbox_items(ctx: Context) -> Iterator[InboxItem]:

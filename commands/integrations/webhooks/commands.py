@@ -5,12 +5,7 @@ from typing import Annotated, Final
 from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Permission
 from bot.framework.params import EntityParam, TextParam
 from bot.i18n import Text
-from storage.engine.outbox import JobType
 from storage.integrations.webhooks import Webhook
-
-# The kinds of jobs. They are stored in the database, so changing one needs a migration.
-CHECK_DELIVERY_JOB: Final = JobType[str]("webhook check", None, format_subject=str)
-
 
 WEBHOOK_ENTITY = "webhook"
 _WEBHOOK_PARAM: Final = EntityParam(

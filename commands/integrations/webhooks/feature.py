@@ -9,7 +9,7 @@ from bot.framework.modules import Module
 from bot.framework.resources import Query, WebhookEventType
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.integrations.webhooks import commands, handlers, jobs, notifications, resources, selectors
+from commands.integrations.webhooks import commands, handlers, jobs, notifications, resources, selectors, services
 from storage.audit_kinds import WebhookAudit
 from storage.integrations import webhooks
 from storage.session import UnitOfWork
@@ -34,7 +34,7 @@ feature = Feature[UnitOfWork](
     ),
     jobs=(
         handle_job(webhooks.DECISION_CHANGE_CHECK_JOB, jobs.enqueue_decision_events),
-        handle_job(commands.CHECK_DELIVERY_JOB, jobs.check_webhook_delivery),
+        handle_job(services.CHECK_DELIVERY_JOB, jobs.check_webhook_delivery),
     ),
     entity_lookups=(
         EntityLookup(

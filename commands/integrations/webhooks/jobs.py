@@ -4,16 +4,7 @@ from __future__ import annotations
 
 from bot.domain.audit_chain import format_timestamp
 from commands.common.context import Context
-from commands.integrations.webhooks.commands import CHECK_DELIVERY_JOB
-from commands.integrations.webhooks.notifications import (
-    DECISION_CREATED_EVENT_TYPE,
-    DECISION_EVENT_MESSAGE,
-    DECISION_IMPLEMENTED_EVENT_TYPE,
-    DECISION_UPDATED_EVENT_TYPE,
-    find_public_decision_summary,
-    hash_decision_state,
-    schedule_delivery_check,
-)
+from commands.integrations.webhooks import notifications, services
 from storage.account import delivery_log
 from storage.engine import outbox
 from storage.integrations import webhooks
@@ -33,10 +24,10 @@ def enqueue_decision_events(ctx: Context, subject: str) -> None:
     tx = ctx.tx
     group = people.get_group(tx, int(group_id))
     people.lock_group(tx, group.id)
-    summary = find_public_decision_summary(ctx.registry, tx, group, short_id, ctx.now)
+    summary = notifications.find_public_decision_summary(ctx.registry, tx, group, short_id, ctx.now)
     if summary is None:  # Other items of the multipart poll have no outcome yet.
         return
-    digest = hash_decision_state(summary, group)
+    digest = notifications.hash_decision_state(summary, group)
     for webhook in webhooks.list_webhooks(tx, group.id):
         sent = webhooks.find_sent_decision(tx, webhook.key, short_id)
         is_new = sent is None and summary.list_item.created_at >= webhook.created_at
@@ -46,20 +37,20 @@ def enqueue_decision_events(ctx: Context, subject: str) -> None:
             continue
         is_implemented = summary.is_done and not (sent and sent.is_implemented)
         if is_new:
-            kind = DECISION_CREATED_EVENT_TYPE
+            kind = notifications.DECISION_CREATED_EVENT_TYPE
         elif is_implemented:
-            kind = DECISION_IMPLEMENTED_EVENT_TYPE
+            kind = notifications.DECISION_IMPLEMENTED_EVENT_TYPE
         else:
-            kind = DECISION_UPDATED_EVENT_TYPE
+            kind = notifications.DECISION_UPDATED_EVENT_TYPE
         webhooks.save_sent_decision(tx, webhook.key, short_id, digest, is_done=summary.is_done)
         outbox.enqueue_message(
             tx,
-            DECISION_EVENT_MESSAGE,
+            notifications.DECISION_EVENT_MESSAGE,
             f"{kind} {short_id} {format_timestamp(ctx.now)}",
             webhook.outbox_address,
             ctx.now,
         )
-        schedule_delivery_check(ctx, webhook)
+        services.schedule_delivery_check(ctx, webhook)
 
 
 def check_webhook_delivery(ctx: Context, key: str) -> None:
@@ -71,5 +62,5 @@ def check_webhook_delivery(ctx: Context, key: str) -> None:
     if backlog.is_failing:
         delivery_log.schedule_coordinator_notification_planning(ctx.tx, webhook.group_id, ctx.now)
     elif backlog.undelivered_count:
-        CHECK_DELIVERY_JOB.cancel(ctx.tx, webhook.key)
-        schedule_delivery_check(ctx, webhook)
+        services.CHECK_DELIVERY_JOB.cancel(ctx.tx, webhook.key)
+        services.schedule_delivery_check(ctx, webhook)

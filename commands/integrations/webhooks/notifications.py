@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable
-from datetime import datetime, timedelta
+from datetime import datetime
 from hashlib import sha256
 from typing import Final
 
@@ -30,17 +30,8 @@ from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import with_group_name, with_label
 from bot.system import generate_key
 from commands.common.context import Context
-from commands.integrations.webhooks.commands import (
-    CHECK_DELIVERY_JOB,
-    ListWebhooks,
-    RemoveWebhook,
-    ResendEvents,
-)
-from commands.integrations.webhooks.views import (
-    format_added_notice,
-    format_delivery_backlog,
-    make_webhook_buttons,
-)
+from commands.integrations.webhooks import views
+from commands.integrations.webhooks.commands import ListWebhooks, RemoveWebhook, ResendEvents
 from storage.groups import groups
 from storage.integrations import recipients, webhooks
 from storage.integrations.webhooks import Webhook
@@ -55,7 +46,6 @@ DECISION_CREATED_EVENT_TYPE: Final = "decision.created"
 DECISION_UPDATED_EVENT_TYPE: Final = "decision.updated"
 DECISION_IMPLEMENTED_EVENT_TYPE: Final = "decision.implemented"
 TEST_EVENT_TYPE: Final = "webhook.test"
-DELIVERY_CHECK_DELAY: Final = timedelta(hours=1)
 
 
 WEBHOOK_ADDED_MESSAGE: Final = "webhook added"
@@ -161,18 +151,13 @@ def _defuse_chat_markup(text: str) -> str:
     return text.replace("<", "‹").replace(">", "›").replace("@", "@\u200b").replace("](", "]\u200b(")
 
 
-def schedule_delivery_check(ctx: Context, webhook: Webhook) -> None:
-    """Schedule the job that notifies the coordinators if the webhook keeps failing."""
-    CHECK_DELIVERY_JOB.schedule(ctx.tx, webhook.key, ctx.now + DELIVERY_CHECK_DELAY)
-
-
 def render_added_notice(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the channel message that announces a new webhook, or return None if it was removed."""
     webhook = webhooks.find_by_key(context.tx, context.subject)
     if webhook is None:
         return None
     return MessageContent(
-        (Paragraph(format_added_notice(webhook)),), people.get_group(context.tx, webhook.group_id).locale
+        (Paragraph(views.format_added_notice(webhook)),), people.get_group(context.tx, webhook.group_id).locale
     )
 
 
@@ -188,11 +173,11 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             ):
                 problem = Text("Deliveries to the webhook at {host} keep failing.", host=webhook.host)
                 other_group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, group.group_id)
-                text = with_group_name(other_group_name, with_label(problem, format_delivery_backlog(backlog)))
+                text = with_group_name(other_group_name, with_label(problem, views.format_delivery_backlog(backlog)))
                 details = button_for(Text("Details"), ListWebhooks, group.group_id)
                 yield InboxItem(
                     text,
-                    make_webhook_buttons(webhook, ResendEvents, RemoveWebhook),
+                    views.make_webhook_buttons(webhook, ResendEvents, RemoveWebhook),
                     is_problem=True,
                     speed=Speed.AT_ONCE,
                     web_link_target=details,

@@ -6,8 +6,8 @@ from bot.framework.calls import button_for
 from bot.framework.permissions import list_allowed_actions
 from bot.i18n import Text
 from commands.common.context import Context
+from commands.integrations.webhooks import selectors
 from commands.integrations.webhooks.commands import AddWebhook, ListWebhooks
-from commands.integrations.webhooks.handlers import get_webhook_status
 from commands.integrations.webhooks.schemas import Webhook, WebhookList
 from storage.integrations import webhooks
 
@@ -16,7 +16,7 @@ def list_webhooks(ctx: Context, command: ListWebhooks) -> WebhookList:
     """List the group's webhooks with the state of their deliveries."""
     items = []
     for row in webhooks.list_webhooks(ctx.tx, ctx.group.id):
-        status = get_webhook_status(ctx, row)
+        status = selectors.get_webhook_status(ctx, row)
         items.append(
             Webhook(
                 id=row.number,

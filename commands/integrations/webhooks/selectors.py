@@ -1,20 +1,22 @@
-"""Finding and suggesting a group's webhooks."""
+"""Finding and suggesting a group's webhooks, and reading the state of their deliveries."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Literal, NamedTuple
 from urllib.parse import urlsplit
 
+from bot.blocks import Button
 from bot.contracts.interactions import Suggestion
 from bot.errors import not_found_error
 from bot.framework.calls import button_for
 from bot.framework.feature import SuggestionFilter
-from bot.i18n import Text
+from bot.i18n import LazyText, Text
 from bot.parse.urls import is_http_url
 from commands.common.context import Context
-from commands.integrations.webhooks.commands import ListWebhooks
-from commands.integrations.webhooks.views import format_webhook_name
-from storage.integrations import webhooks
+from commands.integrations.webhooks import views
+from commands.integrations.webhooks.commands import ListWebhooks, RemoveWebhook, ResendEvents, SendTestEvent
+from storage.integrations import recipients, webhooks
 from storage.integrations.webhooks import Webhook
 
 
@@ -41,7 +43,32 @@ def suggest_webhooks(ctx: Context, text: str, is_eligible: SuggestionFilter) -> 
     """Suggest the group's webhooks whose host contains the text."""
     group_webhooks = webhooks.list_webhooks(ctx.tx, ctx.group.id)
     return [
-        Suggestion(str(webhook.number), format_webhook_name(webhook))
+        Suggestion(str(webhook.number), views.format_webhook_name(webhook))
         for webhook in group_webhooks
         if text.casefold() in webhook.host
     ]
+
+
+class WebhookStatus(NamedTuple):
+    """The state of a webhook's deliveries, with its description and a coordinator's buttons."""
+
+    state: Literal["active", "failing", "paused"]
+    undelivered_count: int
+    text: LazyText
+    buttons: tuple[Button, ...]
+
+
+def get_webhook_status(ctx: Context, webhook: Webhook) -> WebhookStatus:
+    """Return how a webhook's deliveries are going, and what a coordinator can do about it."""
+    backlog = webhooks.get_backlog(ctx.tx, webhook.outbox_address)
+    if recipients.is_paused(ctx.tx, ctx.group, webhook.key, ctx.now):
+        buttons = views.make_recipient_list_button(webhook), *views.make_webhook_buttons(webhook, RemoveWebhook)
+        return WebhookStatus("paused", backlog.undelivered_count, views.PAUSED_TEXT, buttons)
+    return WebhookStatus(
+        "failing" if backlog.is_failing else "active",
+        backlog.undelivered_count,
+        views.format_delivery_backlog(backlog),
+        views.make_webhook_buttons(
+            webhook, ResendEvents if backlog.undelivered_count else SendTestEvent, RemoveWebhook
+        ),
+    )

@@ -3,19 +3,33 @@
 from __future__ import annotations
 
 from functools import partial
+from typing import Final
 
-from bot.blocks import Button
+from bot.blocks import Button, ButtonRow, Paragraph, Quote
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for
 from bot.i18n import Code, LazyText, Plural, Text
 from commands.integrations.recipients.commands import ListRecipients
-from commands.integrations.webhooks.commands import (
-    ListWebhooks,
-    RemoveWebhook,
-    ResendEvents,
-    SendTestEvent,
-)
+from commands.integrations.webhooks.commands import ListWebhooks, RemoveWebhook, ResendEvents, SendTestEvent
 from storage.integrations.webhooks import Webhook, WebhookBacklog
+
+PAUSED_TEXT: Final = Text("This webhook is paused until a coordinator resumes it.")
+
+
+def render_new_webhook(webhook: Webhook, secret: str) -> Reply:
+    """Show a webhook's signing secret, which a repeated request does not get."""
+    added = Paragraph(format_added_notice(webhook))
+    warning = Paragraph(
+        Text(
+            "Your application needs this secret to verify that events come from Convenor. Copy it now, as"
+            " it will not be shown again."
+        )
+    )
+    secret_block = Quote(Text("{line}", line=Code(secret)), is_copyable=True)
+    return Reply(
+        (added, warning, secret_block, ButtonRow(make_webhook_buttons(webhook, SendTestEvent))),
+        blocks_for_repeated_request=(added,),
+    )
 
 
 def format_added_notice(webhook: Webhook) -> Text:

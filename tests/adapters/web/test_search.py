@@ -7,7 +7,7 @@ import json
 import pytest
 
 from adapters.common.links.claims import PageClaims
-from commands.community.search.matching import EXCERPT_LENGTH, make_excerpt, mark_matches, parse_words
+from commands.community.search.selectors.matching import EXCERPT_LENGTH, make_excerpt, mark_matches, parse_words
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group, publish_group
 from tests.support.web.page_crawl import sign_in_as

@@ -2,28 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from difflib import get_close_matches
-from typing import Any
 
 from bot.blocks import ButtonRow, Footnote, Heading
-from bot.contracts.interactions import Reply, Suggestion
+from bot.contracts.interactions import Reply
 from bot.errors import CommandError, not_found_error
 from bot.framework import hooks
-from bot.framework.commands import Command, Menu, Permission
+from bot.framework.commands import Command
 from bot.framework.modules import get_listed_modules, get_unlisted_paths, module_off_error
-from bot.framework.permissions import can_use_command, list_menu_buttons, make_button_filter
 from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
-from bot.i18n import Code, Text, join_and, verbatim_text
+from bot.i18n import verbatim_text
 from bot.i18n.input_words import to_english_keywords
 from bot.parse.command_finder import map_names_to_implied_arguments
 from commands.common.context import Context
 from commands.community.account.commands import ShowHelp
-from commands.community.account.views import help_text, inbox
-from commands.community.account.views.help_topics import HELP_TERMS, find_help_term
+from commands.community.account.selectors import help_index
+from commands.community.account.views import help_text, help_topics, inbox
 from storage.db.normalize import normalize_term
 
 router = CommandRouter()
@@ -41,42 +39,9 @@ _TOPIC_ALIASES = {
     "turn": "rotation",
 }
 """Terms of the field, each with the topic or command that it stands for."""
-_CORE_FEATURES = ("poll", "rotation", "action", "reminder", "digest")
-_OVERVIEW_PATHS = (
-    "poll open",
-    "poll vote",
-    "rotation show",
-    "action add",
-    "reminder add",
-    "digest show",
-    "inbox",
-    "objection raise",
-    "member join",
-    "call",
-)
-"""The commands on the first screen, beginning with those of the core features."""
-_MORE_MENU_ORDER = ("member show", "reminder list", "privacy", "audit show", "digest show", "settings")
-"""The order of the "More commands" menu, most used first."""
 
 
-def suggest_topics(ctx: Context, arguments: Mapping[str, Any], prefix: str) -> list[Suggestion]:
-    """Suggest the built-in topics that contain what has been typed, beginning with those that start with it."""
-    query = prefix.casefold()
-    topics = sorted(("all", *_list_topics(ctx)), key=lambda topic: (topic != query, not topic.startswith(query)))
-    return [Suggestion(topic, verbatim_text(topic)) for topic in topics if query in topic]
-
-
-def _list_topics(ctx: Context) -> list[str]:
-    """List the nouns, commands and terms that the help explains in the context's group."""
-    unlisted_paths = get_unlisted_paths(ctx)
-    handlers = ctx.registry.commands
-    paths = [path for path, handler in handlers.items() if _has_help(handler.command) and path not in unlisted_paths]
-    nouns = sorted((path.partition(" ")[0] for path in paths), key=lambda noun: _get_position(_CORE_FEATURES, noun))
-    terms = (term.translate_word(ctx.locale.language) for term in HELP_TERMS)
-    return [*dict.fromkeys((*nouns, *paths, *terms))]
-
-
-@router.command(suggest_text=suggest_topics)
+@router.command(suggest_text=help_index.suggest_topics)
 def show_help(ctx: Context, command: ShowHelp) -> Reply:
     """Show the help on a topic. A group's own definition appears below the built-in help and never replaces it.
 
@@ -104,43 +69,31 @@ def _render_builtin_help(ctx: Context, command: ShowHelp, glossary_terms: list[s
     """Render the built-in help on a topic, or raise a `CommandError` that suggests similar topics."""
     query = " ".join(command.topic.casefold().lstrip("/").removeprefix("wg ").split())
     if not query:
-        more = sorted(
-            filter(make_button_filter(ctx), list_menu_buttons(ctx, Menu.MORE)),
-            key=lambda button: _get_position(_MORE_MENU_ORDER, button.path),
+        more = help_index.list_more_buttons(ctx)
+        return help_text.render_help_overview(
+            help_index.list_overview_commands(ctx), more, help_index.list_switched_off_titles(ctx)
         )
-        return help_text.render_help_overview(_list_overview_commands(ctx), more, _list_switched_off_titles(ctx))
     if query == "all":
-        return help_text.render_all_commands(_list_usable_commands_by_feature(ctx), _list_switched_off_titles(ctx))
+        return help_text.render_all_commands(
+            help_index.list_usable_commands_by_feature(ctx), help_index.list_switched_off_titles(ctx)
+        )
     if query == "messages":
         return inbox.render_how_to_allow_direct_messages(ctx.tx.capabilities.get(ctx.account).private_message_help)
-    user_commands = [handler.command for handler in ctx.registry.commands.values() if _has_help(handler.command)]
+    user_commands = [
+        handler.command for handler in ctx.registry.commands.values() if help_index.has_help(handler.command)
+    ]
     if reply := _render_topic(ctx, query, user_commands):
         return reply
-    for keyword in (candidate for candidate in to_english_keywords(query) if candidate != query):
-        with suppress(CommandError):
-            return show_help(ctx, replace(command, topic=keyword))
+    topics = [keyword for keyword in to_english_keywords(query) if keyword != query]
     words = query.strip("?!. ").split(" ")
-    is_question = len(words) > 2 and normalize_term(query) not in map(normalize_term, glossary_terms)
-    # For a question such as "how do I vote?", try each word.
-    for word in reversed(words if is_question else []):
+    if len(words) > 2 and normalize_term(query) not in map(normalize_term, glossary_terms):
+        topics += reversed(words)  # For a question such as "how do I vote?", try each word.
+    for topic in topics:
         with suppress(CommandError):
-            return show_help(ctx, replace(command, topic=word))
-    names = [*_list_topics(ctx), *(word.casefold() for word in glossary_terms)]
-    if similar := get_close_matches(query, dict.fromkeys(names), 3):
-        suggestions = join_and(*(Code(f"/help {candidate}") for candidate in similar))
-        raise not_found_error(
-            Text(
-                "No help was found for “{topic}”. Similar topics: {suggestions}.",
-                topic=command.topic,
-                suggestions=suggestions,
-            )
-        )
+            return show_help(ctx, replace(command, topic=topic))
+    names = [*help_index.list_topics(ctx), *(word.casefold() for word in glossary_terms)]
     raise not_found_error(
-        Text(
-            "No help was found for “{topic}”. To view all topics, use {help}",
-            topic=command.topic,
-            help=Code("/help"),
-        )
+        help_text.format_unknown_topic(command.topic, get_close_matches(query, dict.fromkeys(names), 3))
     )
 
 
@@ -155,7 +108,7 @@ def _render_topic(ctx: Context, query: str, commands: Sequence[type[Command]]) -
     unlisted_paths = get_unlisted_paths(ctx)
     # A topic that was asked for by name is explained even if none of its commands is listed.
     topic_commands = [command for command in topic_commands if command.path not in unlisted_paths] or topic_commands
-    if (term := find_help_term(query)) is not None:
+    if (term := help_topics.find_help_term(query)) is not None:
         return _add_module_notice(ctx, help_text.render_term_help(term, topic_commands), topic_commands)
     if topic_commands:
         noun = _get_noun(topic_commands[0])
@@ -189,57 +142,5 @@ def _add_module_notice(ctx: Context, reply: Reply, commands: Sequence[type[Comma
     return reply.followed_by(error.text, ButtonRow(error.buttons))
 
 
-def _list_switched_off_titles(ctx: Context) -> list[Text]:
-    if ctx.group_or_none is None:
-        return []
-    titles = [module.title for name, module in ctx.registry.modules.items() if name not in ctx.group.modules]
-    return sorted(titles, key=ctx.localize)
-
-
 def _get_noun(command: type[Command]) -> str:
     return command.path.partition(" ")[0]
-
-
-def _has_help(command: type[Command]) -> bool:
-    return command.permission.is_requestable_by_users and not command.hidden
-
-
-def _get_position(order: tuple[str, ...], name: str) -> int:
-    return order.index(name) if name in order else len(order)
-
-
-def _list_overview_commands(ctx: Context) -> list[type[Command]]:
-    """List the commands that the caller may use or, outside their groups, those that every member may."""
-
-    def is_shown(command: type[Command]) -> bool:
-        if command.path == "manage":  # Other members can use it only to create a group.
-            return ctx.membership_or_none is not None and ctx.is_coordinator
-        if ctx.membership_or_none is None:
-            return command.permission is not Permission.FACILITATOR
-        return can_use_command(ctx, get_signature(command))
-
-    paths = (*_OVERVIEW_PATHS, *ctx.registry.list_menu_paths(Menu.HELP), "manage")
-    unlisted_paths = get_unlisted_paths(ctx)
-    return [*filter(is_shown, (ctx.registry.commands[path].command for path in paths if path not in unlisted_paths))]
-
-
-def _list_usable_commands_by_feature(
-    ctx: Context,
-) -> list[tuple[Text, list[type[Command]]]]:
-    """List each feature's description with the commands that the caller may use, core features first."""
-    features = sorted(ctx.registry.features, key=lambda feature: _get_position(_CORE_FEATURES, feature.name))
-    unlisted_paths = get_unlisted_paths(ctx)
-    sections = (
-        (
-            feature.description,
-            [
-                handler.command
-                for handler in feature.commands
-                if _has_help(handler.command)
-                and handler.command.path not in unlisted_paths
-                and can_use_command(ctx, get_signature(handler.command))
-            ],
-        )
-        for feature in features
-    )
-    return [(description, commands) for description, commands in sections if commands]

@@ -1,39 +1,34 @@
-"""The inbox command."""
+"""The commands `/inbox`, `/new` and `/undo`."""
 
 from __future__ import annotations
 
-from bot.blocks import Button, ButtonStyle
+from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupStatus
+from bot.errors import CommandError, ErrorCode, not_found_error
 from bot.framework import hooks
+from bot.framework.buttons import make_cancel_button, make_command_menu
 from bot.framework.calls import button_for
+from bot.framework.drafts import find_last_change
+from bot.framework.permissions import list_create_buttons
 from bot.framework.router import CommandRouter
+from bot.framework.signature import GROUP_PARAM, UNDO_FLAG
+from bot.framework.undo import execute_undo
 from bot.i18n import Text
-from commands.action_items.commands import AddActionItem
 from commands.common.context import Context
-from commands.community.account.commands import ShowInbox, UpdatePersonalSettings
+from commands.community.account.commands import ShowInbox, ShowNewMenu, UndoLastAction
 from commands.community.account.views import inbox
-from commands.community.groups.commands import CreateGroup, ShowManageMenu
+from commands.community.groups.commands import CreateGroup
 from commands.community.members.commands import JoinGroup
-from commands.community.privacy.commands import ShowPrivacySummary
-from commands.polls.commands.opening import OpenPoll
-from commands.reminders.commands import AddReminder
+from storage.groups import groups
 from storage.members import people
 from storage.services import activity
 
 router = CommandRouter()
 
+
 MAX_EXPANDED_GROUPS = 3
 """The most groups whose overview a Home tab shows. Slack allows it 100 blocks."""
-
-
-def make_create_buttons(group_id: int | None) -> list[Button]:
-    """Make the inbox's buttons for new work, whether or not the caller may use them."""
-    return [
-        button_for(Text("New poll"), OpenPoll, group_id),
-        button_for(Text("Add action item"), AddActionItem, group_id),
-        button_for(Text("Remind me"), AddReminder, group_id),
-    ]
 
 
 @router.command()
@@ -41,26 +36,13 @@ def show_inbox(ctx: Context, command: ShowInbox) -> Reply:
     """Show the caller's pending items and groups, with buttons for common actions."""
     own_groups = [] if ctx.person.id is None else activity.list_group_activity(ctx.tx, ctx.person.id, ctx.now)
     group = ctx.group_or_none
-    group_id = group.id if group else None
     if group is not None:  # List the group of this channel first.
         own_groups.sort(key=lambda own_group: own_group.group_id != group.id)
-    join_button = None
-    if group is not None and ctx.membership_or_none is None and group.status is not GroupStatus.CLOSED:
-        join_button = (
-            None
-            if ctx.person.is_awaiting_approval or ctx.person.is_deactivated
-            else button_for(Text("Join"), JoinGroup, group_id)
-        )
-    elif not own_groups and (ctx.request.platform_info.channel_picker_workspace or not ctx.request.channel.is_private):
-        join_button = button_for(Text("Create a group"), CreateGroup, style=ButtonStyle.PRIMARY)
-    footer_buttons: list[Button] = []
-    if any(own_group.is_active for own_group in own_groups):
-        footer_buttons += make_create_buttons(group_id)
-    footer_buttons.append(button_for(Text("Settings"), UpdatePersonalSettings))
-    if not ctx.tx.capabilities.get(ctx.account).has_commands:
-        footer_buttons.append(button_for(Text("My data"), ShowPrivacySummary))
-    if any(own_group.is_coordinator for own_group in own_groups):
-        footer_buttons.append(button_for(Text("Manage group"), ShowManageMenu, group_id))
+    join_button = _find_join_button(ctx, has_groups=bool(own_groups))
+    capabilities = ctx.tx.capabilities.get(ctx.account)
+    footer_buttons = inbox.make_footer_buttons(
+        own_groups, group.id if group else None, has_commands=capabilities.has_commands
+    )
     items = ctx.registry.list_inbox_items(ctx)
     if ctx.request.platform_info.is_home_tab:
         active_ids = [own_group.group_id for own_group in own_groups if own_group.is_active]
@@ -70,5 +52,63 @@ def show_inbox(ctx: Context, command: ShowInbox) -> Reply:
             for render in ctx.registry.get_hooks(hooks.group_overview_hook)
         }
         return inbox.render_home(items, own_groups, overviews, join_button, footer_buttons)
-    page_time = ctx.now if ctx.tx.capabilities.get(ctx.account).renders_web_pages else None
+    page_time = ctx.now if capabilities.renders_web_pages else None
     return inbox.render_inbox(items, command.page, own_groups, join_button, footer_buttons, page_time)
+
+
+def _find_join_button(ctx: Context, *, has_groups: bool) -> Button | None:
+    group = ctx.group_or_none
+    if group is not None and ctx.membership_or_none is None and group.status is not GroupStatus.CLOSED:
+        has_joined = ctx.person.is_awaiting_approval or ctx.person.is_deactivated
+        return None if has_joined else button_for(Text("Join"), JoinGroup, group.id)
+    if not has_groups and (ctx.request.platform_info.channel_picker_workspace or not ctx.request.channel.is_private):
+        return button_for(Text("Create a group"), CreateGroup, style=ButtonStyle.PRIMARY)
+    return None
+
+
+@router.command()
+def show_new_menu(ctx: Context, command: ShowNewMenu) -> Reply:
+    """Show the same entries as **New** on the group's web pages.
+
+    Raises:
+        CommandError: The caller may create nothing, as in a closed group.
+    """
+    buttons = list_create_buttons(ctx)
+    if not buttons:
+        raise CommandError(Text("You cannot create anything in {group}.", group=ctx.group.name))
+    question = Text("What would you like to create in {group}?", group=ctx.group.name)
+    return Reply((Paragraph(question), make_command_menu(Text("Choose"), buttons)))
+
+
+@router.command()
+def undo_last_action(ctx: Context, command: UndoLastAction) -> Reply:
+    """Undo the caller's last action in this group, or in any of their groups from a direct message.
+
+    A typed command first names the action, and offers its **Undo** button, which cannot reach a later action.
+
+    Raises:
+        CommandError: There is nothing to undo. If the action can be reversed another way, the error offers that.
+    """
+    if command.step and ctx.is_undo:
+        return execute_undo(ctx, command.step)
+    change = find_last_change(ctx, _list_undo_scopes(ctx))
+    if change is None:
+        raise not_found_error(Text("There is nothing to undo. Most actions can be undone for up to a day."))
+    buttons = change.buttons
+    if not any((UNDO_FLAG, "yes") in button.values for button in buttons):
+        raise not_found_error(Text("Your last action cannot be undone with this command."), *buttons)
+    if ctx.is_typed_command and not command.confirmed:
+        question = Paragraph(Text("Do you want to undo your last action?"))
+        answers = ButtonRow((*buttons, make_cancel_button(Text("Keep it"))))
+        return Reply((question, *change.summary, answers), ErrorCode.INCOMPLETE)
+    if ctx.group_or_none is None and (group_id := dict(buttons[0].values).get(GROUP_PARAM)):
+        ctx = ctx.for_group(people.load_caller_info(ctx.tx, ctx.account, ctx.request.channel, int(group_id)))
+    return ctx.invoke_button(buttons[0])
+
+
+def _list_undo_scopes(ctx: Context) -> tuple[int | None, ...]:
+    # Creating a group is recorded without a group, because the group did not exist yet.
+    if ctx.group_or_none is not None:
+        return ctx.group.id, None
+    own_groups = groups.list_joined_groups(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
+    return None, *(own_group.group_id for own_group in own_groups)

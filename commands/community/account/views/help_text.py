@@ -12,9 +12,7 @@ from bot.framework.commands import Command
 from bot.framework.modules import SWITCH_MODULES_PATH
 from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.i18n import Bold, Code, Text, join_and
-from bot.rendering.phrases import (
-    join_lines,
-)
+from bot.rendering.phrases import join_lines
 from commands.community.account.views.help_topics import HelpTerm
 
 RowT = TypeVar("RowT")
@@ -130,3 +128,11 @@ def _split_rows(rows: Sequence[RowT]) -> tuple[Sequence[RowT], Sequence[RowT]]:
 
 def _format_code(text: str) -> Text:
     return Text("{code}", code=Code(text))
+
+
+def format_unknown_topic(topic: str, similar: Sequence[str]) -> Text:
+    """Say that a topic has no help, and suggest similar ones."""
+    if not similar:
+        return Text("No help was found for “{topic}”. To view all topics, use {help}", topic=topic, help=Code("/help"))
+    suggestions = join_and(*(Code(f"/help {candidate}") for candidate in similar))
+    return Text("No help was found for “{topic}”. Similar topics: {suggestions}.", topic=topic, suggestions=suggestions)

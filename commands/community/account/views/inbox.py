@@ -29,10 +29,13 @@ from bot.rendering.phrases import (
 from bot.rendering.plain_text import list_numbered_buttons
 from bot.rendering.reply_json import deserialize_reply
 from bot.rendering.role_labels import format_deactivation_notice
-from commands.action_items.commands import ListActionItems
+from commands.action_items.commands import AddActionItem, ListActionItems
 from commands.community.account.commands import ShowHelp, ShowInbox, UpdatePersonalSettings
-from commands.community.groups.commands import ShowGroup
+from commands.community.groups.commands import ShowGroup, ShowManageMenu
+from commands.community.privacy.commands import ShowPrivacySummary
+from commands.polls.commands.opening import OpenPoll
 from commands.polls.commands.viewing import ListPolls
+from commands.reminders.commands import AddReminder
 from storage.account.change_notices import ChangeNotice
 from storage.audit_kinds import ActionItemAudit, PollAudit
 from storage.services.activity import GroupActivity
@@ -254,3 +257,23 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
         group_id_override=notice.group_id,
         web_link_target=page,
     )
+
+
+def make_footer_buttons(groups: Sequence[GroupActivity], group_id: int | None, *, has_commands: bool) -> list[Button]:
+    """Make the buttons for common actions. `group_id` is the group of the current channel."""
+    buttons = make_create_buttons(group_id) if any(group.is_active for group in groups) else []
+    buttons.append(button_for(Text("Settings"), UpdatePersonalSettings))
+    if not has_commands:
+        buttons.append(button_for(Text("My data"), ShowPrivacySummary))
+    if any(group.is_coordinator for group in groups):
+        buttons.append(button_for(Text("Manage group"), ShowManageMenu, group_id))
+    return buttons
+
+
+def make_create_buttons(group_id: int | None) -> list[Button]:
+    """Make the inbox's buttons for new work, whether or not the caller may use them."""
+    return [
+        button_for(Text("New poll"), OpenPoll, group_id),
+        button_for(Text("Add action item"), AddActionItem, group_id),
+        button_for(Text("Remind me"), AddReminder, group_id),
+    ]

@@ -1,1 +1,1 @@
-"""Tests of personal commands: the inbox, settings, account linking and privacy."""
+"""Tests of personal commands: the inbox, settings and account linking."""

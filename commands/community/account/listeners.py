@@ -1,0 +1,85 @@
+"""Reactions that keep a person's profile, planned notifications and daily message up to date."""
+
+from __future__ import annotations
+
+from bot.blocks import Paragraph, StatusLine
+from bot.contracts.interactions import Reply
+from bot.domain.members import get_reported_locale_and_timezone, should_update_stored_name
+from bot.framework.events import GroupHolidayChanged, GroupTimezoneChanged, MembersChanged, PrivateButtonClicked
+from bot.framework.member_events import MemberDeactivated, PersonTimezoneChanged, ProfileReported
+from bot.framework.payloads import ENTITY_KEY_PREFIX
+from bot.i18n import LazyText
+from bot.rendering.reply_json import serialize_text
+from commands.common.context import Context
+from commands.community.account.notifications import daily_message
+from storage.account import delivery_log, notifications
+from storage.members import memberships, people
+
+
+def sync_platform_profile(ctx: Context, event: ProfileReported) -> None:
+    """Store the name, locale and time zone that the platform reports for a known person.
+
+    If the time zone has changed, their notifications are planned again.
+    """
+    tx = ctx.tx
+    account = event.account
+    platform_info = ctx.request.platform_info
+    person_id = people.find_person_id(tx, account)
+    if person_id is None or (person := people.find_person(tx, person_id)) is None:
+        return
+    if should_update_stored_name(account, person, platform_info):
+        memberships.rename_person(tx, account, person_id, person.name, platform_info.name)
+    locale, timezone = get_reported_locale_and_timezone(account, person, platform_info)
+    if (locale, timezone) != (person.platform_locale, person.platform_timezone):
+        people.set_platform_locale(tx, person_id, locale, timezone)
+    if timezone != person.platform_timezone:
+        ctx.emit_event(PersonTimezoneChanged(person_id))
+        delivery_log.schedule_notification_planning(tx, person_id, ctx.now)
+
+
+def replan_changed_members_notifications(ctx: Context, event: MembersChanged) -> None:
+    """Schedule notification planning for people who joined, or whose role or absence changed."""
+    delivery_log.schedule_participant_notification_planning(ctx.tx, ctx.group.id, event.participant_numbers, ctx.now)
+
+
+def replan_group_notifications(ctx: Context, event: GroupTimezoneChanged | GroupHolidayChanged) -> None:
+    """Schedule notification planning for all members, since their working hours may have changed."""
+    delivery_log.schedule_member_notification_planning(ctx.tx, ctx.group.id, ctx.now)
+
+
+def collapse_handled_daily_message_item(ctx: Context, event: PrivateButtonClicked) -> None:
+    """Shrink an item of the daily message to one line once the person has dealt with it."""
+    tx = ctx.tx
+    person_id = ctx.person.id
+    if person_id is None:
+        return
+    arguments = {name: value.removeprefix(ENTITY_KEY_PREFIX) for name, value in ctx.request.arguments.items()}
+    keys = {*arguments.values(), f"{ctx.request.path} {arguments.get('group')}"}
+    line = event.reply.summary_line or _find_first_line(event.reply)
+    items = notifications.list_daily_message_items(tx, person_id)
+    for item in items:
+        if line is not None and not keys.isdisjoint((item.entity_key, item.entity_key.partition(" ")[0])):
+            notifications.set_replacement_text(tx, person_id, item.entity_key, serialize_text(line))
+    daily_message.refresh_daily_messages(tx, items)
+
+
+def _find_first_line(reply: Reply) -> LazyText | None:
+    for block in reply.blocks_for_repeated_request or reply.blocks:
+        if isinstance(block, Paragraph):
+            return block.text
+        if isinstance(block, StatusLine):
+            return block.full_text
+    return None
+
+
+def refresh_deactivated_members_daily_message(ctx: Context, event: MemberDeactivated) -> None:
+    """Remove a group's items from the daily message of a member who has left its channel."""
+    tx = ctx.tx
+    member = memberships.find_by_number(tx, ctx.group.id, event.participant_number)
+    if member is None:
+        return
+    items = notifications.list_daily_message_items(tx, member.person_id)
+    for item in items:
+        if item.replacement_text:  # A line does not say which group it is from.
+            notifications.set_replacement_text(tx, member.person_id, item.entity_key, "")
+    daily_message.refresh_daily_messages(tx, items)

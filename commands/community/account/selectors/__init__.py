@@ -1,0 +1,1 @@
+"""Reading what the help lists, and how a person is notified."""

@@ -1,0 +1,135 @@
+"""Reading a person's notification settings, delivery log and updates by email."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Final
+
+from bot.domain.delivery_log import NEWS_PERIOD, DeliveryReason, DeliveryState, NotificationKind
+from bot.domain.members import GroupProfile, GroupStatus
+from bot.domain.notifications import MemberState, NotificationSchedule
+from bot.errors import not_found_error
+from bot.framework import hooks
+from bot.framework.email_updates import EmailUpdate
+from bot.framework.registry import Registry
+from bot.framework.summaries import SummaryContext
+from bot.i18n import LazyText, Text
+from bot.ids import PersonId
+from bot.rendering.delivery_log import REASON_LABELS
+from bot.rendering.phrases import with_group_name
+from commands.common.context import Context
+from commands.common.delivery.labels import format_state
+from commands.common.delivery.pending import collect_pending_inbox_items
+from commands.community.account.views.settings import format_delivery
+from storage.account import delivery_log, notifications, reach
+from storage.account.notifications import NotificationSettings
+from storage.groups import groups
+from storage.members import memberships, people
+from storage.session import UnitOfWork
+
+MAX_ENTRIES_SHOWN: Final = 10
+_PENDING_ITEM_KINDS: Final = (NotificationKind.NEW, NotificationKind.REMINDER, NotificationKind.OVERDUE)
+
+
+def get_own_schedule(ctx: Context) -> tuple[NotificationSchedule, bool]:
+    """Return when the caller is notified, and whether only by email. A caller who is not stored has the defaults."""
+    account = ctx.account  # This raises CommandError for an anonymous visitor.
+    if ctx.person.id is None:
+        return NotificationSchedule(ctx.locale.timezone), account.is_email_account
+    settings = get_stored_settings(ctx, ctx.person.id)
+    return settings.schedule, settings.is_email_only
+
+
+def get_stored_settings(ctx: Context, person_id: PersonId) -> NotificationSettings:
+    """Return a stored person's notification settings."""
+    settings = notifications.find_settings(ctx.tx, person_id)
+    assert settings is not None, "a stored person has settings"
+    return settings
+
+
+def get_locked_notification_settings(ctx: Context, subject: str, *, is_key: bool) -> NotificationSettings:
+    """Return a person's notification settings by id, locked against other instances' jobs.
+
+    Raises:
+        CommandError: There is no such person.
+    """
+    settings = notifications.lock_and_find_settings(ctx.tx, PersonId(int(subject)))
+    if settings is None:
+        raise not_found_error(Text("That person was not found."))
+    return settings
+
+
+def get_group_from_job_subject(ctx: Context, subject: str, *, is_key: bool) -> GroupProfile:
+    """Return the group whose id is the subject of a job."""
+    return people.get_group(ctx.tx, int(subject))
+
+
+def describe_own_states(ctx: Context) -> list[LazyText]:
+    """Say how the caller is notified: in one line, or in one for each group if that differs between them."""
+    if ctx.person.id is None:
+        return []
+    states: list[tuple[str, LazyText]] = []
+    for group in groups.list_joined_groups(ctx.tx, ctx.person.id):
+        for own in reach.get_member_reach(ctx.tx, group.group_id, ctx.now, [ctx.person.id]).values():
+            text = format_state(own)
+            if own.state is MemberState.INVITED:
+                text = Text("Invited. Until you accept, you get only a limited number of emails.")
+            elif own.reason is not None:
+                text = Text("{name} ({note})", name=text, note=REASON_LABELS[own.reason])
+            states.append((group.group_name, text))
+    if all(text == states[0][1] for _, text in states):
+        return [text for _, text in states[:1]]
+    return [with_group_name(name, text) for name, text in states]
+
+
+def describe_recent_deliveries(ctx: Context) -> list[LazyText]:
+    """Describe the caller's latest delivery log entries, which the planner writes."""
+    tx = ctx.tx
+    person_id = ctx.person.id
+    entries = delivery_log.list_latest_for_person(tx, person_id, MAX_ENTRIES_SHOWN) if person_id is not None else []
+    if not entries or person_id is None or (settings := notifications.find_settings(tx, person_id)) is None:
+        return []
+    pending = collect_pending_inbox_items(
+        ctx.registry, tx, ctx.now, settings, reach.get_own_mention_routes(tx, settings, ctx.now)
+    )
+    own_groups = groups.list_joined_groups(tx, person_id)
+    group_names = {group.group_id: group.group_name for group in own_groups if len(own_groups) > 1}
+    texts = []
+    for entry in entries:
+        if entry.state is DeliveryState.HELD and entry.kind in _PENDING_ITEM_KINDS and entry.entity_key not in pending:
+            # Voting does not wake the planner, so it has not dropped this yet.
+            has_expired = entry.deadline is not None and entry.deadline <= ctx.now
+            entry = entry.as_dropped(entry.reason if has_expired else DeliveryReason.NOT_NEEDED)
+        group_name = group_names.get(entry.group_id, "") if entry.group_id else ""
+        texts.append(with_group_name(group_name, format_delivery(entry)))
+    return texts
+
+
+def list_updates_for_email_member(
+    registry: Registry[UnitOfWork], tx: UnitOfWork, settings: NotificationSettings, now: datetime
+) -> list[EmailUpdate]:
+    """List recent updates from a person's groups since they joined, oldest first.
+
+    The list is empty for people who have a chat account.
+
+    Closed groups, and groups in which the person is not active, are left out.
+    """
+    if not settings.is_email_only or not people.is_email_only(tx, settings.person_id):
+        return []
+    updates: list[EmailUpdate] = []
+    for group in groups.list_joined_groups(tx, settings.person_id):
+        membership = memberships.find_latest_for_person(tx, group.group_id, settings.person_id)
+        if membership is None or not group.is_active or group.group_status is GroupStatus.CLOSED:
+            continue
+        context = SummaryContext(
+            registry=registry,
+            tx=tx,
+            now=now,
+            group=people.get_group(tx, group.group_id),
+            person_id=settings.person_id,
+            since=max(now - NEWS_PERIOD, membership.joined_at),
+            until=now,
+            is_for_coordinator=membership.is_coordinator,
+        )
+        updates += (update for source in registry.get_hooks(hooks.email_updates_hook) for update in source(context))
+    return sorted(updates, key=lambda update: update.occurred_at)

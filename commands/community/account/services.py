@@ -1,0 +1,75 @@
+"""Changing a person's notification schedule, language and time zone."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.contracts.interactions import RequestSource
+from bot.domain.members import resolve_locale
+from bot.errors import require_change
+from bot.framework.member_events import PersonTimezoneChanged
+from commands.common.context import Context
+from commands.community.account.commands import UpdatePersonalSettings, Weekday
+from commands.community.account.selectors import delivery
+from storage.account import delivery_log, notifications
+from storage.account.notifications import NotificationSettings
+from storage.groups.tables import Person
+from storage.rotation import rotations
+
+
+def update_settings(ctx: Context, command: UpdatePersonalSettings) -> tuple[NotificationSettings | None, str | None]:
+    """Save the given settings, and return the new notification settings and time zone. One that was not given is None.
+
+    Raises:
+        NothingChanged: All given values are the current ones.
+    """
+    person = ctx.person
+    person_id = ctx.tx.get_or_create_person(ctx.account, person.name, ctx.now)
+    current = delivery.get_stored_settings(ctx, person_id)
+    has_schedule = bool(command.messages or command.at or command.quiet) or ctx.request.source is RequestSource.FORM
+    wanted = _apply_schedule(ctx, command, current) if has_schedule else current
+    # Choosing when to get messages is consent to them, and a reason to try a refused account again.
+    is_opting_in = (
+        has_schedule
+        and wanted.schedule.frequency.allows_private_messages
+        and (notifications.needs_opt_in(ctx.tx, ctx.account) or notifications.has_refused_message(ctx.tx, person_id))
+    )
+    if is_opting_in:
+        notifications.opt_in(ctx.tx, ctx.account)
+        notifications.clear_refusals(ctx.tx, person_id)
+    else:
+        language = person.language if command.language is None else command.language
+        zone = person.timezone if command.zone is None else command.zone
+        require_change((current, person.language, person.timezone), (wanted, language, zone))
+    stored = None
+    if has_schedule:
+        notifications.save_settings(ctx.tx, wanted)
+        rotations.schedule_replanning_for_person(ctx.tx, person_id, ctx.now)
+        stored = delivery.get_stored_settings(ctx, person_id)
+    if command.language is not None:
+        ctx.tx.get_one(Person, person_id).language = command.language
+    timezone = None
+    if command.zone is not None:
+        ctx.tx.get_one(Person, person_id).timezone = command.zone
+        ctx.emit_event(PersonTimezoneChanged(person_id))
+        person = replace(person, timezone=command.zone)
+        timezone = resolve_locale(person, ctx.group_or_none, platform_info=ctx.request.platform_info).timezone
+    delivery_log.schedule_notification_planning(ctx.tx, person_id, ctx.now)
+    return stored, timezone
+
+
+def _apply_schedule(
+    ctx: Context, command: UpdatePersonalSettings, settings: NotificationSettings
+) -> NotificationSettings:
+    """Return the settings with the command's schedule.
+
+    A form without quiet days clears them, whereas a typed command keeps whatever it omits.
+    """
+    days = frozenset(map(list(Weekday).index, command.quiet))
+    schedule = replace(
+        settings.schedule,
+        frequency=command.messages or settings.schedule.frequency,
+        hour=int(command.at) if command.at else settings.schedule.hour,
+        quiet_weekdays=days if days or ctx.request.source is RequestSource.FORM else settings.schedule.quiet_weekdays,
+    )
+    return replace(settings, schedule=schedule, has_chosen_frequency=True)

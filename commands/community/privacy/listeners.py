@@ -1,0 +1,12 @@
+"""The reaction to the end of a poll."""
+
+from __future__ import annotations
+
+from bot.framework.events import PollEnded
+from commands.common.context import Context
+from storage.services import erasure
+
+
+def erase_voter_data_after_poll(ctx: Context, event: PollEnded) -> None:
+    """Delete the data about erased voters that was kept only for counting the group's polls."""
+    erasure.clear_erased_member_attributes(ctx.tx, event.group_id)

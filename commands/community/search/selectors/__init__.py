@@ -1,0 +1,1 @@
+"""The search that serves the page, the API and the command."""

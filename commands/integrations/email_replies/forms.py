@@ -1,0 +1,59 @@
+"""The form on which the author of an email confirms it as a vote, a comment or an objection."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
+from bot.i18n import LazyText, Text, verbatim_text
+from bot.rendering.phrases import join_lines
+from commands.common.context import Context
+from commands.integrations.email_replies import selectors, views
+from commands.integrations.email_replies.commands import MAX_REPLY_LENGTH, ReplySubmissionChoice
+from commands.polls.views.email_votes import format_email_choice, list_email_vote_choices
+from storage.polls.polls import Poll
+
+
+def customize_reply_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Build the form that shows an email's text, even if a link supplied it, and the ways to submit it."""
+    poll: Poll | None = arguments.get("poll")
+    if poll is None:
+        return form
+    choices = tuple(Suggestion(choice, format_email_choice(poll, choice)) for choice in list_email_vote_choices(poll))
+    hint: LazyText = Text("You replied by email, but your vote has not been counted yet.")
+    if ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
+        paragraphs = views.list_poll_paragraphs(poll, selectors.list_items(ctx, poll))
+        hint = join_lines(*(paragraph.text for paragraph in paragraphs), hint)
+    fields = (
+        FormField(
+            "choice",
+            Text("Your vote"),
+            FieldType.RADIO,
+            hint=hint,
+            value=arguments.get("choice", ""),
+            choices=choices,
+        ),
+        FormField(
+            "text",
+            Text("Your text"),
+            FieldType.LONG_TEXT,
+            hint=Text("Members will see this text with your name."),
+            value=arguments.get("text", ""),
+            max_length=MAX_REPLY_LENGTH,
+        ),
+    )
+    alternatives = (
+        (ReplySubmissionChoice.COMMENT, Text("Post as comment")),
+        (ReplySubmissionChoice.OBJECTION, Text("Post as objection")),
+    )
+    submit_options = tuple(Suggestion(submission_type.value, label) for submission_type, label in alternatives)
+    carries = (("hash", poll.current_text_digest),)
+    return replace(
+        form,
+        subtitle=verbatim_text(poll.question),
+        fields=fields,
+        extra_submit_buttons=("kind", submit_options),
+        hidden_values=carries,
+    )

@@ -1,0 +1,188 @@
+"""Counting a reply to an email as a vote if it is unmistakable, and recording one on a mailing list as a comment."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Final
+
+from bot.addresses import AccountRef, MessageRef
+from bot.blocks import Paragraph
+from bot.contracts.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
+from bot.contracts.auth import AuthLevel
+from bot.contracts.interactions import PlatformInfo, Reply
+from bot.domain.members import PersonProfile, Role, resolve_locale
+from bot.errors import CommandError, not_found_error
+from bot.framework.buttons import parse_button
+from bot.framework.events import FirstCommandUsed
+from bot.framework.joining import is_first_change_in_group
+from bot.i18n import Text
+from bot.i18n.input_words import list_all_input_languages, make_keyword_set, use_input_languages
+from bot.ports.store import EmailQuota, TrackedEmail
+from commands.common.context import Context
+from commands.integrations.email_replies import notifications, selectors, views
+from commands.integrations.email_replies.commands import ReceiveMailingListComment, ReceiveReply
+from commands.polls.commands.voting import CastVote
+from commands.polls.domain.email_votes import parse_email_vote
+from commands.polls.domain.events import MailingListCommentReceived
+from commands.polls.selectors.outcome import get_outcome
+from commands.polls.selectors.own_vote import find_own_voter, get_own_voters
+from commands.polls.views.email_votes import list_email_vote_choices
+from storage.polls import polls
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+from storage.polls.voters import has_voted
+from storage.services import sent_emails
+
+_SHORT_ID_PREFIX: Final = re.compile(
+    rf"\s*[Pp]\s?[-–]?\s?([0-9]{{1,9}})((?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?)\b[\s:.,)–-]*"
+)
+"""The short id with which a reply begins if the email contained several polls."""
+_UNSUBSCRIBE_KEYWORDS: Final = make_keyword_set("stop unsubscribe")
+"""Words that unsubscribe the sender if one is alone in the first line, in any language."""
+
+
+def process_reply(ctx: Context, email: TrackedEmail, command: ReceiveReply) -> tuple[Reply, bool]:
+    """Act on a reply. Return the response, and whether a vote was counted."""
+    ctx = _make_account_context(ctx, email.account)
+    revoked_at = ctx.tx.find_access_revoked_at(email.account, is_link=False)
+    if revoked_at is not None and email.sent_at <= revoked_at:
+        return views.render_email_revoked(), False
+    with use_input_languages(*list_all_input_languages()):
+        if not command.sender and command.text.partition("\n")[0].strip(" .!").casefold() in _UNSUBSCRIBE_KEYWORDS:
+            return _unsubscribe_recipient(ctx, email), False
+    candidates = (polls.find_in_any_group(ctx.tx, key) for key in email.poll_keys)
+    poll, text = _select_poll([poll for poll in candidates if poll is not None], command.text)
+    if poll is None:
+        return views.render_no_single_poll_response(), False
+    ctx = _make_account_context(ctx, email.account, poll.group_id)
+    with use_input_languages(ctx.locale.language, ctx.group.language):
+        parsed = parse_email_vote(poll.rules, poll.options, text)
+        if (obstacle := _find_obstacle(ctx, email, poll)) is not None:
+            return obstacle, False
+        if command.sender:
+            return views.render_confirm_other_sender_prompt(
+                poll, text, parsed[0] if parsed else "", command.sender
+            ), False
+        if parsed is None or command.indirect:
+            return views.render_unclear_vote_response(poll, text), False
+    choice, reason = parsed
+    return _process_vote(ctx, email, poll, choice, reason)
+
+
+def _process_vote(ctx: Context, email: TrackedEmail, poll: Poll, choice: str, reason: str) -> tuple[Reply, bool]:
+    """Count a clear vote, unless it would change an earlier one or the email lacked the poll's full text."""
+    voter = find_own_voter(ctx, poll)
+    if voter is not None and (
+        voter.has_voted or any(map(has_voted, get_own_voters(ctx, selectors.list_items(ctx, poll)).values()))
+    ):
+        if choice == voter.choice and reason in ("", voter.reason):
+            return views.render_vote_counted(poll, ctx.group, choice, voter.reason, ""), False
+        return views.render_vote_change_prompt(poll, choice, reason), False
+    if not email.quoted_poll_hash:
+        return views.render_web_vote_required(poll, views.INCOMPLETE_TEXT_NOTICE), False
+    reply = _cast_email_vote(ctx, poll, choice, reason, email.quoted_poll_hash)
+    return reply, reply.is_successful
+
+
+def _find_obstacle(ctx: Context, email: TrackedEmail, poll: Poll) -> Reply | None:
+    """Return the response if no reply to this email can be a vote, whatever it says."""
+    if poll.state != PollStatus.OPEN or ctx.now >= poll.closes_at:
+        return views.render_poll_ended_response(
+            poll,
+            get_outcome(ctx.tx, poll).label_with_explanation if poll.state == PollStatus.CLOSED else None,
+        )
+    if not poll.is_current_text(email.quoted_poll_hash):
+        return views.render_question_changed(poll)
+    if not list_email_vote_choices(poll):
+        return views.render_web_vote_required(
+            poll,
+            views.SECRET_BALLOT_NOTICE if poll.visibility == "secret" else views.BALLOT_NEEDS_WEB_PAGE_NOTICE,
+        )
+    return None
+
+
+def _select_poll(candidates: Sequence[Poll], text: str) -> tuple[Poll | None, str]:
+    """Return the poll that a reply is about, or None if that is unclear, and the text without its short id."""
+    if match := _SHORT_ID_PREFIX.match(text):
+        candidates = [poll for poll in candidates if (poll.number, poll.item_number) == (int(match[1]), match[2][1:])]
+        text = text[match.end() :]
+    return (candidates[0] if len(candidates) == 1 else None), text
+
+
+def _cast_email_vote(ctx: Context, poll: Poll, choice: str, reason: str, digest: str) -> Reply:
+    """Vote as a button click in the poll's group would. For an invited member, this accepts the invitation."""
+    if is_first_change_in_group(ctx, ReceiveReply):
+        ctx.emit_event(FirstCommandUsed(CastVote.path))
+        ctx = _make_account_context(ctx, ctx.account, poll.group_id)
+    try:
+        vote_reply = ctx.run_command(partial(CastVote, poll=poll, choice=choice, reason=reason, hash=digest))
+    except CommandError as error:
+        return views.render_vote_refused(poll, error.field_errors[0].text if error.field_errors else error.text)
+    if not vote_reply.is_successful:
+        return views.render_web_vote_required(poll, views.BALLOT_NEEDS_WEB_PAGE_NOTICE)
+    names = [name for name in ctx.tx.list_officer_names(poll.group_id, Role.COORDINATOR) if name != ctx.person.name]
+    return views.render_vote_counted(poll, ctx.group, choice, reason, names[0] if names else "")
+
+
+def _unsubscribe_recipient(ctx: Context, email: TrackedEmail) -> Reply:
+    button = parse_button(Text("Unsubscribe"), email.unsubscribe_command)
+    arguments = dict(button.values)
+    member_ctx = _make_account_context(ctx, email.account, int(arguments["group"]) if "group" in arguments else None)
+    try:
+        return views.render_unsubscribed(member_ctx.invoke_button(button).blocks)
+    except CommandError as error:
+        return views.render_unsubscribed((Paragraph(error.text),))
+
+
+def record_list_comment(ctx: Context, email: TrackedEmail, command: ReceiveMailingListComment) -> None:
+    """Record a reply on a mailing list as a comment, never as a vote.
+
+    If it reads like a vote in a voter's name, it is not recorded, and a voter who has not voted is asked
+    once to vote on the page. An unknown sender's email address is stored, within a quota.
+    """
+    tx = ctx.tx
+    web = ctx.web_links
+    assert web is not None, "inbound email requires web links"
+    accounts: Sequence[AccountRef] = ()
+    if command.sender:
+        accounts = web.list_accounts_by_email(tx, command.sender)
+    account = accounts[0] if accounts else AccountRef.from_email_account_key(ctx.generate_key())
+    list_context = tx.load_caller_info(account, ctx.request.channel, None)
+    person_id = list_context.person.id if list_context.person else None
+    poll = polls.find_in_any_group(tx, email.poll_keys[0]) if email.poll_keys else None
+    if poll is None or list_context.group is None or poll.group_id != list_context.group.id:
+        raise not_found_error(Text("The original email could not be found."))
+    ctx = _make_account_context(ctx, account, name=command.name)
+    # The name may be forged, so it is shown beside comments here and in no other group.
+    if person_id is None:
+        ctx = replace(ctx, person=replace(ctx.person, name=command.sender.partition("@")[0]))
+    with use_input_languages(ctx.locale.language, ctx.group.language):
+        parsed = parse_email_vote(poll.rules, poll.options, command.text)
+    voter = find_own_voter(ctx, poll)
+    if parsed is not None and voter is not None:
+        # This is not a comment even if they have voted. Otherwise a forged post would reveal who has voted.
+        if not voter.has_voted and sent_emails.find_response(tx, key := f"{poll.key} {person_id}") is None:
+            notifications.queue_response(ctx, key, account, views.render_mailing_list_vote_prompt(poll, parsed[0]))
+        return
+    ctx.emit_event(MailingListCommentReceived(poll, command.text, MessageRef(ctx.request.channel, email.message_id)))
+    # The response to a comment goes to this address. The quota stops a forger from having the bot write to
+    # arbitrary addresses.
+    if command.sender and not accounts and tx.spend_email_quota(EmailQuota.MAILING_LIST_COMMENTERS, ctx.now, 1):
+        web.save_email_address(tx, account, command.sender)
+
+
+def _make_account_context(ctx: Context, account: AccountRef, group_id: int | None = None, name: str = "") -> Context:
+    """Return the context of the person with an account. `name` is used if the account is unknown."""
+    account_context = ctx.tx.load_caller_info(account, ctx.request.channel, group_id)
+    person = account_context.person or PersonProfile(None, name, "", "")
+    ctx = replace(
+        ctx,
+        request=replace(ctx.request, actor=account, platform_info=PlatformInfo(name=name, auth_level=AuthLevel.LINK)),
+        person=person,
+    )
+    if account_context.group is None:
+        return ctx
+    return replace(ctx.for_group(account_context), locale=resolve_locale(person, account_context.group, ctx.now))
