@@ -40,7 +40,7 @@ AREAS = {
     },
     "permissions": {
         "bot/framework": "permissions",
-        "commands": "*/permissions general/**/permissions governance/*/permissions",
+        "commands": "*/permissions community/*/permissions governance/*/permissions",
         "commands/polls": "permissions/* selectors/closing_time",
     },
     "scheduling": {

@@ -27,7 +27,7 @@ from commands.optional.reports.schemas import ObjectionCounts
 from commands.optional.reports.views import PublicCommentSummary, StakeholderTurnout
 from commands.polls.selectors.outcome import load_visible_result
 from storage import audit
-from storage.action_items import ActionItem, ActionItemEvent, get_action_item_as_of
+from storage.action_items import ActionItem, ActionItemEvent
 from storage.groups import groups
 from storage.members import memberships
 from storage.objections import comments
@@ -243,7 +243,7 @@ def group_action_items_by_label(context: ReportContext) -> list[list[ActionItem]
         events.setdefault(event.action_item_number, []).append(event)
     by_label: dict[str, list[ActionItem]] = {}
     for current in reports.list_labeled_action_items(*get_query_args(context)):
-        action_item = get_action_item_as_of(current, events.get(current.number, ()), context.until)
+        action_item = current.copy_as_of(events.get(current.number, ()), context.until)
         if action_item.ended_at is None or (action_item.state == "done" and action_item.ended_at > context.since):
             by_label.setdefault(action_item.normalized_label, []).append(action_item)
     # Padding the numbers sorts C2 before C10.

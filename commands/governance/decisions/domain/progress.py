@@ -21,7 +21,7 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.input_words import compile_localized_pattern, make_keyword_set, matches_any_translation
 from commands.polls.domain import item_lists
-from storage.action_items import ActionItem, ActionItemEvent, get_action_item_as_of
+from storage.action_items import ActionItem, ActionItemEvent
 from storage.audit_kinds import ActionItemAudit
 from storage.decisions.decisions import Decision
 from storage.decisions.implementation import StatusUpdate
@@ -287,7 +287,7 @@ class ImplementationHistory:
         for number, event in completions.items():
             work[self._get_item_number(number)].completions.append(event)
         still_open = [
-            get_action_item_as_of(self.action_items_by_number[number], moves, as_of)
+            self.action_items_by_number[number].copy_as_of(moves, as_of)
             for number in starts.keys() - completions.keys()
         ]
         for action_item in sorted(still_open, key=lambda item: (item.due_at is None, item.due_at, item.number)):
