@@ -39,11 +39,11 @@ class Store(Protocol[T_co]):
                 fails, so it must have no effects outside the database.
             lane: What the work concerns, usually one group. Work with the same lane runs in the order of the calls.
                 On PostgreSQL, different lanes run at the same time, and only work with the same non-empty lane
-                shares a transaction.
+                shares a transaction. Work that has to wait for a lock lets later work pass.
             long: Whether the work needs a transaction of its own.
 
         Raises:
-            UnavailableError: The database cannot be written.
+            UnavailableError: The database cannot be written, or a lock was not released in time.
         """
 
     async def read(self, work: Callable[[T_co], R], *, long: bool = False) -> R:
@@ -273,6 +273,9 @@ class RequestOperations(Protocol):
 
     def find_stored_reply(self, request_id: str) -> str | None:
         """Return the serialised reply to a request that was already executed, or None if the request is new."""
+
+    def list_last_request_ids(self, after: str, before: str, limit: int) -> Sequence[str]:
+        """List the ids of the executed requests that sort between two texts, in descending order."""
 
     def store_reply(self, request_id: str, now: datetime, reply: str) -> None:
         """Store a request's serialised reply, so that a redelivery is answered without executing it again."""

@@ -103,8 +103,9 @@ class LinkScopeGuard(Generic[T]):
         """
         if page.link is None or (session is not None and session.user_key == page.user_key):
             return False
+        own_keys = _hash_page(page), page.token_id  # Version 0.1.0 stored the id itself.
         return page.link.is_restricted_to_scope or any(
-            key != page.token_id for key in (await self._vault.get_all(_make_namespace(page.link))).values()
+            key not in own_keys for key in (await self._vault.get_all(_make_namespace(page.link))).values()
         )
 
     async def is_link_used(self, page: PageClaims) -> bool:
@@ -117,7 +118,7 @@ class LinkScopeGuard(Generic[T]):
         The record is kept until the link expires or the account is erased.
         """
         if page.link and not await self.is_link_used(page):
-            await self._vault.put(_make_namespace(page.link), str(page.account), page.token_id)
+            await self._vault.put(_make_namespace(page.link), str(page.account), _hash_page(page))
 
     async def is_request_in_scope(self, page: PageClaims, request: Request) -> bool:
         """Return whether a request stays within the scope of the page's link.
@@ -176,6 +177,11 @@ class LinkScopeGuard(Generic[T]):
         ):
             return False  # Privileged commands affect other people, so a personal link cannot run them.
         return page.link is not None and _hash_targets(signature, arguments) <= set(page.link.scope_hashes)
+
+
+def _hash_page(page: PageClaims) -> str:
+    """Hash a page's id. With the id itself, a secret vote could be guessed from the id of its request."""
+    return sha256(page.token_id.encode()).hexdigest()
 
 
 def _make_namespace(link: OpenedLink) -> str:

@@ -16,6 +16,7 @@ from adapters.common.links.sessions import FieldTooLongError, FormSubmission, pa
 from adapters.common.links.signing import BadSignatureError, LinkExpiredError
 from adapters.web.dependencies import QUEUE_VISITORS, MemberDep, ReaderDep, SessionDep, SiteDep, make_csrf_check
 from adapters.web.routing import create_page_router, make_redirect, negotiate_locale
+from adapters.web.services.request_ids import make_request_id
 from adapters.web.services.requests import make_page_claims, make_request
 from adapters.web.services.responses import SIGN_IN_REDIRECT_FIELD_NAME
 from adapters.web.services.site import WebSite
@@ -23,7 +24,6 @@ from adapters.web.services.submissions import (
     call_engine,
     execute_as_newcomer,
     execute_submission,
-    make_request_id,
     render_form_error,
     send_confirmation_link,
     sign_in_and_redirect,
@@ -149,12 +149,13 @@ async def submit_command(site: SiteDep, http_request: fastapi.Request, submissio
             return await execute_submission(site, request, submission, http_request)
     except (BadSignatureError, ValueError) as error:
         return await _render_refusal(site, http_request, submission.session_claims, error)
-    request = replace(request, id=make_request_id(site, submission))
     if not claims.user_key:
         return await send_confirmation_link(site, request, claims, http_request)
-    if claims.visitor_name:
-        return await execute_as_newcomer(site, request, submission, http_request)
-    return await execute_submission(site, request, submission, http_request)
+    async with site.page_queue.acquire(claims.token_id):
+        request = replace(request, id=await site.engine.store.read(lambda tx: make_request_id(tx, submission)))
+        if claims.visitor_name:
+            return await execute_as_newcomer(site, request, submission, http_request)
+        return await execute_submission(site, request, submission, http_request)
 
 
 async def _render_expired_page(

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import OrderedDict
 from datetime import timedelta
 from typing import Any, Final
 
@@ -62,8 +61,8 @@ class WebSite:
         )
         self.newcomer_queue = PerUserQueue()
         """A queue per mailbox, so that two links that are followed at once create only one account."""
-        self.last_submissions: OrderedDict[str, tuple[str, int]] = OrderedDict()
-        """The digest and the number of each page's latest submission, by the id of its token."""
+        self.page_queue = PerUserQueue(pause_seconds=0)
+        """A queue per page, because the id of a submission depends on the outcome of the previous one."""
 
     async def has_groups(self) -> bool:
         """Return whether the first group has been created."""

@@ -5,7 +5,6 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import timedelta
 from functools import partial
-from hashlib import sha256
 from typing import Final
 
 import fastapi
@@ -46,26 +45,10 @@ from bot.system import generate_key
 
 _MAX_LINK_ARGUMENTS_LENGTH: Final = 4000
 """The characters of text that a link can carry. Longer links would not open."""
-_MAX_TRACKED_PAGES: Final = 10_000
-"""The number of pages whose latest submission is remembered."""
 _FLASH_PARAM: Final = "flash"
 """The query parameter that identifies the reply that a page shows as a toast."""
 _NEXT_FIELD_NAME: Final = "next"
 """The form field with the page to return to after a change."""
-
-
-def make_request_id(site: WebSite, submission: FormSubmission) -> str:
-    """Return an id that is the same for a repeated submission.
-
-    Submitting Yes, No and Yes again from one page gives three different ids. That relies on this instance's memory.
-    """
-    digest = sha256(repr(submission.fields).encode()).hexdigest()[:16]
-    last_digest, number = site.last_submissions.get(submission.page_claims.token_id, ("", 0))
-    number += digest != last_digest
-    site.last_submissions[submission.page_claims.token_id] = digest, number
-    if len(site.last_submissions) > _MAX_TRACKED_PAGES:
-        site.last_submissions.popitem(last=False)
-    return f"web {submission.page_claims.token_id} {number} {digest}"
 
 
 async def sign_in_and_redirect(
