@@ -16,6 +16,7 @@ class StorageErrorKind(StrEnum):
     """The reason why a database cannot be used."""
 
     LOCKED = "locked"
+    LOCK_TIMEOUT = "lock_timeout"
     IN_USE = "in_use"
     READ_ONLY = "read_only"
     DISK_FULL = "disk_full"
@@ -39,11 +40,14 @@ class StorageError(UnavailableError):
         super().__init__(message)
         self.kind = kind
         self.user_message = _USER_MESSAGES.get(kind)
-        self.is_outage = kind is not StorageErrorKind.KEY_FILE_FAILURE
+        self.is_outage = kind not in (StorageErrorKind.KEY_FILE_FAILURE, StorageErrorKind.LOCK_TIMEOUT)
         """Whether unrelated transactions would fail too."""
 
 
 _USER_MESSAGES = {
+    StorageErrorKind.LOCK_TIMEOUT: Text(
+        "Convenor is still busy with an earlier request. Nothing was changed. Please try again in a minute."
+    ),
     StorageErrorKind.DISK_FULL: Text(
         "Your change could not be saved because the server’s disk is full. Existing data is safe. Please"
         " try again later."
@@ -74,12 +78,17 @@ _KNOWN_ERRORS = (
         "The PostgreSQL database is read-only. Connect to the primary server, and check its storage limit.",
     ),
     (
+        ("session is read-only", "server is in hot standby mode", "during recovery"),
+        StorageErrorKind.UNREACHABLE,
+        "Only a PostgreSQL standby answers. Start the primary server, or promote the standby.",
+    ),
+    (
         ("permission denied for",),
         StorageErrorKind.READ_ONLY,
         "The PostgreSQL user lacks a privilege. Make this user the owner of the database and its tables.",
     ),
     (
-        ("readonly database", "read-only"),
+        ("readonly database", "read-only file system"),
         StorageErrorKind.READ_ONLY,
         "The database is read-only. Give this user write permission on the file and on its directory.",
     ),
@@ -135,7 +144,7 @@ _CONNECTION_ERRORS = (
     ),
 )
 """The explanations of failed connections to PostgreSQL, by fragments of libpq's and PgBouncer's messages."""
-_CONNECTION_SQLSTATES = ("08", "28", "3D", "53300", "57P")
+_CONNECTION_SQLSTATES = ("08", "25P03", "28", "3D", "53300", "57P")
 """The prefixes of the error codes for a connection that was refused or ended (PostgreSQL manual, appendix A)."""
 
 
@@ -145,6 +154,11 @@ def to_storage_error(error: BaseException) -> StorageError | None:
     module = type(error).__module__.partition(".")[0]
     if module not in ("sqlite3", "psycopg", "sqlalchemy"):
         return None
+    if is_lock_timeout(error):
+        return StorageError(
+            StorageErrorKind.LOCK_TIMEOUT,
+            "Another transaction has held a lock for too long. Check whether an instance is frozen.",
+        )
     text = str(error).lower()
     for fragments, kind, message in _KNOWN_ERRORS:
         if any(fragment in text for fragment in fragments):
@@ -164,7 +178,8 @@ def _is_connection_error(error: BaseException) -> bool:
 
     if state := getattr(error, "sqlstate", None):
         return bool(state.startswith(_CONNECTION_SQLSTATES))
-    return isinstance(error, psycopg.OperationalError)
+    # If both PostgreSQL and a pooler report the end of a session, psycopg takes the two replies for an internal error.
+    return isinstance(error, psycopg.OperationalError | psycopg.InternalError)
 
 
 def _unwrap_error(error: BaseException) -> BaseException:
@@ -180,6 +195,11 @@ def is_postgresql_error(error: BaseException) -> bool:
 def is_deadlock(error: BaseException) -> bool:
     """Return whether PostgreSQL aborted the transaction to resolve a deadlock."""
     return getattr(_unwrap_error(error), "sqlstate", None) == "40P01"
+
+
+def is_lock_timeout(error: BaseException) -> bool:
+    """Return whether PostgreSQL aborted the transaction because it had waited too long for a lock."""
+    return getattr(_unwrap_error(error), "sqlstate", None) == "55P03"
 
 
 def is_retryable(error: BaseException) -> bool:

@@ -38,8 +38,11 @@ class Heartbeat(Model, table=True):
 
 
 def record_heartbeat(session: Session, now: datetime) -> None:
-    """Record that this instance is running."""
-    if not session.exec(update(Heartbeat).where(col(Heartbeat.id) == 1).values(seen_at=now)).rowcount:
+    """Record that an instance is running. If another is doing so, do not wait for it: it may be frozen."""
+    row = select(Heartbeat.id).where(Heartbeat.id == 1)
+    is_unlocked = col(Heartbeat.id).in_(row.with_for_update(skip_locked=True))
+    is_updated = session.exec(update(Heartbeat).where(is_unlocked).values(seen_at=now)).rowcount
+    if not is_updated and session.exec(row).first() is None:
         session.exec(upsert(session, Heartbeat), params={"id": 1, "seen_at": now})
 
 
@@ -50,8 +53,8 @@ def set_restoring_since(session: Session, since: datetime | None, now: datetime)
 
 def resume_after_downtime(session: Session, now: datetime) -> None:
     """Schedule the open binding polls to get back the time since the last heartbeat, and record a new one."""
-    seen_at = session.exec(select(Heartbeat.seen_at).where(Heartbeat.id == 1).with_for_update()).first()
-    if seen_at is not None and now - seen_at > MAX_IGNORED_OUTAGE:
+    outdated = select(Heartbeat.seen_at).where(Heartbeat.id == 1, Heartbeat.seen_at < now - MAX_IGNORED_OUTAGE)
+    if seen_at := session.exec(outdated.with_for_update()).first():
         for poll in session.exec(_OPEN_BINDING_POLLS).all():
             _resume_poll(session, poll, seen_at, now)
     record_heartbeat(session, now)

@@ -5,9 +5,12 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Iterator
 
+import httpx
 import pytest
 import sqlalchemy as sa
 
+from bot.app.bootstrap import build_app
+from bot.app.http import create_http_app
 from bot.rendering.audit_report import format_problems
 from storage.db.database import Database
 from storage.db.errors import StorageError
@@ -76,6 +79,23 @@ def test_check_leaves_no_row(database_url: str) -> None:
 def test_check_finds_a_read_only_server(postgres_url: str) -> None:
     results = run_checks(f"{postgres_url}&options=-c%20default_transaction_read_only%3Don")
     assert "Connect to the primary server" in results["write"]
+
+
+@pytest.mark.logs_errors("store_unavailable")
+async def test_readiness_reports_a_failover_until_a_server_accepts_writes(databases: DatabasePool) -> None:
+    url = sa.make_url(databases.create_database())
+    url = url.update_query_dict({"target_session_attrs": "read-write"})
+    app = build_app(url.render_as_string(hide_password=False), {})
+    checks = {"database": app.check_database, "delivery": app.check_delivery}
+    transport = httpx.ASGITransport(create_http_app([], readiness_checks=checks))
+    async with httpx.AsyncClient(transport=transport, base_url="http://127.0.0.1") as client:
+        databases.admin.execute(f'ALTER DATABASE "{url.database}" SET default_transaction_read_only = on')
+        during = await client.get("/readyz")
+        databases.admin.execute(f'ALTER DATABASE "{url.database}" RESET default_transaction_read_only')
+        after = await client.get("/readyz")
+    await app.close()
+    assert (during.status_code, after.status_code) == (503, 200)
+    assert "promote the standby" in during.json()["wrong"]["database"]
 
 
 def test_failed_connections_are_explained_without_the_password(pgbouncer: PgBouncer) -> None:

@@ -1,13 +1,25 @@
-"""Recovery of open polls' secrets, whose unlogged PostgreSQL table is emptied by a server crash."""
+"""Recovery of open polls' secrets, whose unlogged PostgreSQL table is emptied by a crash or a failover."""
 
 from __future__ import annotations
+
+import asyncio
+import json
+from contextlib import ExitStack, closing
+from pathlib import Path
 
 import psycopg
 import pytest
 
+from bot.errors import ErrorCode
 from storage.db.database import Database
-from storage.polls.secret_keys import KEY_FILE_SUFFIX
-from tests.support.harness import Actor, World
+from storage.polls import secret_ballots
+from storage.polls.secret_keys import KEY_FILE_SUFFIX, open_key_file
+from storage.services.migrate import migrate_database
+from storage.services.store import Store
+from tests.storage.migration_fixtures import load_dump
+from tests.support.database.pgbouncer import start_pgbouncer
+from tests.support.database.postgres import DatabasePool
+from tests.support.harness import TIMEOUT_SECONDS, Actor, World
 from tests.support.scenarios.groups import CIVIL, create_group
 
 pytestmark = pytest.mark.threads
@@ -33,7 +45,7 @@ async def set_up_secret_poll(world: World) -> list[Actor]:
 async def test_secrets_are_restored_and_no_vote_is_lost(postgres_url: str) -> None:
     world = World(postgres_url)
     *_, eve = await set_up_secret_poll(world)
-    file = Database(postgres_url).get_sidecar_path(KEY_FILE_SUFFIX)
+    file = get_key_file(postgres_url)
     assert file.stat().st_mode & 0o777 == 0o600
     simulate_crash(postgres_url)
     await eve.send("/vote P-1 Geneva")
@@ -45,7 +57,7 @@ async def test_secrets_are_restored_and_no_vote_is_lost(postgres_url: str) -> No
 async def test_members_are_asked_to_vote_again_if_the_key_file_is_lost_too(postgres_url: str) -> None:
     world = World(postgres_url)
     await set_up_secret_poll(world)
-    Database(postgres_url).get_sidecar_path(KEY_FILE_SUFFIX).unlink()
+    get_key_file(postgres_url).unlink()
     simulate_crash(postgres_url)
     await world.app.job_queue.requeue_expired_leases(world.now)
     assert (
@@ -58,10 +70,109 @@ async def test_members_are_asked_to_vote_again_if_the_key_file_is_lost_too(postg
 async def test_another_machine_deletes_its_copy_of_the_key_when_it_recovers_leases(postgres_url: str) -> None:
     world = World(postgres_url)
     await set_up_secret_poll(world)
-    file = Database(postgres_url).get_sidecar_path(KEY_FILE_SUFFIX)
+    file = get_key_file(postgres_url)
     on_other_machine = file.read_text()
     await world.advance(days=3)
     file.write_text(on_other_machine)
     await world.app.job_queue.requeue_expired_leases(world.now)
     assert file.read_text().strip() == "{}"
     await world.simulation.close()
+
+
+def get_key_file(url: str) -> Path:
+    return Database(url).get_sidecar_path(KEY_FILE_SUFFIX)
+
+
+async def start_instance_with_key(url: str, poll_id: int, key: str) -> str | None:
+    """Start an instance whose file has this key, and return the key that the poll then has."""
+    get_key_file(url).write_text(json.dumps({poll_id: key}))
+    with closing(Store(Database(url))) as store:
+        return await store.read(lambda tx: secret_ballots.find_secret(tx, poll_id))
+
+
+@pytest.mark.logs_errors("store_unavailable")
+async def test_vote_is_confirmed_only_once_the_key_is_on_the_disk(postgres_url: str) -> None:
+    world = World(postgres_url)
+    *_, eve = await set_up_secret_poll(world)
+    file = get_key_file(postgres_url)
+    file.unlink()
+    file.mkdir()  # Not even root can write to this.
+    assert (await eve.send("/vote P-1 Nairobi", expect="refusal")).error_code is ErrorCode.BUSY
+    file.rmdir()
+
+    await eve.send("/vote P-1 Geneva")
+    simulate_crash(postgres_url)
+
+    assert (await world.advance(days=3)).get_poll_outcome().startswith("Geneva. 5 votes.")
+    await world.simulation.close()
+
+
+@pytest.mark.parametrize("has_pooler", [False, True])
+async def test_other_instance_copies_the_key_at_the_opening_and_erases_it_at_the_close(
+    postgres_url: str, tmp_path: Path, has_pooler: bool
+) -> None:
+    async def wait_for_keys(poll_ids: list[int]) -> None:
+        async with asyncio.timeout(TIMEOUT_SECONDS):
+            while True:
+                with open_key_file(database.get_sidecar_path(KEY_FILE_SUFFIX)) as keys:
+                    if list(keys) == poll_ids:
+                        return
+                await asyncio.sleep(0.02)
+
+    with ExitStack() as stack:
+        database = Database(stack.enter_context(start_pgbouncer(postgres_url)).url if has_pooler else postgres_url)
+        database.sidecar_dir = tmp_path
+        stack.enter_context(closing(Store(database))).listen_for_new_work()
+        world = World(postgres_url)
+        await set_up_secret_poll(world)
+        await wait_for_keys([1])
+        await world.advance(days=3)
+        await wait_for_keys([])
+        await world.simulation.close()
+
+
+async def test_outdated_key_is_erased_instead_of_restored(postgres_url: str) -> None:
+    world = World(postgres_url)
+    await set_up_secret_poll(world)
+    outdated = json.loads(get_key_file(postgres_url).read_text())["1"]
+    await world.app.store.write(lambda tx: secret_ballots.restart_with_new_secret(tx, 1, "current"))
+    await world.simulation.close()
+    simulate_crash(postgres_url)
+
+    assert await start_instance_with_key(postgres_url, 1, outdated) is None
+    assert outdated not in get_key_file(postgres_url).read_text()
+    assert await start_instance_with_key(postgres_url, 1, "current") == "current"
+
+
+@pytest.mark.parametrize("has_key_during_upgrade", [True, False])
+async def test_poll_of_the_first_release_gets_only_its_own_key_back(
+    databases: DatabasePool, has_key_during_upgrade: bool
+) -> None:
+    url = databases.create_database(empty=True)
+    database = Database(url)
+    now = load_dump(database, "0.1.0")
+    with database.engine.begin() as connection:
+        query = "SELECT poll_id, secret FROM poll_secret JOIN secret_ballot USING (poll_id) LIMIT 1"
+        poll_id, key = connection.exec_driver_sql(query).one()
+        connection.exec_driver_sql("ANALYZE poll_secret" if has_key_during_upgrade else "TRUNCATE poll_secret")
+    migrate_database(database, now)
+    assert not has_statistics_of_keys(url)
+    simulate_crash(url)
+
+    assert await start_instance_with_key(url, poll_id, "outdated") is None
+    assert await start_instance_with_key(url, poll_id, key) == key
+
+
+def has_statistics_of_keys(url: str) -> bool:
+    """Return whether ANALYZE samples the keys, which puts them into the write-ahead log and onto standbys."""
+    with Database(url).engine.begin() as connection:
+        connection.exec_driver_sql("ANALYZE poll_secret")
+        query = "SELECT count(*) FROM pg_stats WHERE tablename = 'poll_secret' AND attname = 'secret'"
+        return bool(connection.exec_driver_sql(query).scalar())
+
+
+async def test_keys_stay_out_of_the_statistics(postgres_url: str) -> None:
+    world = World(postgres_url)
+    await set_up_secret_poll(world)
+    await world.simulation.close()
+    assert not has_statistics_of_keys(postgres_url)

@@ -18,7 +18,7 @@ _READINESS_TIMEOUT_SECONDS: Final = 5.0
 """A readiness check that takes longer counts as failed."""
 
 ReadinessCheck = Callable[[], Awaitable[str]]
-"""A function that returns a description of the current problem, or "" if there is none."""
+"""A function that returns a description of the current problem, or "". It may raise `UnavailableError` instead."""
 
 
 def create_health_router(checks: Mapping[str, ReadinessCheck]) -> APIRouter:
@@ -78,3 +78,5 @@ async def _run_readiness_check(check: ReadinessCheck) -> str:
             return await check()
     except TimeoutError:
         return "no answer"
+    except UnavailableError as error:
+        return str(error)
