@@ -76,7 +76,7 @@ async def simulate_failover(postgres_url: str, folder: Path, kills: int) -> Faul
         for server in (slack, discord):
             await server.start()
             stack.push_async_callback(server.stop)
-        balancer = _LoadBalancer(slack, discord, await stack.enter_async_context(ClientSession()))
+        balancer = LoadBalancer(slack, discord, await stack.enter_async_context(ClientSession()))
         await _play_year_and_copy(folder, pooled_url, balancer.accounts)
         for name in ("first", "second"):
             settings = {**balancer.settings, "CONVENOR_DATABASE_URL": pooled_url}
@@ -131,7 +131,7 @@ async def _play_year_and_copy(folder: Path, target_url: str, accounts: Sequence[
     assert copied.returncode == 0, copied.stderr
 
 
-async def _kill_under_load(balancer: _LoadBalancer, kills: int) -> Counter[str]:
+async def _kill_under_load(balancer: LoadBalancer, kills: int) -> Counter[str]:
     """Return how often each effect must have occurred: votes, action items, polls and their cards."""
     expected: Counter[str] = Counter()
     is_finished, replies, numbers = False, asyncio.Semaphore(0), count(1)
@@ -177,7 +177,7 @@ async def _kill_under_load(balancer: _LoadBalancer, kills: int) -> Counter[str]:
     return expected
 
 
-class _LoadBalancer:
+class LoadBalancer:
     """The sender of both platforms' requests, over HTTP, to the instances in turn."""
 
     def __init__(self, slack: FakeSlack, discord: FakeDiscord, http: ClientSession) -> None:

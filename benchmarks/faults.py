@@ -1,9 +1,10 @@
 """Fault injection that counts lost and duplicated work.
 
-    python -m benchmarks.faults [kills failover restores outages commits disk clock]
+    python -m benchmarks.faults [kills failover cluster restores outages commits disk clock]
 
-The faults are process kills, restored backups, platform outages, an interrupted COMMIT, a full disk and
-clock jumps. The run uses loopback, stops after a few minutes and kills only processes that it started.
+The faults are process kills, a suspended instance, a promoted standby, restored backups, platform outages, an
+interrupted COMMIT, a full disk and clock jumps.
+The run uses loopback, stops after a few minutes and kills only processes that it started.
 PostgreSQL rows are omitted if no server is available. `docs/speed.md` has the results, and
 tests/benchmarks/test_faults.py is the short version.
 """
@@ -25,7 +26,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from benchmarks import failover, outages, restores
+from benchmarks import cluster, failover, outages, restores
 from benchmarks.measure import ZERO_COUNTS, FaultCounts
 from bot.contracts.interactions import Reply
 from bot.system import SystemClock, VirtualClock, generate_key
@@ -198,6 +199,10 @@ def generate_scenarios(
     if make_postgres_url and (not names or "failover" in names):
         scenario = failover.simulate_failover(make_postgres_url(), folder, FAILOVERS)
         yield "either of two instances behind PgBouncer is killed", FAILOVERS, scenario
+    if make_postgres_url and (not names or "cluster" in names):
+        cluster_folder = folder / "cluster"
+        cluster_folder.mkdir()
+        yield "an instance is suspended, then a standby promoted", 1, cluster.simulate_cluster_faults(cluster_folder)
     if not names or "restores" in names:
         rounds = folder / "restores"
         rounds.mkdir()
@@ -230,7 +235,7 @@ def main(names: list[str]) -> int:
     print("|---|---|---|---|---|", flush=True)
     with ExitStack() as stack:
         make_postgres_url = None
-        if not names or {"kills", "failover", "commits"}.intersection(names):
+        if not names or {"kills", "failover", "cluster", "commits"}.intersection(names):
             with suppress(postgres.NoServerError):
                 make_postgres_url = partial(stack.enter_context(postgres.run_server()).create_database, empty=True)
         folder = Path(stack.enter_context(TemporaryDirectory(prefix="convenor-")))

@@ -158,7 +158,7 @@ def clean_up(folder: Path, watchdog: subprocess.Popen[bytes] | None = None) -> N
         state = json.loads(state_file.read_text())
         if state.get("programs"):
             programs = Path(state["programs"])
-            _run_program(programs / "pg_ctl", "-D", folder / "data", "-m", "immediate", "-w", "stop", cwd=folder)
+            _control_server(programs, folder, "-m", "immediate", "stop")
         elif "url" in state:
             with _open_connection(state["url"]) as admin:
                 query = "SELECT datname FROM pg_database WHERE starts_with(datname, %s)"
@@ -314,6 +314,52 @@ def _with_database(url: str | URL, database: str) -> str:
     return new_url.render_as_string(hide_password=False)
 
 
+# A primary and a standby
+
+
+@frozen
+class ReplicatedServer:
+    """A primary and its synchronous standby, each in its own directory."""
+
+    programs: Path
+    primary: Path
+    standby: Path
+
+    @property
+    def url(self) -> str:
+        """The URL of an empty database on whichever server accepts writes."""
+        hosts = f"host={self.primary},{self.standby}&port=5432,5432"
+        return f"postgresql://postgres@/postgres?{hosts}&target_session_attrs=read-write"
+
+    def kill_primary(self) -> None:
+        """Stop the primary as a crash would."""
+        _control_server(self.programs, self.primary, "-m", "immediate", "stop")
+
+    def promote_standby(self) -> None:
+        """Make the standby accept writes."""
+        _control_server(self.programs, self.standby, "promote")
+
+
+@contextlib.contextmanager
+def run_replicated_server() -> Iterator[ReplicatedServer]:
+    """Run a primary and a standby within this context, or raise `NoServerError`."""
+    with contextlib.ExitStack() as stack:
+        primary = make_folder()
+        standby = make_folder()
+        for folder in (primary, standby):
+            stack.callback(start_watchdog(folder).communicate)
+        programs, _ = next(_list_program_folders(primary))
+        url = _start_server(programs, primary, {"listen_addresses": "''", "fsync": "off"})
+        _give_folder_to_server(standby)
+        options = ("-h", primary, "-U", "postgres", "--write-recovery-conf", "--checkpoint=fast", "--no-sync")
+        _run_program(programs / "pg_basebackup", "-D", standby / "data", *options, cwd=standby)
+        _control_server(programs, standby, "-o", f"-k {standby}", "start")
+        with _open_connection(url) as admin:
+            admin.execute("ALTER SYSTEM SET synchronous_standby_names = '*'")
+            admin.execute("SELECT pg_reload_conf()")
+        yield ReplicatedServer(programs, primary, standby)
+
+
 # Finding or starting a server
 
 
@@ -373,21 +419,30 @@ def _get_version_sort_key(programs: Path) -> int:
     return -int("".join(character for character in programs.parent.name if character.isdecimal()) or 0)
 
 
-def _start_server(programs: Path, folder: Path) -> str:
+def _start_server(programs: Path, folder: Path, settings: Mapping[str, str] = _SETTINGS) -> str:
     """Initialise a cluster, start its server and return its URL, or raise `NoServerError`."""
     data = folder / "data"
     shutil.rmtree(data, ignore_errors=True)
+    _give_folder_to_server(folder)
+    options = ("-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync")
+    _run_program(programs / "initdb", "-D", data, *options, cwd=folder)
+    settings = {**settings, "unix_socket_directories": f"'{folder}'"}
+    with (data / "postgresql.conf").open("a") as configuration:
+        configuration.writelines(f"{name} = {value}\n" for name, value in settings.items())
+    _control_server(programs, folder, "start")
+    query = {"host": str(folder)}
+    return str(URL.create("postgresql+psycopg", username="postgres", database="postgres", query=query))
+
+
+def _control_server(programs: Path, folder: Path, *arguments: str) -> None:
+    options = ("-D", folder / "data", "-l", folder / "server.log", "-w", "-t", "30")
+    _run_program(programs / "pg_ctl", *options, *arguments, cwd=folder)
+
+
+def _give_folder_to_server(folder: Path) -> None:
     folder.chmod(0o755)
     if (user := _find_server_user()) is not None:
         os.chown(folder, user.pw_uid, user.pw_gid)
-    options = ("-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync")
-    _run_program(programs / "initdb", "-D", data, *options, cwd=folder)
-    settings = {**_SETTINGS, "unix_socket_directories": f"'{folder}'"}
-    with (data / "postgresql.conf").open("a") as configuration:
-        configuration.writelines(f"{name} = {value}\n" for name, value in settings.items())
-    _run_program(programs / "pg_ctl", "-D", data, "-l", folder / "server.log", "-w", "-t", "30", "start", cwd=folder)
-    query = {"host": str(folder)}
-    return str(URL.create("postgresql+psycopg", username="postgres", database="postgres", query=query))
 
 
 def _find_server_user() -> pwd.struct_passwd | None:
