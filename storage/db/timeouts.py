@@ -19,7 +19,7 @@ _SET_TIMEOUTS = sa.text(
     "SELECT set_config('lock_timeout', :lock, true), set_config('idle_in_transaction_session_timeout', :idle, true)"
 )
 _STALLED_TRANSACTIONS = (
-    sa.select(sa.column("pid"))
+    sa.select(sa.column("pid", sa.Integer))
     .select_from(sa.table("pg_stat_activity"))
     .where(
         sa.text("datname = current_database() AND usename = current_user AND backend_xid IS NOT NULL"),
