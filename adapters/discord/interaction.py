@@ -72,6 +72,7 @@ def parse_interaction(interaction: discord.Interaction) -> InteractionInfo:
         name=sanitize_text(user.display_name),
         member_status=member_status,
         shows_errors_in_form=True,
+        is_private_with_others=isinstance(channel, discord.Thread) and channel.is_private(),
         has_role_picker=interaction.guild_id is not None,
         locale=get_locale_code(interaction),
         is_admin=user_permissions.administrator or user_permissions.manage_guild,

@@ -424,6 +424,7 @@ class InteractionDispatcher:
             can_pin=await self._directory.has_oauth_scope(interaction.team_id, "pins:write") is not False,
             channel_picker_workspace=interaction.team_id,
             has_role_picker=True,
+            is_private_with_others=interaction.is_private_with_others,
             can_refresh_forms=True,
         )
 

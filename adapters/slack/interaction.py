@@ -51,6 +51,15 @@ class SlackInteraction:
     """An event that is set once the request's transaction has finished."""
 
     @property
+    def is_private_with_others(self) -> bool:
+        """Whether it is a slash command in a direct message, or continues one.
+
+        Slack's payload does not say who the other party is, so this includes the app's own Messages tab.
+        """
+        is_from_bot_message = bool(self.message_ts) and not self.is_from_ephemeral_message
+        return self.channel_ref.is_private and bool(self.response_url) and not is_from_bot_message
+
+    @property
     def channel_ref(self) -> ChannelRef:
         """The channel of the interaction, or the user's direct messages with the bot."""
         if not self.channel_id or self.channel_id.startswith("D"):

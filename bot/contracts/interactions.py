@@ -213,6 +213,8 @@ class PlatformInfo:
     """The permission that the bot lacks to list the members of a private channel."""
     is_forum: bool = False
     """Whether the channel holds only threads, so that nothing can be posted in it directly. Not always reported."""
+    is_private_with_others: bool = False
+    """Whether it may come from a private conversation with other people, where the author may expect it to stay."""
     is_home_tab: bool = False
     """Whether the reply fills the app's Home tab, which has more room than a message."""
     has_role_picker: bool = False

@@ -22,7 +22,7 @@ from datetime import timedelta
 from functools import partial
 from typing import Final, Generic
 
-from bot.addresses import AccountRef
+from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Footnote, Paragraph
 from bot.contracts.interactions import Form, Reply, Request, RequestSource, Response, SystemActor, UserLocale
 from bot.domain.members import PersonProfile, resolve_locale
@@ -36,6 +36,7 @@ from bot.errors import CommandError, FieldError, FormRequired, MembershipRequire
 from bot.framework import delivery_status, drafts, error_replies
 from bot.framework.buttons import CANCEL_CONFIRMATION_PATH, CONTINUE_DRAFT_PATH, EDIT_DRAFT_PATH, make_details_button
 from bot.framework.context import CommandContext
+from bot.framework.error_replies import UnlinkedChannelError
 from bot.framework.modules import SWITCH_MODULES_PATH, ModuleOffError, get_unlisted_paths
 from bot.framework.pagination import SHOW_MORE_PATH
 from bot.framework.registry import Registry
@@ -149,6 +150,8 @@ class Engine(Generic[T]):
             result = await self.execute_command(prepared)
         except (CommandError, FormRequired) as interruption:
             result = interruption
+        if isinstance(result, UnlinkedChannelError) and (private := _move_to_private_conversation(prepared)):
+            return await self._run_steps(private)
         return await self.build_reply(prepared, result)
 
     # The five steps
@@ -489,6 +492,21 @@ class Engine(Generic[T]):
         except Exception:
             log.exception("cannot load the caller's locale", extra={"action": "locale_lookup_failed"})
             return UserLocale()
+
+
+def _move_to_private_conversation(prepared: PreparedCommand[T]) -> PreparedCommand[T] | None:
+    """Return a personal command as if it had been sent to the bot directly, or None for any other request."""
+    request = prepared.request
+    account = request.account_or_none
+    # A card that a group has left behind in the channel must not act on the caller's own group.
+    is_card_button = request.source is RequestSource.CLICK and bool(prepared.raw_arguments)
+    is_personal = prepared.signature.command.is_personal(prepared.raw_arguments)
+    if account is None or is_card_button or not (is_personal and request.channel.is_on_chat_platform):
+        return None
+    # The channel may be on another server, whose roles say nothing about the caller's group.
+    info = replace(request.platform_info, member_status=None, is_admin=False)
+    channel = ChannelRef.for_private_conversation(account)
+    return replace(prepared, request=replace(request, channel=channel, platform_info=info))
 
 
 def _get_outcome(response: Response) -> str:

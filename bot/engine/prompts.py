@@ -27,7 +27,7 @@ from bot.framework.buttons import (
     render_entity_menu,
 )
 from bot.framework.context import CommandContext
-from bot.framework.error_replies import render_command_error
+from bot.framework.error_replies import no_group_error, render_command_error
 from bot.framework.modules import ModuleOffError
 from bot.framework.params import EntityParam
 from bot.framework.payloads import ENTITY_KEY_PREFIX
@@ -41,7 +41,7 @@ from bot.framework.signature import (
     UNBOUND_WORDS_ARGUMENT,
     CommandSignature,
 )
-from bot.i18n import Code, Text, verbatim_text
+from bot.i18n import Code, Text, TextArg, join_and, verbatim_text
 from bot.parse.parser import PreparedCommand, expand_batch
 from bot.parse.resolver import validate_arguments
 from bot.parse.usage import MAX_SUGGESTION_LABEL_LENGTH, add_unbound_words_to_text_argument, render_usage
@@ -128,14 +128,32 @@ def make_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Form:
     Raises:
         CommandError: The caller may not use the command, or an exact line has an invalid argument.
     """
-    if form := make_group_choice_form(ctx, prepared.signature):
+    # Submitting that form would run a complete command before its channel was named. The error below has buttons.
+    is_unreviewed = prepared.leaves_conversation and not prepared.is_unambiguous
+    if not is_unreviewed and (form := make_group_choice_form(ctx, prepared.signature)):
         return form
     require_permission(ctx, prepared.signature, prepared.raw_arguments)
     if prepared.handler.precondition is not None:
         prepared.handler.precondition(ctx)
     if prepared.request.line and prepared.is_unambiguous:
         validate_arguments(ctx, prepared.signature, prepared.converted_values)
-    return generate_form(ctx, prepared.signature, prepared.raw_arguments, prepared.errors)
+    form = generate_form(ctx, prepared.signature, prepared.raw_arguments, prepared.errors)
+    return replace(form, note=_format_destination(ctx)) if prepared.leaves_conversation else form
+
+
+def _format_destination(ctx: CommandContext[T]) -> Text:
+    if ctx.group_or_none is None:
+        raise no_group_error(ctx, "")
+    channels: list[TextArg] = [
+        f"#{name}" if name else ref for ref, name in ctx.tx.list_channels(ctx.group.id) if ref.is_on_chat_platform
+    ]
+    if not channels:
+        return Text("This goes to {group}, not to this conversation.", group=ctx.group.name)
+    return Text(
+        "This goes to {group} in {channels}, not to this conversation.",
+        group=ctx.group.name,
+        channels=join_and(*channels),
+    )
 
 
 def ask_with_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Response:
@@ -144,7 +162,10 @@ def ask_with_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Respo
     Where there are no forms, an inexact but complete line is confirmed with a button instead.
     """
     form = make_form(ctx, prepared)
-    is_complete = not (prepared.missing_param_names or prepared.errors or any(field.error for field in form.fields))
+    is_complete = not (prepared.missing_param_names or prepared.errors)
+    if is_complete and prepared.leaves_conversation and not (prepared.is_unambiguous or prepared.is_form_requested):
+        return _ask_for_review(ctx, prepared, form)
+    is_complete &= not any(field.error for field in form.fields)
     prefers_button = ctx.request.needs_review or not ctx.request.platform_info.has_forms
     prefers_button |= not prepared.signature.declared_params  # Discord refuses a modal without fields.
     if is_complete and prefers_button and not prepared.is_unambiguous:
@@ -176,7 +197,7 @@ def _ask_for_review(ctx: CommandContext[T], prepared: PreparedCommand[T], form: 
     }
     payload = _save_draft(ctx, replace(prepared, raw_arguments=arguments, is_unambiguous=True))
     question = Text("Do you want to run this command? {line}", line=Code(format_command_line(signature.path, visible)))
-    paragraphs = (Paragraph(text) for text in (question, warning) if text)
+    paragraphs = (Paragraph(text) for text in (form.note, question, warning) if text)
     button = Button(Text("Confirm"), CONTINUE_DRAFT_PATH, payload)
     return Reply((*paragraphs, ButtonRow((button,))), ErrorCode.INCOMPLETE, locale=ctx.locale)
 

@@ -229,6 +229,8 @@ class Command:
         allows_api_tokens: A token with the `write` scope may execute it, at the address of its `Mutation`. It has
             no effect on a coordinator's command. A read-only command reaches the API only through a `Query`.
         scope: Whether it concerns a group.
+        personal: It is the caller's own business. It also works in a channel without a group, and is not reviewed
+            in a private conversation with others. Override `is_personal` if that depends on its arguments.
         read_only: It changes nothing, and runs on a reading connection.
         long_running: It may take long, and runs in a transaction of its own instead of in a batch.
         survives_role_loss: A member who has lost their platform role can still use it, as a party to a procedure or in
@@ -248,6 +250,7 @@ class Command:
     min_auth: ClassVar[AuthLevel] = AuthLevel.READ_TOKEN
     allows_api_tokens: ClassVar[bool] = False
     scope: ClassVar[GroupScope] = GroupScope.GROUP
+    personal: ClassVar[bool] = False
     read_only: ClassVar[bool] = False
     long_running: ClassVar[bool] = False
     survives_role_loss: ClassVar[bool] = False
@@ -260,6 +263,11 @@ class Command:
         dataclass(frozen=True, kw_only=True)(cls)
         if shadowed := vars(Command).keys() & {param.name for param in fields(cls)}:  # type: ignore[arg-type]
             raise TypeError(f"{cls.__name__} shadows attributes of Command: {shadowed}")
+
+    @classmethod
+    def is_personal(cls, arguments: Mapping[str, str]) -> bool:
+        """Return whether the command is `personal` with these unparsed arguments."""
+        return cls.personal
 
     @classmethod
     def list_entry_points(cls, entry_type: type[E]) -> list[E]:

@@ -109,6 +109,10 @@ def make_remedy_buttons(
     return (Button(label, path, values),) if path in ctx.registry.commands else ()
 
 
+class UnlinkedChannelError(CommandError):
+    """A command needs a group, and its channel has none."""
+
+
 def no_group_error(ctx: CommandContext[Any], group_name: str) -> CommandError:
     """Make the error for a command that needs a group when none could be determined.
 
@@ -127,10 +131,12 @@ def no_group_error(ctx: CommandContext[Any], group_name: str) -> CommandError:
     if not ctx.request.channel.is_private:
         text = Text("This channel is not linked to a group.")
         if not ctx.request.platform_info.can_create_group:
-            return not_found_error(text)
+            return UnlinkedChannelError(text, ErrorCode.NOT_FOUND)
         # Anyone who has a group may want to add this channel to it, which `manage` also offers.
         path = "manage" if ctx.tx.list_group_names_of_account(ctx.account) else "group create"
-        return not_found_error(text, *make_remedy_buttons(ctx, Text("Create a group"), path))
+        return UnlinkedChannelError(
+            text, ErrorCode.NOT_FOUND, buttons=make_remedy_buttons(ctx, Text("Create a group"), path)
+        )
     if own_groups := ctx.tx.list_group_names_of_account(ctx.account):
         text = Text("Which group do you mean?")
         suggestions = tuple((verbatim_text(name), name) for name in own_groups[:_MAX_GROUP_BUTTONS])

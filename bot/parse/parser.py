@@ -12,7 +12,7 @@ from bot.contracts.interactions import Request, RequestSource, Suggestion
 from bot.errors import CommandError, ErrorCode, FieldError
 from bot.framework import payloads
 from bot.framework.buttons import COMMAND_MENU_PARAM, COMMAND_MENU_PATH
-from bot.framework.commands import ConfirmWhen, NewMenuItem
+from bot.framework.commands import ConfirmWhen, GroupScope, NewMenuItem
 from bot.framework.error_replies import unknown_command_error
 from bot.framework.feature import Handler
 from bot.framework.params import CLEARED
@@ -103,6 +103,16 @@ class PreparedCommand(Generic[T]):
             return True
         is_implicit = self.request.source is RequestSource.CLICK
         return (ConfirmWhen.IMPLICIT if is_implicit else ConfirmWhen.EXPLICIT) in when
+
+    @property
+    def leaves_conversation(self) -> bool:
+        """Whether it comes from a private conversation with other people, but changes something for a whole group."""
+        command = self.signature.command
+        return (
+            self.request.platform_info.is_private_with_others
+            and command.scope in (GroupScope.GROUP, GroupScope.GROUP_OR_ALL_OWN_GROUPS)
+            and not (command.read_only or command.is_personal(self.raw_arguments))
+        )
 
     @property
     def is_card_click(self) -> bool:
@@ -212,7 +222,11 @@ def prepare_command(request: Request, handler: Handler[T], raw_arguments: Mappin
         errors = (make_excess_words_error(raw_arguments[UNBOUND_WORDS_ARGUMENT]), *errors)
     is_exact = not raw_arguments.get(NEEDS_REVIEW_FLAG)
     wants_form = bool(raw_arguments.get(OPEN_FORM_FLAG))
-    return PreparedCommand(request, signature, handler, arguments, values, missing, errors, "", is_exact, wants_form)
+    prepared = PreparedCommand(
+        request, signature, handler, arguments, values, missing, errors, "", is_exact, wants_form
+    )
+    is_typed = request.source in (RequestSource.LINE, RequestSource.SLASH)
+    return replace(prepared, is_unambiguous=False) if is_typed and prepared.leaves_conversation else prepared
 
 
 def convert_menu_choice_to_click(request: Request) -> Request:

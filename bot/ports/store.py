@@ -171,6 +171,9 @@ class CallerOperations(Protocol):
     def get_or_create_person(self, account: AccountRef, name: str, now: datetime) -> PersonId:
         """Return the id of the person who owns an account, creating the person with `name` if it is new."""
 
+    def list_channels(self, group_id: int) -> list[tuple[ChannelRef, str]]:
+        """List the address and name of each of a group's channels. A name may be empty."""
+
     def is_group_channel(self, group_id: int, channel: ChannelRef) -> bool:
         """Return whether a channel is one of the group's channels."""
 

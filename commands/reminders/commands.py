@@ -1,5 +1,6 @@
 """Command declarations for reminders."""
 
+from collections.abc import Mapping
 from datetime import datetime
 from enum import StrEnum
 from typing import Annotated
@@ -121,11 +122,17 @@ class AddReminder(Command):
     when: Annotated[str, _SCHEDULE_PARAM]
     to: Annotated[Audience, _AUDIENCE_PARAM, PickerOption()] = AUTHOR
 
+    @classmethod
+    def is_personal(cls, arguments: Mapping[str, str]) -> bool:
+        """Return whether the reminder is only for its author."""
+        return AUDIENCE_KEYWORDS.find_choice(arguments.get("to") or AudienceKeyword.ME) is AudienceKeyword.ME
+
 
 class ListReminders(Command):
     path = "reminder list"
     aliases = ("reminders", "remind list")
     title = Text("My reminders")
+    personal = True
     description = Text("View your upcoming reminders")
     permission = Permission.OBSERVER
     scope = GroupScope.GROUP_OR_ALL_OWN_GROUPS
@@ -164,6 +171,7 @@ class SnoozeReminder(ReminderCommand):
     path = "reminder snooze"
     aliases = ("reminder later", "snooze")
     title = Text("Snooze")
+    personal = True
     description = Text("Snooze a reminder until later")
     example = Text('/reminder snooze N-1 "in 2 hours"')
     allows_api_tokens = True
@@ -175,6 +183,7 @@ class SnoozeReminder(ReminderCommand):
 class CompleteReminder(ReminderCommand):
     path = "reminder done"
     title = Text("Mark as done")
+    personal = True
     description = Text("Mark a reminder as done")
     example = "/reminder done N-1"
     allows_api_tokens = True
@@ -191,6 +200,7 @@ class CancelReminder(ReminderCommand):
     path = "reminder cancel"
     aliases = ("remind cancel", "reminder stop", "reminder clear", "reminder cancel all", "reminder delete all")
     title = Text("Stop")
+    personal = True
     description = Text("Cancel a reminder")
     example = "/reminder cancel N-1"
     allows_api_tokens = True
@@ -211,6 +221,7 @@ class CancelReminder(ReminderCommand):
 class DismissReminder(ReminderCommand):
     path = "reminder dismiss"
     title = Text("Mark as done")
+    personal = True
     description = Text("Remove a reminder that someone sent you from your inbox")
     example = "/reminder dismiss N-1"
     allows_api_tokens = True
@@ -219,6 +230,7 @@ class DismissReminder(ReminderCommand):
 class MuteReminder(ReminderCommand):
     path = "reminder mute"
     title = Text("Stop reminding me")
+    personal = True
     description = Text("Stop receiving a reminder that someone set for you")
     example = "/reminder mute N-1"
     allows_api_tokens = True

@@ -60,6 +60,7 @@ class ShowHelp(Command):
 
 class UndoLastAction(Command):
     path = "undo"
+    personal = True
     description = Text("Undo your last action in this group")
     title = Text("Undo")
     permission = Permission.ANYONE

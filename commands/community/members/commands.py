@@ -1,5 +1,6 @@
 """Declarations of the member commands."""
 
+from collections.abc import Mapping
 from dataclasses import replace
 from datetime import datetime
 from enum import StrEnum
@@ -448,11 +449,17 @@ class SetAbsence(Command):
     ] = None
     cancel: Annotated[bool, BoolParam(description=Text("whether to cancel the absence for these dates"))] = False
 
+    @classmethod
+    def is_personal(cls, arguments: Mapping[str, str]) -> bool:
+        """Return whether the absence is the caller's own."""
+        return not arguments.get("who")
+
 
 class EndAbsence(Command):
     path = "member back"
     aliases = ("back", "away back")
     title = Text("End my absence")
+    personal = True
     description = Text("End your current absence, or cancel your next one")
     permission = Permission.OBSERVER
     allows_api_tokens = True

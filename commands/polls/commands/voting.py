@@ -29,6 +29,7 @@ class CastVote(Command):
     path = "poll vote"
     aliases = ("unvote choice:none",)
     survives_role_loss = True
+    personal = True
     description = Text("Vote in an open poll")
     title = Text("Vote")
     permission = Permission.ANYONE

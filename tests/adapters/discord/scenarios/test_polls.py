@@ -124,7 +124,11 @@ async def test_poll_and_result_stay_in_thread_unless_it_is_deleted_or_private(
     async def open_poll_in_thread(question: str, kind: discord.ChannelType) -> simcord.ChannelHandle:
         simulation.env.backend.create_thread(simulation.channel.id, "A thread", ana.actor.id, type=kind.value)
         ana.channel = simulation.channel.threads[-1]
-        await ana.run_command("poll open", question=question, closes="friday")
+        reply = await ana.run_command("poll open", question=question, closes="friday")
+        if kind is discord.ChannelType.private_thread:
+            assert "This goes to Tea in" in reply.text
+            assert not simulation.has_message("P-4")
+            await ana.click("Confirm", reply.data)
         assert question in str(await ana.autocomplete("vote", "poll", ""))
         return ana.channel
 

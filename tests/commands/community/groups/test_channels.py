@@ -277,3 +277,19 @@ async def test_results_missed_during_an_outage_are_posted_and_listed(world: Worl
     await ana.send("/group show", "#annex")
     listed = (await ana.click("Decisions")).text
     assert all(f"Adopt {number}?" in listed for number in range(1, 6))
+
+
+async def test_only_personal_commands_work_in_a_channel_without_a_group(world: World) -> None:
+    ana, zoe = world.get_actors("ana", "zoe")
+    await ana.send("/group create Tea")
+    await ana.send('/action add "Wash the cups"')
+    for line in ('/poll "Adopt?"', '/remind "Agenda" tomorrow to:group'):
+        assert (await ana.send(line, "#random", expect="refusal")).error_code is ErrorCode.NOT_FOUND
+    await zoe.send("/tasks", "#random", expect="refusal")
+    await ana.submit_form(await ana.open_form("/reminder add", "#random"), "#random", text="Milk", when="tomorrow")
+    await ana.send("/away friday", "#random")
+
+    await ana.send("/group create Coffee", "#coffee")
+    await ana.send("/remind me tomorrow to buy sugar", "#random")
+    await ana.send("/tasks", "#random", expect="refusal")
+    assert "Wash the cups" in (await ana.click("Tea", "#random")).text

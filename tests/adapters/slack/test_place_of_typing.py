@@ -1,0 +1,58 @@
+"""Commands that are typed to a colleague, or in a channel without a group."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.adapters.slack.harness import SlackRig
+from tests.adapters.slack.test_end_to_end import list_posts
+from tests.adapters.slack.users import SlackUser, add_slack_user
+
+COLLEAGUE = "D0COLLEAGUE"
+NO_GROUP = "C0RANDOM"
+DESTINATION = "This goes to Tea in #tea"
+
+
+@pytest.fixture
+async def ana(rig: SlackRig) -> SlackUser:
+    ana = add_slack_user(rig.slack, rig.deliver, "ana")
+    await ana.run_command("group create Tea")
+    await ana.run_command('action add "Wash the cups" who:me')
+    return ana
+
+
+@pytest.mark.parametrize("group_count", [1, 2])
+async def test_poll_typed_to_a_colleague_opens_its_form(rig: SlackRig, ana: SlackUser, group_count: int) -> None:
+    line = 'poll "Should we replace Ben?"'
+    if group_count == 1:
+        view = await ana.open_modal(line, COLLEAGUE)
+    else:
+        await ana.run_command("group create Coffee", "C0COFFEE")
+        view = await ana.click_for_modal("Tea", await ana.run_command(line, COLLEAGUE))
+    await rig.run_pending()
+    assert DESTINATION in str(view)
+    assert not list_posts(rig.slack, "replace Ben")
+    await ana.submit_modal(view, {})
+    await rig.run_pending()
+    assert list_posts(rig.slack, "replace Ben")
+
+
+@pytest.mark.parametrize(
+    ("line", "listing"),
+    [('action add "Replace Ben" who:me', "tasks"), ('remind "Replace Ben" tomorrow to:group', "reminders")],
+)
+async def test_other_commands_for_the_group_ask_first(ana: SlackUser, line: str, listing: str) -> None:
+    question = await ana.run_command(line, COLLEAGUE)
+    assert DESTINATION in question.block_text
+    assert "Replace Ben" not in (await ana.run_command(listing)).block_text
+    await ana.click_button("Confirm", question)
+    assert "Replace Ben" in (await ana.run_command(listing)).block_text
+
+
+@pytest.mark.parametrize("channel", [COLLEAGUE, NO_GROUP])
+async def test_personal_commands_run_at_once(ana: SlackUser, channel: str) -> None:
+    added = await ana.run_command("remind me tomorrow to buy milk", channel)
+    assert "buy milk" in (await ana.run_command("reminders", channel)).block_text
+    await ana.click_button("Undo", added)
+    assert "buy milk" not in (await ana.run_command("reminders", channel)).block_text
+    assert "Wash the cups" in (await ana.run_command("tasks", channel)).block_text
