@@ -35,7 +35,7 @@ async def create_slack_group(slack: SlackRig) -> tuple[SlackUser, SlackUser]:
     ana = add_slack_user(slack.slack, slack.deliver, "ana")
     ben = add_slack_user(slack.slack, slack.deliver, "ben")
     form = await ana.click_for_modal("Create a group", await ana.run_command(""))
-    await ana.submit_modal(form, {"name": "Tea"})
+    await ana.submit_modal(form, {"name": "Tea", "stakeholders": ""})
     await slack.run_pending()
     await ben.click_button("Join", slack.get_message("Tea"))
     return ana, ben
@@ -116,8 +116,9 @@ async def create_discord_group(discord: Simulation) -> tuple[Member, Member]:
     ana = discord.add_user("ana", can_manage_channels=True)
     ben = discord.add_user("ben")
     form = await ana.run_command("manage")
-    await ana.submit_modal(form, name="Tea", zone="UTC")
-    await ben.click("Join", discord.get_message("Tea"))
+    ready = await ana.submit_modal(form, name="Tea", zone="UTC")
+    await ana.click("Civil society", ready.data)
+    await ben.select_options("Government", on=discord.get_message("Tea"))
     return ana, ben
 
 

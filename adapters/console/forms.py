@@ -30,6 +30,8 @@ async def prompt_form(terminal: Terminal, form: Form) -> dict[str, str]:
     """
     locale = form.locale
     terminal.write(_format_wrapped(form.subtitle or form.title, terminal, locale), LineStyle.HEADING)
+    if form.note is not None:
+        terminal.write(_format_wrapped(form.note, terminal, locale), LineStyle.NOTE)
     hint = Text("Press Enter to keep the value shown or skip a field. Press Ctrl-C to cancel without saving.")
     terminal.write(_format_wrapped(hint, terminal, locale), LineStyle.NOTE)
     names = {param for field in form.fields for param in list_param_names_of_field(field.name)}

@@ -86,6 +86,8 @@ def _format_intro(form: Form, visible_fields: Sequence[FormField], command_menti
         if field not in visible_fields and field.value
     ]
     lines += map(format_markdown, _list_intro_errors(form, visible_fields))
+    if form.note is not None:
+        lines.append(format_markdown(form.note))
     return truncate_text("\n".join(lines), MAX_TOTAL_COMPONENT_TEXT_LENGTH)
 
 

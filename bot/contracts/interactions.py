@@ -556,7 +556,7 @@ def fields_to_arguments(fields: Mapping[str, str]) -> dict[str, str]:
             arguments |= {param: "yes" if param in checked else "no" for param in params}
         else:
             prefix = name.partition(" ")[2] if name.endswith("=") and value else ""
-            arguments[params[0]] = join_list(filter(None, (arguments.get(params[0], ""), prefix + value)))
+            arguments[params[0]] = join_list(filter(None, (*arguments.get(params[0], "").splitlines(), prefix + value)))
     return arguments
 
 
@@ -575,6 +575,8 @@ class Form:
     draft_key: str
     subtitle: LazyText | None = None
     """The subject, if the title alone does not name it: the question of a poll, for example."""
+    note: LazyText | None = None
+    """What submitting it means. Chats show it beside the fields, and Discord only if it has room."""
     submit_label: LazyText = DEFAULT_SUBMIT_LABEL
     extra_submit_buttons: tuple[str, tuple[Suggestion, ...]] = ("", ())
     """Further submit buttons on a web page: the name of a parameter, and the value that each button gives it."""

@@ -10,7 +10,7 @@ from tests.adapters.discord.simulation import open_simulation
 from tests.adapters.slack.harness import SlackRig
 from tests.adapters.slack.users import CHANNEL, add_slack_user
 
-CREATE = "group create name:Rural rules:majority zone:UTC"
+CREATE = "group create name:Rural rules:majority stakeholders:none zone:UTC"
 SHARE = 'poll open "Adopt the plan?" text:"Run three pilots." draft:yes'
 OBJECT = 'object P-1 "We cannot staff three."'
 

@@ -161,17 +161,13 @@ def platform(request: pytest.FixtureRequest, backend: str) -> ModalDriver:
     return chosen
 
 
-async def test_balanced_rules_ask_for_stakeholder_groups_when_no_role_is_selected(
-    platform: ModalDriver,
-) -> None:
+@pytest.mark.parametrize("names", [[], ["Users", "Vendors"]])
+async def test_new_group_has_the_listed_stakeholder_groups(platform: ModalDriver, names: list[str]) -> None:
     await platform.run_command("group create")
-    values = {"name": "Tea", "rules": "balanced", "zone": "Nairobi", "stakeholders roles": ""}
-    assert "stakeholders roles" in [field.name for field in platform.list_fields()]
+    values = {"name": "Tea", "stakeholders": "\n".join(names), "zone": "Nairobi", "stakeholders roles": ""}
     await platform.submit({field.name: values.get(field.name, field.valid_value) for field in platform.list_fields()})
-    assert [field.name for field in platform.list_fields()] == ["stakeholders", "stakeholders others"]
-    await platform.submit({"stakeholders": "government | civil society", "stakeholders others": ""})
     stakeholders = await platform.app.store.read(lambda tx: groups.list_open_stakeholder_groups(tx, 1))
-    assert [stakeholder.name for stakeholder in stakeholders] == ["government", "civil society"]
+    assert [stakeholder.name for stakeholder in stakeholders] == names
 
 
 POLL_VARIANTS = (

@@ -99,7 +99,7 @@ async def test_discord_guide_leads_to_a_poll(tmp_path: Path) -> None:
                 with suppress(TimeoutError):
                     await server.wait_until(lambda: bool(server.messages), timeout_seconds=2)
         form = await ana.click(steps["Create a group"].split("**")[1], get_message(server, "Hello!"))
-        assert "has been created" in (await ana.submit_modal(form, zone="Nairobi")).text
+        assert "is ready" in (await ana.submit_modal(form, zone="Nairobi")).text
         await ana.run_command("poll open", question="Green tea?")
         await server.wait_until(lambda: "Green tea?" in str(server.messages))
     await server.stop()

@@ -55,7 +55,7 @@ async def test_daily_message_uses_profile_timezone_and_language(slack: FakeSlack
     driver = await SlackPlatformDriver(rig).open()
     for name, profile in PROFILES.items():
         driver.set_account(name, in_channel=True, has_role=False, **profile)
-    await driver.run_command("ana", "group create Tea rules:majority language:en")
+    await driver.run_command("ana", "group create Tea rules:majority stakeholders:none language:en")
     await driver.run_command("ana", "member add <@U0BEN> <@U0CHO>")  # Neither has ever run a command.
     await driver.run_command("ana", 'poll "Question 1?" closes:"2026-12-03 11:15"')
     await driver.advance(minutes=1)

@@ -81,7 +81,7 @@ async def test_example_package_adds_a_platform_a_feature_and_a_page(tmp_path: Pa
                 raise AssertionError("Convenor has ended")
 
             assert await send_line("eve", "/help", token="guessed") == "401"
-            assert "Tea has been created" in await send_line("ana", '/group create "Tea"')
+            assert "Tea is ready" in await send_line("ana", '/group create "Tea"')
             await send_line("ana", "/join government")
             assert "Thanked" not in await send_line("eve", "/thanks"), "eve is no member"
             assert await send_line("ana", "/thanks") == "Thanked 1 time."

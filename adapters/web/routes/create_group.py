@@ -136,6 +136,8 @@ async def submit_form(site: SiteDep, http_request: fastapi.Request, submission: 
                 site, HtmlRenderer(locale=response.locale).render_page(response.blocks), response.locale, 409
             )
         return await _render_form(site, submission.page_claims, http_request, values | identity, errors)
+    if values.get("stakeholders") == "":
+        values["stakeholders"] = "none"  # The next steps drop empty values, which would restore the default groups.
     if submission.get_field_value("do") == "mail" and not submission.page_claims.user_key:
         link_claims = LinkClaims(
             claims.user_key,

@@ -36,6 +36,7 @@ from bot.i18n import Text
 from bot.parse import preferences
 from bot.parse.member_lists import COLUMNS_PARAM, remove_passwords
 from bot.parse.quorum import QUORUM_PARAM
+from storage.groups.tables import StakeholderGroup
 
 # Text lengths are in characters.
 MAX_GROUP_NAME_LENGTH = 80
@@ -103,17 +104,17 @@ class CreateGroup(Command):
     path = "group create"
     aliases = ("setup",)
     description = Text("Create a group in this channel")
-    title = Text("Set up this channel")
+    title = Text("New group")
     permission = Permission.ANYONE
     allows_api_tokens = True
     scope = GroupScope.NONE
     example = Text('/group create "Internet Access WG" zone:Nairobi')
-    form = FormSpec(Text("Create group"), ("rules", "zone"))
+    form = FormSpec(Text("Create group"), ("stakeholders", "rules", "zone"))
     name: Annotated[
         str,
         TextParam(
             description=Text("the name of the group"),
-            label=Text("Group name"),
+            label=Text("Name"),
             max_length=MAX_GROUP_NAME_LENGTH,
             bare=True,
         ),
@@ -122,8 +123,7 @@ class CreateGroup(Command):
         CharterPresetChoice | None,
         ChoiceParam(
             description=Text("the group’s decision rules"),
-            label=Text("How will the group make decisions?"),
-            hint=Text("You can change this later."),
+            label=Text("A proposal passes with"),
             choices=CharterPresetChoice,
             labels=(
                 (CharterPresetChoice.MAJORITY, Text("Simple majority")),
@@ -131,18 +131,9 @@ class CreateGroup(Command):
                 (CharterPresetChoice.BALANCED, Text("Stakeholder-balanced majority")),
             ),
             notes=(
-                (
-                    CharterPresetChoice.MAJORITY,
-                    Text("A proposal needs more Yes than No votes. Suitable for most polls."),
-                ),
-                (
-                    CharterPresetChoice.CONSENT,
-                    Text("A proposal needs enough responses, and no unresolved objection."),
-                ),
-                (
-                    CharterPresetChoice.BALANCED,
-                    Text("Requires a majority in each stakeholder group that votes."),
-                ),
+                (CharterPresetChoice.MAJORITY, Text("More Yes than No.")),
+                (CharterPresetChoice.CONSENT, Text("Enough responses, and no open objection.")),
+                (CharterPresetChoice.BALANCED, Text("A majority in each stakeholder group that votes.")),
             ),
         ),
         PickerOption(),
@@ -151,6 +142,8 @@ class CreateGroup(Command):
         tuple[str, ...],
         ListParam(
             description=Text("the stakeholder groups, separated by |, or platform roles such as @delegates"),
+            label=Text("Stakeholder groups"),
+            hint=Text("One per line. Each proposal shows which have voted. Clear the list if you have none."),
             max_items=MAX_STAKEHOLDER_GROUPS,
             max_length=2 * MAX_STAKEHOLDER_NAME_LENGTH + 3,
             allow_user_groups=True,
@@ -198,6 +191,17 @@ class CreateGroup(Command):
     send: Annotated[
         bool, BoolParam(description=Text("whether to send the invitations without a preview"), hidden=True)
     ] = False
+
+
+class StartChecklist(Command):
+    path = "group checklist"
+    description = Text("Choose your stakeholder group, and view the first tasks")
+    permission = Permission.COORDINATOR
+    hidden = True
+    example = "/group checklist"
+    stakeholder: Annotated[
+        StakeholderGroup | None, EntityParam("stakeholder", description=Text("your own stakeholder group"))
+    ] = None
 
 
 class ShowGroup(Command):

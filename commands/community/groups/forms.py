@@ -11,14 +11,13 @@ from typing import Any
 from bot.addresses import ChannelRef
 from bot.contracts.arguments import join_list, split_list
 from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
-from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES, get_personal_timezone
+from bot.domain.members import get_personal_timezone
 from bot.errors import CommandError, ErrorCode
 from bot.framework.calls import button_for
 from bot.framework.form_limits import MAX_CHECKBOXES
 from bot.framework.modules import Module
 from bot.i18n import StakeholderName, Text
-from bot.i18n.catalog import negotiate_language, translate_text
-from bot.parse import quorum
+from bot.i18n.catalog import negotiate_language
 from bot.parse.member_lists import PastedMemberList, make_column_field
 from bot.parse.preferences import prefill_locale_field
 from bot.rendering.role_labels import capitalize_first
@@ -45,70 +44,44 @@ _ROLES_HINT = Text("Choose chat roles that only moderators can assign, or leave 
 
 
 def customize_create_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Build the first or the second form for creating a group.
-
-    The first asks for the name, the rules, the quorum and, if the platform reports no time zone, a city.
-    The second asks for the stakeholder groups under balanced rules, and for a quorum that the menu does not
-    offer.
-    """
+    """Prefill the form for a new group. It asks for a city only if the platform reports no time zone."""
+    form = form.map_fields(partial(_prefill_field, ctx, arguments))
     if selectors.is_request_from_browser(ctx):
         permissions.require_can_create_on_web(ctx)
         customize = _customize_web_confirmation if arguments.get("send") else _customize_web_form
         return customize(ctx, arguments, form)
+    info = ctx.request.platform_info
     channel = arguments.get("channel", "")
     if channel or not permissions.can_pick_channel(ctx):
         permissions.require_available_channel(creation.use_picked_channel(ctx, channel))
-    name = arguments.get("name", "")
-    is_city_invalid = bool(ctx.request.arguments.get("zone")) and not arguments.get("zone")
-    # The second form can correct neither the name nor the city.
-    is_first_step_valid = bool(name) and not selectors.validate_group_name(ctx, name) and not is_city_invalid
-    raw_quorum = ctx.request.arguments.get("quorum", "")
-    quorum_fields = (
-        (quorum.make_custom_quorum_field(raw_quorum),) if quorum.needs_custom_quorum_field(raw_quorum) else ()
-    )
-    if (
-        is_first_step_valid
-        and arguments.get("rules") is CharterPresetChoice.BALANCED
-        and not arguments.get("stakeholders")
-    ):
-        return replace(form, title=Text("Stakeholder groups"), fields=(*_make_stakeholder_fields(ctx), *quorum_fields))
-    # If the quorum is valid, the error is in a field of the first form.
-    if is_first_step_valid and quorum_fields and arguments.get("quorum") in (None, quorum.CUSTOM_QUORUM_PLACEHOLDER):
-        return replace(form, fields=quorum_fields)
-    return replace(form, fields=tuple(_list_first_fields(ctx, arguments, form)))
-
-
-def _list_first_fields(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Iterator[FormField]:
+    if get_personal_timezone(ctx.person, info) and not form.get_value("zone"):
+        form = form.remove_fields("zone")
+    fields = list(form.fields)
     if permissions.can_pick_channel(ctx):
-        yield FormField(
-            "channel", Text("Channel"), FieldType.CHANNEL, required=True, value=arguments.get("channel", "")
-        )
-    timezone = get_personal_timezone(ctx.person, ctx.request.platform_info)
-    omitted = ("quorum", "zone") if timezone else ("quorum",)
-    yield from (_prefill_field(ctx, field) for field in form.fields if field.name not in omitted)
-    yield _make_quorum_field(ctx, arguments)
-    if ctx.request.platform_info.has_role_picker:
-        yield FormField("stakeholders roles", Text("Who can vote?"), FieldType.ROLES, hint=_ROLES_HINT)
+        fields.insert(0, FormField("channel", Text("Channel"), FieldType.CHANNEL, required=True, value=channel))
+    if info.has_role_picker:
+        fields.append(FormField("stakeholders roles", Text("Who can vote?"), FieldType.ROLES, hint=_ROLES_HINT))
+    note = Text("Anyone in the channel can join. You can change all this later.")
+    if info.channel_name:
+        note = Text("Anyone in {channel} can join. You can change all this later.", channel=f"#{info.channel_name}")
+    return replace(form, fields=tuple(fields), note=note)
 
 
-def _make_quorum_field(ctx: Context, arguments: Mapping[str, Any]) -> FormField:
-    raw_quorum = ctx.request.arguments.get("quorum", "")
-    if quorum.needs_custom_quorum_field(raw_quorum):
-        return quorum.make_custom_quorum_field(raw_quorum)
-    return quorum.make_quorum_menu_field(arguments.get("quorum"))
-
-
-def _prefill_field(ctx: Context, field: FormField) -> FormField:
+def _prefill_field(ctx: Context, arguments: Mapping[str, Any], field: FormField) -> FormField:
     match field.name:
-        case "name":
+        case "name" if not field.value:
             return replace(
-                field,
-                value=field.value or _suggest_group_name(ctx.request.channel, ctx.request.platform_info.channel_name),
+                field, value=_suggest_group_name(ctx.request.channel, ctx.request.platform_info.channel_name)
             )
+        case "stakeholders" if field.name not in ctx.request.arguments:  # A list that was cleared stays empty.
+            language = arguments.get("language") or negotiate_language(ctx.locale.language)
+            return replace(field, value="\n".join(map(capitalize_first, creation.list_default_stakeholders(language))))
         case "rules":
             return replace(field, value=field.value or CharterPresetChoice.MAJORITY.value, required=True)
-        case _:
+        case "zone":
             return replace(field, required=True, hint=TIMEZONE_CITY_HINT)
+        case _:
+            return field
 
 
 def _suggest_group_name(origin: ChannelRef, channel_name: str) -> str:
@@ -117,32 +90,9 @@ def _suggest_group_name(origin: ChannelRef, channel_name: str) -> str:
     return "" if origin.is_private else capitalize_first(words)
 
 
-def _make_stakeholder_fields(ctx: Context) -> tuple[FormField, ...]:
-    language = negotiate_language(ctx.locale.language)
-    choices = tuple(
-        Suggestion(translate_text(name.source, language).lower(), name) for name in SELECTABLE_STAKEHOLDER_NAMES
-    )
-    return (
-        FormField(
-            "stakeholders",
-            Text("Which stakeholder groups take part?"),
-            FieldType.CHECKBOXES,
-            required=True,
-            choices=choices,
-        ),
-        FormField(
-            "stakeholders others",
-            Text("Other stakeholder groups"),
-            hint=Text("Separate the names with commas."),
-        ),
-    )
-
-
 def _customize_web_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
     """Build the browser's first form, which asks for everything except the city."""
     fields = {field.name: field for field in form.fields}
-    city = _make_city_field(ctx, form)
-    rules = replace(fields["rules"], required=True, hint=None)
     question_field = FormField(
         "ask",
         Text("First poll question"),
@@ -156,39 +106,31 @@ def _customize_web_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
         max_length=MAX_INVITEE_LIST_LENGTH,
         hint=Text("Enter one person per line (name, email address, stakeholder group), or paste a table."),
     )
-    stakeholder_names = " | ".join(arguments.get("stakeholders", ()))
-    stakeholders = (
-        (FormField("stakeholders", Text("Stakeholder groups"), value=stakeholder_names),) if stakeholder_names else ()
-    )
     invitees = PastedMemberList(arguments.get("people", ""), arguments.get("columns", ""))
+    about_field = FormField(
+        "about",
+        DESCRIPTION_LABEL,
+        hint=Text("Describe the group in one sentence for its web page."),
+        max_length=MAX_DESCRIPTION_LENGTH,
+    )
     form_fields = (
-        fields["name"],
-        FormField(
-            "about",
-            DESCRIPTION_LABEL,
-            hint=Text("Describe the group in one sentence for its web page."),
-            max_length=MAX_DESCRIPTION_LENGTH,
-        ),
+        replace(fields["name"], label=Text("Group name")),  # The page may also ask for the founder's name.
+        about_field,
+        fields["stakeholders"],
+        fields["rules"],
         question_field,
         people_field,
         *map(make_column_field, invitees.unknown_columns),
-        replace(rules, value=rules.value or CharterPresetChoice.MAJORITY.value),
-        _make_quorum_field(ctx, arguments),
-        *stakeholders,
-        *((city,) if city.value else ()),
+        *(replace(fields[name], is_advanced=True) for name in ("quorum", "zone") if form.get_value(name)),
     )
     form = replace(form, title=Text("Create a group"), submit_label=Text("Continue"), fields=form_fields)
-    form = form.map_fields(
-        lambda field: replace(field, is_advanced=field.name.startswith(("quorum", "stakeholders", "zone")))
-    )
-    return form.with_initial_values({**ctx.request.arguments, "quorum": ""})
+    return form.with_initial_values(ctx.request.arguments)
 
 
 def _customize_web_confirmation(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
     """Build the browser's last form, which asks for the city if needed, and for the founder's stakeholder group."""
     planned = CreateGroup(
         name="",
-        rules=arguments.get("rules"),
         stakeholders=arguments.get("stakeholders") or (),
         people=arguments.get("people") or "",
         columns=arguments.get("columns") or "",

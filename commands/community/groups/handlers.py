@@ -14,12 +14,12 @@ from bot.dates.timezones import to_local_date
 from bot.domain.members import GroupStatus, JoinPolicy
 from bot.errors import FormRequired
 from bot.framework import hooks
-from bot.framework.calls import button_for, undo_buttons_for
+from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.error_replies import no_group_error
 from bot.framework.router import CommandRouter
 from bot.framework.steps import StepRunner, StepsRequired
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
-from bot.i18n import Plural, Text, verbatim_text
+from bot.i18n import Code, Plural, Text, verbatim_text
 from bot.parse.series import parse_breaks, remove_breaks, require_break_limit
 from bot.rendering import phrases
 from bot.rendering.phrases import append_facilitators
@@ -40,12 +40,14 @@ from commands.community.groups.commands import (
     SayHello,
     ShowGroup,
     ShowManageMenu,
+    StartChecklist,
     SwitchModules,
     UpdateGroupSettings,
 )
 from commands.community.groups.domain import HolidayChange
 from commands.community.groups.services import channels, closing, creation, holidays, modules, settings
 from commands.community.groups.views import configuration, overview
+from commands.community.members.commands import JoinGroup
 from storage.charters import charters
 from storage.engine import outbox
 from storage.groups import groups
@@ -64,9 +66,7 @@ PAGE_SIZE = 10
 def create_group(ctx: Context, command: CreateGroup) -> Reply:
     """Create a group, with the caller as its coordinator.
 
-    The language and time zone default to the caller's. Without `rules:` and `stakeholders:`, the group has
-    the four default stakeholder groups and decides by simple majority. The holders of large platform roles
-    are added in batches.
+    The language and time zone default to the caller's. The holders of large platform roles are added in batches.
     """
     if creation.needs_batches(ctx, command):
         raise StepsRequired(partial(_create_in_batches, command))
@@ -90,21 +90,35 @@ def _finish_creation(ctx: Context, command: CreateGroup) -> Reply:
     group = ctx.group
     has_roles = group.join_policy is JoinPolicy.ROLES
     voter_count = voter_rolls.count_eligible_voters(ctx.tx, group.id).total() if has_roles else None
-    reply = overview.render_group_created(group, ctx.request.platform_info, voter_count, selectors.find_checklist(ctx))
+    stakeholders = groups.list_open_stakeholder_ids_and_names(ctx.tx, group.id)
+    asks_stakeholder = bool(stakeholders) and not (has_roles or command.stakeholder)
+    checklist = None if asks_stakeholder else selectors.find_checklist(ctx)
+    reply = overview.render_group_created(
+        group, ctx.request.platform_info, voter_count, checklist, stakeholders if asks_stakeholder else ()
+    )
     outcome = creation.open_first_poll_and_invite(ctx, command)
     is_on_web = selectors.is_request_from_browser(ctx)
     if outcome and command.people and not command.send:
         reply = outcome  # The preview of the invitations.
     elif outcome or is_on_web:
-        can_choose = is_on_web and bool(groups.list_open_stakeholder_groups(ctx.tx, group.id))
-        reply = overview.render_first_steps(
-            group, outcome, offers_stakeholder_group=can_choose and not command.stakeholder
-        )
+        reply = overview.render_first_steps(group, outcome, offers_stakeholder_group=asks_stakeholder)
     return replace(
         reply.followed_by(render_opt_in_offer(ctx)),
         locale=ctx.locale,
         list_item=ListItem(f"{GROUP_ID_LINK_PREFIX}{group.id}", verbatim_text(group.name), verbatim_text(""), ctx.now),
     )
+
+
+@router.command()
+def start_checklist(ctx: Context, command: StartChecklist) -> Reply:
+    """Record whom the founder represents, unless they have skipped the question, and show the checklist."""
+    checklist = selectors.find_checklist(ctx)
+    if command.stakeholder is not None:
+        reply = ctx.run_command(partial(JoinGroup, stakeholder=unparsed(str(command.stakeholder.id))))
+        reply = replace(reply, blocks=reply.blocks[:1])  # The checklist replaces the advice for newcomers.
+    else:
+        reply = Reply.from_text(Text("You can choose a stakeholder group later, with {line}", line=Code("/join")))
+    return reply.followed_by(*overview.render_checklist(checklist)) if checklist else reply
 
 
 @router.command()

@@ -66,7 +66,7 @@ def add_silence(outcome: PollOutcome, poll: Poll, result: PollResult) -> PollOut
     if not names or result.verdict.reason is ResultReason.NOBODY_VOTED:
         return outcome
     groups = format_groups((capitalize_first(names[0]), *names[1:]))
-    title = Plural("{groups} did not vote", "{groups} did not vote", n=len(names), groups=groups)
+    title: LazyText = Plural("{groups} did not vote", "{groups} did not vote", n=len(names), groups=groups)
     rows = list_silent_rows(result.stakeholder_rows)
     # The public is not told who voted on an earlier version, and in a secret ballot nobody knows.
     if poll.edited_at and any(poll.rules.is_secret or row.reach is None or row.reach.outdated_count for row in rows):
@@ -76,6 +76,9 @@ def add_silence(outcome: PollOutcome, poll: Poll, result: PollResult) -> PollOut
             n=len(names),
             groups=groups,
         )
+    # Whoever voted without a stakeholder group may belong to a silent one.
+    if any("" in row.stakeholder_names and row.voted_count for row in result.stakeholder_rows):
+        title = Text("No vote was counted for {groups}", groups=format_groups(names))
     sentences = _describe_reach(rows)
     if poll.last_call:
         sentences.append(Text("The poll was extended once."))

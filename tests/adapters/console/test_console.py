@@ -379,7 +379,7 @@ def test_completion_forms_resize_and_history_work_in_a_pty(pty_console: PtyDrive
     pty_console.send_keys("cr\t")
     pty_console.wait_for("eate")
     pty_console.send_keys("“Tee 绿茶”\r")
-    pty_console.wait_for("Tee 绿茶 has been created.")
+    pty_console.wait_for("Tee 绿茶 is ready")
     pty_console.wait_for("ana #main>")
     pty_console.resize(50, 20)
     pty_console.send_keys("/join gov\t")

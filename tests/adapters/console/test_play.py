@@ -119,7 +119,7 @@ def test_each_step_is_a_json_object_with_fixed_keys(tmp_path: Path) -> None:
         ("2026-12-03T12:00:00Z", None, "restart", True, None),
         ("2026-12-03T12:00:00Z", "ana", "/inbox", True, None),
     ]
-    assert "Tea has been created" in steps[0]["text"]
+    assert "Tea is ready" in steps[0]["text"]
     assert steps[2]["text"] == ""
 
 
@@ -306,7 +306,7 @@ def test_default_output_is_a_readable_transcript(tmp_path: Path) -> None:
     assert lines[:3] == [
         "(Tue 1 Dec 2026, 09:00 UTC)",
         'ana: /group create "Tea"',
-        "    Tea has been created. Anyone in this channel can now join.",
+        "    Tea is ready, on UTC time. Whom do you represent?",
     ]
     assert "ben #board: /poll list" in lines
     assert "  refused (not_found):" in lines

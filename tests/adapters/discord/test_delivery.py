@@ -209,7 +209,7 @@ async def test_forum_polls_get_posts_with_status_tags(discord_bot: DiscordHarnes
     )
     ana.channel_id, ana.parent_id = POST, FORUM
     ben.channel_id, ben.parent_id = "400000000000000052", FORUM
-    assert "Tea has been created." in (await ana.run_command("setup", name="Tea")).text
+    assert "is ready" in (await ana.run_command("setup", name="Tea")).text
     await ana.run_command("join", stakeholder="government")
     assert "This channel is already used by Tea." in (await ben.run_command("setup", name="Coffee")).text, (
         "another post"

@@ -112,7 +112,7 @@ async def test_missing_permissions_are_reported_on_group_creation(discord_bot: D
             channel=channel,
             app_permissions=granted,
         )
-        assert "Coffee has been created." in response.text
+        assert "is ready" in response.text
         assert (f"Grant it these permissions: {missing}" in response.text) is bool(missing)
         await send_modified_interaction(
             discord_bot, ana, data=make_line_data("group close reason:Enough confirmed:yes"), channel=channel

@@ -180,7 +180,7 @@ async def assert_connects_and_responds(
             await task
         await connected
         ana = DiscordUser(discord, "ana", "700000000000000001", administrator=True)
-        assert "Tea has been created." in (await ana.run_command("setup", name="Tea")).text
+        assert "is ready" in (await ana.run_command("setup", name="Tea")).text
         sync_request = "PUT", f"/applications/{payloads.APPLICATION_ID}/commands"
         await discord.wait_until(
             lambda: [(request.method, request.path) for request in discord.requests].count(sync_request) == sync_count

@@ -239,7 +239,7 @@ async def test_http_mode_verifies_and_handles_interactions(tmp_path: Path) -> No
         bot_process.server.interaction_responses[payload["id"]] = waiting
         assert (await post(json.dumps(payload).encode()))[0] == 202
         response = await ana.wait_for_response(payload, await asyncio.wait_for(waiting, TIMEOUT_SECONDS))
-        assert "Tea has been created." in response.text
+        assert "is ready" in response.text
         assert (await post(json.dumps(payload).encode()))[0] == 202, "a replay is accepted"
         callback_path, webhook_path = (
             f"/interactions/{payload['id']}/",

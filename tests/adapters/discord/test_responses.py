@@ -71,7 +71,7 @@ async def test_slow_response_is_deferred(discord_bot: DiscordHarness) -> None:
     await discord_bot.start(defer_after_seconds=0)
     ana = discord_bot.add_user("ana", administrator=True)
     created = await ana.run_command("setup", name="Tea")
-    assert "Tea has been created." in created.text
+    assert "is ready" in created.text
     assert {"type": 5, "data": {"flags": 64}} in [request.body for request in discord_bot.server.requests]
     deferred = await ana.run_line("poll open")
     assert "Please complete the form to continue" in deferred.text, "a deferred response cannot be a modal"

@@ -114,7 +114,7 @@ async def test_role_is_mentioned_only_if_whoever_linked_it_could(
     mal = discord_bot.add_user("mal", administrator=may_mention)
     for name in ("ben", "cleo"):
         add_holder(discord_bot, name, DISCORD_ROLE_ID)
-    await ana.run_line("group create Tea rules:majority")
+    await ana.run_line("group create Tea rules:majority stakeholders:none")
     await ana.run_line(f"member add <@{mal.user_id}> role:coordinator")
     await mal.run_line("member add @ngo")
     await mal.run_line('poll open "Adopt?"')

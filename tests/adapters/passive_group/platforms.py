@@ -98,7 +98,7 @@ class SlackPlatform(Platform):
         self._seen: set[str] = set()
 
     async def create_group(self) -> None:
-        await self.run("Ana", "group create", name=GROUP, rules="majority", zone="UTC")
+        await self.run("Ana", "group create", name=GROUP, rules="majority", stakeholders="none", zone="UTC")
         await self.run("Ana", "member add", who=self.mention(*EVERYONE[1:]))
 
     async def run(self, name: str, path: str, /, **arguments: str) -> str:
@@ -132,7 +132,7 @@ class DiscordPlatform(Platform):
         self._seen_ids: set[int] = set()
 
     async def create_group(self) -> None:
-        await self.run("Ana", "group create", name=GROUP, rules="majority", zone="UTC")
+        await self.run("Ana", "group create", name=GROUP, rules="majority", stakeholders="none", zone="UTC")
         await self.run("Ana", "member add", who=self.mention(*EVERYONE[1:]))
         await self.run("Ben", "settings", messages="daily")
 
@@ -181,7 +181,7 @@ class EmailPlatform(Platform):
 
     async def create_group(self) -> None:
         people = "\n".join(f"{name}, {name.lower()}@example.org" for name in EVERYONE[1:])
-        await self.run("Ana", "group create", name=GROUP, rules="majority", zone="UTC", people=people, send="yes")
+        await self.run("Ana", "group create", name=GROUP, stakeholders="none", zone="UTC", people=people, send="yes")
         await self.advance_to(self.clock.now() + timedelta(hours=1))
         for name in ACTIVE[1:]:
             (invitation,) = (message for message in self.messages if name in message.alerted)

@@ -23,7 +23,7 @@ async def ana(slack: FakeSlack, rig: SlackRig) -> SlackUser:
     slack.granted_scopes |= {"usergroups:write", "channels:read"}
     set_user_group(slack, "chairs", add_slack_user(slack, rig.deliver, "cho"))
     ana = add_slack_user(slack, rig.deliver, "ana", is_admin=True)
-    await ana.run_command("group create Board rules:majority")
+    await ana.run_command("group create Board rules:majority stakeholders:none")
     return ana
 
 
@@ -43,20 +43,20 @@ async def test_only_an_administrator_rotates_a_user_group(
     rig: SlackRig, ana: SlackUser, profile: dict[str, object]
 ) -> None:
     mal = add_slack_user(rig.slack, rig.deliver, "mal", **profile)
-    await mal.run_command("group create Other rules:majority", OTHER_CHANNEL)
+    await mal.run_command("group create Other rules:majority stakeholders:none", OTHER_CHANNEL)
     assert "that you may assign @chairs" in (await mal.run_command(ROTATE, OTHER_CHANNEL)).block_text
     assert await list_chairs(rig) == ["U0CHO"]
 
 
 async def test_user_group_that_gives_an_office_cannot_rotate(rig: SlackRig, ana: SlackUser) -> None:
     await ana.run_command(f"member role {CHAIRS} coordinator")
-    await ana.run_command("group create Other rules:majority", OTHER_CHANNEL)
+    await ana.run_command("group create Other rules:majority stakeholders:none", OTHER_CHANNEL)
     assert "a rotation cannot assign it" in (await ana.run_command(ROTATE, OTHER_CHANNEL)).block_text
     assert await list_chairs(rig) == ["U0CHO"]
 
 
 async def test_rotated_user_group_is_never_mapped(rig: SlackRig, ana: SlackUser) -> None:
-    await ana.run_command("group create Other rules:majority", OTHER_CHANNEL)
+    await ana.run_command("group create Other rules:majority stakeholders:none", OTHER_CHANNEL)
     for change in (ROTATE, "rotation edit R-1 platform_role:none"):
         await ana.run_command(change, OTHER_CHANNEL)
         for line in (f"member role {CHAIRS} coordinator", f"member add {CHAIRS}"):
@@ -101,7 +101,7 @@ async def test_group_is_not_created_where_its_founder_cannot_post(rig: SlackRig,
     rig.slack.non_members.add(("C0SECRET", mal.id))
     view = await mal.click_for_modal("Create a group", await mal.open_home_as_message())
     assert "that you can post" in str(await mal.submit_for_ack(view, {"channel": channel, "name": "Spam"}))
-    await mal.run_command(f"group create Spam rules:majority channel:{channel}", f"D{mal.id}")
+    await mal.run_command(f"group create Spam rules:majority stakeholders:none channel:{channel}", f"D{mal.id}")
     await rig.run_pending()
     assert "Spam" not in str(rig.slack.list_calls("chat.postMessage"))
 

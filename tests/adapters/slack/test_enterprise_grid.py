@@ -139,7 +139,7 @@ async def test_org_wide_installation_covers_all_workspaces(
     assert "installed in All. Now choose the workspaces" in await start_and_install(bot)
     ana, ben = add_grid_user(slack, bot, "ana"), add_grid_user(slack, bot, "ben")
     ben.workspace = SOUTH
-    created = await ana.run_command("group create Tea rules:majority")
+    created = await ana.run_command("group create Tea rules:majority stakeholders:none")
     assert "Tea" in created.block_text
     assert (
         "Welcome to Tea."
@@ -173,7 +173,7 @@ async def test_workspace_keeps_its_groups_after_org_wide_installation(
     await start_and_install(bot)
     ana = add_grid_user(slack, bot, "ana")
     ana.is_org_wide = False
-    await ana.run_command("group create Tea rules:majority")
+    await ana.run_command("group create Tea rules:majority stakeholders:none")
     await ana.run_command('poll open "Green tea?"')
     poll_card = await wait_for_card(slack, "Green tea?")
     org_wide = {"team": None, "enterprise": {"id": ENTERPRISE, "name": "All"}, "is_enterprise_install": True}
@@ -196,7 +196,7 @@ async def test_external_user_joins_and_votes(
     deliver = make_http_transport(f"{bot.url}/slack/events")
     fay = add_slack_user(slack, deliver, "fay", team_id=PARTNER, is_stranger=True)
     fay = ExternalUser(slack, deliver, fay.id, fay.name)
-    await ana.run_command("group create Tea rules:majority")
+    await ana.run_command("group create Tea rules:majority stakeholders:none")
     assert (
         "Welcome to Tea."
         in (

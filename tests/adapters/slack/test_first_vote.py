@@ -14,7 +14,7 @@ from tests.adapters.slack.test_oauth import OAUTH_ENV, finish_oauth, start_oauth
 from tests.adapters.slack.users import add_slack_user, make_http_transport
 
 
-async def test_first_vote_takes_five_clicks(slack: FakeSlack, bot: BotProcess) -> None:
+async def test_first_vote_takes_six_clicks(slack: FakeSlack, bot: BotProcess) -> None:
     await bot.start(**OAUTH_ENV)
     await wait_for_http(bot)
     async with ClientSession(cookie_jar=CookieJar(unsafe=True)) as session:
@@ -31,18 +31,18 @@ async def test_first_vote_takes_five_clicks(slack: FakeSlack, bot: BotProcess) -
 
     setup = await ana.click_for_modal("Create a group", await ana.run_command(""))
     created = await ana.submit_modal(setup, {})  # All inputs are pre-filled.
-    poll = await ana.click_for_modal("New poll", created)
+    poll = await ana.click_for_modal("New poll", await ana.click_button("Government", created))
     await ana.submit_modal(poll, {"question": "Do we meet on Tuesdays?"})
     question = await wait_for_card(slack, "Do we meet on Tuesdays?")
     await wait_for_votes(slack, question, 0)
     assert "You voted *yes*." in (await ana.click_button("Yes", question)).block_text
     await wait_for_votes(slack, question, 1)
-    assert clicks["ana"] == 5
+    assert clicks["ana"] == 6
     assert len(slack.list_calls("views.open")) == 2
 
     prompt = await ben.click_button("No", question)
-    assert "*You are voting no.* Join" in prompt.block_text
-    assert "You voted *no*." in (await ben.click_button("Join", prompt)).block_text, (
+    assert "*You are voting no.* Which stakeholder group" in prompt.block_text
+    assert "You voted *no*" in (await ben.select_option("Civil society", prompt)).block_text, (
         "the vote counts after one more click"
     )
     await wait_for_votes(slack, question, 2)

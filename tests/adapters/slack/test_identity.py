@@ -39,7 +39,7 @@ async def test_user_has_one_vote(
         slack.private_channels.add(CHANNEL)
         ana = add_slack_user(slack, rig.deliver, "ana")
         fay = user_type(slack, rig.deliver, add_slack_user(slack, rig.deliver, "fay", **profile).id, "fay")
-        await ana.run_command("group create Tea rules:majority")
+        await ana.run_command("group create Tea rules:majority stakeholders:none")
         await rig.run_pending()
         await fay.click_button("Join", slack.messages[-1])
         assert "You are already a member." in (await fay.run_command("join")).block_text

@@ -22,7 +22,7 @@ NEW_CHANNEL = "C0PARTNERS"
 async def voters(slack: FakeSlack, rig: SlackRig) -> tuple[SlackUser, SlackUser, SlackUser]:
     """The three members of a group with an open poll."""
     ana, ben, eve = (add_slack_user(slack, rig.deliver, name) for name in ("ana", "ben", "eve"))
-    await ana.run_command("group create Tea rules:majority")
+    await ana.run_command("group create Tea rules:majority stakeholders:none")
     for user in (ben, eve):
         await user.run_command("member join")
     await ana.run_command('poll open "Adopt?"')
@@ -163,7 +163,7 @@ async def test_private_channel_requires_the_groups_read_scope(slack: FakeSlack, 
             "Convenor cannot see the members of this channel. Grant it this permission: groups:read."
             in (await ana.run_command(line)).block_text
         )
-    assert "Tea has been created." in (await ana.run_command('group create "Tea"', NEW_CHANNEL)).block_text, (
+    assert "is ready" in (await ana.run_command('group create "Tea"', NEW_CHANNEL)).block_text, (
         "a public channel needs no member list"
     )
     settings: dict[str, Any] = {

@@ -115,7 +115,7 @@ async def test_group_can_be_created_from_the_home_tab(slack: FakeSlack, rig: Sla
     taken = await zoe.submit_for_ack(view, {"channel": "C0TEA", "name": "Coffee"})
     assert "This channel is already used by Tea." in str(taken)
     ready = await zoe.submit_for_ack(view, {"channel": "C0COFFEE", "name": "Coffee"})
-    assert "*Coffee has been created.*" in str(ready["view"])
+    assert "*Coffee* is ready" in str(ready["view"])
     await rig.run_pending()
     assert any(
         message.channel == "C0COFFEE" and "Coffee uses this channel to make decisions" in message.block_text

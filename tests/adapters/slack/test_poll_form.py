@@ -18,7 +18,7 @@ from tests.support.scenarios.repeated_polls import SETTINGS, assert_copies_are_f
 @pytest.fixture
 async def ana(slack: FakeSlack, rig: SlackRig) -> SlackUser:
     ana = add_slack_user(slack, rig.deliver, "ana")
-    await ana.run_command("group create Tea rules:majority")
+    await ana.run_command("group create Tea rules:majority stakeholders:none")
     await add_slack_user(slack, rig.deliver, "ben").run_command("join")
     return ana
 

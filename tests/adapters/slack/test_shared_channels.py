@@ -64,7 +64,7 @@ async def test_external_user_joins_as_one_member(
         ana, fay = add_slack_user(slack, rig.deliver, "ana"), add_slack_user(slack, rig.deliver, "fay")
         fay = ExternalUser(slack, rig.deliver, fay.id, fay.name)
         slack.users[fay.id] |= {"team_id": PARTNER, "is_stranger": True}
-        created = await ana.run_command("group create Tea rules:majority")
+        created = await ana.run_command("group create Tea rules:majority stakeholders:none")
         prompt = await fay.click_button("Add people", created)
         assert "Only members can do this. Join Tea to continue." in prompt.block_text
         assert "Welcome to Tea." in (await fay.click_button("Join", prompt)).block_text

@@ -22,7 +22,7 @@ async def test_anonymous_objector_is_never_named(site: Site, snapshot: SnapshotA
     world = site.world
     ana, ben, chloe = world.get_actors("ana", "ben", "chloe")
     for line in (
-        '/group create "Tea" rules:consent',
+        '/group create "Tea" rules:consent stakeholders:none',
         "/group settings stakeholders:government public:yes address:tea",
         "/member import " + " | ".join(f"@{name}, government, member, Asia" for name in PEOPLE),
     ):
@@ -63,7 +63,7 @@ async def test_anonymous_objector_is_never_named(site: Site, snapshot: SnapshotA
 async def test_anonymous_objection_does_not_mark_invitation_accepted(site: Site) -> None:
     ana, browser = site.world.get_actor("ana"), site.make_client()
     for line in (
-        '/group create "Tea" rules:consent',
+        '/group create "Tea" rules:consent stakeholders:none',
         '/group settings stakeholders:"government|civil society"',
         "/join government",
         '/poll "Publish?" closes:"in 7 days"',
@@ -98,7 +98,7 @@ async def test_region_label_is_rejected_when_it_identifies_the_objector(site: Si
         f"@{name}, government, {'member' if name == 'ben' else 'observer'}, Asia" for name in PEOPLE[1:]
     )
     for line in (
-        '/group create "Tea" rules:consent',
+        '/group create "Tea" rules:consent stakeholders:none',
         "/group settings stakeholders:government",
         f"/member import {listed}",
         '/poll "Publish?" closes:"in 5 days"',
@@ -114,7 +114,7 @@ async def test_region_label_is_rejected_when_it_identifies_the_objector(site: Si
 @pytest.mark.parametrize("entry", ["Delegate {n}", "Delegate {n}, delegate{n}@example.org"])
 async def test_members_whom_a_coordinator_made_up_do_not_hide_an_objector(site: Site, entry: str) -> None:
     ana, ben = site.world.get_actors("ana", "ben")
-    await ana.send('/group create "Tea" rules:consent')
+    await ana.send('/group create "Tea" rules:consent stakeholders:none')
     await ana.send("/group settings stakeholders:government")
     names = ["@ben", *(entry.format(n=n) for n in "ABCD")]
     await ana.send("/member import " + " | ".join(f"{name}, government, member, Asia" for name in names))
@@ -131,7 +131,7 @@ async def test_members_whom_a_coordinator_made_up_do_not_hide_an_objector(site: 
 async def test_rewording_an_anonymous_objection_to_an_item_does_not_reveal_a_listed_member(site: Site) -> None:
     ana, ben = site.world.get_actors("ana", "ben")
     for line in (
-        '/group create "Tea" rules:consent',
+        '/group create "Tea" rules:consent stakeholders:none',
         "/group settings stakeholders:government",
         "/member import " + " | ".join(f"@{name}, government" for name in PEOPLE[1:]),
         '/poll "Publish?" items:"1. Tea | 2. Cake" closes:"in 5 days"',

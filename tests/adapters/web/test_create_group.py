@@ -17,6 +17,7 @@ from adapters.common.command_paths import CREATE_GROUP_PATH
 from adapters.common.links.group_creation import make_create_first_group_url
 from bot.addresses import AccountRef, ChannelRef
 from bot.contracts.interactions import Form, PlatformInfo, Request, RequestSource
+from storage.groups import groups
 from tests.support.chat.notation import format_view
 from tests.support.harness import TIMEOUT_SECONDS
 from tests.support.processes.program import get_free_port, start_piped_program
@@ -153,7 +154,7 @@ async def test_first_group_needs_the_operators_link_which_works_once(site: Site)
 async def test_only_existing_members_can_create_groups(site: Site, snapshot: SnapshotAssertion) -> None:
     link = make_create_first_group_url(site.platform.links)
     filled = await site.make_client().get(f"{link}?rules=consent&stakeholders=youth | media")
-    assert 'value="youth | media"' in filled.text
+    assert all(f'value="{name}"' in filled.text for name in ("youth", "media"))
     ana = site.world.get_actor("ana")
     await ana.send('/group create "Harmattan"')
     stranger = await site.make_client().get("/start")
@@ -199,6 +200,28 @@ async def test_only_existing_members_can_create_groups(site: Site, snapshot: Sna
             site, kaja, **{"f-name": name, "f-rules": "majority"}
         )
     assert "You already have 3 groups that no one else has joined." in (await kaja.get("/start")).visible_text
+
+
+@pytest.mark.parametrize(
+    ("changes", "expected"),
+    [
+        ({"f-people": ""}, ["government", "private sector", "civil society", "technical community"]),
+        ({"f-people": "", "f-stakeholders": ""}, []),
+        ({"f-people": f"Kaja Petersen, {KAJA}, youth"}, ["youth"]),
+    ],
+)
+async def test_prefilled_stakeholder_groups_apply_unless_cleared_or_pasted(
+    site: Site, changes: dict[str, str], expected: list[str]
+) -> None:
+    ana = site.make_client()
+    form = await ana.get(make_create_first_group_url(site.platform.links))
+    await ana.click("Send me the link", await ana.click("Continue", form, **FORM | changes))
+    (email,) = site.mail_server.take_emails()
+    await ana.click(
+        "Create and invite" if changes["f-people"] else "Create group", await ana.get(get_email_link(email))
+    )
+    stored = await site.world.app.store.read(lambda tx: groups.list_open_stakeholder_groups(tx, 1))
+    assert [stakeholder.name for stakeholder in stored] == expected
 
 
 async def test_group_creation_pages_are_accessible(pooled_database_url: str, browser: Browser) -> None:

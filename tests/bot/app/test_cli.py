@@ -364,7 +364,7 @@ def test_check_reports_foreign_key_violations(tmp_path: Path) -> None:
 def test_signal_exits_quietly_and_releases_the_database(signal_number: signal.Signals, tmp_path: Path) -> None:
     with start_piped_program("console", "--as", "ana", folder=tmp_path) as running:
         running.stdin.write("/group create Tea\n")
-        assert any("Tea has been created" in line for line in running.stdout)
+        assert any("Tea is ready" in line for line in running.stdout)
         assert_one_line_error(run_convenor("console", folder=tmp_path), "Another Convenor instance is using")
         running.process.send_signal(signal_number)
         assert running.process.wait_blocking(60) == 128 + signal_number

@@ -435,26 +435,9 @@ async def test_members_can_change_the_quorum_by_vote(world: World) -> None:
 
 async def test_group_can_be_created_with_a_custom_quorum(world: World) -> None:
     (ana,) = world.get_actors("ana")
-    await ana.send("/group create", expect="prompt")
-    await ana.submit_form(
-        get_last_form(world),
-        name="Tea",
-        rules="balanced",
-        quorum="another",
-        zone="Nowhere at all",
-        expect="refusal",
-    )
+    await ana.send("/group create Tea rules:balanced quorum:another", expect="refusal")
     await ana.click("Edit", expect="prompt")
-    assert "zone" in [field.name for field in get_last_form(world).fields], "a wrong city can be mended"
-    await ana.submit_form(
-        get_last_form(world), name="Tea", rules="balanced", quorum="another", zone="Lima", expect="prompt"
-    )
-    assert [field.name for field in get_last_form(world).fields] == [
-        "stakeholders",
-        "stakeholders others",
-        "quorum",
-    ]
-    await ana.submit_form(get_last_form(world), stakeholders="government | youth", quorum="15")
+    await ana.submit_form(get_last_form(world), quorum="15")
     assert "At least 15 members must vote," in (await ana.send("/charter show")).text
     assert "At least half of the members must vote." in (await ana.send("/charter quorum half")).text
     await ana.click("Undo")
@@ -465,22 +448,9 @@ async def test_group_can_be_created_with_a_custom_quorum(world: World) -> None:
     ).text
 
 
-async def test_setup_form_keeps_a_custom_quorum_after_a_role_error(world: World) -> None:
+async def test_setup_form_keeps_a_custom_quorum_after_an_error(world: World) -> None:
     (ana,) = world.get_actors("ana")
-    await ana.send("/group create", expect="prompt")
-    await ana.submit_form(
-        get_last_form(world),
-        name="Tea",
-        rules="majority",
-        zone="Lima",
-        quorum="another",
-        stakeholders="@nobody",
-        expect="prompt",
-    )
-    assert (
-        "No role or user group called @nobody was found"
-        in (await ana.submit_form(get_last_form(world), quorum="15", expect="refusal")).text
-    )
+    await ana.send("/group create Tea quorum:15 stakeholders:a,a", expect="refusal")
     await ana.click("Edit", expect="prompt")
     fields = {field.name: field.value for field in get_last_form(world).fields}
     assert (fields["name"], fields["quorum"]) == ("Tea", "15")

@@ -13,6 +13,7 @@ from storage.polls.polls import Poll
 from storage.services.outages import Outage
 from tests.support.chat.flaky_gateway import make_outage_error
 from tests.support.database.verification import assert_verified
+from tests.support.harness import World
 from tests.support.scenarios.chat_and_email import ChatAndEmailWorld, open_chat_and_email_world
 from tests.support.web.site import fetch_page_as
 
@@ -205,3 +206,18 @@ async def test_amendment_in_the_last_call_leaves_as_long_to_confirm(
     page = await fetch_page_as(ana, f"/tea/{edited}")
     assert (page.count("Not confirmed"), page.count("Did not vote")) == (4, 2), "each row has its badge twice"
     await assert_verified(tea.world)
+
+
+async def test_vote_without_a_stakeholder_group_is_not_reported_as_silence(world: World) -> None:
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send("/group create Tea")
+    await ana.click("Skip")
+    await ben.send("/join government")
+    await ana.send('/poll "Adopt?" closes:"in 2 days"')
+    await ana.send("/vote P-1 yes")
+    await ana.send("/join government")
+    await world.advance(days=10)
+    assert "No vote was counted for government." in (await ana.send("/poll show P-1")).text
+    page = await fetch_page_as(ana, "/~1/P-1")
+    assert "No vote counted" in page
+    assert "did not vote" not in page.lower()

@@ -326,7 +326,7 @@ async def test_turns_missed_during_downtime_send_no_notifications(world: World) 
 
 async def test_group_without_stakeholder_groups_rotates_among_its_members(world: World) -> None:
     ana, ben, cleo = world.get_actors("ana", "ben", "cleo")
-    await ana.send('/group create "Tea" rules:majority')
+    await ana.send('/group create "Tea" rules:majority stakeholders:none')
     for actor in (ben, cleo):
         await actor.send("/join")
     form = await ana.open_form("/rotation create")

@@ -33,7 +33,7 @@ class EmailUpdatesGroup:
     async def create(self) -> None:
         """Create the group, and pass its first poll so that every invitation is accepted."""
         people = "\n".join(f"{name}, {name.lower()}@coast.example" for name in OTHERS)
-        arguments = {"name": GROUP, "rules": "majority", "zone": "UTC", "people": people, "send": "yes"}
+        arguments = {"name": GROUP, "stakeholders": "none", "zone": "UTC", "people": people, "send": "yes"}
         await self.submit_as_ana("group create", **arguments, ask="Shall we begin?")
         await self.advance_to(in_december(1, 12))
         await self.vote("P-1", "Shall we begin?")

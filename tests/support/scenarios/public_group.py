@@ -18,7 +18,7 @@ UNBREAKABLE_WORD = "x" * 60
 _TOPICS = "Access|Cables|Names|Radio|الوصول|اللغات|Youth|Trust|Costs|Law|Maps"
 
 _SCRIPT = f"""
-ana: /group create "Programme Committee" rules:consent zone:Accra
+ana: /group create "Programme Committee" rules:consent stakeholders:none zone:Accra
 ana: /group settings stakeholders:"government|private sector|civil society|technical community|academia|media|youth"
 ana: /member join government
 ana: /poll open "Written for the group alone" closes:"in 5 days"

@@ -9,7 +9,7 @@ from functools import partial
 from itertools import chain, count
 
 from bot.addresses import ChannelRef
-from bot.contracts.interactions import PlatformUserGroup, Reply, RequestSource
+from bot.contracts.interactions import PlatformUserGroup, Reply
 from bot.domain.charters import GROUP_OVERRIDE_CITATION, Charter, CharterOverride
 from bot.domain.members import (
     DEFAULT_STAKEHOLDER_NAMES,
@@ -21,7 +21,7 @@ from bot.domain.members import (
     get_personal_timezone,
 )
 from bot.domain.notifications import get_evening_in_a_week
-from bot.errors import CommandError, FieldError, FormRequired, invalid_argument_error, require_valid_fields
+from bot.errors import CommandError, FieldError, invalid_argument_error, require_valid_fields
 from bot.framework.calls import Call, unparsed
 from bot.framework.events import GroupCreated
 from bot.framework.member_events import RoleMappingAdded
@@ -38,6 +38,7 @@ from bot.ids import FOUNDER_NUMBER
 from bot.parse import quorum
 from bot.parse.member_lists import MAX_UNUSED_COLUMNS_LISTED, PastedMemberList, list_invited_stakeholders
 from bot.rendering.phrases import join_with_overflow_count
+from bot.rendering.role_labels import capitalize_first
 from bot.rendering.user_groups import explain_lookup_failure
 from commands.common.context import Context
 from commands.common.offices import office_changes
@@ -67,7 +68,6 @@ def create_group(ctx: Context, command: CreateGroup) -> Context:
 
     Raises:
         CommandError: An argument is invalid, or the caller cannot create a group here.
-        FormRequired: The second form has to ask for the stakeholder groups or the quorum.
     """
     ctx = _make_target_context(ctx, command)
     group, roles = _save_group(ctx, command)
@@ -115,8 +115,8 @@ def _save_group(ctx: Context, command: CreateGroup) -> tuple[GroupProfile, list[
     origin = ctx.request.channel
     closed_group = permissions.require_available_channel(ctx)
     errors = selectors.validate_group_name(ctx, command.name)
-    if command.quorum == quorum.CUSTOM_QUORUM_PLACEHOLDER and not errors:
-        raise FormRequired(CreateGroup.path, {**ctx.request.arguments, "quorum": "another"})
+    if command.quorum == quorum.CUSTOM_QUORUM_PLACEHOLDER:
+        errors.append(FieldError("quorum", Text("Enter the quorum as a number of voters, such as 15.")))
     # The locale's time zone may come from another group, so it is not used.
     timezone = command.zone or get_personal_timezone(ctx.person, ctx.request.platform_info) or "UTC"
     language = command.language or negotiate_language(ctx.locale.language)
@@ -281,10 +281,16 @@ def _split_stakeholder_names(command: CreateGroup) -> tuple[str, ...]:
 def resolve_stakeholders(ctx: Context, command: CreateGroup, language: str, errors: list[FieldError]) -> list[str]:
     """Return the names of the new group's stakeholder groups.
 
-    Raises:
-        FormRequired: The second form has to ask for them.
+    Unless the founder has edited or cleared the list, they are the chosen platform roles, or else the groups of the
+    invitees, or else the default ones. The decision rules make no difference.
     """
-    wanted = tuple(name.removeprefix("@") for name in _split_stakeholder_names(command))
+    defaults = list_default_stakeholders(language)
+    wanted = list(_split_stakeholder_names(command))
+    prefilled = {capitalize_first(name): name for name in defaults}
+    if not ctx.is_typed_command:
+        if [name for name in wanted if not name.startswith("@")] == list(prefilled):
+            wanted = [name for name in wanted if name not in prefilled]
+        wanted = [prefilled.get(name, name) for name in wanted]
     invitees = PastedMemberList(command.people, command.columns)
     if headings := [column.heading for column in invitees.unanswered_columns]:  # One may hold the stakeholder groups.
         text = Text(
@@ -292,21 +298,18 @@ def resolve_stakeholders(ctx: Context, command: CreateGroup, language: str, erro
             columns=join_with_overflow_count(headings, MAX_UNUSED_COLUMNS_LISTED),
         )
         errors.append(FieldError("people", text))
-    wanted = wanted or tuple(list_invited_stakeholders(invitees)[:MAX_STAKEHOLDER_GROUPS])
-    if not wanted and command.rules in (CharterPresetChoice.MAJORITY, CharterPresetChoice.CONSENT):
-        return []
-    can_open_form = ctx.request.source is RequestSource.FORM and not selectors.is_request_from_browser(ctx)
-    if not wanted and command.rules is CharterPresetChoice.BALANCED and can_open_form and not errors:
-        raise FormRequired(CreateGroup.path, ctx.request.arguments)
-    changes = domain.plan_stakeholder_changes(
-        (),
-        {},
-        wanted or [translate_text(default.source, language) for default in DEFAULT_STAKEHOLDER_NAMES],
-        normalize_name,
-        MAX_STAKEHOLDER_NAME_LENGTH,
-    )
+    is_cleared = not command.stakeholders and "stakeholders" in ctx.request.arguments
+    if not (wanted or is_cleared):
+        wanted = list_invited_stakeholders(invitees)[:MAX_STAKEHOLDER_GROUPS] or defaults
+    names = [name.removeprefix("@") for name in wanted]
+    changes = domain.plan_stakeholder_changes((), {}, names, normalize_name, MAX_STAKEHOLDER_NAME_LENGTH)
     errors += [FieldError("stakeholders", message) for message in changes.errors]
     return [stakeholder.name for stakeholder in changes.resulting_stakeholders]
+
+
+def list_default_stakeholders(language: str) -> list[str]:
+    """List the default stakeholder groups, as a group with this language stores them."""
+    return [translate_text(name.source, language) for name in DEFAULT_STAKEHOLDER_NAMES]
 
 
 def open_first_poll_and_invite(ctx: Context, command: CreateGroup) -> Reply | None:

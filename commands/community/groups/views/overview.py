@@ -11,11 +11,10 @@ from bot.contracts.interactions import PlatformInfo, Reply
 from bot.domain.charters import Charter
 from bot.domain.members import GroupProfile, GroupStatus
 from bot.framework.buttons import make_command_menu, make_page_link
-from bot.framework.calls import SELECTED, button_for, select_for, undo_buttons_for
+from bot.framework.calls import SELECTED, button_for, select_for, undo_buttons_for, unparsed
 from bot.i18n import Bold, Code, LazyText, Plural, Text, TimezoneCity, join_and, verbatim_text
-from bot.i18n.catalog import get_native_language_name
-from bot.rendering.phrases import format_charter_title, join_lines
-from bot.rendering.role_labels import format_membership
+from bot.rendering.phrases import format_charter_title, join_lines, join_sentences
+from bot.rendering.role_labels import capitalize_first, format_membership, format_stakeholder
 from commands.action_items.commands import ListActionItems
 from commands.community.account.commands import ShowHelp, ShowInbox
 from commands.community.groups.commands import (
@@ -26,6 +25,7 @@ from commands.community.groups.commands import (
     ManageChannels,
     ShowGroup,
     ShowManageMenu,
+    StartChecklist,
 )
 from commands.community.groups.domain import Checklist
 from commands.community.groups.views import configuration
@@ -100,34 +100,43 @@ def format_closed_notice(group: GroupProfile) -> Text:
 
 
 def render_group_created(
-    group: GroupProfile, platform_info: PlatformInfo, voter_count: int | None, checklist: Checklist | None
+    group: GroupProfile,
+    platform_info: PlatformInfo,
+    voter_count: int | None,
+    checklist: Checklist | None,
+    stakeholders: Sequence[tuple[int, str]],
 ) -> Reply:
-    """Render the reply to creating a group.
+    """Render the reply to creating a group, with its checklist, or a choice among `stakeholders` by id and name.
 
     `voter_count` is the number of eligible voters if membership follows platform roles, and otherwise None.
     """
-    ready = Bold(Text("{group} has been created.", group=group.name))
-    timezone = TimezoneCity(group.timezone)
-    language = get_native_language_name(group.language)
-    buttons = [item.button for item in checklist.items] if checklist else []
-    summary: LazyText = Text("{notice} Anyone in this channel can now join.", notice=ready)
+    sentences: list[LazyText] = [
+        Text("{group} is ready, on {city} time.", group=Bold(group.name), city=TimezoneCity(group.timezone))
+    ]
     if voter_count is not None:
-        summary = Plural("{notice} {n} person can vote.", "{notice} {n} people can vote.", notice=ready, n=voter_count)
+        sentences.append(Plural("{n} person can vote.", "{n} people can vote.", n=voter_count))
+    buttons = []
+    for stakeholder_id, name in stakeholders:
+        answer = partial(StartChecklist, stakeholder=unparsed(str(stakeholder_id)))
+        buttons.append(button_for(format_stakeholder(capitalize_first(name)), answer, group.id))
+    if stakeholders:
+        sentences.append(Text("Whom do you represent?"))
+        buttons.append(button_for(Text("Skip"), StartChecklist, group.id))
+    buttons += undo_buttons_for(CloseGroup, group.id)
     return Reply.from_parts(
-        summary,
-        Text("Time zone: {zone}. Language: {language}.", zone=timezone, language=language),
+        join_sentences(*sentences),
+        render_checklist(checklist, *buttons) if checklist else ButtonRow(buttons),
         *configuration.render_missing_bot_permissions(platform_info),
-        _format_checklist(checklist) if checklist else None,
-        ButtonRow((*buttons, *undo_buttons_for(CloseGroup, group.id))),
     )
 
 
-def _format_checklist(checklist: Checklist) -> LazyText:
+def render_checklist(checklist: Checklist, *more_buttons: Button) -> tuple[Block, ...]:
+    """Render a new group's tasks, with a button for each."""
     lines = [Text("{name} ({note})", name=Bold(Text("Get started")), note=checklist.progress_label)]
     for item in checklist.items:
         task = Text("{label}: {value}", label=Bold(item.title), value=item.description)
         lines.append(Text("✓ {task}", task=task) if item.is_done else Text("○ {task}", task=task))
-    return join_lines(*lines)
+    return Paragraph(join_lines(*lines)), ButtonRow((*(item.button for item in checklist.items), *more_buttons))
 
 
 def render_first_steps(group: GroupProfile, outcome: Reply | None, *, offers_stakeholder_group: bool) -> Reply:

@@ -33,7 +33,7 @@ async def test_rotating_a_role_needs_manage_roles_and_a_higher_role(simulation: 
     higher = simulation.env.guild.create_role("chairs")  # Each new role is the lowest.
     mal = simulation.add_user("mal", can_manage_channels=True)
     lower = simulation.env.guild.create_role("hosts")
-    await mal.run_line("group create Tea rules:majority")
+    await mal.run_line("group create Tea rules:majority stakeholders:none")
     in_channel_only = Overwrite(mal.actor.id, OverwriteType.MEMBER, allow=fake_permissions.MANAGE_ROLES)
     simulation.env.backend.set_overwrite(simulation.channel.id, in_channel_only)
     assert "that you may assign" in (await mal.run_line(ROTATE + lower.mention)).text

@@ -74,7 +74,7 @@ class SlowBot:
         permissions = discord.Permissions(manage_channels=True, pin_messages=True)
         founder_role = guild.create_role("starts", permissions=permissions)
         ana = guild.add_member(self.env.create_user("ana"), roles=[founder_role])
-        assert "Tea has been created." in get_ephemeral_text(await ana.slash(channel, "setup", name="Tea"))
+        assert "is ready" in get_ephemeral_text(await ana.slash(channel, "setup", name="Tea"))
         return channel, ana
 
     def list_error_types(self) -> list[type]:

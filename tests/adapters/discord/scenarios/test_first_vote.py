@@ -6,12 +6,13 @@ from tests.adapters.discord.simulation import Simulation
 from tests.adapters.discord.users import get_text
 
 
-async def test_first_vote_takes_four_clicks(simulation: Simulation) -> None:
+async def test_first_vote_takes_five_clicks(simulation: Simulation) -> None:
     ana = simulation.add_user("ana", can_manage_channels=True)
     ben = simulation.add_user("ben")
     ready = await ana.submit_modal(await ana.run_command("manage"), zone="Nairobi")
-    assert "Time zone: Nairobi." in ready.text
-    poll = await ana.click("New poll", ready.data)
+    assert "on Nairobi time" in ready.text
+    checklist = await ana.click("Government", ready.data)
+    poll = await ana.click("New poll", checklist.data)
     preview = await ana.submit_modal(poll, question="Do we meet on Tuesdays?")
     assert "Posted:" in (await ana.click("Post poll", preview.data)).text
     card = simulation.get_message("Do we meet on Tuesdays?")
@@ -20,6 +21,8 @@ async def test_first_vote_takes_four_clicks(simulation: Simulation) -> None:
     assert simulation.has_message("Turnout: 1 of 1")
 
     asked = await ben.click("No", card)
-    assert "**You are voting no.** Join" in asked.text
-    assert "You voted **no**." in (await ben.click("Join", asked.data)).text, "the vote counts after one more click"
+    assert "**You are voting no.** Which stakeholder group" in asked.text
+    assert "You voted **no**" in (await ben.select_options("Civil society", on=asked.data)).text, (
+        "the vote counts after one more click"
+    )
     assert simulation.has_message("Turnout: 2 of 2")

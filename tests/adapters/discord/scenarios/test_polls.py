@@ -19,7 +19,7 @@ async def test_group_can_be_created_joined_and_polled(simulation: Simulation) ->
         simulation.add_user("cleo"),
     )
     created = await ana.run_command("setup", name="Tea")
-    assert "Tea has been created." in created.text
+    assert "is ready" in created.text
     assert created.data["flags"] & 64
     for person, stakeholder in ((ana, "government"), (ben, "civil society"), (cleo, "private sector")):
         joined = await person.run_command("join", stakeholder=stakeholder)

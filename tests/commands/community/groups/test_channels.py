@@ -59,7 +59,7 @@ async def test_second_group_does_not_inherit_the_timezone_of_the_first(world: Wo
     ana = world.get_actor("ana")
     await ana.send('/group create "Tea" zone:Nairobi')
     created = await ana.send('/group create "Coffee"', "#annex")
-    assert "Time zone: UTC" in created.text
+    assert "UTC" in created.text
 
 
 @pytest.mark.parametrize(
@@ -196,7 +196,7 @@ async def test_forum_and_missing_permission_are_reported(world: World) -> None:
 
 async def test_groups_survive_a_workspace_moving_into_an_organization(world: World) -> None:
     (ana,) = world.get_actors("ana")
-    await ana.send('/group create "Tea" rules:majority')
+    await ana.send('/group create "Tea" rules:majority stakeholders:none')
     await world.app.store.write(lambda tx: tx.replace_workspace_id("console", "local", "everywhere"))
     request = ana.make_request("/join")
     moved_request = replace(
@@ -263,7 +263,7 @@ async def test_results_missed_during_an_outage_are_posted_and_listed(world: Worl
     gateway.failure, gateway.is_repaired = DeliveryFailure.NO_ACCESS, True
     await world.restart()
     ana, ben = world.get_actors("ana", "ben")
-    await ana.send('/group create "Tea" rules:majority', "#annex")
+    await ana.send('/group create "Tea" rules:majority stakeholders:none', "#annex")
     await ben.send("/join", "#annex")
     gateway.is_repaired = False
     for number in range(1, 6):
@@ -292,4 +292,4 @@ async def test_only_personal_commands_work_in_a_channel_without_a_group(world: W
     await ana.send("/group create Coffee", "#coffee")
     await ana.send("/remind me tomorrow to buy sugar", "#random")
     await ana.send("/tasks", "#random", expect="refusal")
-    assert "Wash the cups" in (await ana.click("Tea", "#random")).text
+    assert "Wash the cups" in (await ana.click("Tea")).text

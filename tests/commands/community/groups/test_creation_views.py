@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from syrupy.assertion import SnapshotAssertion
 
-from bot.contracts.interactions import Form
+from adapters.console.users import make_console_channel
+from bot.contracts.interactions import Reply
+from bot.rendering.plain_text import list_numbered_buttons
 from tests.support.chat.notation import format_view
 from tests.support.harness import World
 
 CHANNEL = "#wsis-follow-up"
 
 
-async def test_group_with_stakeholder_groups_is_created_with_two_forms(
+async def test_founder_is_asked_whom_they_represent_and_then_gets_the_checklist(
     world: World, snapshot: SnapshotAssertion
 ) -> None:
     (ana,) = world.get_actors("Ana")
@@ -20,23 +22,21 @@ async def test_group_with_stakeholder_groups_is_created_with_two_forms(
     first = await ana.open_form("/manage", CHANNEL)
     assert format_view(first) == snapshot(name="setup-form")
     assert first.fields[0].value == "Wsis follow up"
-    assert (
-        await ana.submit_form(first, CHANNEL, name="WSIS Follow-up", rules="balanced", expect="refusal")
-    ).error_code is not None
-    second = world.last_response
-    assert isinstance(second, Form)
-    assert format_view(second) == snapshot(name="setup-seats")
-    values = {"stakeholders": "government | civil society | youth", "stakeholders others": "Press, Islands"}
-    await ana.submit_form(second, CHANNEL, **values)
-    assert format_view(world.last_response) == snapshot(name="setup-done")
+    await ana.submit_form(first, CHANNEL, **{field.name: field.value for field in first.fields})
+    assert format_view(world.last_response) == snapshot(name="setup-question")
+    assert isinstance(world.last_response, Reply)
+    government, *_ = list_numbered_buttons(world.last_response.blocks)  # The join card has the same labels.
+    click = world.simulation.users.make_click_request("Ana", government, make_console_channel("Ana", CHANNEL))
+    assert format_view(await world.dispatch(click)) == snapshot(name="setup-done")
     assert format_view(world.get_message("uses this channel to make decisions", CHANNEL)) == snapshot(
         name="join-card-seats"
     )
 
 
-async def test_simple_majority_group_is_created_with_one_form(world: World, snapshot: SnapshotAssertion) -> None:
+async def test_group_with_a_cleared_list_gets_the_checklist_at_once(world: World, snapshot: SnapshotAssertion) -> None:
     (ana,) = world.get_actors("Ana")
     form = await ana.open_form("/manage")
-    await ana.submit_form(form, name="Tea", rules="majority")
+    await ana.submit_form(form, name="Tea", rules="majority", stakeholders="")
+    assert format_view(world.last_response) == snapshot(name="setup-done")
     assert format_view(world.get_message("uses this channel to make decisions")) == snapshot
     assert world.get_message("uses this channel to make decisions").notification_text is not None

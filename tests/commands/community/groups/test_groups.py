@@ -41,8 +41,8 @@ async def send_with_platform_info(
 async def test_command_creates_a_group_with_the_default_stakeholder_groups(world: World) -> None:
     ana = world.get_actor("ana")
     created = await ana.send('/group create "Internet Access WG" zone:Nairobi')
-    assert "Internet Access WG has been created." in created.text
-    assert "Time zone: Nairobi. Language: English." in created.text
+    assert "Internet Access WG is ready" in created.text
+    assert "Nairobi" in created.text
     assert "Internet Access WG uses this channel to make decisions" in created.get_post()
     assert await list_stakeholder_names(world) == DEFAULT_STAKEHOLDERS
     assert (
@@ -53,9 +53,15 @@ async def test_command_creates_a_group_with_the_default_stakeholder_groups(world
     assert "Group created: ana" in audit_log
 
 
-async def test_charter_determines_whether_there_are_stakeholder_groups(world: World) -> None:
+@pytest.mark.parametrize("rules", ["majority", "consent", "balanced"])
+async def test_all_rules_have_the_default_stakeholder_groups(world: World, rules: str) -> None:
+    await world.get_actor("ana").send(f"/group create Tea rules:{rules}")
+    assert await list_stakeholder_names(world) == DEFAULT_STAKEHOLDERS
+
+
+async def test_group_can_have_other_stakeholder_groups_or_none(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
-    await ana.send('/group create "Tea" rules:consent')
+    await ana.send('/group create "Tea" rules:consent stakeholders:none')
     assert await list_stakeholder_names(world) == []
     assert "uses the “Consent” decision rules" in (await ana.send("/group show")).text
     assert "Welcome to Tea." in (await ben.click("Join")).text
@@ -67,7 +73,6 @@ async def test_language_and_timezone_default_to_the_founders_profile(world: Worl
     ana = world.get_actor("ana")
     created = await send_with_platform_info(ana, '/group create "Accès"', timezone="Africa/Dakar", locale="fr-FR")
     assert "Dakar" in created.text
-    assert "français" in created.text
     assert "société civile" in await list_stakeholder_names(world)
     await world.get_actor("ben").send("/member join societe")
 
@@ -77,13 +82,13 @@ async def test_form_asks_for_a_city_if_the_platform_reports_no_timezone(world: W
     request = ana.make_request("/manage")
     form = await world.dispatch(replace(request, platform_info=replace(request.platform_info, timezone="")))
     assert isinstance(form, Form)
-    assert [field.name for field in form.fields] == ["name", "rules", "zone", "quorum"]
+    assert [field.name for field in form.fields] == ["name", "stakeholders", "rules", "zone"]
 
 
 async def test_invalid_input_creates_no_group(world: World) -> None:
     ana = world.get_actor("ana")
     for line, code, expected in [
-        ("/group create", ErrorCode.INCOMPLETE, "Set up this channel"),
+        ("/group create", ErrorCode.INCOMPLETE, "New group"),
         (f"/group create {'x' * 81}", ErrorCode.MALFORMED, "80"),
         ('/group create "\u0301"', ErrorCode.MALFORMED, "letters or numbers"),
         ("/group create Tea zone:CET", ErrorCode.MALFORMED, "CET"),
@@ -270,7 +275,7 @@ async def test_closing_needs_confirmation_and_is_permanent(world: World) -> None
     assert "This cannot be undone." in response.text
     closed = await ana.send('/group close "We are done." confirmed:yes')
     assert closed.get_post() == "Tea WG has been closed. Its records remain available.\nWe are done."
-    assert "Set up this channel" in (await world.get_actor("zoe").send("/manage", expect="prompt")).text
+    assert "New group" in (await world.get_actor("zoe").send("/manage", expect="prompt")).text
     for line in ("/join government", "/group settings zone:Paris", "/member leave"):
         assert (await ana.send(line, expect="refusal")).error_code is ErrorCode.CONFLICT, line
     assert "Closed. The group’s records remain available." in (await ana.send("/group show")).text

@@ -137,7 +137,7 @@ async def test_departed_member_cannot_read_the_group_through_its_channel(world: 
 
 async def test_pending_member_cannot_read_the_group_in_direct_messages(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
-    await ana.send('/group create "Tea" rules:majority')
+    await ana.send('/group create "Tea" rules:majority stakeholders:none')
     await ana.send("/group settings joining:approved")
     await ana.send('/poll "Adopt?"')
     await ben.send("/join")

@@ -21,7 +21,7 @@ async def ana(world: World) -> Actor:
         await world.get_actor(f"n{number}").add_platform_role("@ngo")
     ana = world.get_actor("ana")
     response = await ana.send('/group create "Tea" stakeholders:"@delegates, @ngo"')
-    assert "Tea has been created. 15 people can vote." in response.text, "and she"
+    assert "15 people can vote." in response.text, "and she"
     assert "@delegates and @ngo can vote directly in this channel." in response.get_post()
     return ana
 

@@ -31,7 +31,7 @@ async def test_vote_by_a_non_member_is_cast_after_joining(world: World, snapshot
 
 async def test_pending_secret_vote_is_not_stored(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
-    await ana.send('/group create "Tea" rules:majority')
+    await ana.send('/group create "Tea" rules:majority stakeholders:none')
     await world.get_actor("cat").send("/join")
     await ana.send('/poll "Who?" options:"Fay|Gus" votes:secret')
     assert (await ben.click("Gus", on="P-1", expect="refusal")).text.startswith(
@@ -45,7 +45,7 @@ async def test_pending_secret_vote_is_not_stored(world: World) -> None:
 
 async def test_pending_votes_are_cast_after_approval(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
-    await ana.send('/group create "Tea" rules:majority')
+    await ana.send('/group create "Tea" rules:majority stakeholders:none')
     await ana.send("/group settings joining:approved")
     for question in ("One?", "Two?"):
         await ana.send(f'/poll "{question}" closes:"in 5 days"')
