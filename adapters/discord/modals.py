@@ -9,6 +9,7 @@ from typing import Any, Final, TypeVar
 import discord
 from discord import ui
 
+from adapters.common import long_fields
 from adapters.discord.command_mentions import NO_COMMAND_MENTIONS, CommandMentions
 from adapters.discord.limits import (
     MAX_CHOICE_LENGTH,
@@ -75,13 +76,7 @@ def _format_intro(form: Form, visible_fields: Sequence[FormField], command_menti
         return " ".join(format_text(text, form.locale, markup).split())
 
     lines = [
-        format_markdown(
-            Text(
-                "The text you entered in “{name}” ({count} characters) has been kept.",
-                name=field.label,
-                count=len(field.value),
-            )
-        )
+        format_markdown(long_fields.format_kept_notice(field))
         for field in form.fields
         if field not in visible_fields and field.value
     ]
@@ -116,7 +111,7 @@ def _list_visible_fields(fields: Sequence[FormField]) -> Sequence[FormField]:
 
     A field with an error is always shown, because the user has to correct it.
     """
-    visible_fields = [field for field in fields if len(field.value) <= MAX_TEXT_INPUT_LENGTH or field.error is not None]
+    visible_fields = [field for field in fields if not long_fields.is_kept_without_input(field, MAX_TEXT_INPUT_LENGTH)]
     return visible_fields or fields
 
 
@@ -126,6 +121,7 @@ def _format_label(text: LazyText, locale: UserLocale) -> str:
 
 
 def _render_field(field: FormField, label: str, locale: UserLocale) -> ui.Label[Any]:
+    field = long_fields.fit_to_input(field, MAX_TEXT_INPUT_LENGTH)
     hint = (
         field.error or field.hint or (_DATE_HINT if field.field_type in (FieldType.DATETIME, FieldType.DAY) else None)
     )
@@ -177,10 +173,9 @@ def _render_input(field: FormField, locale: UserLocale) -> ui.Item[Any]:
                 default_values=[discord.Object(user_id) for user_id in user_ids],
             )
         case _:
-            limit = min(field.max_length, MAX_TEXT_INPUT_LENGTH)
-            value = _format_date_value(field, locale) if field.initial_datetime is not None else field.value[:limit]
+            value = _format_date_value(field, locale) if field.initial_datetime is not None else field.value
             style = discord.TextStyle.paragraph if field.field_type is FieldType.LONG_TEXT else discord.TextStyle.short
-            return ui.TextInput(**common, style=style, max_length=limit, default=value or None)
+            return ui.TextInput(**common, style=style, max_length=field.max_length, default=value or None)
 
 
 def _format_date_value(field: FormField, locale: UserLocale) -> str:

@@ -12,6 +12,7 @@ from datetime import UTC, datetime
 from functools import partial
 from typing import Any, Self
 
+from adapters.common import long_fields
 from adapters.common.previews import (
     PREVIEW_NOTICE,
     convert_choices_to_menu,
@@ -252,14 +253,9 @@ def render_loading_modal(locale: UserLocale, origin: ModalOrigin) -> Json:
 
 
 def _render_input(field: FormField, locale: UserLocale, *, is_redrawn: bool) -> list[Json]:
-    if limits.MAX_INPUT_LENGTH < len(field.value) <= field.max_length and field.error is None:
-        # The value is too long for a Slack input, so it stays in the draft.
-        notice = Text(
-            "The text you entered in “{name}” ({count} characters) has been kept.",
-            name=field.label,
-            count=len(field.value),
-        )
-        return list(split_into_section_blocks(format_mrkdwn(notice, locale)))
+    if long_fields.is_kept_without_input(field, limits.MAX_INPUT_LENGTH):
+        return list(split_into_section_blocks(format_mrkdwn(long_fields.format_kept_notice(field), locale)))
+    field = long_fields.fit_to_input(field, limits.MAX_INPUT_LENGTH)
     block: Json = {
         "type": "input",
         "block_id": field.name,
@@ -319,12 +315,11 @@ def _render_element(field: FormField, locale: UserLocale) -> Json:
         case FieldType.PEOPLE if users or not field.value:
             return {"type": "multi_users_select", **_initial_value("users", users)}
         case _:
-            max_length = min(field.max_length, limits.MAX_INPUT_LENGTH)
             return {
                 "type": "plain_text_input",
                 "multiline": field.field_type is FieldType.LONG_TEXT,
-                "max_length": max_length,
-                **_initial_value("value", truncate_text(field.value, max_length)),
+                "max_length": field.max_length,
+                **_initial_value("value", field.value),
             }
 
 

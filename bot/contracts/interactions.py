@@ -528,6 +528,8 @@ class FormField:
     """For a recurrence, the user's time zone if a time of day would otherwise be read in another."""
     count_at_night: Callable[[datetime], int] | None = None
     """For meeting times, returns the number of voters for whom an instant is at night."""
+    browser_url: str | None = None
+    """The page on which a value can be edited that is too long for a chat's form."""
 
 
 def list_param_names_of_field(field: str) -> tuple[str, ...]:

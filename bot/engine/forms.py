@@ -50,6 +50,7 @@ from bot.i18n import Code, LazyText, Text, verbatim_text
 from bot.parse.resolver import resolve_arguments
 from bot.parse.values import DEFAULT_CHOICE_KEYWORD, convert_arguments, is_clearing
 from bot.ports.store import T
+from bot.rendering.truncation import truncate_text
 
 _MAX_QUOTED_LENGTH: Final = 100
 _MAX_PEOPLE_IN_WEB_MENU: Final = 2000
@@ -271,6 +272,10 @@ class _FormBuilder(Generic[T]):
         param_type = param.type
         field = self._make_text_field(params)
         match param_type:
+            case TextParam() if self.ctx.request.source is RequestSource.SHORTCUT and not self.is_page:
+                # A chat message only suggests the line, and its permalink leads to the rest.
+                excerpt = truncate_text(field.value, param_type.max_length)
+                return replace(field, value=excerpt, max_length=param_type.max_length)
             case TextParam() | CustomParam():
                 return replace(field, max_length=param_type.max_length)
             case LongTextParam():

@@ -47,7 +47,12 @@ class TextVersions:
         return digest in self.ballot_digests
 
     def after_edit(self, ballot_digest: str, button_digest: str, *, keeps_votes: bool) -> TextVersions:
-        """Return the digests after an edit, given those of the new texts."""
+        """Return the digests after an edit, given those of the new texts.
+
+        Each ballot digest covers the one before it, so a ballot that has stopped counting never counts again.
+        """
+        if self.ballot_digests:
+            ballot_digest = compute_digest(ballot_digest, self.ballot_digest)
         if not keeps_votes:
             return TextVersions((ballot_digest,), (button_digest,))
         return TextVersions(

@@ -45,8 +45,6 @@ _AUTHOR_COOKIE_SUFFIX = "-wrote"
 _OIDC_COOKIE_SUFFIX = "-oidc"
 _AUTHOR_COOKIE_SECONDS = 3600
 _MAX_FIELDS: Final = 200
-_MAX_FIELD_BYTES: Final = 3 * 64 * 1024
-"""Limit for one percent-encoded field, which takes up to three bytes for each byte of text."""
 _INVALID_ENCODING: Final = re.compile(rb"%(?![0-9A-Fa-f]{2})|[\x00- ]")
 """Malformed escapes and raw control characters, which browsers never send in a form."""
 
@@ -66,10 +64,6 @@ class FormSubmission:
     def get_field_value(self, name: str) -> str:
         """Return the first value of a field without surrounding whitespace, or "" if it is absent."""
         return next((value.strip() for field, value in self.fields if field == name), "")
-
-
-class FieldTooLongError(BadSignatureError):
-    """A form field exceeds the size limit."""
 
 
 def is_same_origin(headers: Mapping[str, str]) -> bool:
@@ -106,7 +100,6 @@ def parse_form_fields(http_request: Request) -> tuple[tuple[str, str], ...]:
 
     Raises:
         BadSignatureError: The request is cross-origin or malformed, or has too many fields.
-        FieldTooLongError: A field exceeds the size limit.
     """
     try:
         return tuple((_unquote_field(name), _unquote_field(value)) for name, value in _split_fields(http_request))
@@ -118,8 +111,6 @@ def _split_fields(http_request: Request) -> list[tuple[bytes, bytes]]:
     pieces = get_body(http_request).split(b"&", _MAX_FIELDS)
     if len(pieces) > _MAX_FIELDS or not is_same_origin(http_request.headers):
         raise BadSignatureError
-    if max(map(len, pieces)) > _MAX_FIELD_BYTES:
-        raise FieldTooLongError
     return [piece.partition(b"=")[::2] for piece in pieces]
 
 
@@ -283,7 +274,6 @@ class SessionCookies:
 
         Raises:
             BadSignatureError: The form does not come from a page that was served to this user.
-            FieldTooLongError: A field exceeds the size limit.
             LinkExpiredError: The page has expired, or its link has been revoked.
         """
         received_at = self._get_timestamp()

@@ -12,7 +12,7 @@ from fastapi import Depends
 from adapters.common.html.renderer import EMPTY_HTML, Html
 from adapters.common.http import get_query
 from adapters.common.links.claims import PageClaims, SessionClaims
-from adapters.common.links.sessions import FieldTooLongError, FormSubmission, parse_form_fields
+from adapters.common.links.sessions import FormSubmission, parse_form_fields
 from adapters.common.links.signing import BadSignatureError, LinkExpiredError
 from adapters.web.dependencies import QUEUE_VISITORS, MemberDep, ReaderDep, SessionDep, SiteDep, make_csrf_check
 from adapters.web.routing import create_page_router, make_redirect, negotiate_locale
@@ -116,14 +116,10 @@ async def show_command_form(
 async def _render_refusal(
     site: WebSite, http_request: fastapi.Request, session: SessionClaims | None, error: Exception
 ) -> fastapi.Response:
-    """Explain that a submission has expired, is too long or is forged."""
+    """Explain that a submission has expired or is forged."""
     match error:
         case LinkExpiredError(claims=PageClaims() as page):
             return await _render_expired_page(site, page, http_request, session)
-        case FieldTooLongError():
-            locale = negotiate_locale(http_request.headers)
-            advice = Text("Please go back and shorten your text.")
-            return site.layout.render_message(locale, Text("Your text is too long."), advice, status=413)
         case _:
             footer = _render_submitted_text(http_request)
             return site.sign_in.render_page(http_request, Text("Request a sign-in link"), status=403, footer=footer)

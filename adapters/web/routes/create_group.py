@@ -18,7 +18,7 @@ from adapters.common.html.renderer import Html, HtmlRenderer, render_hidden_inpu
 from adapters.common.http import get_query
 from adapters.common.links.claims import GroupCreationGrant, LinkClaims, PageClaims, SessionClaims
 from adapters.common.links.group_creation import GroupCreationPolicy
-from adapters.common.links.sessions import FieldTooLongError, FormSubmission, parse_form_fields
+from adapters.common.links.sessions import FormSubmission, parse_form_fields
 from adapters.common.links.signing import BadSignatureError, LinkExpiredError
 from adapters.web.dependencies import QUEUE_VISITORS, SessionDep, SiteDep, make_csrf_check
 from adapters.web.routes.guides import SERVER_SETUP_GUIDE_URL_PATH
@@ -28,8 +28,10 @@ from adapters.web.routing import (
     negotiate_locale,
 )
 from adapters.web.services.requests import make_page_claims, make_request
+from adapters.web.services.responses import MAX_VISITOR_NAME_LENGTH
 from adapters.web.services.sign_in import LinkEmailTexts
 from adapters.web.services.site import WebSite
+from adapters.web.services.submissions import omit_oversized, restore_oversized
 from adapters.web.views.forms import (
     add_form_errors,
     parse_submission,
@@ -44,12 +46,13 @@ from bot.contracts.interactions import Form, FormField, Reply, Request, RequestS
 from bot.engine.dry_run import handle_dry_run
 from bot.errors import FieldError
 from bot.i18n import LazyText, Link, Plural, Text
+from bot.parse.values import MAX_FIELD_LENGTH, format_too_long
 from bot.system import generate_key
 
 CREATOR_NAME_FIELD = "own_name"
 CREATOR_EMAIL_FIELD = "own_mail"
 _IDENTITY_FIELDS: Final = (
-    FormField(CREATOR_NAME_FIELD, Text("Your name"), required=True, max_length=80),
+    FormField(CREATOR_NAME_FIELD, Text("Your name"), required=True, max_length=MAX_VISITOR_NAME_LENGTH),
     FormField(
         CREATOR_EMAIL_FIELD,
         Text("Your email address"),
@@ -93,9 +96,6 @@ async def _render_refusal(
     match error:
         case LinkExpiredError(claims=PageClaims() as page):
             return await _render_expired_form(site, page, http_request, session)
-        case FieldTooLongError():
-            title = Text("Your list of people to invite is too long. Please paste it in smaller batches.")
-            return site.sign_in.render_page(http_request, title, status=413)
         case _:
             return make_redirect("/start")
 
@@ -117,14 +117,14 @@ async def submit_form(site: SiteDep, http_request: fastapi.Request, submission: 
         return make_redirect("/start")
     if claims.group_creation is None:
         return await _render_forbidden(site, http_request)
-    if submission.get_field_value("do") == "change":
+    if submission.get_field_value("do") == "change" or any(len(value) > MAX_FIELD_LENGTH for value in values.values()):
         return await _render_form(site, claims, http_request, values)
     identity = {name: values.pop(name, "").strip() for name in (CREATOR_NAME_FIELD, CREATOR_EMAIL_FIELD)}
     if not claims.user_key:
         claims = replace(
             claims,
             user_key=generate_key(),
-            visitor_name=identity[CREATOR_NAME_FIELD][:80],
+            visitor_name=identity[CREATOR_NAME_FIELD],
             unconfirmed_email=identity[CREATOR_EMAIL_FIELD],
         )
     errors = () if submission.page_claims.user_key else _validate_identity(identity)
@@ -254,18 +254,21 @@ async def _render_form(
         for name, value in values.items()
         if name in site.engine.signatures[CREATE_GROUP_PATH].params_by_name
     }
-    form = await site.engine.open_form(_make_request(claims, http_request, arguments), save_draft=False)
+    request = omit_oversized(_make_request(claims, http_request, arguments))
+    form = await site.engine.open_form(request, save_draft=False)
     if not isinstance(form, Form):
         return _make_response(site, HtmlRenderer(locale=form.locale).render_page(form.blocks), form.locale, 403)
     if not claims.user_key:
         identity_fields = (replace(field, value=values.get(field.name, "")) for field in _IDENTITY_FIELDS)
         form = replace(form, fields=(*form.fields, *identity_fields))
-    form = add_form_errors(form, errors)
+    form = restore_oversized(add_form_errors(form, errors), values)
     field_names = {field.name for field in form.fields}
     hidden_values = {f"f-{name}": value for name, value in arguments.items() if name not in field_names}
     hidden = Html(render_hidden_inputs(once=site.links.make_form_token(claims)) + render_hidden_inputs(**hidden_values))
     renderer = HtmlRenderer(locale=form.locale, hidden_inputs=hidden)
-    return _make_response(site, render_html_form(form, renderer, action="/start"), form.locale, 409 if errors else 200)
+    return _make_response(
+        site, render_html_form(form, renderer, action="/start"), form.locale, 409 if form.field_errors else 200
+    )
 
 
 def _render_preview(
@@ -303,6 +306,8 @@ def _validate_identity(identity: Mapping[str, str]) -> tuple[FieldError, ...]:
     errors = (
         () if identity[CREATOR_NAME_FIELD] else (FieldError(CREATOR_NAME_FIELD, Text("Please complete this field.")),)
     )
+    if (length := len(identity[CREATOR_NAME_FIELD])) > MAX_VISITOR_NAME_LENGTH:
+        errors = (FieldError(CREATOR_NAME_FIELD, format_too_long(length, MAX_VISITOR_NAME_LENGTH)),)
     try:
         parse_email_address(identity[CREATOR_EMAIL_FIELD])
     except ValueError:

@@ -62,13 +62,14 @@ _HTTP_STATUS: Final = {
     ErrorCode.BUSY: 503,
 }
 """All other command errors get status 409."""
+MAX_VISITOR_NAME_LENGTH: Final = 80
 IDENTITY_FIELDS: Final = (
     FormField(
         "own_name",
         Text("Your name"),
         required=True,
         hint=Text("Your name and stakeholder group will appear on the public member list."),
-        max_length=80,
+        max_length=MAX_VISITOR_NAME_LENGTH,
     ),
     FormField("own_mail", Text("Your email address"), required=True, max_length=254),
 )

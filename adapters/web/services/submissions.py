@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
 from datetime import timedelta
 from functools import partial
@@ -22,7 +23,7 @@ from adapters.web.routing import (
     with_status,
 )
 from adapters.web.services.requests import make_page_claims, make_request
-from adapters.web.services.responses import IDENTITY_FIELDS, SIGN_IN_REDIRECT_FIELD_NAME
+from adapters.web.services.responses import IDENTITY_FIELDS, MAX_VISITOR_NAME_LENGTH, SIGN_IN_REDIRECT_FIELD_NAME
 from adapters.web.services.sign_in import CONTRIBUTION_EMAIL_TEXTS, JOIN_EMAIL_TEXTS
 from adapters.web.services.site import WebSite
 from adapters.web.views.command_labels import is_command_open_to_visitors, is_join_command
@@ -38,6 +39,7 @@ from bot.errors import ErrorCode, FieldError
 from bot.framework.buttons import CANCEL_CONFIRMATION_PATH, CONTINUE_DRAFT_PATH, EDIT_DRAFT_PATH
 from bot.framework.signature import SKIP_CONFIRMATION_PARAM
 from bot.i18n import LazyText, Text
+from bot.parse.values import MAX_FIELD_LENGTH, convert_arguments, format_too_long
 from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE
 from bot.rendering.plain_text import list_numbered_buttons
 from bot.rendering.reply_json import deserialize_reply
@@ -319,6 +321,11 @@ async def send_confirmation_link(
     async def show_error(message: LazyText, field: str = "own_mail") -> fastapi.Response:
         return await render_form_error(site, request, claims, FieldError(field, message))
 
+    if len(name) > MAX_VISITOR_NAME_LENGTH:
+        return await show_error(format_too_long(len(name), MAX_VISITOR_NAME_LENGTH), "own_name")
+    for error in convert_arguments(signature, arguments)[2]:
+        if error.field in signature.params_by_name:  # After the email, it would be too late to correct it.
+            return await show_error(error.text, error.field)
     if sum(map(len, arguments.values())) > _MAX_LINK_ARGUMENTS_LENGTH:
         return with_status(await show_error(Text("Your text is too long. The limit is 4,000 characters."), ""), 413)
     link_claims = LinkClaims(
@@ -326,7 +333,7 @@ async def send_confirmation_link(
         request.path,
         arguments,
         claims.group_slug,
-        visitor_name=name[:80],
+        visitor_name=name,
     )
     texts = JOIN_EMAIL_TEXTS if is_join_command(signature) else CONTRIBUTION_EMAIL_TEXTS
     page = await site.sign_in.send_link_email(address, link_claims, http_request, texts, show_error)
@@ -338,7 +345,7 @@ async def send_confirmation_link(
 async def render_form_error(site: WebSite, request: Request, claims: PageClaims, error: FieldError) -> fastapi.Response:
     """Show a submitted form again, with its values and an error."""
     identity_names = {field.name for field in IDENTITY_FIELDS}
-    arguments = {name: value for name, value in request.arguments.items() if name not in identity_names}
+    arguments = {name: value for name, value in omit_oversized(request).arguments.items() if name not in identity_names}
     form = await site.responses.load_form(claims, replace(request, arguments=arguments))
     if isinstance(form, Form):
         form = add_form_errors(form.with_initial_values(request.arguments), (error,))
@@ -359,6 +366,11 @@ def is_read_only(site: WebSite, path: str) -> bool:
 
 async def call_engine(site: WebSite, request: Request, claims: PageClaims) -> Response:
     """Pass a request to the engine. An invalid or incomplete form is returned with its errors."""
+    readable = omit_oversized(request)
+    if readable.arguments != request.arguments:
+        form = await site.engine.refresh_form(readable, save_draft=True)
+        if isinstance(form, Form) and (restored := restore_oversized(form, request.arguments)) != form:
+            return restored
     is_query = is_read_only(site, request.path)
     if is_query:
         request = replace(
@@ -383,6 +395,23 @@ async def call_engine(site: WebSite, request: Request, claims: PageClaims) -> Re
 def _has_entity_page(site: WebSite, path: str) -> bool:
     signature = site.engine.signatures.get(path)
     return signature is not None and any(page.endswith("-") for page in signature.command.list_page_paths())
+
+
+def omit_oversized(request: Request) -> Request:
+    """Return a request without the values that are too long for the engine to read or to save in a draft."""
+    return replace(
+        request, arguments={name: value for name, value in request.arguments.items() if len(value) <= MAX_FIELD_LENGTH}
+    )
+
+
+def restore_oversized(form: Form, values: Mapping[str, str]) -> Form:
+    """Put the values that `omit_oversized` has left out back into their fields, each with an error."""
+    for field in form.fields:
+        value = values.get(field.name, "")
+        if len(value) > MAX_FIELD_LENGTH:
+            error = FieldError(field.name, format_too_long(len(value), field.max_length))
+            form = add_form_errors(form.update_field(field.name, value=value), (*form.field_errors, error))
+    return form
 
 
 async def _reopen_form(site: WebSite, reply: Reply, request: Request) -> Response:

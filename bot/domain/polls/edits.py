@@ -23,4 +23,6 @@ class PollEdit:
     hidden_option: str | None = None
     """The removed option whose wording was hidden."""
     restores_earlier_text: bool = False
-    """Whether the edit restored an earlier text, so that the votes on that text count again."""
+    """Whether the votes on an earlier text count again. Only edits made by Convenor 0.1.0 have it."""
+    uses_extension: bool = False
+    """Whether it is one of the limited number of edits that can move a poll's deadline."""

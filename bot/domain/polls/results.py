@@ -33,6 +33,8 @@ class ObjectionCounts:
     open: int = 0
     resolved: int = 0
     overruled: int = 0
+    resolved_before_edit: int = 0
+    """How many of the resolved ones were resolved for an earlier version of the text."""
 
 
 @frozen

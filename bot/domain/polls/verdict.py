@@ -95,6 +95,8 @@ class Verdict:
     blocking_count: int = 0
     resolved_objection_count: int = 0
     """The number of resolved objections."""
+    resolved_before_edit_count: int = 0
+    """How many of those were resolved for an earlier version of the text."""
     overruled_objection_count: int = 0
     voting_group_count: int = 0
     failing_group_names: tuple[str, ...] = ()

@@ -17,7 +17,7 @@ from commands.governance.objections.handlers import objections as objection_hand
 from commands.governance.objections.selectors.objections import get_objection, suggest_objections
 from commands.governance.objections.services import amendments, mailing_lists
 from commands.governance.objections.views import cards
-from commands.polls.domain.events import BindingPollEnded, MailingListCommentReceived, VoteChanged
+from commands.polls.domain.events import BindingPollEnded, MailingListCommentReceived, PollReworded, VoteChanged
 from storage.audit_kinds import CommentAudit, ObjectionAudit
 from storage.objections import objections
 from storage.polls import polls
@@ -58,6 +58,7 @@ feature = Feature[UnitOfWork](
         listen_for(MailingListCommentReceived, mailing_lists.add_emailed_comment),
         listen_for(BindingPollEnded, amendments.apply_amendment_vote_result),
         listen_for(VoteChanged, listeners.sync_objection_with_vote),
+        listen_for(PollReworded, listeners.notify_former_objectors),
         listen_for(MembersRemoved, listeners.void_ineligible_members_objections),
     ),
     hooks=(

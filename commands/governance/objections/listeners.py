@@ -1,4 +1,4 @@
-"""Listeners that keep objections in step with votes and memberships."""
+"""Listeners that keep objections in step with votes, edits and memberships."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ from bot.rendering.phrases import format_participant
 from commands.common.context import Context
 from commands.governance.objections.commands import UNRESOLVED_STATUSES
 from commands.governance.objections.domain import Submission
-from commands.governance.objections.services import anonymous, raising, settling
+from commands.governance.objections.services import anonymous, raising, responding, settling
 from commands.governance.objections.views import confirmations
-from commands.polls.domain.events import VoteChanged
+from commands.polls.domain.events import PollReworded, VoteChanged
 from storage.engine import outbox
 from storage.objections import objections
 from storage.objections.objections import ObjectionKind, ObjectionStatus
@@ -43,6 +43,13 @@ def sync_objection_with_vote(ctx: Context, event: VoteChanged) -> LazyText | Non
     objection = objection or raising.make_objection(ctx, poll, participant, ObjectionKind.OBJECTION)
     raising.publish_objection(ctx, poll, objection, submission)
     return confirmations.format_objection_posted(reason, raising.describe_response_request(ctx, poll, participant))
+
+
+def notify_former_objectors(ctx: Context, event: PollReworded) -> None:
+    """Tell those whose objection was resolved that the text has changed."""
+    for objection in objections.list_for_poll(ctx.tx, event.poll.id):
+        if objection.state == ObjectionStatus.RESOLVED:
+            responding.notify_author(ctx, objection)
 
 
 def void_ineligible_members_objections(ctx: Context, event: MembersRemoved) -> None:

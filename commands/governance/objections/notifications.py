@@ -15,6 +15,7 @@ from commands.common.context import Context
 from commands.governance.objections import permissions
 from commands.governance.objections.selectors.objections import find_author_participant_number
 from commands.governance.objections.views import cards, discussion, public_comments
+from commands.polls.selectors import versions
 from storage import audit
 from storage.account import change_notices
 from storage.audit_kinds import PollAudit
@@ -63,8 +64,8 @@ def list_unanswered_objection_inbox_items(ctx: Context) -> Iterable[InboxItem]:
 def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     """Yield the caller's inbox items about objections and comments that have been dealt with.
 
-    These are responses and rulings on their own objections, edits that they promised, and the end of
-    objections that they supported.
+    These are responses and rulings on their own objections, edits since they resolved one, edits that they
+    promised, and the end of objections that they supported.
     """
     tx = ctx.tx
     person_id = ctx.person_id
@@ -75,8 +76,7 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             else cards.render_resolve_or_maintain_prompt(objection)
         )
     for objection in objections.list_anonymous_answered(tx, person_id, ctx.inbox_limit):
-        membership = memberships.find_latest_for_person(tx, objection.group_id, person_id)
-        if membership is not None and find_author_participant_number(ctx, objection) == membership.participant_number:
+        if _is_author(ctx, objection):
             item = (
                 cards.render_resolve_or_maintain_prompt(objection)
                 if objection.state == ObjectionStatus.ANSWERED
@@ -87,6 +87,9 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         cards.render_overruled_notice,
         objections.list_by_author(tx, person_id, ObjectionStatus.OVERRULED, ctx.inbox_limit),
     )
+    for objection in objections.list_resolved_own_or_anonymous(tx, person_id, MAX_OBJECTIONS_READ):
+        if _is_author(ctx, objection) and (amendment := versions.find_change_since_resolution(tx, objection)):
+            yield cards.render_changed_text_notice(objection, amendment)
     for objection in objections.list_resolved_by(tx, person_id, ResponseDisposition.CHANGES, ctx.inbox_limit):
         assert objection.response_seq is not None, "the caller has responded"
         edited = audit.find_latest_of_kind(tx, objection.group_id, objection.poll.short_id, PollAudit.EDITED)
@@ -96,6 +99,11 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         cards.render_objection_ended_notice_for_supporter,
         objections.list_settled_for_supporter(tx, person_id, ctx.inbox_limit),
     )
+
+
+def _is_author(ctx: Context, objection: Objection) -> bool:
+    membership = memberships.find_latest_for_person(ctx.tx, objection.group_id, ctx.person_id)
+    return membership is not None and find_author_participant_number(ctx, objection) == membership.participant_number
 
 
 def list_discussion_inbox_items(ctx: Context) -> Iterable[InboxItem]:

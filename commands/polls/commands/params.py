@@ -15,11 +15,11 @@ from bot.framework.params import (
     ValueSyntax,
 )
 from bot.i18n import Code, Text, join_or
+from commands.polls.domain.item_lists import MAX_BACKGROUND_LENGTH
 from commands.polls.domain.threshold_input import parse_quorum_input
 from storage.polls.polls import Poll
 
 MAX_QUESTION_LENGTH = 300
-MAX_BACKGROUND_LENGTH = 4000
 MAX_OPTIONS = 25
 MAX_OPTION_LENGTH = 100
 MAX_LINK_LENGTH = 500

@@ -11,6 +11,7 @@ from datetime import datetime
 from bot.blocks import Block, Button, ListItem
 from bot.dates.series import Series
 from bot.frozen import frozen
+from bot.i18n import LazyText
 from bot.ids import ParticipantNumber
 from commands.common.delivery.forecast import Forecast
 from commands.polls.domain.details import PollDetails
@@ -65,15 +66,23 @@ class EditConflict:
 
 
 @frozen(kw_only=True)
+class EditTooLate:
+    """An edit was refused, because voters would need more time and the deadline cannot move."""
+
+    reason: LazyText
+    draft_key: str
+    new_poll_draft_key: str
+
+
+@frozen(kw_only=True)
 class EditPreview:
     """An edit of a poll with votes awaits its author's confirmation."""
 
     poll: Poll
     wording: Wording
     invalidated_count: int
-    restored_count: int
     open_objection_count: int
-    closes_at: datetime
+    new_closes_at: datetime | None
     forecast: Forecast
     is_correction: bool
     """Whether it qualifies as a spelling correction."""
@@ -94,8 +103,8 @@ class PollEdited:
     """A poll's texts or rules have changed."""
 
     poll: Poll
-    is_correction: bool
-    """Whether only the spelling changed, so that the votes were kept."""
+    new_closes_at: datetime | None
+    """The deadline, if the edit has moved it."""
     voters: AffectedVoters | None
     withdrawn_statements: Sequence[Block]
     """What other features say about statements that applied only to the old wording."""

@@ -48,6 +48,13 @@ class MailingListCommentReceived(Event):
 
 
 @frozen
+class PollReworded(Event):
+    """A poll or an item has been edited."""
+
+    poll: Poll
+
+
+@frozen
 class VoteChanged(Event):
     """A vote was cast, changed or removed in a way that may raise or withdraw an objection."""
 

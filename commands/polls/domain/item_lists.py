@@ -19,7 +19,8 @@ MAX_ITEMS: Final = 100
 """The most items in one multipart poll."""
 MAX_ITEM_TITLE_LENGTH: Final = 200
 """In characters. A longer title is truncated and kept in full in the item's text."""
-MAX_ITEM_TEXT_LENGTH: Final = 4000
+MAX_BACKGROUND_LENGTH: Final = 20_000
+"""The characters in the text of a proposal or of one item."""
 """In characters."""
 
 _NUMBER: Final = r"[0-9]{1,3}(?:\.[0-9]{1,3}){0,3}"
@@ -78,7 +79,7 @@ def parse_poll_items(text: str) -> tuple[ItemText, ...]:
     number, occurrences = Counter(item.number for item in items).most_common(1)[0]
     if occurrences > 1:
         raise InvalidItemListError(ItemListErrorCode.DUPLICATE_NUMBER, number)
-    if oversized := next((item for item in items if len(item.text) > MAX_ITEM_TEXT_LENGTH), None):
+    if oversized := next((item for item in items if len(item.text) > MAX_BACKGROUND_LENGTH), None):
         raise InvalidItemListError(ItemListErrorCode.TOO_LONG, oversized.number)
     return items
 

@@ -9,9 +9,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from difflib import SequenceMatcher
 from typing import Final
 from unicodedata import combining, east_asian_width, normalize
+
+from commands.polls.domain.differences import BoundedMatcher
 
 _WORD: Final = re.compile(r"-?\d+(?:[.,:]\d+)*|[^\W\d]+|[^\w\s.,;:!?'\"‘’“”«»()\-–—¿¡，。？！、،؟]")
 """A number, a word, or a symbol such as % or €. Punctuation does not match."""
@@ -25,6 +26,8 @@ _TWO_TYPOS_LENGTH: Final = 7
 """The word length from which two typos are allowed."""
 _MAX_WORD_LENGTH: Final = 60
 """Longer strings are not words, and are slow to compare."""
+_MAX_TYPOS: Final = 60
+"""A text with more changed words counts as rewritten, without comparing each of them."""
 
 
 def find_spelling_corrections(before: str, after: str) -> list[tuple[str, str]] | None:
@@ -39,13 +42,15 @@ def find_spelling_corrections(before: str, after: str) -> list[tuple[str, str]] 
         same_symbols = [word for word in old if not word.isalpha()] == [word for word in new if not word.isalpha()]
         if not same_symbols or _strip_case_and_accents("".join(old)) != _strip_case_and_accents("".join(new)):
             return None
-        changes = SequenceMatcher(a=old, b=new, autojunk=False).get_opcodes()
+        changes = BoundedMatcher(old, new).get_opcodes()
         return [(" ".join(old[a:b]), " ".join(new[c:d])) for operation, a, b, c, d in changes if operation != "equal"]
     pairs = [
         (old_word, new_word)
         for old_word, new_word in zip(old, new, strict=True)
         if old_word.casefold() != new_word.casefold()
     ]
+    if len(pairs) > _MAX_TYPOS:
+        return None
     return (
         pairs
         if all(

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from difflib import SequenceMatcher
 from functools import lru_cache
 from typing import Any, Literal, NamedTuple
 
 from bot.frozen import frozen
+from commands.polls.domain.differences import BoundedMatcher
 from storage.polls.poll_changes import PollChange
 from storage.polls.polls import Poll
 
@@ -17,6 +17,8 @@ MAX_SEGMENTS = 60
 """A text with more scattered changes is easier to read as a whole, before and after."""
 CONTEXT_WORDS = 8
 """How many unchanged words are shown on each side of a change."""
+_WORD = re.compile(r"[^\s。，、；！？]*[。，、；！？]|\S+|\n")
+"""A word or a line break. Chinese and Japanese have no spaces, so they are compared by clause."""
 
 
 @frozen
@@ -56,7 +58,7 @@ class Version:
 
 @frozen
 class Amendment:
-    """All that has changed since somebody cast a vote that no longer counts."""
+    """All that has changed since somebody cast a vote that no longer counts, or resolved their objection."""
 
     passages: tuple[Passage, ...]
     edits: tuple[PollChange, ...]
@@ -117,8 +119,8 @@ def compare_texts(old: str, new: str) -> tuple[Passage, ...]:
 
 
 def _compare_words(old: str, new: str) -> Iterator[Segment]:
-    before, after = (re.findall(r"\S+|\n", text) for text in (old, new))
-    for tag, old_start, old_end, new_start, new_end in SequenceMatcher(None, before, after).get_opcodes():
+    before, after = map(_WORD.findall, (old, new))
+    for tag, old_start, old_end, new_start, new_end in BoundedMatcher(before, after).get_opcodes():
         yield Segment("kept" if tag == "equal" else "deleted", " ".join(before[old_start:old_end]))
         if tag != "equal":
             yield Segment("inserted", " ".join(after[new_start:new_end]))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any
+from urllib.parse import urlencode
 
 from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
 from bot.domain.members import Role
@@ -37,6 +38,9 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
         return form
     form = _add_version(form, arguments.get("version") or poll.version_number)
     form = form.update_field("reason", label=Text("Note to voters"))
+    if ctx.web_links:
+        query = urlencode({"group": ctx.group.name, "poll": poll.short_id})
+        form = form.update_field("text", browser_url=f"{ctx.web_links.url}/ask/poll.edit?{query}")
     can_set_limit = poll.method == VotingMethod.APPROVAL and not vote_invalidation.has_votes_or_signatures(ctx.tx, poll)
     if can_set_limit and all(field.name != "max" for field in form.fields):
         # Without votes, a spelling correction is like any other edit, so its checkbox makes room.

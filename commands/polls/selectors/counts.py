@@ -24,6 +24,7 @@ from commands.polls.domain.counting.totals import count_rankings
 from commands.polls.domain.counting.verdict import count_poll, list_implied_votes
 from commands.polls.domain.disclosure import disclose_to_members, disclose_turnout_to_public
 from commands.polls.domain.time_slots import AvailabilityResponse, suggest_meeting_time
+from commands.polls.selectors import versions
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.selectors.quorum import count_quorum_exclusions
 from commands.polls.selectors.reach import find_roll_reach, list_groups_preventing_decision
@@ -79,6 +80,7 @@ def compute_result(
         len(objection_summary.open_short_ids),
         objection_summary.resolved_count,
         len(objection_summary.overruled_short_ids),
+        sum(bool(versions.find_change_since_resolution(tx, objection)) for objection in objection_summary.objections),
     )
     exclusions = (
         count_quorum_exclusions(tx, poll, objection_summary)

@@ -12,17 +12,22 @@ from commands.common.context import Context
 from commands.polls.domain.details import is_informal
 from commands.polls.domain.versions import (
     Amendment,
+    Passage,
     Version,
     Wording,
     compare_since,
     list_rewordings,
     supports_keeping_votes,
 )
-from storage.polls import poll_changes
+from storage import audit
+from storage.audit_kinds import ObjectionAudit
+from storage.objections.objections import Objection, ObjectionStatus
+from storage.polls import poll_changes, polls
 from storage.polls.poll_changes import PollChange
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus
 from storage.polls.voters import Voter
+from storage.session import UnitOfWork
 
 MAX_VERSIONS_LISTED = 20
 
@@ -58,6 +63,27 @@ def find_amendment(ctx: Context, poll: Poll, voter: Voter | None) -> Amendment |
     # An objection stays open by itself, and a hidden choice is empty.
     can_keep = supports_keeping_votes(poll) and not has_other_options and voter.choice not in ("", OBJECT)
     return Amendment(compare_since(poll, changes), tuple(list_rewordings(poll, changes)), can_keep)
+
+
+def find_change_since_resolution(tx: UnitOfWork, objection: Objection) -> Amendment | None:
+    """Return how a text has changed since an objection to it was resolved, or None. An item includes its heading."""
+    if objection.state != ObjectionStatus.RESOLVED:
+        return None
+    poll = objection.poll
+    parts = [polls.get_parent_poll(tx, poll), poll] if poll.parent_id else [poll]
+    edited_parts = [part for part in parts if part.version_number > 1]
+    if not edited_parts:
+        return None
+    resolution = audit.find_latest_of_kind(tx, poll.group_id, objection.short_id, ObjectionAudit.RESOLVED)
+    assert resolution is not None, "every resolution is logged"
+    passages: list[Passage] = []
+    edits: list[PollChange] = []
+    for part in edited_parts:
+        changes = [change for change in poll_changes.list_changes(tx, part.id) if change.seq > resolution.seq]
+        passages += compare_since(part, changes)
+        edits += list_rewordings(part, changes)
+    edits.sort(key=lambda change: change.seq)
+    return Amendment(tuple(passages), tuple(edits), can_keep_vote=False) if edits else None
 
 
 @frozen

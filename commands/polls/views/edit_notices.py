@@ -44,8 +44,9 @@ def format_edits_since(poll: Poll, changes: Sequence[PollChange], seq: int, *, v
     rewordings = [edit for change, edit in recent if change.kind not in _KINDS_THAT_KEEP_VOTES]
     if not rewordings:
         return correction_notices
-    if vote_counts:
-        return [Text("The text has been changed back to the version that you responded to."), *correction_notices]
+    changed_back = Text("The text has been changed back to the version that you responded to.")
+    if vote_counts:  # Convenor 0.1.0 revived the votes on a restored text.
+        return [changed_back, *correction_notices]
     notices: dict[tuple[str, str], LazyText] = {}
     passages = compare_since(poll, [change for change, _ in recent])
     if not fits_in_notification(passages):
@@ -58,6 +59,8 @@ def format_edits_since(poll: Poll, changes: Sequence[PollChange], seq: int, *, v
     for edit in rewordings:
         for key, sentence in _describe_edit(edit, hidden_options):
             notices.setdefault(key, sentence)
+    if not notices:
+        notices["", "text"] = changed_back
     # Corrections are listed too, because votes on other items may still count.
     return list(notices.values())[:_MAX_EDITS_SHOWN] + correction_notices
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 from functools import partial
 
 from bot.blocks import Button, ButtonRow, ButtonStyle, Heading, Part, StatusLine
@@ -21,6 +22,7 @@ from commands.polls.domain.changes import (
     AffectedVoters,
     EditConflict,
     EditPreview,
+    EditTooLate,
     OptionsAdded,
     OptionsRemoved,
     PollEdited,
@@ -44,7 +46,8 @@ def render_edit(edited: PollEdited | OptionsAdded | OptionsRemoved, command: Edi
         summary = join_sentences(summary, labels.format_choice_limit(poll))
     return Reply.from_parts(
         StatusLine(Text("Updated:"), summary),
-        _render_affected_voters(poll, edited.voters, were_kept=edited.is_correction),
+        _render_affected_voters(poll, edited.voters),
+        _format_extension(edited.new_closes_at),
         edited.withdrawn_statements,
         _render_next_round(edited.next_round),
     )
@@ -65,16 +68,13 @@ def render_edit_preview(preview: EditPreview) -> Reply:
         parts.append(Text("The options change from {old} to {new}.", old=old, new=new))
     if preview.invalidated_count:
         parts.append(Bold(_format_lost_votes(preview)))
-    if count := preview.restored_count:
-        parts.append(
-            Plural("{n} earlier response will count again.", "{n} earlier responses will count again.", n=count)
-        )
+    parts.append(_format_extension(preview.new_closes_at))
     if preview.forecast.times:
         parts.append(
             Text(
                 "Those affected will be notified by {time}, and can respond until {closes}.",
                 time=ShortDateTime(max(preview.forecast.times.values())),
-                closes=ShortDateTime(preview.closes_at),
+                closes=ShortDateTime(preview.new_closes_at or poll.closes_at),
             )
         )
     parts += preview.forecast.format_warnings()
@@ -87,6 +87,12 @@ def render_edit_preview(preview: EditPreview) -> Reply:
         buttons.append(make_continue_button(Text("Spelling correction only"), key, (("spelling", "yes"),)))
     buttons.append(make_edit_draft_button(Text("Keep editing"), key))
     return Reply.from_parts(parts, ButtonRow(buttons), error_code=ErrorCode.INCOMPLETE)
+
+
+def _format_extension(closes_at: datetime | None) -> LazyText | None:
+    if closes_at is None:
+        return None
+    return mark_essential(Text("This edit moves the deadline to {closes}.", closes=ShortDateTime(closes_at)))
 
 
 def _format_lost_votes(preview: EditPreview) -> LazyText:
@@ -121,6 +127,20 @@ def render_edit_conflict(conflict: EditConflict) -> Reply:
     )
 
 
+def render_edit_too_late(refusal: EditTooLate) -> Reply:
+    """Refuse an edit that needs a later deadline, and offer a new poll with its text."""
+    buttons = [
+        make_edit_draft_button(Text("New poll"), refusal.new_poll_draft_key),
+        make_edit_draft_button(Text("Keep editing"), refusal.draft_key),
+    ]
+    return Reply.from_parts(
+        refusal.reason,
+        Text("The poll is unchanged. Your text has been kept, so you can propose it in a new poll."),
+        ButtonRow(buttons),
+        error_code=ErrorCode.INCOMPLETE,
+    )
+
+
 def render_option_change(change: OptionsAdded | OptionsRemoved) -> Reply:
     """Confirm that options were added or removed. Whoever added one can vote for it at once."""
     options = edit_notices.format_quoted_options(change.options)
@@ -135,7 +155,7 @@ def render_option_change(change: OptionsAdded | OptionsRemoved) -> Reply:
         case OptionsRemoved():
             return Reply.from_parts(
                 StatusLine(Text("Option removed:"), options),
-                _render_affected_voters(change.poll, change.voters, were_kept=False),
+                _render_affected_voters(change.poll, change.voters),
                 _render_next_round(change.next_round),
             )
 
@@ -155,12 +175,12 @@ def format_current_quorum(poll: Poll) -> LazyText:
     return join_sentences(*sentences) if sentences else Text("No quorum is required.")
 
 
-def _render_affected_voters(poll: Poll, voters: AffectedVoters | None, *, were_kept: bool) -> Part:
+def _render_affected_voters(poll: Poll, voters: AffectedVoters | None) -> Part:
     """Say whose votes still count, and by when they hear of the edit."""
     if voters is None:
         return None
     forecast = voters.forecast
-    paragraphs = [_format_effect(poll, voters, were_kept=were_kept)]
+    paragraphs = [_format_effect(poll, voters)]
     if forecast.times:
         time = ShortDateTime(max(forecast.times.values()))
         paragraphs.append(mark_essential(Text("Those affected will be notified by {time}.", time=time)))
@@ -173,8 +193,8 @@ def _render_affected_voters(poll: Poll, voters: AffectedVoters | None, *, were_k
     return paragraphs
 
 
-def _format_effect(poll: Poll, voters: AffectedVoters, *, were_kept: bool) -> LazyText:
-    """Count the affected votes. Those that count either `were_kept`, or are on a text that the edit restored."""
+def _format_effect(poll: Poll, voters: AffectedVoters) -> LazyText:
+    """Count the votes that an edit has voided or kept."""
     sentences: list[LazyText] = []
     if voters.invalidated_count and poll.method == VotingMethod.SIGNATURES:
         sentences.append(
@@ -192,19 +212,11 @@ def _format_effect(poll: Poll, voters: AffectedVoters, *, were_kept: bool) -> La
                 n=voters.invalidated_count,
             )
         )
-    if voters.valid_count and were_kept:
+    if voters.valid_count:
         sentences.append(
             Plural(
                 "{n} person has already responded. Their response still counts, and they will be notified.",
                 "{n} people have already responded. Their responses still count, and they will be notified.",
-                n=voters.valid_count,
-            )
-        )
-    elif voters.valid_count:
-        sentences.append(
-            Plural(
-                "The poll has returned to an earlier wording, so {n} response to that wording is valid again.",
-                "The poll has returned to an earlier wording, so {n} responses to that wording are valid again.",
                 n=voters.valid_count,
             )
         )

@@ -42,6 +42,18 @@ def format_groups(names: Iterable[str]) -> TextArg:
 # Results
 
 
+def format_unconfirmed_votes(result: PollResult) -> LazyText | None:
+    """Count the votes that an edit voided and that were not confirmed, or return None if the viewer knows of none."""
+    reach = result.overall_row.reach
+    if reach is None or not reach.outdated_count:
+        return None
+    return Plural(
+        "{n} vote on an earlier version was not confirmed, and does not count.",
+        "{n} votes on an earlier version were not confirmed, and do not count.",
+        n=reach.outdated_count,
+    )
+
+
 def add_silence(outcome: PollOutcome, poll: Poll, result: PollResult) -> PollOutcome:
     """Add who was not heard to a closed poll's outcome. `result` has passed through the rule of disclosure."""
     overall = result.overall_row
@@ -54,12 +66,7 @@ def add_silence(outcome: PollOutcome, poll: Poll, result: PollResult) -> PollOut
             n=overall.reach.unreached_count,
         )
         outcome = replace(outcome, explanation=join_sentences(outcome.explanation, unreached))
-    if overall.reach and overall.reach.outdated_count:
-        outdated = Plural(
-            "{n} vote on an earlier version was not confirmed, and does not count.",
-            "{n} votes on an earlier version were not confirmed, and do not count.",
-            n=overall.reach.outdated_count,
-        )
+    if outdated := format_unconfirmed_votes(result):
         count = None if result.verdict.reason is ResultReason.NOBODY_VOTED else outcome.explanation
         outcome = replace(outcome, explanation=join_sentences(count, outdated))
     names = list_silent_groups(result.stakeholder_rows)

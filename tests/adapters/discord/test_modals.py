@@ -133,7 +133,11 @@ def test_overlong_value_is_kept_in_draft() -> None:
     assert list(get_modal_fields(form)) == ["question"], "a truncated value would overwrite the draft"
     assert "5,000 characters" in get_intro_text(form)
     invalid = replace(long, error=Text("Too long."))
-    assert list(get_modal_fields(replace(form, fields=(invalid,)))) == ["text"]
+    for field in (long, invalid):
+        component = get_input_components(replace(form, fields=(field,)))["text"]
+        assert (component.get("value"), component["required"]) == (None, True)
+    linked = replace(long, browser_url="https://example.org/edit")
+    assert "(<https://example.org/edit>)" in get_intro_text(replace(form, fields=(QUESTION, linked)))
 
 
 def test_largest_form_is_valid() -> None:

@@ -128,6 +128,13 @@ def test_overlong_value_stays_in_the_draft() -> None:
     assert "3,500 characters" in view["blocks"][0]["text"]["text"]
 
 
+def test_invalid_value_is_shown_whole_or_asked_for_again() -> None:
+    fields = (FormField("short", Text("Text"), value="x" * 400), FormField("long", Text("Text"), value="x" * 3500))
+    short, long = render_checked(Form("tea", Text("Tea"), fields, "d1"))["blocks"]
+    assert short["element"]["initial_value"] == "x" * 400
+    assert (long["element"].get("initial_value"), long["optional"]) == (None, False)
+
+
 def test_view_state_is_parsed_to_command_text() -> None:
     state: dict[str, dict[str, Any]] = {
         "text": {"type": "plain_text_input", "value": "Tea?"},

@@ -56,6 +56,11 @@ async def test_anonymous_objector_is_never_named(site: Site, snapshot: SnapshotA
     reminder = await ana.send("/poll P-1 remind")
     texts.append(reminder.text)
     assert "will be reminded" in reminder.text
+    edited = await ana.send('/poll P-1 edit text:"No islands."')
+    texts += [edited.text, *edited.posts]
+    assert "⟦+No islands.⟧" in "".join((await world.advance(hours=1)).list_dms("ben"))
+    assert "Object again" not in (await chloe.send("/inbox")).text
+    await ben.send('/object P-1 "They are out again"')
     texts += [(await site.make_client().get(f"/tea/{page}")).text for page in ("P-1", "O-1", "record", "record.json")]
     assert not [text for text in texts if re.search(r"\bben\b", text)], "nobody reads whose it is"
 

@@ -60,9 +60,6 @@ class Model:
         """Return whether everything that the voter read still has the same meaning."""
         return all(fix_spelling(self.texts.get(key, "")) == fix_spelling(text) for key, text in vote.seen_texts.items())
 
-    def must_count(self, item: str, vote: Vote) -> bool:
-        return vote.is_undisturbed or vote.seen_texts == self.get_visible_texts(item)
-
 
 @dataclass
 class Button:
@@ -164,6 +161,6 @@ async def check_against_model(world: World, model: Model) -> None:
     assert counted.keys() <= model.votes.keys()
     for (voter, item), vote in model.votes.items():
         if (voter, item) in counted:
-            assert (model.may_count(vote), counted[voter, item]) == (True, vote.choice), (voter, item)
+            assert (vote.is_undisturbed, counted[voter, item]) == (True, vote.choice), (voter, item)
         else:
-            assert not model.must_count(item, vote), (voter, item)
+            assert not vote.is_undisturbed, (voter, item)

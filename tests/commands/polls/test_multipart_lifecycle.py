@@ -53,8 +53,7 @@ async def test_edited_item_loses_only_its_own_votes(world: World) -> None:
     )
     assert [await count_current_votes(ana, poll) for poll in ("P-1", "P-1.1", "P-1.3")] == [2, 2, 0]
     await ana.send('/poll P-1.3 edit "Votes" confirmed:yes')
-    assert "Your vote still counts." in (await ben.send("/inbox")).text
-    assert await count_current_votes(ana, "P-1.3") == 1
+    assert await count_current_votes(ana, "P-1.3") == 0, "a restored text revives no vote"
 
 
 async def test_item_edited_late_needs_the_higher_quorum(world: World) -> None:

@@ -7,13 +7,14 @@ import pytest
 from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
 from commands.polls.domain.spelling import find_option_corrections, find_spelling_corrections
+from storage.polls import ballots
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group
 from tests.support.scenarios.poll_group import list_audit_kinds
 from tests.support.scenarios.text_versions import KEEP, PUBLISH, count_current_votes
 
 
-async def test_voter_is_told_what_changed_and_when_their_version_is_restored(world: World) -> None:
+async def test_voter_is_told_what_changed_and_must_confirm_a_restored_version(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await ana.send(f'/poll "{KEEP}" text:"It costs nothing."')
     assert (await ben.send("/vote P-1 yes")).text.endswith(KEEP), "a typed vote repeats the question"
@@ -28,17 +29,22 @@ async def test_voter_is_told_what_changed_and_when_their_version_is_restored(wor
     assert "⟦-Keep" not in inbox
 
     await dan.send("/vote P-1 no")
-    restored = await ana.send(f'/poll P-1 edit "{KEEP}" text:"It costs nothing." confirmed:yes')
-    assert (
-        "1 voter will be asked to vote again. The poll has returned to an earlier wording, so 1 response"
-        " to that wording" in restored.text
-    )
-    assert "An earlier wording has been restored, and the votes cast on it count again." in restored.get_post()
-    (message,) = (await world.advance(days=2)).list_dms("ben")
-    assert "Your vote still counts.\nThe text has been changed back to the version that you responded to." in message
-    assert (await ben.send("/vote P-1 yes")).text.startswith("You have already voted yes.")
+    await ana.send(f'/poll P-1 edit "{KEEP}" text:"It costs nothing." confirmed:yes')
+    assert await count_current_votes(ana) == 0
+    assert "The text has been changed back to the version that you responded to." in (await ben.send("/inbox")).text
+    await ben.click("Keep my vote")
     assert KEEP not in (await ben.send("/inbox")).text
     assert await count_current_votes(ana) == 1
+
+
+async def test_restored_option_does_not_revive_its_votes(world: World) -> None:
+    ana, ben, cleo, _ = await create_group(world)
+    await ana.send('/poll "Where?" Geneva, Nairobi, Lima')
+    await ben.send("/vote P-1 Lima")
+    await cleo.send("/vote P-1 Geneva")
+    await ana.send("/poll remove P-1 Lima")
+    await ana.send("/poll add P-1 Lima")
+    assert [count.choice for count in await world.read_db(lambda tx: ballots.count_votes(tx, 1))] == ["#1"]
 
 
 async def test_ballot_form_is_rejected_after_the_options_change(world: World) -> None:

@@ -9,8 +9,10 @@ from pathlib import Path
 import pytest
 
 from bot.app import count
+from bot.domain.polls.verdict import ResultReason
 from bot.domain.random_draw import make_draw_key
 from bot.errors import ErrorCode
+from storage.polls.polls import Poll
 from tests.support.database.database_dump import dump_database
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
@@ -32,7 +34,8 @@ async def close_tied_poll(world: World, command: str = ELECTION) -> dict[str, Ac
     await people["ana"].send(command)
     choices = ("1 > 2", "2 > 1", "1", "2") if "ranked" in command else "1212"
     await send_batch(world, zip(people.values(), (f"/poll vote P-1 {choice}" for choice in choices), strict=True))
-    assert "\nTie. " in (await world.advance(days=7)).get_post()
+    await world.advance(days=7)
+    assert await world.read_db(lambda tx: tx.get_one(Poll, 1).get_result().verdict.reason) is ResultReason.TIE
     return people
 
 

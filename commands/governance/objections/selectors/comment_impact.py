@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from difflib import SequenceMatcher
 
 from bot.framework import visibility
 from commands.common.context import Context
 from commands.governance.objections.domain import ChangesSinceComments, ItemChange
+from commands.polls.domain.differences import BoundedMatcher
 from storage.objections import comments
 from storage.polls import polls
 from storage.polls.polls import Poll
@@ -45,6 +45,6 @@ def _get_full_text(poll: Poll | None) -> str:
 def diff_lines(before: str, after: str) -> Iterator[tuple[str, str]]:
     """Yield the old and the new text of each changed run of lines. Either may be empty."""
     old, new = ([line for line in text.splitlines() if line.strip()] for text in (before, after))
-    for operation, first, last, start, end in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
+    for operation, first, last, start, end in BoundedMatcher(old, new).get_opcodes():
         if operation != "equal":
             yield "\n".join(old[first:last]), "\n".join(new[start:end])

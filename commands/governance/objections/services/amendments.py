@@ -86,12 +86,14 @@ def accept_amendment(ctx: Context, objection: Objection) -> Reply:
         Text("The amendment has been accepted and applied to the text."),
         ResponseDisposition.CHANGES,
     )
-    return _reword_item(ctx, item, objection.remedy, objection.short_id)
+    return _reword_item(ctx, item, objection.remedy, objection.short_id, is_adopted_by_vote=False)
 
 
-def _reword_item(ctx: Context, item: Poll, wording: str, objection_short_id: str) -> Reply:
+def _reword_item(ctx: Context, item: Poll, wording: str, objection_short_id: str, *, is_adopted_by_vote: bool) -> Reply:
     reason = _format_for_group(ctx, Text("Amendment proposed in {objection}", objection=objection_short_id))
-    return reword_item(ctx, item, wording, reason, {"objection": objection_short_id})
+    return reword_item(
+        ctx, item, wording, reason, {"objection": objection_short_id}, is_adopted_by_vote=is_adopted_by_vote
+    )
 
 
 def _hash_item_text(item: Poll) -> str:
@@ -122,7 +124,7 @@ def open_vote(ctx: Context, command: VoteOnAmendments) -> AmendmentVote:
         "\n".join(f"{name}: {line}" for line in text.splitlines() if line.strip())
         for name, text in zip(names, texts, strict=False)
     )
-    if len(texts) > MAX_RANKED_OPTIONS or len(ballot_text) > item_lists.MAX_ITEM_TEXT_LENGTH:
+    if len(texts) > MAX_RANKED_OPTIONS or len(ballot_text) > item_lists.MAX_BACKGROUND_LENGTH:
         line = Code(
             f'/amendment vote {item.short_id} only:"{", ".join(amendment.short_id for amendment in proposed[:2])}"'
         )
@@ -199,7 +201,7 @@ def apply_amendment_vote_result(ctx: Context, event: BindingPollEnded) -> None:
                 ctx, objection, text, ResponseDisposition.CHANGES if wording else ResponseDisposition.UNCHANGED
             )
     if wording:
-        _reword_item(ctx, item, wording, f"O-{options[winner].objection_number}")
+        _reword_item(ctx, item, wording, f"O-{options[winner].objection_number}", is_adopted_by_vote=True)
 
 
 def _require_can_apply(ctx: Context, item: Poll, version: str, wording: str) -> None:

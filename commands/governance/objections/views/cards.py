@@ -12,7 +12,7 @@ from bot.domain.delivery_log import Speed
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import SELECTED, button_for, select_for
 from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
+from bot.i18n import Bold, Code, LazyText, Plural, ShortDateTime, StakeholderName, Text, join_and, verbatim_text
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import (
     ensure_full_stop,
@@ -35,6 +35,8 @@ from commands.governance.objections.commands import (
 )
 from commands.polls.commands.editing import EditPoll
 from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
+from commands.polls.domain.versions import Amendment
+from commands.polls.views import versions
 from commands.polls.views.labels import format_objection_author
 from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
 from storage.polls.polls import Poll
@@ -315,6 +317,27 @@ def render_promised_edit_reminder(objection: Objection) -> InboxItem:
     label = Bold(Text("{name} has accepted your proposed change.", name=format_objection_author(objection)))
     text = Text("{word} Please edit the proposal.", word=label)
     return _make_inbox_item(objection, text, make_edit_poll_button(objection), _make_details_button(objection))
+
+
+def render_changed_text_notice(objection: Objection, amendment: Amendment) -> InboxItem:
+    """Render the inbox item that shows an author what has changed since they resolved their objection."""
+    poll = objection.poll
+    latest = amendment.edits[-1]
+    difference = versions.format_difference(amendment.passages)
+    details = _make_details_button(objection)
+    if not versions.fits_in_notification(amendment.passages):
+        difference = Text("Large parts of the text have changed.")
+        details = versions.make_version_button(poll, poll.version_number)
+    text = join_lines(
+        Text("The text has changed since your objection was resolved."),
+        difference,
+        Text("You can object again until {closes}.", closes=ShortDateTime(poll.closes_at)),
+    )
+    again = button_for(Text("Object again"), partial(RaiseObjection, poll=poll), objection.group_id)
+    item = _make_inbox_item(objection, text, again, details, sender=latest.actor_number)
+    return replace(
+        item, is_informational=True, is_confidential=objection.is_anonymous, change_fingerprint=f"edit {latest.seq}"
+    )
 
 
 def render_overruled_notice(objection: Objection) -> InboxItem:

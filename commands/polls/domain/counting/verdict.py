@@ -208,6 +208,7 @@ class _Count:
             abstention_count=self.abstention_count,
             required_count=required_count,
             resolved_objection_count=self.objections.resolved,
+            resolved_before_edit_count=self.objections.resolved_before_edit,
             overruled_objection_count=self.objections.overruled,
         )
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 from bot.contracts.arguments import join_list
 from bot.contracts.auth import AuthLevel
 from bot.domain.delivery_log import Speed
@@ -11,20 +13,21 @@ from bot.framework.signature import GROUP_PARAM
 from bot.ports.store import Draft
 from commands.common.context import Context
 from commands.polls.commands.editing import EditPoll
-from commands.polls.domain.changes import EditConflict, EditPreview
+from commands.polls.domain.changes import EditConflict, EditPreview, EditTooLate
 from commands.polls.domain.versions import Wording, compare_since, list_rewordings
 from commands.polls.selectors.forecasts import forecast_for_roll
-from commands.polls.services.editing.deadlines import get_deadline_for_new_votes, require_time_to_read_edit
+from commands.polls.services.editing import deadlines
 from commands.polls.services.editing.option_changes import can_keep_votes
 from commands.polls.services.editing.revisions import Revision, list_corrected_words, parse_revision
 from commands.polls.services.vote_invalidation import compute_edit_effect, has_votes_or_signatures
 from commands.polls.views.editing import format_edit_conflict
+from commands.polls.views.labels import make_repeat_poll_button
 from storage.objections import objections
 from storage.polls import poll_changes
 from storage.polls.polls import Poll
 
 
-def review_edit(ctx: Context, command: EditPoll) -> EditConflict | EditPreview | None:
+def review_edit(ctx: Context, command: EditPoll) -> EditConflict | EditTooLate | EditPreview | None:
     """Return what the editor has to see first, with their input saved, or None if the edit can be published.
 
     Raises:
@@ -38,21 +41,29 @@ def review_edit(ctx: Context, command: EditPoll) -> EditConflict | EditPreview |
         parse_revision(ctx, command, {})  # A second click on Publish changes nothing, and is no conflict.
         missed = list_rewordings(poll, poll_changes.list_changes(ctx.tx, poll.id))[command.version - 1 :]
         return EditConflict(poll, compare_since(poll, missed), _save_input(ctx, command))
-    if command.confirmed or command.spelling or is_api_client or not has_votes_or_signatures(ctx.tx, poll):
+    if command.spelling or is_api_client or not has_votes_or_signatures(ctx.tx, poll):
         return None
     revision = parse_revision(ctx, command, {})
     edited = revision.preview(poll)
     if revision.changes_only_options and can_keep_votes(ctx, poll, edited.options):
         return None
-    require_time_to_read_edit(ctx.tx, ctx.now, poll)
+    deadlines.require_time_to_read_edit(ctx.tx, ctx.now, poll)
     effect = compute_edit_effect(ctx, edited, keeps_votes=False)
+    until = deadlines.find_deadline_for_new_votes(ctx, poll, ctx.now) if effect.invalidated_vote_count else None
+    if until and (refusal := deadlines.find_extension_refusal(ctx.tx, poll)):
+        return EditTooLate(
+            reason=refusal,
+            draft_key=_save_input(ctx, command),
+            new_poll_draft_key=_save_as_new_poll(ctx, command, edited),
+        )
+    if command.confirmed:
+        return None
     return EditPreview(
         poll=poll,
         wording=Wording.from_poll(edited),
         invalidated_count=effect.invalidated_vote_count,
-        restored_count=effect.valid_vote_count,
         open_objection_count=len(objections.summarize_objections(ctx.tx, poll.id).open_short_ids),
-        closes_at=get_deadline_for_new_votes(ctx, poll) if effect.invalidated_vote_count else poll.closes_at,
+        new_closes_at=until,
         forecast=forecast_for_roll(ctx, poll, Speed.AT_ONCE),
         is_correction=_is_correction(ctx, poll, revision),
         draft_key=_save_input(ctx, command),
@@ -68,9 +79,8 @@ def _is_correction(ctx: Context, poll: Poll, revision: Revision) -> bool:
 
 
 def _save_input(ctx: Context, command: EditPoll) -> str:
-    """Save an edit of the current version. The key is new, so that a button publishes only what it was shown with."""
+    """Save an edit of the current version."""
     values = {
-        GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}",
         "poll": ENTITY_KEY_PREFIX + command.poll.key,
         "version": command.poll.version_number,
         "question": command.question,
@@ -81,7 +91,27 @@ def _save_input(ctx: Context, command: EditPoll) -> str:
         "quorum": command.quorum,
         "max": command.max_,
     }
+    return _save_draft(ctx, EditPoll.path, values)
+
+
+def _save_as_new_poll(ctx: Context, command: EditPoll, edited: Poll) -> str:
+    """Save the form for a copy of a poll with its edited texts. An item becomes a poll of its own."""
+    repeat = make_repeat_poll_button(edited)
+    values = {
+        **dict(repeat.values),
+        "like": None if edited.parent_id else ENTITY_KEY_PREFIX + edited.key,
+        "question": edited.question,
+        "text": edited.text,
+        "link": edited.link,
+        "options": join_list(command.options) if command.options else None,
+    }
+    return _save_draft(ctx, repeat.path, values)
+
+
+def _save_draft(ctx: Context, path: str, values: Mapping[str, object]) -> str:
+    """Save a command's values under a new key, so that a button submits only what it was shown with."""
     key = ctx.generate_key()
     arguments = {name: str(value) for name, value in values.items() if value}
-    ctx.tx.save_draft(key, Draft(ctx.account, EditPoll.path, arguments), ctx.now)
+    arguments[GROUP_PARAM] = f"{ENTITY_KEY_PREFIX}{ctx.group.id}"
+    ctx.tx.save_draft(key, Draft(ctx.account, path, arguments), ctx.now)
     return key

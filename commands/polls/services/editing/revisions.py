@@ -67,8 +67,9 @@ class Revision:
         return _find_corrections(self.old_texts, self.texts) is None
 
     def preview(self, poll: Poll) -> Poll:
-        """Return an unsaved copy of the poll with the new texts and rules."""
-        return copy_row(poll, **self.texts, rules=self.rules)
+        """Return an unsaved copy of the poll with the new texts, rules and version number."""
+        number = poll.version_number + bool(self.previous_values)
+        return copy_row(poll, **self.texts, rules=self.rules, version_number=number)
 
 
 def parse_revision(ctx: Context, command: EditPoll, extra_facts: Mapping[str, AuditValue]) -> Revision:

@@ -9,35 +9,41 @@ from bot.blocks import Block
 from bot.contracts.interactions import Reply
 from bot.domain.audit_chain import AuditValue
 from bot.domain.polls.edits import PollEdit
+from bot.errors import CommandError
 from bot.framework import hooks
+from bot.i18n import Text
+from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.polls.commands.editing import EditPoll
 from commands.polls.domain.changes import OptionsAdded, OptionsRemoved, PollEdited
+from commands.polls.domain.events import PollReworded
 from commands.polls.domain.item_lists import ItemText, make_item_text
 from commands.polls.selectors.forecasts import forecast_edit
 from commands.polls.selectors.quorum import apply_decision_quorum
 from commands.polls.services import vote_invalidation
-from commands.polls.services.editing.deadlines import (
-    get_deadline_for_new_votes,
-    move_deadline,
-    require_time_to_read_edit,
-)
+from commands.polls.services.editing import deadlines
 from commands.polls.services.editing.option_changes import can_keep_votes, change_options
 from commands.polls.services.editing.revisions import CLEAR_FIELD_INPUT, Revision, list_corrected_words, parse_revision
 from commands.polls.services.opening.recurring import find_next_round
 from commands.polls.services.vote_invalidation import EditEffect
 from commands.polls.views.editing import make_confirm_options_error, render_edit
+from commands.polls.views.labels import make_repeat_poll_button
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus
 
 
 def edit_poll(
-    ctx: Context, command: EditPoll, extra_facts: Mapping[str, AuditValue] | None = None
+    ctx: Context,
+    command: EditPoll,
+    extra_facts: Mapping[str, AuditValue] | None = None,
+    *,
+    is_adopted_by_vote: bool = False,
 ) -> PollEdited | OptionsAdded | OptionsRemoved:
     """Edit a poll, and notify those who have voted. `extra_facts` are added to the audit entry.
 
     Existing votes stop counting, unless only the spelling changes, or only the options of an informal poll.
+    The deadline then moves if voters need more time, which is limited unless the edit `is_adopted_by_vote`.
 
     Raises:
         CommandError: The edit is invalid or has to be confirmed, or the deadline is too close.
@@ -51,10 +57,16 @@ def edit_poll(
     if keeps_other_votes:
         return change_options(ctx, poll, options, command.reason)
 
-    effect = _correct_spelling(ctx, poll, revision) if revision.is_correction else _amend_question(ctx, poll, revision)
+    parent = polls.get_parent_poll(ctx.tx, poll)
+    old_closes_at = parent.closes_at
+    if revision.is_correction:
+        effect = _correct_spelling(ctx, poll, revision)
+    else:
+        effect = _amend_question(ctx, poll, revision, is_adopted_by_vote=is_adopted_by_vote)
+    ctx.emit_event(PollReworded(poll))
     return PollEdited(
         poll=poll,
-        is_correction=revision.is_correction,
+        new_closes_at=parent.closes_at if parent.closes_at > old_closes_at else None,
         voters=forecast_edit(
             ctx, poll, invalidated_count=effect.invalidated_vote_count, valid_count=effect.valid_vote_count
         ),
@@ -63,24 +75,28 @@ def edit_poll(
     )
 
 
-def _amend_question(ctx: Context, poll: Poll, revision: Revision) -> EditEffect:
+def _amend_question(ctx: Context, poll: Poll, revision: Revision, *, is_adopted_by_vote: bool) -> EditEffect:
     """Store a new question, on which voters have to vote again."""
     edited = revision.preview(poll)
     if poll.state == PollStatus.OPEN:
-        require_time_to_read_edit(ctx.tx, ctx.now, poll)
+        deadlines.require_time_to_read_edit(ctx.tx, ctx.now, poll)
         # The reduced quorum applies only to a text that people had time to read.
         rules = apply_decision_quorum(ctx.tx, edited, poll.opens_at, poll.closes_at, ctx.now)
         revision = replace(revision, rules=rules)
         poll.edited_at = ctx.now
     effect = vote_invalidation.compute_edit_effect(ctx, edited, keeps_votes=not revision.previous_values)
+    parent = polls.get_parent_poll(ctx.tx, poll)
+    until = deadlines.find_deadline_for_new_votes(ctx, poll, ctx.now) if effect.invalidated_vote_count else None
+    uses_extension = until is not None and not is_adopted_by_vote
+    if uses_extension and (refusal := deadlines.find_extension_refusal(ctx.tx, poll)):
+        advice = Text("You can propose the text in a new poll.")
+        raise CommandError(join_sentences(refusal, advice), buttons=(make_repeat_poll_button(parent),))
     edit = PollEdit(
-        previous_values=revision.previous_values,
-        item_number=poll.item_number,
-        restores_earlier_text=effect.valid_vote_count > 0,
+        previous_values=revision.previous_values, item_number=poll.item_number, uses_extension=uses_extension
     )
     facts = _store_revision(poll, revision)
-    if effect.invalidated_vote_count and (until := get_deadline_for_new_votes(ctx, poll)) > poll.closes_at:
-        facts |= move_deadline(ctx, polls.get_parent_poll(ctx.tx, poll), until, adds_voting_time=False)
+    if until:
+        facts |= deadlines.move_deadline(ctx, parent, until, adds_voting_time=False)
     vote_invalidation.record_edit(ctx, poll, effect, PollChangeKind.AMENDED, edit, facts, revision.reason)
     return effect
 
@@ -88,7 +104,7 @@ def _amend_question(ctx: Context, poll: Poll, revision: Revision) -> EditEffect:
 def _correct_spelling(ctx: Context, poll: Poll, revision: Revision) -> EditEffect:
     """Store a correction of a poll that has votes. They still count, and the voters are told each word."""
     words = list_corrected_words(ctx.tx, poll, revision.texts)
-    require_time_to_read_edit(ctx.tx, ctx.now, poll)
+    deadlines.require_time_to_read_edit(ctx.tx, ctx.now, poll)
     effect = vote_invalidation.compute_edit_effect(ctx, revision.preview(poll), keeps_votes=True)
     poll.corrected_at = ctx.now
     if poll.parent_id is not None:
@@ -119,7 +135,9 @@ def _withdraw_statements(ctx: Context, poll: Poll, revision: Revision) -> list[B
     return [block for withdraw in ctx.registry.get_hooks(hooks.proposal_reworded_hook) for block in withdraw(ctx, poll)]
 
 
-def reword_item(ctx: Context, item: Poll, wording: str, reason: str, facts: Mapping[str, AuditValue]) -> Reply:
+def reword_item(
+    ctx: Context, item: Poll, wording: str, reason: str, facts: Mapping[str, AuditValue], *, is_adopted_by_vote: bool
+) -> Reply:
     """Replace the wording of an item, as an edit that the calling feature has already authorised.
 
     Args:
@@ -128,6 +146,7 @@ def reword_item(ctx: Context, item: Poll, wording: str, reason: str, facts: Mapp
         wording: Replaces the text below the heading, or the whole item if it has no heading.
         reason: The reason for the audit log.
         facts: Additional facts for the audit entry.
+        is_adopted_by_vote: Whether members chose the wording. The caller must have used `extend_deadline_for_edit`.
 
     Returns:
         The confirmation for the editor.
@@ -141,4 +160,4 @@ def reword_item(ctx: Context, item: Poll, wording: str, reason: str, facts: Mapp
         ItemText(item.item_number, item.question, wording) if has_heading else make_item_text(item.item_number, wording)
     )
     command = EditPoll(poll=item, question=item_text.title, text=item_text.text or CLEAR_FIELD_INPUT, reason=reason)
-    return render_edit(edit_poll(ctx, command, facts), command)
+    return render_edit(edit_poll(ctx, command, facts, is_adopted_by_vote=is_adopted_by_vote), command)

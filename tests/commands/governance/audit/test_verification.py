@@ -22,13 +22,14 @@ from commands.governance.audit import resources, selectors
 from commands.polls.services.vote_invalidation import compute_text_versions
 from storage import audit
 from storage.audit_kinds import LogAudit, PollAudit
-from storage.db import row_changes
+from storage.db import base, row_changes
 from storage.db.base import get_table, list_columns
 from storage.db.database import Database
 from storage.groups.tables import Membership, Participant
 from storage.polls import polls
 from storage.polls.ballots import Ballot
 from storage.polls.polls import Poll, PollMotion
+from storage.polls.text_versions import TextVersions
 from storage.polls.voter_rolls import RollEntry
 from storage.services import health, restore_check, verification
 from storage.services.verification import VerificationError
@@ -407,7 +408,8 @@ async def test_text_digests_do_not_depend_on_an_erased_name(world: World) -> Non
         poll = polls.find_by_id(tx, 4)
         assert poll is not None
         assert "ben" not in poll.question
-        assert compute_text_versions(tx, poll, keeps_votes=False) == {poll.id: poll.text_versions}
+        unopened = base.copy_row(poll, text_versions=TextVersions())
+        assert compute_text_versions(tx, unopened, keeps_votes=False) == {poll.id: poll.text_versions}
 
     await world.read_db(compare_digests)
 

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+from dataclasses import replace
 
 import pytest
 
-from bot.contracts.interactions import Form
+from bot.contracts.interactions import Form, RequestSource
 from bot.errors import ErrorCode
 from commands.polls.tally.ballot_files import parse_ballot_file
 from commands.polls.tally.elections import RankedBallot
@@ -128,10 +129,13 @@ async def test_amendment_vote_does_not_publish_text_from_before_the_group_was_pu
 
 async def test_long_amendments_cannot_block_a_vote(world: World) -> None:
     ana, ben, _, dan = await propose_two_amendments(world)
+    edit = {"poll": "P-1.2", "text": "Fees. " * 2800, "confirmed": "yes"}
+    await ana.submit_request(replace(ana.make_request(""), source=RequestSource.FORM, path="poll edit", arguments=edit))
     for actor in (ben, dan):
         await actor.send(f'/object P-1.2 "No" resolve:"{actor.name * 660}"')
     assert 'only:"O-1, O-2"' in (await ana.send("/amendment vote P-1.2", expect="refusal")).text
     await ana.send('/amendment vote P-1.2 only:"O-1, O-2"')
+    world.simulation.checks_limits = False  # They allow five pages, which limits posts but not replies.
     assert "dan" * 660 in "".join((await ben.send("/poll P-2")).text.split()), "voters can read all of it"
 
 
