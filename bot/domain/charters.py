@@ -252,6 +252,19 @@ class Charter:
             if key != "decision_quorum"
         )
 
+    @property
+    def counts_by_stakeholder(self) -> bool:
+        """Whether any kind of poll has a threshold or a quorum that depends on stakeholder groups."""
+        return any(
+            policy.group_threshold
+            or policy.group_quorum
+            or policy.groups
+            or policy.represented_groups
+            or policy.houses
+            or policy.methods[:1] == ("houses",)
+            for policy in (self.default_poll_policy, *self.policies_by_poll_kind.values())
+        )
+
     def get_policy(self, kind: str | None) -> PollPolicy:
         """Return the effective settings for a kind of poll.
 

@@ -77,13 +77,3 @@ class RoleHoldersDismissed(Event):
 
     platform_role_id: str
     membership_ids: tuple[MembershipId, ...]
-
-
-@frozen
-class StakeholderChosen(Event):
-    """The event that a member with several mapped roles has chosen another stakeholder group to represent."""
-
-    participant_number: ParticipantNumber
-    platform_role_name: str
-    """The name of the role on the platform."""
-    stakeholder: str

@@ -48,7 +48,9 @@ from tests.support.scenarios.backups import dump_and_load
 from tests.support.scenarios.invitations import KAJA
 from tests.support.web.site import SECRET, open_site
 
-CONVERTED_FORMATS: tuple[str, ...] = ()
+CONVERTED_FORMATS: tuple[str, ...] = (
+    "column roll_entry.platform_role_ids",  # Dropped by add_approval_of_stakeholder_moves.
+)
 """The beginnings of the lines in `formats.txt` whose stored values a migration converts. Name it in a comment."""
 READ_ONLY_LINES = [
     f"/{handler.command.path}" for feature in FEATURES for handler in feature.commands if handler.command.read_only

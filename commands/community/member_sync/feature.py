@@ -12,7 +12,6 @@ from bot.framework.member_events import (
     RoleHoldersListed,
     RoleMappingAdded,
     RoleMappingRemoved,
-    StakeholderChosen,
 )
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
@@ -46,7 +45,6 @@ feature = Feature[UnitOfWork](
         listen_for(RoleHoldersDismissed, listeners.dismiss_role_holders),
         listen_for(RoleHoldersListed, listeners.add_role_holders),
         listen_for(RoleMappingAdded, listeners.add_role_mapping),
-        listen_for(StakeholderChosen, listeners.apply_stakeholder_choice),
     ),
     hooks=(
         hooks.make_inbox_hook(

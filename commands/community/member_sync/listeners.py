@@ -12,7 +12,6 @@ from bot.framework.member_events import (
     RoleHoldersListed,
     RoleMappingAdded,
     RoleMappingRemoved,
-    StakeholderChosen,
 )
 from bot.i18n import LazyText, Plural, Text
 from bot.rendering.role_labels import format_role
@@ -102,12 +101,3 @@ def dismiss_role_holders(ctx: Context, event: RoleHoldersDismissed) -> None:
             member = memberships.find_member(ctx.tx, membership_id) or member
         if member.platform_role_id == mapping.platform_role_id:
             mappings.end_dependent_membership(ctx, member)
-
-
-def apply_stakeholder_choice(ctx: Context, event: StakeholderChosen) -> None:
-    """Move a member who has several mapped roles to the stakeholder group of the one that they chose."""
-    member = memberships.find_by_number(ctx.tx, ctx.group.id, event.participant_number)
-    mapping = role_mappings.find_by_platform_role(ctx.tx, ctx.group.id, event.platform_role_name)
-    assert member is not None, "only a member can choose a stakeholder group"
-    assert mapping is not None, "only mapped roles are offered"
-    joining_by_role.set_stakeholder(ctx, member, mapping, mapping.platform_role_id)

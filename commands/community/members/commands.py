@@ -114,6 +114,20 @@ class JoinGroup(Command):
     name: Annotated[
         str, TextParam(description=Text("your name, if you have no chat account"), max_length=80, hidden=True)
     ] = ""
+    decline: Annotated[
+        bool, BoolParam(description=Text("whether to decline a proposed stakeholder group"), hidden=True)
+    ] = False
+
+
+class MoveMember(Command):
+    path = "member move"
+    title = Text("Correct stakeholder group")
+    description = Text("Propose another stakeholder group for a member")
+    permission = Permission.COORDINATOR
+    example = Text("/member move @ana civil society")
+    form = FormSpec(Text("Save"))
+    who: Annotated[PersonRef, PersonParam(description=Text("the person concerned"), label=Text("Who?"))]
+    stakeholder: Annotated[StakeholderGroup, _STAKEHOLDER_PARAM]
 
 
 class AddMembers(Command):
@@ -266,6 +280,8 @@ class ApproveMember(Command):
         bool, BoolParam(description=Text("yes to approve everyone who has asked to join in the channel"))
     ] = False
     preview: Annotated[bool, BoolParam(description=Text("whether to ask for confirmation first"), hidden=True)] = False
+    # What the button's message showed, because the member may since have asked for another.
+    stakeholder: Annotated[StakeholderGroup | None, replace(_STAKEHOLDER_PARAM, bare=False, hidden=True)] = None
 
 
 class SetMemberRole(Command):

@@ -1,4 +1,4 @@
-"""Values and rules for planned memberships, changes of stakeholder group, absences and link codes."""
+"""Values and rules for planned memberships, absences and link codes."""
 
 from __future__ import annotations
 
@@ -158,19 +158,8 @@ def contains_web_address(name: str) -> bool:
     return _WEB_ADDRESS.search(name) is not None
 
 
-MIN_STAKEHOLDER_CHANGE_INTERVAL = timedelta(days=90)
-"""The minimum time between changes, so that nobody votes for one stakeholder group today and another tomorrow."""
 BULK_APPROVAL_HOURS = 24
 """How long people who join from the channel are approved automatically after **Approve all**."""
-
-
-def find_next_stakeholder_change_time(changed_at: datetime | None, now: datetime) -> datetime | None:
-    """Return when a member may next change their stakeholder group, or None if they may do so now."""
-    return (
-        None
-        if changed_at is None or now - changed_at >= MIN_STAKEHOLDER_CHANGE_INTERVAL
-        else changed_at + MIN_STAKEHOLDER_CHANGE_INTERVAL
-    )
 
 
 def list_matching_name_indexes(text: str, names: Sequence[str]) -> list[int]:

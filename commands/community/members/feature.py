@@ -9,6 +9,7 @@ from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, hand
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
+from commands.common import stakeholder_moves
 from commands.common.delivery import invitees
 from commands.common.offices import office_announcements
 from commands.community.members import commands, jobs, listeners, permissions, selectors, summaries
@@ -55,6 +56,7 @@ feature = Feature[UnitOfWork](
     ),
     jobs=(
         handle_job(SEND_INVITATIONS_JOB, jobs.send_invitations),
+        handle_job(stakeholder_moves.APPLY_MOVE_JOB, jobs.apply_announced_move),
         handle_job(FINALIZE_REMOVAL_JOB, jobs.hand_over_removed_members_work),
     ),
     entity_lookups=(
@@ -76,6 +78,11 @@ feature = Feature[UnitOfWork](
             format_id=lambda group: str(group.id),
         ),
         EntityLookup(
+            stakeholder_moves.MOVING_MEMBER_ENTITY,
+            selectors.get_member_for_move_job,
+            format_id=lambda member: str(member.id),
+        ),
+        EntityLookup(
             commands.LINKED_ACCOUNT_ENTITY,
             selectors.get_linked_account,
             selectors.suggest_linked_accounts,
@@ -88,11 +95,15 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(announcements.COORDINATOR_APPOINTED_MESSAGE, announcements.render_coordinator_appointment),
         OutboxMessageType(office_announcements.OFFICE_CHANGE_MESSAGE_KIND, announcements.render_office_changes),
         OutboxMessageType(office_announcements.PARTY_EXCLUDED_MESSAGE_KIND, announcements.render_party_excluded),
+        OutboxMessageType(stakeholder_moves.MOVE_ANNOUNCED_MESSAGE, announcements.render_announced_move),
         OutboxMessageType(announcements.VOTES_VOIDED_MESSAGE, announcements.render_votes_voided),
         OutboxMessageType(private_messages.ACCOUNT_LINKED_MESSAGE, private_messages.render_account_linked),
     ),
     hooks=(
-        hooks.summary_items_hook({SummarySection.MEMBER_STATES: summaries.list_member_states}),
+        hooks.summary_items_hook(
+            {SummarySection.MEMBER_STATES: summaries.list_member_states, SummarySection.STATUS: summaries.list_moves}
+        ),
+        hooks.make_inbox_hook(inbox.list_correction_items, precheck=(memberships.CORRECTION_INBOX_QUERY,)),
         hooks.make_inbox_hook(inbox.list_lapsed_arrangement_items, precheck=alternate_storage.LAPSED_INBOX_QUERIES),
         hooks.make_inbox_hook(inbox.list_expired_proxy_items, precheck=alternate_storage.PROXY_INBOX_QUERIES),
         hooks.make_inbox_hook(
@@ -172,6 +183,22 @@ feature = Feature[UnitOfWork](
                 n=n,
             ),
             only_on_others=True,
+        ),
+        MemberAudit.MOVE_PROPOSED: PrivilegedAct(
+            Text("Move to a stakeholder group proposed"),
+            lambda n: Plural("{n} move proposed", "{n} moves proposed", n=n),
+        ),
+        MemberAudit.MOVE_ANNOUNCED: PrivilegedAct(
+            Text("Move to a stakeholder group announced"),
+            lambda n: Plural("{n} move announced", "{n} moves announced", n=n),
+        ),
+        MemberAudit.MOVE_DECLINED: PrivilegedAct(
+            Text("Move to a stakeholder group declined"),
+            lambda n: Plural("{n} move declined", "{n} moves declined", n=n),
+        ),
+        MemberAudit.MOVED: PrivilegedAct(
+            Text("Move to a stakeholder group completed"),
+            lambda n: Plural("{n} move completed", "{n} moves completed", n=n),
         ),
         MemberAudit.DETAILS_CHANGED: PrivilegedAct(
             Text("Membership details updated"),

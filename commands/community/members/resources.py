@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import partial
 
 from bot.blocks import Button, ButtonStyle
@@ -22,6 +23,8 @@ from commands.common.context import Context
 from commands.common.offices import office_holders, seat_limits
 from commands.community.members import commands, schemas, selectors
 from commands.community.members.schemas import MembershipStatus
+from commands.community.members.views import moves as move_views
+from commands.community.members.views.approval import make_approve_button
 from commands.community.members.views.joining import make_change_and_leave_buttons
 from commands.community.members.views.reach import make_correct_address_button
 from commands.governance.disclosures.commands import make_disclose_button
@@ -64,7 +67,7 @@ def summarize_members(ctx: Context, command: commands.ListMembers) -> schemas.Me
     voters = voter_rolls.count_eligible_voters(ctx.tx, group_id)
     refs = get_stakeholder_group_refs(ctx)
     buttons = []
-    if states[MembershipStatus.PENDING]:
+    if states[MembershipStatus.PENDING] or any(member.has_request for member in current):
         buttons.append(button_for(Text("Review requests"), commands.ApproveMember, group_id))
     buttons.append(button_for(Text("Invite people"), commands.ImportMembers, ctx.group.id, style=ButtonStyle.PRIMARY))
     return schemas.MemberSummary(
@@ -145,17 +148,14 @@ def _list_own_buttons(ctx: Context, member: Member, disclose_buttons: Sequence[B
 
 def _list_buttons(ctx: Context, member: Member, state: MemberState | None) -> Iterator[Button]:
     if member.is_pending_approval:
-        yield button_for(
-            Text("Approve"),
-            partial(commands.ApproveMember, who=by_number(member.participant_number)),
-            member.group_id,
-            style=ButtonStyle.PRIMARY,
-        )
+        yield replace(make_approve_button(Text("Approve"), member), style=ButtonStyle.PRIMARY)
     if member.invitation_status and state is not MemberState.UNREACHABLE:  # Otherwise it is beside the state.
         yield make_correct_address_button(member)
     yield button_for(
         Text("Change role"), partial(commands.SetMemberRole, who=by_number(member.participant_number)), member.group_id
     )
+    if member.stakeholder and not member.is_pending_approval:
+        yield move_views.make_correction_button(member)
     if office_holders.is_removable_only_by_vote(ctx, member):
         yield button_for(
             Text("Propose replacement"),

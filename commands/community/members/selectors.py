@@ -66,6 +66,11 @@ def get_member(ctx: Context, person: PersonRef | None) -> Member:
     return member
 
 
+def reload_member(ctx: Context, member: Member) -> Member:
+    """Return a membership with the changes that the command has made to it."""
+    return memberships.find_member(ctx.tx, member.id) or member
+
+
 def find_latest_membership(ctx: Context, person: PersonRef) -> Member | None:
     """Return a person's current or most recent membership in the group, or None if they never had one."""
     return (
@@ -318,6 +323,13 @@ def suggest_stakeholders(ctx: Context, text: str, is_eligible: SuggestionFilter)
 def get_group_for_invitation_job(ctx: Context, text: str, *, is_key: bool) -> GroupProfile:
     """Return the group whose id is the subject of an invitation job."""
     return people.get_group(ctx.tx, int(text))
+
+
+def get_member_for_move_job(ctx: Context, text: str, *, is_key: bool) -> Member:
+    """Return the membership whose id is the subject of an announced move's job."""
+    member = memberships.find_member(ctx.tx, MembershipId(int(text)))
+    assert member is not None, "a membership is never deleted"
+    return member
 
 
 def get_removed_member(ctx: Context, text: str, *, is_key: bool) -> Member:

@@ -52,22 +52,13 @@ class BallotPaper:
 
 
 @frozen
-class Representation:
-    """The stakeholder group for which a platform role makes a vote count, and the others that the voter may choose."""
-
-    stakeholder: str
-    alternatives: tuple[tuple[int, str], ...]
-    """The id and name of each other stakeholder group. Receipts are cached, so they hold no rows."""
-
-
-@frozen
 class VoteCast:
     """The caller cast, changed or confirmed a vote that carries their name."""
 
     vote: Vote
     previous_choice: str | None
     objection_notice: LazyText | None = None
-    representation: Representation | None = None
+    mapped_stakeholder: str | None = None
 
 
 @frozen

@@ -1,4 +1,4 @@
-"""The effect on voter rolls when members join, return, claim a membership or choose a stakeholder group."""
+"""The effect on voter rolls when members join, return or claim a membership."""
 
 from __future__ import annotations
 
@@ -9,10 +9,8 @@ from bot.domain.audit_chain import AuditValue
 from bot.domain.members import GroupStatus
 from bot.domain.polls.poll_rules import add_voter_to_sizes, remove_voter_from_sizes
 from bot.framework.events import MembersChanged, PlaceholderMembershipClaimed
-from bot.framework.member_events import StakeholderChosen
-from bot.i18n import LazyText, Plural, StakeholderName, Text
+from bot.i18n import LazyText, Plural
 from bot.ids import ParticipantNumber
-from bot.rendering.phrases import join_lines
 from commands.common.context import Context
 from commands.polls.selectors.counts import get_ballot_secret
 from commands.polls.selectors.finding import list_open_votable_polls
@@ -164,37 +162,3 @@ def merge_roll_entries_after_claim(ctx: Context, event: PlaceholderMembershipCla
             None,
             {"participant": event.new_participant_number, "previous": event.old_participant_number},
         )
-
-
-def move_voter_to_stakeholder(ctx: Context, event: StakeholderChosen) -> LazyText | None:
-    """Count a member's votes in open polls for the stakeholder group that they have chosen.
-
-    Return a notice about the polls that are unchanged because they opened before the member had the role.
-    """
-    tx = ctx.tx
-    stakeholder = event.stakeholder
-    unchanged = []
-    for poll in list_open_votable_polls(tx, ctx.group.id):
-        roll_entry = voter_rolls.find_by_number(tx, poll.id, event.participant_number)
-        if roll_entry is None or voter_rolls.find_voting_membership_id(tx, poll.id, event.participant_number) is None:
-            continue
-        if roll_entry.stakeholder == stakeholder:
-            continue
-        is_fixed = poll.has_record_date or ctx.group.status is not GroupStatus.FORMING
-        if is_fixed and event.platform_role_name not in roll_entry.platform_role_ids:
-            unchanged.append(
-                Text(
-                    "In {poll}, your stakeholder group is still {stakeholder}, because that poll opened"
-                    " before you were given this role.",
-                    poll=poll.short_id,
-                    stakeholder=StakeholderName(roll_entry.stakeholder),
-                )
-            )
-            continue
-        roll = remove_voter_from_sizes(poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available)
-        roll = add_voter_to_sizes(roll, stakeholder, available=roll_entry.is_available)
-        roll_entry.stakeholder = stakeholder
-        poll.roll_sizes = roll
-        facts: dict[str, AuditValue] = {"participant": event.participant_number, "stakeholder": stakeholder}
-        log_poll_event(ctx, poll, PollAudit.STAKEHOLDER_CHANGED, None, facts)
-    return join_lines(*unchanged) if unchanged else None

@@ -13,6 +13,7 @@ from bot.domain.audit_chain import AuditValue
 from bot.domain.members import JoinMethod, Role
 from bot.framework.events import MembersChanged
 from bot.ids import PersonId
+from commands.common import stakeholder_moves
 from commands.common.context import Context
 from commands.common.offices import office_changes
 from storage.account import erased_accounts
@@ -59,7 +60,7 @@ def apply_platform_roles(ctx: Context, status: MemberStatus, name: str, auto_joi
     live = [mapping for mapping in own_mappings if not mapping.is_deleted]
     member = memberships.find_latest_for_person(tx, group.id, person_id)
     if member is not None and member.ended_at is None:
-        _update_stakeholder(ctx, member, live, roles)
+        _update_stakeholder(ctx, member, live, roles, has_new_role=bool(changed & held))
     elif live and auto_join.admits(member, has_new_role=bool(changed & held)):
         admitting = next((mapping for mapping in live if mapping.gives_vote), live[0])
         name = name or people.get_person_name(tx, person_id)
@@ -104,17 +105,36 @@ def _can_create_person(ctx: Context, account: AccountRef, auto_join: AutoJoinPol
     return auto_join is AutoJoinPolicy.ALWAYS
 
 
-def _update_stakeholder(ctx: Context, member: Member, live: Sequence[RoleMapping], role_ids: Collection[str]) -> None:
-    """Give a member the stakeholder group of their first voting role, if they have none or have lost its role."""
+def _update_stakeholder(
+    ctx: Context, member: Member, live: Sequence[RoleMapping], role_ids: Collection[str], *, has_new_role: bool
+) -> None:
+    """Give or request the stakeholder group of a member's first voting role, if they have none or lost its role."""
     mapping = next((mapping for mapping in live if mapping.gives_vote), None)
-    if mapping is None:
+    if mapping is None or member.platform_role_id in role_ids:
         return
     if member.platform_role_id:
-        if member.platform_role_id not in role_ids:
-            set_stakeholder(ctx, member, mapping, mapping.platform_role_id)
-    elif member.can_vote and member.stakeholder_id is None and not member.is_pending_approval:
-        # They were already a member, so their membership does not depend on the role.
-        set_stakeholder(ctx, member, mapping, None)
+        memberships.get_membership_row(ctx.tx, member.id).platform_role_id = mapping.platform_role_id
+        memberships.clear_request(ctx.tx, member.id)
+    elif member.stakeholder_id is not None or member.is_pending_approval:
+        return
+    wanted = mapping.stakeholder
+    if wanted is None or wanted.id == member.stakeholder_id or not member.can_vote:
+        return
+    if _is_placed_by_coordinator(ctx, member.person_id) or not stakeholder_moves.needs_approval(
+        ctx, member.person_id, wanted
+    ):
+        stakeholder_moves.set_stakeholder(ctx, member, wanted, member.participant_number)
+    elif member.platform_role_id or has_new_role:  # Otherwise every sync would repeat a declined request.
+        stakeholder_moves.request_move(ctx, member, wanted)
+
+
+def _is_placed_by_coordinator(ctx: Context, person_id: PersonId) -> bool:
+    """Return whether a coordinator is giving somebody else their first stakeholder group, by mapping a role.
+
+    A role alone is no approval, because a platform may let people choose their own.
+    """
+    is_by_other = ctx.is_coordinator and ctx.person.id != person_id
+    return is_by_other and memberships.find_last_stakeholder(ctx.tx, ctx.group.id, person_id) is None
 
 
 def _add_mapped_member(
@@ -128,6 +148,9 @@ def _add_mapped_member(
     tx = ctx.tx
     group = ctx.group
     number = previous.participant_number if previous else memberships.get_next_participant_number(tx, group.id)
+    stakeholder = mapping.stakeholder
+    if not _is_placed_by_coordinator(ctx, person_id):
+        stakeholder = stakeholder_moves.find_initial_stakeholder(ctx, person_id, stakeholder)
     membership_id = memberships.add_membership(
         tx,
         group.id,
@@ -137,12 +160,12 @@ def _add_mapped_member(
         Role.MEMBER,
         ctx.now,
         platform_role_id=mapping.platform_role_id,
-        stakeholder_id=mapping.stakeholder_id,
+        stakeholder_id=stakeholder.id if stakeholder else None,
         join_method=JoinMethod.ROLE,
     )
     facts: dict[str, AuditValue] = {
         "participant": number,
-        "stakeholder": mapping.stakeholder_name,
+        "stakeholder": stakeholder.name if stakeholder else "",
         "role": Role.MEMBER.value,
         "state": "confirmed",
         "user_group": mapping.name,
@@ -160,29 +183,9 @@ def _add_mapped_member(
     ctx.emit_event(MembersChanged((number,), joined_server_at=since))
     member = memberships.find_member(tx, membership_id)
     assert member is not None, "the membership was just saved"
+    if mapping.stakeholder is not None and mapping.stakeholder is not stakeholder:
+        stakeholder_moves.request_move(ctx, member, mapping.stakeholder)
     return member
-
-
-def set_stakeholder(ctx: Context, member: Member, mapping: RoleMapping, platform_role_id: str | None) -> None:
-    """Move a member to a mapping's stakeholder group. Their membership then depends on `platform_role_id`, if any."""
-    row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
-    row.stakeholder_id = mapping.stakeholder_id
-    row.platform_role_id = platform_role_id
-    facts: dict[str, AuditValue] = {
-        "participant": member.participant_number,
-        "from": member.stakeholder,
-        "to": mapping.stakeholder_name,
-        "state": "confirmed",
-    }
-    append_entry(
-        ctx.tx,
-        ctx.group.id,
-        MemberAudit.STAKEHOLDER_CHANGED,
-        ctx.now,
-        actor=member.participant_number,
-        subject=f"#{member.participant_number}",
-        facts=facts,
-    )
 
 
 def _grant_mapped_role(ctx: Context, member: Member, role: Role | None) -> None:

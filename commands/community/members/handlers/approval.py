@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.contracts.interactions import Reply
-from bot.errors import FormRequired, invalid_argument_error
+from bot.errors import CommandError, FormRequired, invalid_argument_error
 from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
@@ -12,9 +12,10 @@ from commands.common.context import Context
 from commands.community.members import permissions, selectors
 from commands.community.members.commands import ApproveMember
 from commands.community.members.notifications import inbox
-from commands.community.members.services import approval
+from commands.community.members.services import approval, moves
 from commands.community.members.views import approval as views
 from commands.community.members.views import labels
+from commands.community.members.views import moves as move_views
 from storage.members import memberships
 from storage.members.memberships import Member
 
@@ -58,6 +59,7 @@ def approve_member(ctx: Context, command: ApproveMember) -> Reply:
     if command.who is None:
         raise FormRequired(ApproveMember.path)
     member = selectors.get_member(ctx, command.who)
+    permissions.require_unchanged_request(member, command.stakeholder)
     if command.same_person:
         return views.render_approved(approval.confirm_namesake(ctx, member))
     return _review_member(ctx, member, approved=not command.decline)
@@ -65,15 +67,18 @@ def approve_member(ctx: Context, command: ApproveMember) -> Reply:
 
 def _review_member(ctx: Context, member: Member, *, approved: bool) -> Reply:
     # Once a coordinator vouches for a new member, they no longer count as new.
-    is_unreviewed = member.is_active and member.is_new(ctx.now) and not member.requested_role
+    is_unreviewed = member.is_active and member.is_new(ctx.now) and not member.has_request
     if approved and (member.is_pending_approval or is_unreviewed):
         approval.approve_joining(ctx, member)
         return views.render_approved(member)
     if member.is_pending_approval:
         approval.decline_joining(ctx, member)
         return views.render_declined(member.name)
-    if member.namesake_number and not approved:
+    if member.namesake_number and not approved and not member.has_request:
         approval.decline_namesake(ctx, member)
         return views.render_not_same_person_reply(member.name)
-    member = approval.answer_change_request(ctx, member, approved=approved)
-    return Reply.from_text(labels.format_representation(member))
+    if not member.has_request:
+        raise CommandError(labels.format_already_member_notice(member))
+    moves.answer_request(ctx, member, approved=approved)
+    member = selectors.reload_member(ctx, member)
+    return Reply.from_text(move_views.format_pending_move(member) or labels.format_representation(member))

@@ -1,4 +1,4 @@
-"""Joining a group, and changing one's own stakeholder group, role or details."""
+"""Joining a group, changing one's own membership, and correcting a member's stakeholder group."""
 
 from __future__ import annotations
 
@@ -19,12 +19,14 @@ from commands.common.delivery import forecast
 from commands.common.delivery.mentions import render_opt_in_offer
 from commands.common.offices import seat_limits
 from commands.community.members import forms, permissions, selectors
-from commands.community.members.commands import JoinGroup
+from commands.community.members.commands import JoinGroup, MoveMember
 from commands.community.members.services import joining as services
+from commands.community.members.services import moves
 from commands.community.members.services.joining import OwnChange
 from commands.community.members.views import approval as approval_views
 from commands.community.members.views import invitations as invitation_views
 from commands.community.members.views import joining as views
+from commands.community.members.views import moves as move_views
 from storage.groups import groups
 from storage.members import memberships
 from storage.members.memberships import Member
@@ -40,9 +42,12 @@ def join_group(ctx: Context, command: JoinGroup) -> Reply:
 
     Raises:
         CommandError: The group admits only by platform role, a request was declined recently, no seat is
-            free, the stakeholder group was changed too recently, or nothing would change.
+            free, or nothing would change.
     """
     member = selectors.find_own_membership(ctx)
+    if command.decline:
+        moves.decline_correction(ctx, member)
+        return Reply.from_text(Text("You have declined the correction. Your stakeholder group is unchanged."))
     if member is not None and member.ended_at is None:
         return _change_membership(ctx, command, member)
     permissions.require_can_join(ctx, member)
@@ -50,6 +55,16 @@ def join_group(ctx: Context, command: JoinGroup) -> Reply:
         return _ask_stakeholder(ctx, command)
     member = services.add_caller(ctx, command, member)
     return _welcome_member(ctx, member).followed_by(*joining.render_participation_policy(ctx.group))
+
+
+@router.command()
+def move_member(ctx: Context, command: MoveMember) -> Reply:
+    """Propose a correction of a member's stakeholder group. For the caller's own, this is the same as `/join`."""
+    member = selectors.get_member(ctx, command.who)
+    if member.person_id == ctx.person.id:
+        return _change_membership(ctx, JoinGroup(stakeholder=command.stakeholder), member)
+    moves.correct_stakeholder(ctx, member, command.stakeholder)
+    return Reply.from_text(move_views.format_correction(selectors.reload_member(ctx, member), command.stakeholder))
 
 
 def _ask_stakeholder(ctx: Context, command: JoinGroup) -> Reply:
@@ -87,12 +102,12 @@ def _welcome_member(ctx: Context, member: Member) -> Reply:
             feature_buttons=ctx.registry.list_slot_buttons(ButtonSlot.WELCOME, ctx.tx, ctx.group.id),
         )
     guide = selectors.format_newcomer_guide_hint(ctx.tx, ctx.group.id, participant)
-    return reply.followed_by(guide, claim_question, render_opt_in_offer(ctx))
+    return reply.followed_by(move_views.format_pending_move(member), guide, claim_question, render_opt_in_offer(ctx))
 
 
 def _change_membership(ctx: Context, command: JoinGroup, before: Member) -> Reply:
-    change, consequences = services.update_own_membership(ctx, command, before)
-    member = memberships.find_member(ctx.tx, before.id) or before
+    change = services.update_own_membership(ctx, command, before)
+    member = selectors.reload_member(ctx, before)
     match change:
         case OwnChange.NOTHING:
             reply = _handle_no_change(ctx, command, member)
@@ -100,6 +115,8 @@ def _change_membership(ctx: Context, command: JoinGroup, before: Member) -> Repl
             reply = views.render_name_changed(command.name, member.stakeholder)
         case OwnChange.SAVED:
             reply = views.render_membership_changed(member.stakeholder, member.role)
+        case OwnChange.REQUESTED if member.move_due_at is not None:
+            reply = Reply.from_parts(move_views.format_pending_move(member))
         case OwnChange.REQUESTED:
             coordinators = selectors.list_other_coordinators(ctx, member)
             reply = _add_request_forecast(ctx, approval_views.render_change_requested(coordinators))
@@ -107,7 +124,7 @@ def _change_membership(ctx: Context, command: JoinGroup, before: Member) -> Repl
             reply = _welcome_member(ctx, member)
         case _:
             assert_never(change)
-    return views.add_saved_details(reply, before, member).followed_by(*consequences)
+    return views.add_saved_details(reply, before, member)
 
 
 def _handle_no_change(ctx: Context, command: JoinGroup, member: Member) -> Reply:
@@ -120,6 +137,10 @@ def _handle_no_change(ctx: Context, command: JoinGroup, member: Member) -> Reply
 
 def _add_request_forecast(ctx: Context, reply: Reply) -> Reply:
     """Extend a reply by when the coordinators hear of the caller's request."""
-    person_ids = [member.person_id for member in memberships.list_coordinators(ctx.tx, ctx.group.id)]
+    person_ids = [
+        member.person_id
+        for member in memberships.list_coordinators(ctx.tx, ctx.group.id)
+        if member.person_id != ctx.person.id
+    ]
     planned = forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, has_sender=False)
     return reply.followed_by(*planned.render())

@@ -1,4 +1,4 @@
-"""Channel announcements about changes of office and removals."""
+"""Channel announcements about changes of office, removals and a sole coordinator's move."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from bot.blocks import Paragraph, StatusLine
 from bot.contracts.interactions import MessageContent
 from bot.domain.members import Role
 from bot.framework.context import MessageContext
-from bot.i18n import Bold, Code, LazyText, Plural, Text, join_and
+from bot.i18n import Bold, Code, LazyText, Plural, ShortDay, StakeholderName, Text, join_and
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import format_name_or_placeholder, join_lines
 from bot.rendering.role_labels import format_role, with_term_end
@@ -163,3 +163,18 @@ def render_coordinator_appointment(context: MessageContext[UnitOfWork]) -> Messa
         actor=administrator,
     )
     return MessageContent((Paragraph(text),), group.locale)
+
+
+def render_announced_move(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render the announcement of a sole coordinator's move, unless it is no longer scheduled."""
+    group_id, number = map(int, context.subject.split("/"))
+    member = memberships.find_by_number(context.tx, group_id, ParticipantNumber(number))
+    if member is None or member.move_due_at is None:
+        return None
+    text = Text(
+        "{name}, the only coordinator, will move to another stakeholder group on {day}: {stakeholder}.",
+        name=Bold(member.name),
+        day=ShortDay(member.move_due_at),
+        stakeholder=StakeholderName(member.requested_stakeholder),
+    )
+    return MessageContent((Paragraph(text),), people.get_group(context.tx, group_id).locale)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from datetime import datetime
@@ -9,6 +10,7 @@ from functools import partial
 
 from bot.blocks import ButtonStyle
 from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD, Speed
+from bot.domain.members import GroupProfile
 from bot.domain.notifications import MemberState
 from bot.framework.calls import button_for, by_number, unparsed
 from bot.framework.inbox import InboxItem
@@ -21,6 +23,7 @@ from commands.community.members.commands import AlternateActionChoice, ListMembe
 from commands.community.members.selectors import format_newcomer_guide_hint
 from commands.community.members.views import approval as approval_views
 from commands.community.members.views import joining as joining_views
+from commands.community.members.views import moves as move_views
 from commands.community.members.views import reach as reach_views
 from commands.community.members.views import roles as role_views
 from commands.polls.commands.managing import ReassignPoll
@@ -84,13 +87,30 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             if member.role_changed_at > since:
                 yield role_views.make_role_changed_item(group, member, office_holders.get_office_role(member))
         elif member.reviewed_at is not None:
-            item = replace(role_views.make_membership_reviewed_item(group, member), speed=Speed.AT_ONCE)
+            item = _make_reviewed_item(tx, group, member)
             yield (_append_guide(tx, member, item) if member.joined_at > since else item)
         else:
             inviter = memberships.find_inviter(tx, member.group_id, member)
             yield _append_guide(
                 tx, member, joining_views.make_added_to_group_item(group, inviter.name if inviter else "")
             )
+
+
+def _make_reviewed_item(tx: UnitOfWork, group: GroupProfile, member: Member) -> InboxItem:
+    """Build the item about a coordinator's latest decision on a membership, which may have been about a move."""
+    item = replace(role_views.make_membership_reviewed_item(group, member), speed=Speed.AT_ONCE)
+    for entry in audit.list_latest_entries(tx, group.id, f"#{member.participant_number}"):
+        if entry.kind in (MemberAudit.MOVED, MemberAudit.MOVE_DECLINED) and entry.created_at == member.reviewed_at:
+            destination = json.loads(entry.body)["facts"]["to"]
+            return replace(item, text=move_views.format_decision(group.name, entry.kind, destination))
+    return item
+
+
+def list_correction_items(ctx: Context) -> Iterable[InboxItem]:
+    """Yield an item for each stakeholder group that a coordinator has proposed to the caller."""
+    for proposed, number in memberships.list_proposed_stakeholders(ctx.tx, ctx.person_id):
+        proposer = audit.find_actor_number(ctx.tx, proposed.group_id, f"#{number}", [MemberAudit.MOVE_PROPOSED])
+        yield move_views.make_correction_item(people.get_group(ctx.tx, proposed.group_id).name, proposed, proposer)
 
 
 def _append_guide(tx: UnitOfWork, member: Member, item: InboxItem) -> InboxItem:
@@ -121,8 +141,9 @@ def list_pending_approval_items(ctx: Context, members: Iterable[Member], group_n
     """Yield an item for each member who awaits approval, has asked for a change, or has a listed namesake."""
     for member in members:
         listed = selectors.find_unclaimed_membership_with_same_name(ctx, member)
-        if member.requested_role:
-            yield approval_views.make_change_request_item(group_name, member)
+        if member.has_request:
+            if _can_answer_request(ctx, member):
+                yield approval_views.make_change_request_item(group_name, member)
         elif member.is_pending_approval or listed is not None:
             yield approval_views.make_join_request_item(
                 group_name,
@@ -131,6 +152,13 @@ def list_pending_approval_items(ctx: Context, members: Iterable[Member], group_n
                 listed,
                 _count_related_requests(ctx, member),
             )
+
+
+def _can_answer_request(ctx: Context, member: Member) -> bool:
+    """Return whether a request is somebody else's, or one that the caller can now announce as the sole coordinator."""
+    if member.person_id != ctx.person.id:
+        return True
+    return member.move_due_at is None and memberships.is_last_coordinator(ctx.tx, member)
 
 
 def _count_related_requests(ctx: Context, member: Member) -> int:

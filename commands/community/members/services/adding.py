@@ -19,6 +19,7 @@ from commands.community.members import domain, permissions, selectors
 from commands.community.members.commands import AddMembers
 from commands.community.members.domain import PlannedMembership
 from commands.community.members.services import records
+from commands.community.members.views import moves as move_views
 from commands.community.members.views.labels import format_already_member_notice
 from storage.account import delivery_log
 from storage.members import memberships, people
@@ -82,7 +83,7 @@ def add_member(
     tx = ctx.tx
     if previous is not None and previous.ended_at is None:
         assert planned.stakeholder is not None
-        records.set_stakeholder(ctx, previous, planned.stakeholder)
+        records.assign_stakeholder(ctx, previous, planned.stakeholder)
         return previous.participant_number
     listed = _find_matching_listed(ctx, person, planned) if previous is None else None
     if listed is not None and person.account is not None:
@@ -90,7 +91,7 @@ def add_member(
             ctx, listed, tx.get_or_create_person(person.account, person.name, ctx.now)
         )
         if planned.stakeholder is not None and listed.stakeholder_id is None:
-            records.set_stakeholder(ctx, listed, planned.stakeholder)
+            records.assign_stakeholder(ctx, listed, planned.stakeholder)
         return listed.participant_number
     person_id = person.person_id
     if person_id is None and person.account is not None:
@@ -148,7 +149,9 @@ def list_people_to_add(
             and domain.is_already_added(member, planned)
             and not (planned.term_ends_at and domain.needs_membership_update(member, planned))
         ):
-            raise CommandError(format_already_member_notice(member))
+            is_move = planned.stakeholder is not None and member.stakeholder_id not in (None, planned.stakeholder.id)
+            buttons = (move_views.make_correction_button(member),) if is_move else ()
+            raise CommandError(format_already_member_notice(member), buttons=buttons)
     require_seats_for_people(ctx, persons, planned)
     return persons, left_out
 

@@ -1,4 +1,4 @@
-"""Approving requests to join a group, or to change one's stakeholder group or role.
+"""Approving requests to join a group.
 
 A name alone never gives access to a listed membership. It takes the invited account, or a coordinator's
 confirmation.
@@ -9,28 +9,27 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import timedelta
 
-from bot.domain.members import TERM_RENEWAL_PERIOD, JoinMethod, Role
+from bot.domain.members import JoinMethod
 from bot.errors import CommandError
 from bot.framework import joining
 from bot.framework.events import MemberLeft, MembersChanged, PlaceholderMembershipClaimed
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.common.offices import office_guards, seat_limits
+from commands.common.offices import office_guards
 from commands.community.members import permissions, selectors
 from commands.community.members.domain import BULK_APPROVAL_HOURS, PlannedMembership
-from commands.community.members.services import leaving, records
-from commands.community.members.views.labels import format_already_member_notice
+from commands.community.members.services import leaving, moves, records
 from storage.account import delivery_log, erased_accounts, linking
 from storage.audit_kinds import MemberAudit
 from storage.groups import groups
 from storage.members import memberships
 from storage.members.memberships import Member
-from storage.offices.seat_limits import SeatHolder
 
 
 def approve_joining(ctx: Context, member: Member) -> None:
     """Admit a newcomer, and run the commands that were waiting for that."""
     _require_seats_for_newcomers(ctx, [member])
+    records.log_implied_move(ctx, member, member.stakeholder)
     _approve_membership(ctx, member, JoinMethod.APPROVED)
     ctx.emit_event(MembersChanged((member.participant_number,)))
     joining.run_deferred_commands(ctx, linking.list_accounts(ctx.tx, member.person_id))
@@ -41,35 +40,6 @@ def decline_joining(ctx: Context, member: Member) -> None:
     """Decline a request to join, and notify the person who made it."""
     leaving.end_membership(ctx, member)
     delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
-
-
-def answer_change_request(ctx: Context, member: Member, *, approved: bool) -> Member:
-    """Answer a request for another stakeholder group or role, notify the member, and return their membership."""
-    if not member.requested_role:
-        raise CommandError(format_already_member_notice(member))
-    open_ids = [
-        None,
-        *(stakeholder.id for stakeholder in groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)),
-    ]
-    if member.requested_stakeholder_id not in open_ids and approved:
-        closed_name = member.requested_stakeholder
-        raise CommandError(Text("The stakeholder group “{name}” no longer exists.", name=closed_name))
-    if approved and member.requested_role != Role.OBSERVER:
-        seat_limits.require_free_seats(
-            ctx.tx,
-            ctx.group.id,
-            ctx.now + TERM_RENEWAL_PERIOD,
-            [
-                (
-                    member,
-                    SeatHolder(member.requested_stakeholder_id, member.region, member.affiliation),
-                )
-            ],
-        )
-    records.approve_or_decline_change_request(ctx, member, approved=approved)
-    ctx.emit_event(MembersChanged((member.participant_number,)))
-    delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
-    return memberships.find_member(ctx.tx, member.id) or member
 
 
 def confirm_namesake(ctx: Context, member: Member) -> Member:
@@ -89,6 +59,8 @@ def confirm_namesake(ctx: Context, member: Member) -> Member:
     # This applies to the caller too, because a procedure identifies them by this membership.
     office_guards.require_not_subject_of_vote(ctx, member)
     office_guards.require_not_party(ctx, member)
+    permissions.require_not_own_move(ctx, member, listed.stakeholder_id)
+    records.log_implied_move(ctx, member, listed.stakeholder)
     memberships.end_membership(ctx.tx, member.id, ctx.now)
     records.assign_placeholder_membership(ctx, listed, member.person_id, member.participant_number)
     ctx.emit_event(PlaceholderMembershipClaimed(member.participant_number, listed.participant_number))
@@ -116,7 +88,8 @@ def approve_all_join_requests(ctx: Context) -> tuple[list[str], int]:
     newcomers = [member for member in pending if _can_approve_in_bulk(ctx, member)]
     _require_seats_for_newcomers(ctx, newcomers)
     for member in newcomers:
-        _approve_membership(ctx, member, JoinMethod.JOINED)
+        moves.defer_unapproved_stakeholder(ctx, member)
+        _approve_membership(ctx, selectors.reload_member(ctx, member), JoinMethod.JOINED)
         delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
     groups.get_group_row(ctx.tx, ctx.group.id).join_limit_lifted_until = ctx.now + timedelta(hours=BULK_APPROVAL_HOURS)
     ctx.emit_event(MembersChanged(tuple(member.participant_number for member in newcomers)))

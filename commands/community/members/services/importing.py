@@ -21,7 +21,7 @@ from bot.framework.events import MembersChanged
 from bot.framework.params import PersonRef
 from bot.framework.steps import INTERRUPTION_DELAY
 from bot.frozen import frozen
-from bot.i18n import LazyText, Text
+from bot.i18n import Code, LazyText, Text
 from bot.ids import ParticipantNumber, PersonId
 from bot.parse.dates import parse_datetime_argument
 from bot.parse.member_lists import ListedPerson, PastedMemberList
@@ -211,7 +211,8 @@ def _make_entry(
     if member and member.ended_at is None and stakeholder and member.stakeholder_id not in (None, stakeholder.id):
         raise CommandError(
             Text(
-                "{name} already belongs to a different stakeholder group: {stakeholder}.",
+                "{name} already belongs to a different stakeholder group: {stakeholder}. To correct it, use {move}",
+                move=Code("/member move"),
                 name=member.name,
                 stakeholder=member.stakeholder,
             )
@@ -291,6 +292,8 @@ def _require_permitted(ctx: Context, entry: ImportEntry) -> None:
         if entry.email_address:
             permissions.require_can_invite_address(ctx, entry.email_address)
         return
+    if planned.stakeholder is not None:
+        permissions.require_not_own_move(ctx, member, planned.stakeholder.id)
     if entry.email_address and selectors.has_no_email_or_chat_account(ctx.tx, member):
         office_guards.require_can_reassign_membership(ctx, member)
     if domain.needs_membership_update(member, planned):

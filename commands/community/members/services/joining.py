@@ -2,33 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from datetime import datetime
+from collections.abc import Mapping
+from dataclasses import replace
 from enum import Enum, auto
 from functools import partial
 
-from bot.domain.audit_chain import AuditValue
-from bot.domain.members import JoinPolicy, Role
-from bot.errors import CommandError, invalid_argument_error, permission_denied_error
+from bot.domain.members import Role
+from bot.errors import CommandError, invalid_argument_error
 from bot.framework.calls import button_for, unparsed
 from bot.framework.events import MembersChanged
-from bot.framework.member_events import MemberStatusReported, StakeholderChosen
-from bot.i18n import Code, LazyText, ShortDay, StakeholderName, Text
+from bot.i18n import Code, Text
 from bot.ids import ParticipantNumber
 from bot.rendering.role_labels import format_role
+from commands.common import stakeholder_moves
 from commands.common.context import Context
 from commands.common.offices import office_guards
 from commands.common.offices.terms_of_office import Office
 from commands.community.members import domain, permissions, selectors
 from commands.community.members.commands import JoinGroup, SelfAssignedRoleChoice
 from commands.community.members.domain import PlannedMembership
-from commands.community.members.services import records
+from commands.community.members.services import moves, records
 from storage.account import delivery_log
 from storage.audit_kinds import MemberAudit
 from storage.groups.tables import StakeholderGroup
 from storage.members import memberships
 from storage.members.memberships import Member
-from storage.polls import representation
 
 
 class OwnChange(Enum):
@@ -47,29 +45,19 @@ def add_caller(ctx: Context, command: JoinGroup, previous: Member | None) -> Mem
     """Create and return the caller's membership, which may await approval. `previous` is their earlier one."""
     name = ctx.request.platform_info.name or ctx.person.name or ctx.account.user
     stakeholder = command.stakeholder
-    stakeholder_changed_at = None
-    stakeholder_id = stakeholder.id if stakeholder else None
-    if previous is not None and previous.stakeholder_id not in (
-        None,
-        stakeholder_id,
-    ):
-        _require_can_switch(ctx, previous.stakeholder_changed_at)
-        stakeholder_changed_at = ctx.now
     role = Role(command.role.value) if command.role else Role.MEMBER
     pending = permissions.needs_approval_to_join(ctx, previous)
     planned = PlannedMembership(stakeholder, role, command.region, command.affiliation)
     _require_free_seat(ctx, None, planned)
     person_id = ctx.tx.get_or_create_person(ctx.account, name, ctx.now)
-    participant = records.add_membership(
-        ctx,
-        person_id,
-        name,
-        planned,
-        previous,
-        pending=pending,
-        stakeholder_changed_at=stakeholder_changed_at,
-    )
-    return _announce_arrival(ctx, participant)
+    if not pending:
+        planned = replace(planned, stakeholder=stakeholder_moves.find_initial_stakeholder(ctx, person_id, stakeholder))
+    participant = records.add_membership(ctx, person_id, name, planned, previous, pending=pending)
+    member = _announce_arrival(ctx, participant)
+    if stakeholder is None or stakeholder is planned.stakeholder:
+        return member
+    stakeholder_moves.request_move(ctx, member, stakeholder)
+    return selectors.reload_member(ctx, member)
 
 
 def _announce_arrival(ctx: Context, participant: ParticipantNumber) -> Member:
@@ -87,12 +75,8 @@ def _notify_coordinators(ctx: Context, member: Member) -> None:
         delivery_log.schedule_notification_planning(ctx.tx, coordinator.person_id, ctx.now)
 
 
-def update_own_membership(ctx: Context, command: JoinGroup, member: Member) -> tuple[OwnChange, Sequence[LazyText]]:
-    """Change the caller's stakeholder group, role, name or details, or ask the coordinators to approve that.
-
-    Returns:
-        What happened, and sentences from other features about the consequences.
-    """
+def update_own_membership(ctx: Context, command: JoinGroup, member: Member) -> OwnChange:
+    """Change the caller's stakeholder group, role, name or details, or ask the coordinators to approve that."""
     stakeholder = (
         command.stakeholder if command.stakeholder and command.stakeholder.id != member.stakeholder_id else None
     )
@@ -100,49 +84,33 @@ def update_own_membership(ctx: Context, command: JoinGroup, member: Member) -> t
     details = domain.get_changed_region_and_affiliation(member, command.region, command.affiliation)
     if _rename_caller(ctx, command.name, member) and stakeholder is None and role is member.role:
         records.update_region_and_affiliation(ctx, member, details)
-        return OwnChange.RENAMED, ()
+        return OwnChange.RENAMED
     if stakeholder is None and role is member.role and not details:
         # They withdraw their request by choosing what they already have.
-        if command.stakeholder is not None and member.requested_role:
-            records.approve_or_decline_change_request(ctx, member, approved=False)
-            return OwnChange.SAVED, ()
-        return OwnChange.NOTHING, ()
+        if command.stakeholder is not None and member.has_request:
+            office_guards.require_no_api_token(ctx)
+            memberships.clear_request(ctx.tx, member.id)
+            records.log_member_event(ctx, MemberAudit.CHANGE_DECIDED, member.participant_number, {"state": "declined"})
+            return OwnChange.SAVED
+        return OwnChange.NOTHING
     if stakeholder is not None and not member.can_vote:
         raise CommandError(Text("As a non-voting member, you cannot represent a stakeholder group."))
-    if stakeholder is not None and member.platform_role_id:
-        return OwnChange.SAVED, _choose_mapped_stakeholder(ctx, member, stakeholder)
-    return _change_stakeholder_and_role(ctx, member, stakeholder, role, details), ()
+    return _change_stakeholder_and_role(ctx, member, stakeholder, role, details)
 
 
 def _change_stakeholder_and_role(
     ctx: Context, member: Member, stakeholder: StakeholderGroup | None, role: Role, details: Mapping[str, str]
 ) -> OwnChange:
-    # Neither a first choice nor a correction before approval counts as a switch.
-    is_switch = stakeholder is not None and member.stakeholder_id is not None and not member.is_pending_approval
-    if is_switch:
-        _require_can_switch(ctx, member.stakeholder_changed_at)
     if stakeholder is not None or role is not member.role:
         _require_free_seat(ctx, member, PlannedMembership(stakeholder, role))
     records.update_region_and_affiliation(ctx, member, details)
-    needs_review = (
-        ctx.group.join_policy is JoinPolicy.APPROVED
-        and member.role is not Role.COORDINATOR
-        and not member.is_pending_approval
-    )
-    if needs_review and (stakeholder is not None or role.rank > member.role.rank):
-        _request_change(ctx, member, stakeholder, role)
-        _notify_coordinators(ctx, member)
-        return OwnChange.REQUESTED
     if stakeholder is not None:
-        records.set_stakeholder(
-            ctx,
-            member,
-            stakeholder,
-            pending=member.is_pending_approval,
-            stakeholder_changed_at=ctx.now if is_switch else None,
-        )
+        moves.choose_stakeholder(ctx, member, stakeholder)
     if role is not member.role:
-        records.set_office(ctx, member, Office(role))
+        _choose_role(ctx, selectors.reload_member(ctx, member), role)
+    if (stakeholder is not None or role.rank > member.role.rank) and selectors.reload_member(ctx, member).has_request:
+        ctx.emit_event(MembersChanged((member.participant_number,)))
+        return OwnChange.REQUESTED
     if (stakeholder is not None and member.stakeholder_id is None) or member.is_pending_approval:
         _announce_arrival(ctx, member.participant_number)
         return OwnChange.JOINED
@@ -150,19 +118,21 @@ def _change_stakeholder_and_role(
     return OwnChange.SAVED
 
 
-def _request_change(ctx: Context, member: Member, stakeholder: StakeholderGroup | None, role: Role) -> None:
-    """Record a member's request for another stakeholder group or role, which takes effect once approved."""
+def _choose_role(ctx: Context, member: Member, role: Role) -> None:
+    """Make the caller an observer or a voting member, or request the vote if the join policy requires that."""
     office_guards.require_no_api_token(ctx)
-    requested_id = stakeholder.id if stakeholder else member.stakeholder_id
-    row = memberships.get_membership_row(ctx.tx, member.id)
-    row.requested_role = role
-    row.requested_stakeholder_id = requested_id
-    row.reviewed_at = None
-    facts: dict[str, AuditValue] = {
-        "stakeholder": stakeholder.name if stakeholder else member.stakeholder,
-        "role": role.value,
-    }
-    records.log_member_event(ctx, MemberAudit.CHANGE_REQUESTED, member.participant_number, facts)
+    gains_vote = role.rank > member.role.rank and not member.is_pending_approval
+    if gains_vote and moves.is_always_reviewed(ctx, member):
+        row = memberships.get_membership_row(ctx.tx, member.id)
+        row.requested_role = role
+        row.reviewed_at = None
+        facts = {"stakeholder": member.requested_stakeholder or member.stakeholder, "role": role.value}
+        records.log_member_event(ctx, MemberAudit.CHANGE_REQUESTED, member.participant_number, facts)
+        _notify_coordinators(ctx, member)
+        return
+    if gains_vote:
+        moves.defer_unapproved_stakeholder(ctx, member)
+    records.set_office(ctx, member, Office(role))
 
 
 def _require_free_seat(ctx: Context, member: Member | None, planned: PlannedMembership) -> None:
@@ -183,24 +153,6 @@ def _require_free_seat(ctx: Context, member: Member | None, planned: PlannedMemb
                 ),
             )
         raise
-
-
-def _choose_mapped_stakeholder(ctx: Context, member: Member, stakeholder: StakeholderGroup) -> Sequence[LazyText]:
-    """Switch a member by platform role to the stakeholder group of another role that they have."""
-    ctx.emit_event(MemberStatusReported())  # They may have been given the role just now.
-    choices = representation.list_selectable_role_mappings(ctx.tx, ctx.group.id, member.id)
-    role = next((choice for choice in choices if choice.stakeholder_id == stakeholder.id), None)
-    if role is None:
-        raise permission_denied_error(
-            Text(
-                "Your stakeholder group is set by your Slack or Discord role: {stakeholder}.",
-                stakeholder=StakeholderName(member.stakeholder),
-            )
-        )
-    texts = ctx.emit_event(StakeholderChosen(member.participant_number, role.platform_role_id, stakeholder.name))
-    status = ctx.request.platform_info.member_status
-    ctx.emit_event(MembersChanged((member.participant_number,), joined_server_at=status.joined_at if status else None))
-    return texts
 
 
 def _rename_caller(ctx: Context, name: str, member: Member) -> bool:
@@ -228,15 +180,3 @@ def _get_requested_role(wanted: SelfAssignedRoleChoice | None, member: Member) -
             ),
         )
     return Role(wanted.value)
-
-
-def _require_can_switch(ctx: Context, stakeholder_changed_at: datetime | None) -> None:
-    next_change_at = domain.find_next_stakeholder_change_time(stakeholder_changed_at, ctx.now)
-    if next_change_at is not None:
-        raise CommandError(
-            Text(
-                "You can change your stakeholder group only once every {days} days. You can next change it on {time}.",
-                days=domain.MIN_STAKEHOLDER_CHANGE_INTERVAL.days,
-                time=ShortDay(next_change_at),
-            )
-        )

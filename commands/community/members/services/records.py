@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from datetime import datetime
+from dataclasses import replace
 
 from bot.domain.audit_chain import AuditKind, AuditValue
 from bot.domain.delivery_log import DeliveryReason
@@ -11,6 +11,7 @@ from bot.domain.members import GroupStatus, InvitationStatus, JoinMethod, Role
 from bot.errors import CommandError
 from bot.i18n import Text
 from bot.ids import ParticipantNumber, PersonId
+from commands.common import stakeholder_moves
 from commands.common.context import Context
 from commands.common.offices import office_changes, office_guards
 from commands.common.offices.terms_of_office import Office
@@ -35,7 +36,6 @@ def add_membership(
     previous: Member | None,
     *,
     pending: bool = False,
-    stakeholder_changed_at: datetime | None = None,
     user_group_name: str = "",
     invitation: InvitationStatus | None = None,
 ) -> ParticipantNumber:
@@ -54,7 +54,8 @@ def add_membership(
     caller = ctx.membership_or_none
     if previous is not None and previous.is_removed and caller is not None:
         memberships.clear_removal_flags(ctx.tx, ctx.group.id, number)
-    stakeholder_changed_at = stakeholder_changed_at or (previous.stakeholder_changed_at if previous else None)
+    if previous is not None and stakeholder is not None and caller is not None:
+        log_implied_move(ctx, previous, stakeholder.name)
     details = {"region": planned.region, "affiliation": planned.affiliation}
     join_method = JoinMethod.INVITED if invitation else _get_join_method(ctx, person_id)
     # A coordinator will confirm whether this is the person who is listed under the same name.
@@ -74,7 +75,6 @@ def add_membership(
         added_by=caller.participant_number if caller else None,
         pending=pending,
         platform_role_id=planned.platform_role_id,
-        stakeholder_changed_at=stakeholder_changed_at,
         join_method=join_method,
         namesake_number=namesake,
         invitation=invitation,
@@ -86,7 +86,7 @@ def add_membership(
     facts: dict[str, AuditValue] = {
         "stakeholder": stakeholder.name if stakeholder else "",
         **Office(planned.role, planned.term_ends_at).audit_facts,
-        "state": _format_approval(pending=pending),
+        "state": "pending" if pending else "confirmed",
     }
     facts |= {} if planned.can_vote else {"votes": "no"}
     facts |= {"user_group": user_group_name} if user_group_name else {}
@@ -189,47 +189,29 @@ def reassign_membership(ctx: Context, member: Member, person_id: PersonId) -> No
         erase_person(tx, member.person_id, {}, (), ctx.now, ctx.generate_key())
 
 
-def approve_or_decline_change_request(ctx: Context, member: Member, *, approved: bool) -> None:
-    """Approve or decline a member's request for another stakeholder group or role."""
-    office_guards.require_no_api_token(ctx)
+def answer_role_request(ctx: Context, member: Member, *, approved: bool) -> None:
+    """Log the answer to a member's request for a vote, and give them the role if it is approved."""
     if approved and member.requested_role and member.requested_role.rank > member.role.rank:
         office_changes.change_office(ctx, member, Office(member.requested_role))
-    row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
-    row.requested_role = None
-    row.requested_stakeholder_id = None
-    row.reviewed_at = ctx.now
-    if approved:
-        row.stakeholder_id = member.requested_stakeholder_id
-    if approved and member.stakeholder_id not in (None, member.requested_stakeholder_id):
-        row.stakeholder_changed_at = ctx.now
-    log_member_event(
-        ctx,
-        MemberAudit.CHANGE_DECIDED,
-        member.participant_number,
-        {"state": "agreed" if approved else "declined"},
-    )
+    facts = {"state": "agreed" if approved else "declined"}
+    log_member_event(ctx, MemberAudit.CHANGE_DECIDED, member.participant_number, facts)
 
 
-def set_stakeholder(
-    ctx: Context,
-    member: Member,
-    stakeholder: StakeholderGroup,
-    *,
-    pending: bool = False,
-    stakeholder_changed_at: datetime | None = None,
-) -> None:
-    """Move a member to a stakeholder group, or give them their first one."""
+def assign_stakeholder(ctx: Context, member: Member, stakeholder: StakeholderGroup) -> None:
+    """Give a stakeholder group to a member who has none, on a coordinator's authority."""
     office_guards.require_no_api_token(ctx)
-    row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
-    row.stakeholder_id = stakeholder.id
-    row.is_pending_approval = pending
-    row.stakeholder_changed_at = stakeholder_changed_at or row.stakeholder_changed_at
-    log_member_event(
-        ctx,
-        MemberAudit.STAKEHOLDER_CHANGED,
-        member.participant_number,
-        {"from": member.stakeholder, "to": stakeholder.name, "state": _format_approval(pending=pending)},
-    )
+    permissions.require_not_own_move(ctx, member, stakeholder.id)
+    is_move = stakeholder_moves.needs_approval(ctx, member.person_id, stakeholder)
+    kind = MemberAudit.MOVED if is_move else MemberAudit.STAKEHOLDER_CHANGED
+    stakeholder_moves.set_stakeholder(ctx, member, stakeholder, ctx.membership.participant_number, kind)
+
+
+def log_implied_move(ctx: Context, member: Member, destination: str) -> None:
+    """Log a move if a person is about to get a membership in another stakeholder group than their last one."""
+    last = memberships.find_last_stakeholder(ctx.tx, ctx.group.id, member.person_id)
+    if last is not None and destination not in ("", last.name):
+        before = replace(member, stakeholder=last.name)
+        stakeholder_moves.log_move(ctx, MemberAudit.MOVED, before, destination, ctx.membership.participant_number)
 
 
 def set_office(ctx: Context, member: Member, office: Office) -> None:
@@ -243,9 +225,10 @@ def set_office(ctx: Context, member: Member, office: Office) -> None:
     office_changes.change_office(ctx, member, office)
     if not office.can_vote:
         row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
+        row.former_stakeholder_id = row.stakeholder_id or row.former_stakeholder_id
         row.stakeholder_id = None
-        row.requested_role = None
-        row.requested_stakeholder_id = None
+        row.proposed_stakeholder_id = None
+        memberships.clear_request(ctx.tx, member.id)
     if member.person_id != ctx.person.id:
         memberships.get_membership_row(ctx.tx, member.id).reviewed_at = ctx.now
 
@@ -261,7 +244,3 @@ def update_region_and_affiliation(ctx: Context, member: Member, details: Mapping
         log_member_event(ctx, MemberAudit.DETAILS_CHANGED, member.participant_number, personal=details)
         # The change may exceed a seat limit, which the coordinators' inbox then reports.
         delivery_log.schedule_coordinator_notification_planning(ctx.tx, ctx.group.id, ctx.now)
-
-
-def _format_approval(*, pending: bool) -> str:
-    return "pending" if pending else "confirmed"

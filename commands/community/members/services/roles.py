@@ -14,7 +14,7 @@ from commands.common.offices.terms_of_office import Office
 from commands.community.members import permissions
 from commands.community.members.domain import PlannedMembership
 from commands.community.members.notifications.announcements import COORDINATOR_APPOINTED_MESSAGE
-from commands.community.members.services import records
+from commands.community.members.services import moves, records
 from storage import audit
 from storage.audit_kinds import MemberAudit
 from storage.engine import outbox
@@ -63,6 +63,7 @@ def appoint_as_administrator(ctx: Context, member: Member, office: Office) -> No
         )
     office_changes.change_office(ctx, member, office, ChangeAuthority.ADMINISTRATOR)
     if member.is_pending_approval:
+        moves.defer_unapproved_stakeholder(ctx, member)
         row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
         row.is_pending_approval = False
         row.join_method = JoinMethod.APPROVED

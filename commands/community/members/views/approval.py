@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from bot.blocks import Block, ButtonRow, Heading, Paragraph
+from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
 from bot.contracts.interactions import Reply
 from bot.domain.members import Role
 from bot.errors import ErrorCode
 from bot.framework.buttons import make_cancel_button
-from bot.framework.calls import button_for, by_number
+from bot.framework.calls import button_for, by_number, unparsed
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, TextArg, join_and
 from bot.rendering.phrases import format_overflow_count, join_lines, with_group_name
@@ -78,9 +78,7 @@ def make_join_request_item(
         return InboxItem(
             description,
             (
-                button_for(
-                    Text("Approve"), partial(ApproveMember, who=by_number(member.participant_number)), member.group_id
-                ),
+                make_approve_button(Text("Approve"), member),
                 decline_button,
             ),
             web_link_target=page,
@@ -101,10 +99,16 @@ def make_join_request_item(
             ),
             web_link_target=page,
         )
-    approve_button = button_for(
-        Text("Approve as new member"), partial(ApproveMember, who=by_number(member.participant_number)), member.group_id
-    )
+    approve_button = make_approve_button(Text("Approve as new member"), member)
     return InboxItem(text, (approve_button, claim_button, decline_button), web_link_target=page)
+
+
+def make_approve_button(label: Text, member: Member) -> Button:
+    """Make a button that approves a request, as long as it is for the same stakeholder group."""
+    stakeholder_id = member.requested_stakeholder_id or member.stakeholder_id
+    shown = unparsed(str(stakeholder_id)) if stakeholder_id else None
+    command = partial(ApproveMember, who=by_number(member.participant_number), stakeholder=shown)
+    return button_for(label, command, member.group_id)
 
 
 def _describe_newcomer(group_name: str, member: Member, address: str) -> LazyText:
@@ -283,15 +287,13 @@ def format_coordinator_names(coordinators: Sequence[Member]) -> TextArg:
 def make_change_request_item(group_name: str, member: Member) -> InboxItem:
     """Build the coordinators' inbox item for a member's request to vote or to change stakeholder group."""
     request = Text("{name} has asked to become a voting member.", name=member.name)
-    if member.requested_stakeholder != member.stakeholder:
+    if member.has_requested_move:
         request = Text(
             "{name} has asked to move to another stakeholder group: {stakeholder}.",
             name=member.name,
             stakeholder=StakeholderName(member.requested_stakeholder),
         )
-    agree = button_for(
-        Text("Approve"), partial(ApproveMember, who=by_number(member.participant_number)), member.group_id
-    )
+    agree = make_approve_button(Text("Approve"), member)
     decline = button_for(
         Text("Decline"), partial(ApproveMember, who=by_number(member.participant_number), decline=True), member.group_id
     )

@@ -35,6 +35,7 @@ from commands.community.members.commands import (
     ShowMember,
 )
 from commands.community.members.domain import ProfileDisclosures
+from commands.community.members.views import moves as move_views
 from commands.community.members.views.joining import make_change_and_leave_buttons
 from commands.community.members.views.labels import NONE_LABEL, format_representation
 from commands.community.members.views.reach import ReachRow, render_states
@@ -157,15 +158,12 @@ def render_member_profile(
     if rows := _list_disclosure_rows(disclosed, is_own=False):
         blocks.append(FieldList(tuple(rows)))
     blocks += _render_contacts(disclosed)
-    change = (
-        (
-            button_for(
-                Text("Change role"), partial(SetMemberRole, who=by_number(member.participant_number)), member.group_id
-            ),
-        )
-        if is_coordinator
-        else ()
-    )
+    change = []
+    if is_coordinator:
+        set_role = partial(SetMemberRole, who=by_number(member.participant_number))
+        change.append(button_for(Text("Change role"), set_role, member.group_id))
+    if is_coordinator and member.stakeholder and not member.is_pending_approval:
+        change.append(move_views.make_correction_button(member))
     if can_propose_recall:
         recall_button = button_for(
             Text("Propose replacement"),
@@ -285,6 +283,7 @@ def render_own_membership(
     return Reply.from_parts(
         Heading(Text("My membership")),
         Paragraph(join_lines(description, *_format_term(member))),
+        move_views.format_pending_move(member),
         FieldList(tuple(rows)),
         *_render_contacts(disclosed),
         ButtonRow(disclosed.buttons),

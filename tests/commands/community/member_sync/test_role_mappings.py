@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 
 from bot.contracts.interactions import Form
 from tests.support.harness import Actor, World
+from tests.support.scenarios.new_groups import read_memberships
 
 ROLE_REQUIRED_MESSAGE = "Only @delegates and @ngo can vote in this group."
 
@@ -108,50 +107,18 @@ async def test_member_without_the_role_is_not_awaited_but_stays_on_the_roll(worl
     assert "Turnout: 2 of 2" in (await ben.click("Yes", on="P-2")).get_post()
 
 
-async def test_holder_of_two_roles_can_choose_until_a_ballot_is_counted(world: World, ana: Actor) -> None:
+async def test_choice_between_two_roles_applies_only_to_later_polls(world: World, ana: Actor) -> None:
     both, only = world.get_actors("d0", "n1")
     await both.add_platform_role("@ngo")
     await ana.send('/poll "Adopt?"')
-    assert "Ngo" not in (await only.click("Yes")).text, "there is no stakeholder group to choose"
-    assert (
-        "Your stakeholder group is set by your Slack or Discord role: ngo."
-        in (await only.send("/join delegates", expect="refusal")).text
-    )
-    assert "You voted yes (stakeholder group: delegates). You" in (await both.click("Yes")).text
-    assert "Your stakeholder group is ngo." in (await both.click("Ngo")).text
-    assert "Yes: 2" in (await world.advance(days=8)).get_poll_outcome()
-    details = (await ana.click("Details", on="P-1")).text
-    assert "ngo" in details.casefold()
-    assert not re.search(r"Delegates\W+1", details)
-    assert (
-        "Your stakeholder group is set by your Slack or Discord role: ngo."
-        in (await both.send("/join delegates", expect="refusal")).text
-    ), "it has counted"
-
-
-async def test_second_role_applies_only_to_polls_opened_afterwards(world: World) -> None:
-    ana, early, known, silent = world.get_actors("ana", "early", "known", "silent")
-    for actor in (ana, early, known, silent):
-        await actor.add_platform_role("@ngo")
-    await early.add_platform_role("@youth")
-    await ana.send('/group create "Tea" stakeholders:"@ngo, @youth"')
-    for actor in (early, known):
-        assert "You are already a member." in (await actor.send("/join", expect="refusal")).text
-    await ana.send('/poll "First?" "in 1 day"')
-    await world.advance(days=2)
-    await ana.send('/poll "Adopt?"')
-    await world.advance(hours=1)
-    stays = "In P-2, your stakeholder group is still ngo, because that poll opened before you were given this role."
-    for actor in (known, silent):
-        await actor.add_platform_role("@youth")
-        await actor.click("Yes", on="P-2")
-        assert stays in (await actor.send("/join youth")).text
-    assert (await early.send("/join youth")).text == "Updated: Your stakeholder group is youth."
-    assert "(stakeholder group: youth)" in (await early.click("Yes", on="P-2")).text
-    await known.send("/vote P-2 -")
-    assert "(stakeholder group: ngo)" in (await known.click("No", on="P-2")).text
-    await ana.send('/poll "Again?"')
-    assert "(stakeholder group: youth)" in (await known.click("No", on="P-3")).text
+    await only.send("/join delegates", expect="refusal")
+    await both.send("/join ngo")
+    assert "(stakeholder group: delegates)" in (await both.click("Yes", on="P-1")).text
+    await world.advance(days=8)
+    await both.send("/join delegates")
+    assert (await read_memberships(world))["d0"].stakeholder == "ngo", "the first poll has closed"
+    await ana.send("/member approve d0")
+    assert (await read_memberships(world))["d0"].stakeholder == "delegates"
 
 
 async def test_member_can_vote_under_the_role_held_at_opening(world: World) -> None:

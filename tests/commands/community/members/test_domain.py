@@ -16,7 +16,6 @@ from bot.errors import CommandError
 from bot.parse.member_lists import ListedPerson, PastedMemberList
 from commands.community.groups import domain as group_rules
 from commands.community.groups.domain import StakeholderChangePlan, is_valid_page_slug, make_page_slug
-from commands.community.members import domain
 from commands.community.members.domain import (
     TimeSpan,
     add_span,
@@ -31,17 +30,6 @@ NOON = datetime(2026, 12, 1, 12, 0, tzinfo=UTC)
 
 
 # Joining
-
-
-@pytest.mark.parametrize(("days", "days_left"), [(None, None), (0, 90), (1, 89), (89, 1), (90, None), (91, None)])
-def test_next_stakeholder_change_is_allowed_after_90_days(days: int | None, days_left: int | None) -> None:
-    moved_at = None if days is None else NOON - timedelta(days=days)
-    again = domain.find_next_stakeholder_change_time(moved_at, NOON)
-    assert again == (None if days_left is None else NOON + timedelta(days=days_left))
-
-
-def test_one_second_short_of_90_days_is_too_soon() -> None:
-    assert domain.find_next_stakeholder_change_time(NOON - timedelta(days=90) + timedelta(seconds=1), NOON) is not None
 
 
 @pytest.mark.parametrize(

@@ -128,32 +128,16 @@ async def test_join_method_is_stored(world: World) -> None:
 # Changing stakeholder group
 
 
-async def test_stakeholder_group_can_change_once_in_90_days(world: World) -> None:
-    await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
-    await activate_group(world, join_policy=JoinPolicy.OPEN)
-    ben = world.get_actor("ben")
-    await ben.send("/join government")
-    await ben.send("/join civil society")
-    rejected = await ben.send("/join private sector", expect="refusal")
-    assert rejected.text == (
-        "You can change your stakeholder group only once every 90 days. You can next change it on Mon 1 Mar 2027."
-    )
-    await ben.send("/member leave")
-    assert (await ben.send("/join private sector", expect="refusal")).error_code is ErrorCode.CONFLICT, (
-        "leaving is no way round it"
-    )
-    await world.advance(days=90)
-    await ben.send("/join private sector")
-    assert (await read_memberships(world))["ben"].participant_number == 2
-
-
 async def test_stakeholder_group_change_takes_effect_only_after_approval(world: World) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     await activate_group(world, join_policy=JoinPolicy.APPROVED)
     ben = world.get_actor("ben")
     await ana.send("/member add @ben government")
     await ana.send('/poll open "Tea?"')
-    for label, speaks_for in (("Decline", "government"), ("Approve", "civil society")):
+    for label, speaks_for, notice in (
+        ("Decline", "government", "Your move to civil society in Tea WG has been declined."),
+        ("Approve", "civil society", "Your stakeholder group in Tea WG is civil society."),
+    ):
         response = await ben.send("/join civil society")
         assert response.text.endswith(
             "ana has been asked to approve the change that you requested. It will take effect once approved.\n"
@@ -166,8 +150,8 @@ async def test_stakeholder_group_change_takes_effect_only_after_approval(world: 
             in (await ana.send("/inbox")).text
         )
         assert (await ana.click(label)).text == f"ben represents this stakeholder group: {speaks_for}."
-        assert f"Your stakeholder group in Tea WG is {speaks_for}." in (await ben.send("/inbox")).text
-    await ana.send("/join government")  # A coordinator asks nobody.
+        assert notice in (await ben.send("/inbox")).text
+    await ana.send("/join government")  # A coordinator's first choice is not a move.
 
 
 # Adding members

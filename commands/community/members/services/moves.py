@@ -1,0 +1,168 @@
+"""Choosing, correcting and approving a member's stakeholder group.
+
+`commands.common.stakeholder_moves` has the rule, which also applies to platform roles.
+"""
+
+from __future__ import annotations
+
+from bot.domain.members import GroupStatus, JoinPolicy, Role
+from bot.errors import CommandError, permission_denied_error
+from bot.framework.events import MembersChanged
+from bot.framework.member_events import MemberStatusReported
+from bot.i18n import StakeholderName, Text
+from commands.common import stakeholder_moves
+from commands.common.context import Context
+from commands.common.offices import office_guards
+from commands.community.members import permissions
+from commands.community.members.domain import PlannedMembership
+from commands.community.members.services import records
+from commands.community.members.views.labels import format_representation
+from storage.account import delivery_log
+from storage.audit_kinds import MemberAudit
+from storage.groups.tables import StakeholderGroup
+from storage.members import memberships
+from storage.members.memberships import Member
+
+
+def choose_stakeholder(ctx: Context, member: Member, wanted: StakeholderGroup) -> None:
+    """Move the caller, or request the move if it needs approval. Choosing a proposed correction accepts it."""
+    office_guards.require_no_api_token(ctx)
+    if wanted.id == member.proposed_stakeholder_id:
+        stakeholder_moves.set_stakeholder(ctx, member, wanted, member.participant_number, MemberAudit.MOVED)
+        return
+    if member.platform_role_id:
+        _require_platform_role(ctx, member, wanted)
+    needs_approval = is_always_reviewed(ctx, member) or stakeholder_moves.needs_approval(ctx, member.person_id, wanted)
+    # An applicant's choice is reviewed with their request to join.
+    if needs_approval and not member.is_pending_approval:
+        stakeholder_moves.request_move(ctx, member, wanted)
+    else:
+        stakeholder_moves.set_stakeholder(ctx, member, wanted, member.participant_number)
+
+
+def is_always_reviewed(ctx: Context, member: Member) -> bool:
+    """Return whether the join policy requires approval of any stakeholder group or vote that a member asks for."""
+    return ctx.group.join_policy is JoinPolicy.APPROVED and not (member.is_coordinator or member.is_pending_approval)
+
+
+def _require_platform_role(ctx: Context, member: Member, wanted: StakeholderGroup) -> None:
+    ctx.emit_event(MemberStatusReported())  # They may have been given the role just now.
+    if stakeholder_moves.find_held_mapping(ctx, member, wanted) is None:
+        raise permission_denied_error(
+            Text(
+                "You do not have the Slack or Discord role for this stakeholder group: {stakeholder}.",
+                stakeholder=StakeholderName(wanted.name),
+            )
+        )
+
+
+def defer_unapproved_stakeholder(ctx: Context, member: Member) -> None:
+    """Turn a stakeholder group into a request if it needs approval, before its member gains a vote unreviewed."""
+    if member.stakeholder_id is None:
+        return
+    wanted = ctx.tx.get_one(StakeholderGroup, member.stakeholder_id)
+    initial = stakeholder_moves.find_initial_stakeholder(ctx, member.person_id, wanted)
+    if initial is wanted:
+        return
+    row = memberships.save_voter_history_and_get_row(ctx.tx, member.id, ctx.now)
+    row.stakeholder_id = initial.id if initial else None
+    if not member.is_pending_approval:
+        row.former_stakeholder_id = wanted.id
+    if not member.has_requested_move:
+        stakeholder_moves.request_move(ctx, member, wanted)
+
+
+def correct_stakeholder(ctx: Context, member: Member, stakeholder: StakeholderGroup) -> None:
+    """Propose a stakeholder group to another member. Naming their present one withdraws the proposal.
+
+    It applies at once if they have asked for it, or have yet to take up their membership.
+
+    Raises:
+        CommandError: They await approval, have no vote or are in it already, or no seat is free.
+    """
+    office_guards.require_no_api_token(ctx)
+    actor = ctx.membership.participant_number
+    if member.is_pending_approval:
+        raise CommandError(Text("{name} is awaiting approval. Approve their request to join first.", name=member.name))
+    if stakeholder.id == member.stakeholder_id and member.proposed_stakeholder_id is not None:
+        decline_correction(ctx, member)
+        return
+    if stakeholder.id == member.stakeholder_id or not member.can_vote:
+        raise CommandError(format_representation(member))
+    _require_room(ctx, member, stakeholder, member.role)
+    if member.is_yet_to_join or stakeholder.id == member.requested_stakeholder_id:
+        stakeholder_moves.set_stakeholder(ctx, member, stakeholder, actor, MemberAudit.MOVED)
+        _publish_decision(ctx, member)
+        return
+    memberships.get_membership_row(ctx.tx, member.id).proposed_stakeholder_id = stakeholder.id
+    stakeholder_moves.log_move(ctx, MemberAudit.MOVE_PROPOSED, member, stakeholder.name, actor)
+    delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
+
+
+def decline_correction(ctx: Context, member: Member | None) -> None:
+    """Discard the stakeholder group that was proposed to a member."""
+    office_guards.require_no_api_token(ctx)
+    if member is None or not member.is_active or member.proposed_stakeholder_id is None:
+        raise CommandError(Text("No correction of your stakeholder group is awaiting your response."))
+    proposed = ctx.tx.get_one(StakeholderGroup, member.proposed_stakeholder_id)
+    memberships.get_membership_row(ctx.tx, member.id).proposed_stakeholder_id = None
+    stakeholder_moves.log_move(ctx, MemberAudit.MOVE_DECLINED, member, proposed.name, ctx.membership.participant_number)
+
+
+def answer_request(ctx: Context, member: Member, *, approved: bool) -> None:
+    """Approve or decline a request for another stakeholder group or for a vote.
+
+    A sole coordinator's approval of their own move only announces it.
+
+    Raises:
+        CommandError: Another coordinator has to approve it, the stakeholder group is closed, or no seat is free.
+    """
+    office_guards.require_no_api_token(ctx)
+    actor = ctx.membership.participant_number
+    wanted = ctx.tx.get_one(StakeholderGroup, member.requested_stakeholder_id) if member.has_requested_move else None
+    if approved and wanted is not None and actor == member.participant_number:
+        if not memberships.is_last_coordinator(ctx.tx, member):
+            raise permission_denied_error(Text("You cannot approve your own move. Ask another coordinator."))
+        stakeholder_moves.request_move(ctx, member, wanted)
+        return
+    if approved:
+        _require_room(ctx, member, wanted, member.requested_role or member.role)
+    if member.requested_role:
+        records.answer_role_request(ctx, member, approved=approved)
+    memberships.clear_request(ctx.tx, member.id)
+    if wanted is not None and approved:
+        stakeholder_moves.set_stakeholder(ctx, member, wanted, actor, MemberAudit.MOVED)
+    elif wanted is not None:
+        stakeholder_moves.log_move(ctx, MemberAudit.MOVE_DECLINED, member, wanted.name, actor)
+    _publish_decision(ctx, member)
+
+
+def apply_announced_move(ctx: Context, member: Member) -> None:
+    """Move a coordinator whose notice period is over. If they have lost the office, their request awaits approval."""
+    if member.move_due_at is None or member.move_due_at > ctx.now or ctx.group.status is GroupStatus.CLOSED:
+        return
+    memberships.get_membership_row(ctx.tx, member.id).move_due_at = None
+    if not (member.is_active and member.is_coordinator):
+        return
+    wanted = ctx.tx.get_one(StakeholderGroup, member.requested_stakeholder_id)
+    try:
+        _require_room(ctx, member, wanted, member.role)
+    except CommandError:
+        memberships.clear_request(ctx.tx, member.id)
+        stakeholder_moves.log_move(ctx, MemberAudit.MOVE_DECLINED, member, wanted.name, member.participant_number)
+    else:
+        stakeholder_moves.set_stakeholder(ctx, member, wanted, member.participant_number, MemberAudit.MOVED)
+    _publish_decision(ctx, member)
+
+
+def _require_room(ctx: Context, member: Member, stakeholder: StakeholderGroup | None, role: Role) -> None:
+    if stakeholder is not None and stakeholder.is_closed:
+        raise CommandError(Text("The stakeholder group “{name}” no longer exists.", name=stakeholder.name))
+    permissions.require_free_seats(ctx, [(member, PlannedMembership(stakeholder, role))])
+
+
+def _publish_decision(ctx: Context, member: Member) -> None:
+    if not member.is_yet_to_join:
+        memberships.get_membership_row(ctx.tx, member.id).reviewed_at = ctx.now
+        delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
+    ctx.emit_event(MembersChanged((member.participant_number,)))
