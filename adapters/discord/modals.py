@@ -135,18 +135,21 @@ def _render_input(field: FormField, locale: UserLocale) -> ui.Item[Any]:
         *(split_list(field.value) if field.field_type in (FieldType.MULTI_SELECT, FieldType.CHECKBOXES) else ()),
     )
     choices = field.choices[:MAX_CHOICES]
+    labels = disambiguate_labels(
+        [choice.label for choice in choices], lambda label: format_one_line(label, locale, MAX_CHOICE_LENGTH)
+    )
 
     def make_options(option_class: Callable[..., _Option]) -> list[_Option]:
         return [
             option_class(
-                label=format_one_line(choice.label, locale, MAX_CHOICE_LENGTH),
+                label=label,
                 value=choice.value,
                 description=format_one_line(choice.description, locale, MAX_CHOICE_LENGTH)
                 if choice.description
                 else None,
                 default=choice.value in selected,
             )
-            for choice in choices
+            for choice, label in zip(choices, labels, strict=True)
         ]
 
     common: dict[str, Any] = {"custom_id": field.name, "required": field.required}

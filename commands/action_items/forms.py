@@ -15,6 +15,7 @@ from commands.action_items import selectors
 from commands.action_items.commands import AddActionItem
 from commands.action_items.domain import WEEK
 from commands.action_items.services import due_dates
+from commands.action_items.services.importing import PastedActionItems
 from commands.action_items.views.cards import format_recurrence
 from commands.common.context import Context
 from commands.common.delivery.forecast import warn_of_unreached_members
@@ -111,3 +112,9 @@ def customize_note_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     if not (arguments.get("action") and arguments.get("note")):
         return form
     return form.with_initial_values({"text": selectors.get_own_note(ctx, arguments["action"], arguments["note"]).text})
+
+
+def customize_import_form(ctx: Context, values: Mapping[str, Any], form: Form) -> Form:
+    """Add a menu for each unknown column."""
+    pasted = PastedActionItems(values.get("items", ""), values.get("earlier_columns", ""), values.get("columns", ""))
+    return pasted.add_questions(form)

@@ -26,6 +26,7 @@ from bot.framework.params import (
     ChoiceParam,
     DateTimeParam,
     EntityParam,
+    LongTextParam,
     PickerOption,
     TextParam,
     ValueSyntax,
@@ -50,8 +51,11 @@ NEW_TIME_PARAM = DateTimeParam(
     rescheduled_attribute="snooze_from",
 )
 """Another time for a reminder: "15:00" keeps its day, and "friday" keeps its time."""
-_TEXT_PARAM = TextParam(
-    description=Text("the text of the reminder"), label=Text("Subject"), other_names=("message", "content", "what")
+_TEXT_PARAM = LongTextParam(
+    description=Text("the text of the reminder"),
+    label=Text("Subject"),
+    other_names=("message", "content", "what"),
+    max_length=300,
 )
 _SCHEDULE_PARAM = TextParam(
     description=Text("the time or schedule, such as friday 15:00 or every tuesday"),
@@ -209,7 +213,7 @@ class CancelReminder(ReminderCommand):
 
     reason: Annotated[
         str,
-        TextParam(
+        LongTextParam(
             description=Text("the reason, if someone else set it"),
             label=Text("Reason"),
             max_length=300,

@@ -25,7 +25,7 @@ def customize_add_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -
         if field.name == "text" and ctx.request.platform_info.permalink and not field.value:
             return replace(field, value=ctx.localize(Text("Follow up on this message")))
         if field.name == "text" and ctx.request.source is RequestSource.SHORTCUT:
-            return replace(field, value=truncate_text(" ".join(field.value.split()), field.max_length))
+            return replace(field, value=truncate_text(field.value, field.max_length))
         if field.name == "when" and not field.value and not form.is_full:
             return replace(field, field_type=FieldType.DATETIME)
         return field

@@ -396,7 +396,7 @@ class OverrideTurn(Command):
     ]
     reason: Annotated[
         str,
-        TextParam(
+        LongTextParam(
             description=Text("the reason, such as “Ana is ill”"),
             label=_REASON_LABEL,
             max_length=MAX_REASON_LENGTH,

@@ -22,9 +22,12 @@ from tests.support.harness import World
 
 FOLDER = Path(__file__).parents[1] / "data" / "cases"
 CASES = {path.stem: path.read_text(encoding="utf-8") for path in sorted(FOLDER.glob("*.play"))}
+ON_POSTGRES = ("a-heading-is-not-a-member", "a-number-is-not-a-time", "options-that-are-sentences")
 
 
-@pytest.mark.parametrize("name", CASES)
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=[pytest.mark.postgres] if name in ON_POSTGRES else []) for name in CASES]
+)
 async def test_case_matches_its_annotations(world: World, name: str) -> None:
     is_successful = True
     output = ""

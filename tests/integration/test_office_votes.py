@@ -186,7 +186,7 @@ async def test_a_founder_who_was_alone_on_the_record_date_does_not_decide_alone(
 
 async def test_imported_name_without_an_account_is_not_on_the_roll(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
-    await ana.send('/member import "Zoe | Yul"')
+    await ana.send('/member import "Zoe | Yul" send:yes')
     await world.advance(days=15)
     await ana.send("/member add @zoe")
     await ben.send("/member recall @ana")

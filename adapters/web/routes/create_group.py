@@ -306,8 +306,10 @@ def _validate_identity(identity: Mapping[str, str]) -> tuple[FieldError, ...]:
     errors = (
         () if identity[CREATOR_NAME_FIELD] else (FieldError(CREATOR_NAME_FIELD, Text("Please complete this field.")),)
     )
-    if (length := len(identity[CREATOR_NAME_FIELD])) > MAX_VISITOR_NAME_LENGTH:
-        errors = (FieldError(CREATOR_NAME_FIELD, format_too_long(length, MAX_VISITOR_NAME_LENGTH)),)
+    if len(identity[CREATOR_NAME_FIELD]) > MAX_VISITOR_NAME_LENGTH:
+        errors = (
+            FieldError(CREATOR_NAME_FIELD, format_too_long(identity[CREATOR_NAME_FIELD], MAX_VISITOR_NAME_LENGTH)),
+        )
     try:
         parse_email_address(identity[CREATOR_EMAIL_FIELD])
     except ValueError:

@@ -322,7 +322,7 @@ async def send_confirmation_link(
         return await render_form_error(site, request, claims, FieldError(field, message))
 
     if len(name) > MAX_VISITOR_NAME_LENGTH:
-        return await show_error(format_too_long(len(name), MAX_VISITOR_NAME_LENGTH), "own_name")
+        return await show_error(format_too_long(name, MAX_VISITOR_NAME_LENGTH), "own_name")
     for error in convert_arguments(signature, arguments)[2]:
         if error.field in signature.params_by_name:  # After the email, it would be too late to correct it.
             return await show_error(error.text, error.field)
@@ -409,7 +409,7 @@ def restore_oversized(form: Form, values: Mapping[str, str]) -> Form:
     for field in form.fields:
         value = values.get(field.name, "")
         if len(value) > MAX_FIELD_LENGTH:
-            error = FieldError(field.name, format_too_long(len(value), field.max_length))
+            error = FieldError(field.name, format_too_long(value, field.max_length))
             form = add_form_errors(form.update_field(field.name, value=value), (*form.field_errors, error))
     return form
 

@@ -34,7 +34,8 @@ from bot.framework.params import (
 from bot.framework.series import BREAK_PARAM, REMOVED_BREAK_PARAM
 from bot.i18n import Text
 from bot.parse import preferences
-from bot.parse.member_lists import COLUMNS_PARAM, remove_passwords
+from bot.parse.member_lists import remove_passwords
+from bot.parse.pasted_lists import COLUMNS_PARAM
 from bot.parse.quorum import QUORUM_PARAM
 from storage.groups.tables import StakeholderGroup
 

@@ -18,7 +18,7 @@ from bot.framework.form_limits import MAX_CHECKBOXES
 from bot.framework.modules import Module
 from bot.i18n import StakeholderName, Text
 from bot.i18n.catalog import negotiate_language
-from bot.parse.member_lists import PastedMemberList, make_column_field
+from bot.parse.member_lists import PastedMemberList
 from bot.parse.preferences import prefill_locale_field
 from bot.rendering.role_labels import capitalize_first
 from commands.common.context import Context
@@ -120,7 +120,7 @@ def _customize_web_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
         fields["rules"],
         question_field,
         people_field,
-        *map(make_column_field, invitees.unknown_columns),
+        *invitees.questions.values(),
         *(replace(fields[name], is_advanced=True) for name in ("quorum", "zone") if form.get_value(name)),
     )
     form = replace(form, title=Text("Create a group"), submit_label=Text("Continue"), fields=form_fields)

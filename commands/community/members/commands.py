@@ -36,7 +36,8 @@ from bot.framework.params import (
     TextParam,
 )
 from bot.i18n import Text
-from bot.parse.member_lists import COLUMNS_PARAM, remove_passwords
+from bot.parse.member_lists import remove_passwords
+from bot.parse.pasted_lists import COLUMNS_PARAM
 from storage.account.linking import LinkedAccount
 from storage.groups.tables import StakeholderGroup
 from storage.members.memberships import Member
@@ -174,7 +175,7 @@ class ImportMembers(Command):
     send: Annotated[bool, BoolParam(description=Text("whether to send the invitations without a preview"))] = False
     note: Annotated[
         str,
-        TextParam(
+        LongTextParam(
             description=Text("a personal line for the invitation, without links"),
             label=Text("Personal note"),
             max_length=MAX_NOTE_LENGTH,

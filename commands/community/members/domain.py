@@ -9,13 +9,12 @@ from datetime import datetime, timedelta
 from hashlib import sha256
 
 from bot.blocks import Button
-from bot.contracts.arguments import join_list, split_list
 from bot.dates.timezones import is_end_of_day
 from bot.domain.members import Role, get_effective_role
 from bot.framework.params import PersonRef
 from bot.frozen import frozen
 from bot.i18n import LazyText
-from bot.parse.member_lists import ListedPerson, PastedMemberList
+from bot.parse.member_lists import ListedPerson
 from commands.common.offices.terms_of_office import Office
 from storage.disclosures import Disclosure
 from storage.groups.tables import StakeholderGroup
@@ -138,16 +137,6 @@ def get_changed_region_and_affiliation(member: Member, region: str, affiliation:
     """Return the region and affiliation, by field name, where they are not empty and differ from the member's."""
     values = {"region": region, "affiliation": affiliation}
     return {name: value for name, value in values.items() if value and value != getattr(member, name)}
-
-
-def parse_member_list(text: str, earlier_columns: str, columns: str) -> PastedMemberList:
-    """Parse a pasted list with the earlier and the latest answers about its unknown columns."""
-    return PastedMemberList(text, join_list((*split_list(earlier_columns), *split_list(columns))))
-
-
-def format_column_answers(pasted: PastedMemberList) -> str:
-    """Return the answers about unknown columns in the form that `parse_member_list` reads."""
-    return join_list(f"{column.key}={column.meaning}" for column in pasted.unknown_columns if column.meaning)
 
 
 _WEB_ADDRESS = re.compile(r"://|\bwww\.|\w\w\.[^\W\d_]{2}")

@@ -7,15 +7,14 @@ from dataclasses import replace
 from typing import Any
 
 from bot.contracts.interactions import Form, FormField, PlatformUserGroup, Suggestion
-from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.framework.params import PersonRef
 from bot.i18n import Text
-from bot.parse.member_lists import make_column_field
+from bot.parse.member_lists import PastedMemberList
 from bot.rendering.phrases import format_participation_policy, join_lines
 from commands.common.context import Context
 from commands.common.delivery import invitees
 from commands.common.offices import seat_limits
-from commands.community.members import domain, permissions, selectors
+from commands.community.members import permissions, selectors
 from commands.community.members.commands import STAKEHOLDER_ENTITY
 from storage.groups import groups
 from storage.members import memberships
@@ -58,23 +57,9 @@ def customize_add_form(ctx: Context, known: Mapping[str, Any], form: Form) -> Fo
 
 
 def customize_import_form(ctx: Context, values: Mapping[str, Any], form: Form) -> Form:
-    """Add a menu for each unknown column. The unanswered ones come first, and the draft keeps what does not fit."""
-    form = _adapt_to_email_delivery(ctx, values, form)
-    pasted = domain.parse_member_list(
-        values.get("list_", ""), values.get("earlier_columns", ""), values.get("columns", "")
-    )
-    if not pasted.unknown_columns:
-        return form
-    fields = (
-        *map(make_column_field, pasted.unanswered_columns),
-        *form.remove_fields("columns").fields,
-        *(make_column_field(column) for column in pasted.unknown_columns if column.meaning),
-    )
-    return replace(
-        form,
-        fields=fields if form.is_full else fields[:MAX_FORM_FIELDS],
-        hidden_values=(("earlier_columns", domain.format_column_answers(pasted)),),
-    )
+    """Add a menu for each unknown column."""
+    pasted = PastedMemberList(values.get("list_", ""), values.get("earlier_columns", ""), values.get("columns", ""))
+    return pasted.add_questions(_adapt_to_email_delivery(ctx, values, form))
 
 
 def _adapt_to_email_delivery(ctx: Context, known: Mapping[str, Any], form: Form) -> Form:

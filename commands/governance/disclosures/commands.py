@@ -66,7 +66,7 @@ class Disclose(Command):
     ] = None
     note: Annotated[
         str,
-        TextParam(
+        LongTextParam(
             description=Text("a note on the use of AI or on a jurisdiction"),
             label=Text("Note"),
             max_length=MAX_NOTE_LENGTH,

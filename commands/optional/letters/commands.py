@@ -3,7 +3,7 @@
 from typing import Annotated
 
 from bot.framework.commands import Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Permission
-from bot.framework.params import TextParam
+from bot.framework.params import LongTextParam, TextParam
 from bot.i18n import Text
 from commands.polls.commands.params import PollCommand
 
@@ -48,9 +48,10 @@ class RemoveSignature(PollCommand):
     ]
     reason: Annotated[
         str,
-        TextParam(
+        LongTextParam(
             description=Text("the reason"),
             label=Text("Reason"),
             hint=Text("The reason will be visible to everyone."),
+            max_length=300,
         ),
     ]

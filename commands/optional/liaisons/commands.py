@@ -15,7 +15,7 @@ from bot.framework.commands import (
     Page,
     Permission,
 )
-from bot.framework.params import BoolParam, DateTimeParam, EntityParam, IntParam, LongTextParam, TextParam
+from bot.framework.params import BoolParam, DateTimeParam, EntityParam, IntParam, LongTextParam
 from bot.i18n import Text
 from commands.action_items.commands import MediationCommand
 from storage.optional.liaisons import LiaisonRecipient, LiaisonSide
@@ -39,7 +39,12 @@ class SendLiaisonRequest(Command):
     form = FormSpec(Text("Send request"), ("due",))
     entry_points = (NewMenuItem(Text("Liaison request"), Text("Ask another group to respond by a set date.")),)
 
-    text: Annotated[str, TextParam(description=Text("the text of your request"), label=Text("What is your request?"))]
+    text: Annotated[
+        str,
+        LongTextParam(
+            description=Text("the text of your request"), label=Text("What is your request?"), max_length=300
+        ),
+    ]
     who: Annotated[
         LiaisonRecipient,
         EntityParam(
@@ -66,7 +71,10 @@ class OfferHelp(Command):
     form = FormSpec(Text("Post offer"), ("due",))
     entry_points = (NewMenuItem(Text("Offer of help"), Text("Offer your time or skills to others."), order=210),)
 
-    text: Annotated[str, TextParam(description=Text("the help that you offer"), label=Text("What can you offer?"))]
+    text: Annotated[
+        str,
+        LongTextParam(description=Text("the help that you offer"), label=Text("What can you offer?"), max_length=300),
+    ]
     due: Annotated[
         datetime | None,
         DateTimeParam(
@@ -118,10 +126,11 @@ class ClaimLiaisonRequest(LiaisonRequestCommand):
 
     text: Annotated[
         str,
-        TextParam(
+        LongTextParam(
             description=Text("what you need, if you are requesting help"),
             is_keyword_only=True,
             label=Text("What is your request?"),
+            max_length=300,
         ),
     ] = ""
 

@@ -6,7 +6,7 @@ from typing import Annotated, Final
 from bot.contracts.arguments import join_list
 from bot.domain.disclosures import DisclosureQuestion
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Permission
-from bot.framework.params import ChoiceParam, CustomParam, TextParam
+from bot.framework.params import ChoiceParam, CustomParam, LongTextParam, TextParam
 from bot.i18n import Text
 from bot.parse.lists import parse_list
 from bot.rendering.disclosure_labels import QUESTION_LABELS
@@ -60,7 +60,7 @@ class SetParticipationPolicy(Command):
 
     terms: Annotated[
         str,
-        TextParam(
+        LongTextParam(
             description=Text("the terms that apply to contributions, or - for none"),
             label=Text("Terms that apply to members’ contributions"),
             hint=Text("Enter a sentence or a link. New members see it when they join."),

@@ -5,7 +5,7 @@ from typing import Annotated
 from bot.framework.commands import Confirm, ConfirmWhen, FormSpec
 from bot.framework.params import PickerOption, TextParam
 from bot.i18n import Text
-from commands.polls.commands.params import LongReasonParam, PollCommand
+from commands.polls.commands.params import PollCommand, ReasonParam
 
 
 class ChoosePollTime(PollCommand):
@@ -50,7 +50,7 @@ class CancelPoll(PollCommand):
         when=ConfirmWhen.IMPLICIT | ConfirmWhen.BATCH,
     )
 
-    reason: Annotated[LongReasonParam, PickerOption()] = ""
+    reason: Annotated[ReasonParam, PickerOption()] = ""
 
 
 class ReopenPoll(PollCommand):

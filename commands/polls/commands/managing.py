@@ -3,7 +3,7 @@
 from typing import Annotated
 
 from bot.framework.commands import FormSpec, Permission
-from bot.framework.params import BoolParam, PersonParam, PersonRef, TextParam
+from bot.framework.params import BoolParam, LongTextParam, PersonParam, PersonRef, TextParam
 from bot.i18n import Text
 from commands.polls.commands.params import MAX_DRAW_SOURCES_LENGTH, MAX_RECUSAL_REASON_LENGTH, PollCommand
 
@@ -28,7 +28,7 @@ class RecuseFromPoll(PollCommand):
 
     reason: Annotated[
         str,
-        TextParam(
+        LongTextParam(
             description=Text("the reason, which everyone can read"),
             label=Text("Reason"),
             max_length=MAX_RECUSAL_REASON_LENGTH,

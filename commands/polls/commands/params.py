@@ -21,11 +21,11 @@ from storage.polls.polls import Poll
 
 MAX_QUESTION_LENGTH = 300
 MAX_OPTIONS = 25
-MAX_OPTION_LENGTH = 100
+MAX_OPTION_LENGTH = 300
 MAX_LINK_LENGTH = 500
 MAX_REASON_LENGTH = 2000
 MAX_CHOICE_LENGTH = 2300
-"""Long enough to name twenty options by their labels."""
+"""Long enough for twenty labels of 100 characters. Longer options can be named by their numbers."""
 MAX_ITEM_LIST_LENGTH = 64_000
 MAX_RECUSAL_REASON_LENGTH = 500
 """Shorter than other reasons, because all reasons for recusal are shown together."""
@@ -34,9 +34,6 @@ MAX_DRAW_SOURCES_LENGTH = 1000
 
 
 ReasonParam = Annotated[
-    str, TextParam(description=Text("the reason"), label=Text("Reason"), max_length=MAX_REASON_LENGTH)
-]
-LongReasonParam = Annotated[
     str, LongTextParam(description=Text("the reason"), label=Text("Reason"), max_length=MAX_REASON_LENGTH)
 ]
 TextDigestParam = Annotated[

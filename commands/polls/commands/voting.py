@@ -17,7 +17,7 @@ from bot.framework.params import (
     TextParam,
 )
 from bot.i18n import Text
-from commands.polls.commands.params import MAX_CHOICE_LENGTH, LongReasonParam, PollCommand, TextDigestParam
+from commands.polls.commands.params import MAX_CHOICE_LENGTH, PollCommand, ReasonParam, TextDigestParam
 from storage.polls.polls import Poll
 
 JOIN_TO_VOTE_PROMPT = JoinPrompt(
@@ -52,7 +52,7 @@ class CastVote(Command):
         ),
         PickerOption(),
     ]
-    reason: Annotated[LongReasonParam, PickerOption()] = ""
+    reason: Annotated[ReasonParam, PickerOption()] = ""
     for_: Annotated[
         PersonRef | None,
         PersonParam(

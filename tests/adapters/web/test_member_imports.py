@@ -65,7 +65,7 @@ async def list_members(site: Site) -> list[Member]:
 )
 def test_columns_are_detected_in_any_order_and_language(table: str) -> None:
     pasted = PastedMemberList(table)
-    people = [person for _, line in pasted.lines for person in pasted.parse_line(line)]
+    people = [person for row in pasted.rows for person in pasted.parse_row(row)]
     assert [(person.name, person.email, person.affiliation) for person in people] == [
         ("Inés Núñez", "ines@example.org", "Reef")
     ]
@@ -73,7 +73,7 @@ def test_columns_are_detected_in_any_order_and_language(table: str) -> None:
 
 def test_role_region_and_term_have_headings_in_other_languages() -> None:
     pasted = PastedMemberList("姓;名;Rôle;Região;Срок\n李;伟;facilitator;West;2030")
-    (person,) = pasted.parse_line(pasted.lines[0][1])
+    (person,) = pasted.parse_row(pasted.rows[0])
     assert (person.name, person.role, person.region, person.term_end_text) == (
         "李伟",
         "facilitator",

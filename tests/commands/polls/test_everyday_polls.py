@@ -94,7 +94,7 @@ async def test_ambiguous_time_is_refused_with_its_meanings(world: World) -> None
 
 async def test_duplicate_or_hostile_option_is_refused(world: World) -> None:
     _, ben, _ = await open_poll(world, "binding:no add_options:yes")
-    for option in ("tapas!", "🍕 Pizza", "Ta\u200bpas", "#9", "2", "-", "Abstain", "A | B", "x" * 101):
+    for option in ("tapas!", "🍕 Pizza", "Ta\u200bpas", "#9", "2", "-", "Abstain", "A | B", "x" * 301):
         await ben.send(f'/poll add P-1 option:"{option}"', expect="refusal")
 
 

@@ -234,7 +234,7 @@ async def test_votes_entered_by_the_proposer_do_not_count_towards_the_quorum(wor
     """Otherwise a coordinator could import names and vote for them."""
     ana, *_ = await create_group(world, members=number_members(3), stakeholders="none")
     await close_first_poll(world)
-    await ana.send('/member import "Xena | Yann | Zoe"')
+    await ana.send('/member import "Xena | Yann | Zoe" send:yes')
     await ana.send(f'/poll "Adopt?" {CLOSES_IN_AN_HOUR}')
     await ana.click("Yes")
     for name in ("Xena", "Yann", "Zoe"):
@@ -350,7 +350,7 @@ async def test_nobody_decides_alone_through_an_alternate_entered_votes_or_a_dete
     for line in (
         "/member add @sock observer",
         "/member role @m2 facilitator",
-        "/member import Kim Lee | Bo Ray | Li Wu | Al Fox",
+        "/member import Kim Lee | Bo Ray | Li Wu | Al Fox send:yes",
     ):
         await ana.send(line)
     sock = world.get_actor("sock")
@@ -391,7 +391,7 @@ async def test_removing_all_other_voters_does_not_allow_deciding_alone_at_once(w
 async def test_imported_members_raise_the_quorum_except_for_a_recall(world: World) -> None:
     ana, ben, *_ = await create_group(world, members=number_members(5), stakeholders="none")
     await close_first_poll(world)
-    await ana.send("/member import " + " | ".join(f"Nobody {n}" for n in range(50)))
+    await ana.send("/member import send:yes " + " | ".join(f"Nobody {n}" for n in range(50)))
     card = (await ben.send(f'/poll "Adopt?" {CLOSES_IN_DAYS.format(7)}')).get_post()
     assert "0 of 55 voted." in card
     assert "at least 11 members" in card

@@ -36,7 +36,8 @@ from bot.i18n import Code, Text
 from bot.i18n.catalog import negotiate_language, translate_text
 from bot.ids import FOUNDER_NUMBER
 from bot.parse import quorum
-from bot.parse.member_lists import MAX_UNUSED_COLUMNS_LISTED, PastedMemberList, list_invited_stakeholders
+from bot.parse.member_lists import PastedMemberList, list_invited_stakeholders
+from bot.parse.pasted_lists import MAX_IGNORED_LISTED, MAX_QUOTED_LENGTH
 from bot.rendering.phrases import join_with_overflow_count
 from bot.rendering.role_labels import capitalize_first
 from bot.rendering.user_groups import explain_lookup_failure
@@ -292,10 +293,13 @@ def resolve_stakeholders(ctx: Context, command: CreateGroup, language: str, erro
             wanted = [name for name in wanted if name not in prefilled]
         wanted = [prefilled.get(name, name) for name in wanted]
     invitees = PastedMemberList(command.people, command.columns)
-    if headings := [column.heading for column in invitees.unanswered_columns]:  # One may hold the stakeholder groups.
+    # An unknown column may hold the stakeholder groups.
+    if headings := [
+        invitees.heading[index][:MAX_QUOTED_LENGTH] or key for index, key in invitees.list_unknown_columns()
+    ]:
         text = Text(
             "Some columns were not recognised: {columns}. Choose what each one contains, or remove it.",
-            columns=join_with_overflow_count(headings, MAX_UNUSED_COLUMNS_LISTED),
+            columns=join_with_overflow_count(headings, MAX_IGNORED_LISTED),
         )
         errors.append(FieldError("people", text))
     is_cleared = not command.stakeholders and "stakeholders" in ctx.request.arguments

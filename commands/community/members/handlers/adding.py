@@ -22,7 +22,8 @@ from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.framework.steps import BATCH_SIZE, StepRunner, StepsRequired
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
-from bot.parse.member_lists import MAX_LIST_LINES, PastedMemberList
+from bot.parse.member_lists import ListedPerson, PastedMemberList
+from bot.parse.pasted_lists import MAX_LIST_LINES
 from bot.rendering.role_labels import format_ended_term_count, with_term_end
 from commands.common.context import Context
 from commands.common.offices import terms_of_office
@@ -37,7 +38,7 @@ from commands.community.members.services.importing import ImportPlan, ImportResu
 from commands.community.members.views import adding as views
 from commands.community.members.views import invitations as invitation_views
 from commands.community.members.views import labels
-from commands.community.members.views.adding import IgnoredTableContent, ImportPreviewRow
+from commands.community.members.views.adding import ImportPreviewRow
 from commands.governance.terms.commands import EndExpiredTerms
 from storage.members import memberships, people
 from storage.members.memberships import Member
@@ -165,8 +166,8 @@ def import_members(ctx: Context, command: ImportMembers) -> Reply:
     Raises:
         FormRequired: The list has a column whose meaning is unknown.
     """
-    pasted = domain.parse_member_list(command.list_, command.earlier_columns, command.columns)
-    if len(pasted.lines) > MAX_LIST_LINES:
+    pasted = PastedMemberList(command.list_, command.earlier_columns, command.columns)
+    if len(pasted.rows) > MAX_LIST_LINES:
         raise invalid_argument_error(
             "list",
             Text("The list has more than {maximum} lines. Split it into smaller lists.", maximum=MAX_LIST_LINES),
@@ -174,10 +175,10 @@ def import_members(ctx: Context, command: ImportMembers) -> Reply:
     term_ends_at = terms_of_office.validate_term_end(command.until, Role.MEMBER, ctx.locale.timezone, ctx.now)
     command = replace(command, until=term_ends_at)
     permissions.require_valid_note(ctx, command.note)
-    if pasted.unanswered_columns:
+    if pasted.list_unknown_columns():
         raise FormRequired(ImportMembers.path)
     # One line can have many addresses.
-    if ctx.can_run_in_steps and max(len(pasted.lines), command.list_.count("@")) > MAX_UNBATCHED_PEOPLE:
+    if ctx.can_run_in_steps and max(len(pasted.rows), command.list_.count("@")) > MAX_UNBATCHED_PEOPLE:
         raise StepsRequired(partial(_import_in_batches, command, pasted))
     plan = importing.plan_import(ctx, pasted, term_ends_at)
     if _needs_preview(command, pasted, plan):
@@ -214,14 +215,15 @@ def _needs_preview(command: ImportMembers, pasted: PastedMemberList, plan: Impor
     Raises:
         CommandError: It needs no confirmation, but has invalid lines that the caller has not chosen to skip.
     """
-    is_one_name = not {*",|@\n"} & {*command.list_}  # Any text would be accepted as a name.
+    # Any text would be accepted as a name.
+    has_bare_name = any(entry.is_name_only and entry.listed == ListedPerson(entry.listed.name) for entry in plan.new)
     needs_check = bool(plan.changed) or any(
         entry.email_address or entry.planned_membership.term_ends_at for entry in plan.new
     )
-    if is_one_name or pasted.is_table or needs_check:
+    if has_bare_name or any(pasted.skipped) or pasted.is_table or needs_check:
         return not command.send
     if plan.errors and not command.skip:
-        one_line = len(pasted.lines) == 1 and command.list_.count("@") > 1
+        one_line = len(pasted.rows) == 1 and command.list_.count("@") > 1
         raise views.make_invalid_lines_error(plan.errors, is_single_line=one_line)
     return False
 
@@ -231,9 +233,8 @@ def _preview_import(ctx: Context, command: ImportMembers, pasted: PastedMemberLi
     arguments = {"list": command.list_, **({"until": f"{command.until:%Y-%m-%d}"} if command.until else {})}
     if command.note:
         arguments["note"] = command.note
-    if pasted.unknown_columns:
-        arguments["earlier_columns"] = domain.format_column_answers(pasted)
-    table = IgnoredTableContent(pasted.ignored_headings, tuple(plan.left_out)) if pasted.is_table else None
+    if pasted.questions:
+        arguments["earlier_columns"] = pasted.format_answers()
     draft = drafts.save_draft(
         ctx, get_signature(ImportMembers), {**arguments, GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}"}
     )
@@ -253,7 +254,8 @@ def _preview_import(ctx: Context, command: ImportMembers, pasted: PastedMemberLi
         plan.unchanged,
         plan.errors,
         draft,
-        table,
+        pasted,
+        plan.left_out,
         note=arguments.get("note"),
         as_table=ctx.tx.capabilities.get(ctx.account).renders_web_pages,
         is_forming=ctx.group.status is GroupStatus.FORMING,

@@ -88,9 +88,9 @@ def plan_import(ctx: Context, pasted: PastedMemberList, default_term_end: dateti
             return bool(selectors.match_stakeholder(stakeholders, name))
         return False
 
-    for line_number, line in pasted.lines:
+    for row in pasted.rows:
         try:
-            for person in pasted.parse_line(line, is_stakeholder):
+            for person in pasted.parse_row(row, is_stakeholder):
                 if person.exclusion_reason:
                     left_out.append(person)
                     continue
@@ -101,10 +101,10 @@ def plan_import(ctx: Context, pasted: PastedMemberList, default_term_end: dateti
                     stakeholders,
                     _parse_term_end(ctx, person, default_term_end),
                 )
-                _require_not_duplicate(entry, line_number, first_lines)
-                entries.append((line_number, entry))
+                _require_not_duplicate(entry, row.number, first_lines)
+                entries.append((row.number, entry))
         except CommandError as command_error:
-            errors.append((line_number, command_error.text))
+            errors.append((row.number, command_error.text))
     if any(entry.email_address for _, entry in entries):
         # If other lines have addresses, a missing one is probably a mistake.
         without_address = [(line_number, entry) for line_number, entry in entries if entry.is_name_only]

@@ -13,8 +13,8 @@ from bot.framework.buttons import make_continue_button, make_edit_draft_button
 from bot.framework.calls import format_arguments
 from bot.frozen import frozen
 from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, TextArg, verbatim_text
-from bot.parse.member_lists import MAX_UNUSED_COLUMNS_LISTED, ListedPerson
-from bot.rendering.phrases import join_commas, join_lines, join_with_overflow_count
+from bot.parse.member_lists import ListedPerson, PastedMemberList
+from bot.rendering.phrases import join_commas, join_lines
 from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder, format_term_end
 from commands.community.members.commands import ImportMembers
 from commands.community.members.domain import PlannedMembership
@@ -22,7 +22,6 @@ from commands.community.members.views.labels import format_names
 from storage.groups.tables import StakeholderGroup
 
 MAX_CHAT_PREVIEW_ROWS = 3
-MAX_COLUMN_HEADING_LENGTH = 40
 MAX_LISTED_ERRORS = 5
 """The number of invalid lines that are described. Any others are counted."""
 
@@ -114,15 +113,6 @@ class ImportPreviewRow:
 # For the coordinator
 
 
-@frozen
-class IgnoredTableContent:
-    """What a pasted table contains besides the people who are imported."""
-
-    unused_columns: tuple[str, ...]
-    """The headings of ignored columns."""
-    excluded_people: tuple[ListedPerson, ...]
-
-
 def render_import_preview(
     group: GroupProfile,
     invited: Sequence[ImportPreviewRow],
@@ -130,7 +120,8 @@ def render_import_preview(
     unchanged: Sequence[str],
     errors: Sequence[LazyText],
     draft: str,
-    table: IgnoredTableContent | None,
+    pasted: PastedMemberList,
+    left_out: Sequence[ListedPerson],
     *,
     note: str | None,
     as_table: bool,
@@ -145,7 +136,8 @@ def render_import_preview(
         unchanged: The names of members who stay as they are.
         errors: A message for each invalid line.
         draft: The key of the saved command.
-        table: What was ignored, if the list was a table.
+        pasted: The list.
+        left_out: The people whom it marks as inactive.
         note: The personal line for the invitations.
         as_table: Whether to show every row in a table, for which only a web page has room.
         is_forming: Whether the group is still being set up.
@@ -158,13 +150,12 @@ def render_import_preview(
         blocks += [*map(Paragraph, error_lines), *((_render_table(invited),) if invited else ())]
     elif invited or error_lines:
         blocks.append(Paragraph(join_lines(*_group_by_stakeholder(invited), *error_lines)))
-    if table and invited and not as_table:
+    if pasted.is_table and invited and not as_table:
         blocks += (
             Paragraph(Text("Preview of the first rows:")),
             _render_table(invited[:MAX_CHAT_PREVIEW_ROWS]),
         )
-    notes = list(_describe_table(table)) if table else []
-    if notes:
+    if notes := [*pasted.describe_ignored(), *_describe_left_out(left_out)]:
         blocks.append(Paragraph(join_lines(*notes)))
     if changed:
         names = format_names([_describe_row(row) for row in changed])
@@ -188,18 +179,9 @@ def render_import_preview(
     return Reply((*blocks, Footnote(voting_note)) if invited else tuple(blocks))
 
 
-def _describe_table(table: IgnoredTableContent) -> Iterator[LazyText]:
-    if table.unused_columns:
-        headings = [heading[:MAX_COLUMN_HEADING_LENGTH] for heading in table.unused_columns]
-        yield Text(
-            "Columns ignored: {columns}",
-            columns=join_with_overflow_count(headings, MAX_UNUSED_COLUMNS_LISTED),
-        )
-    if table.excluded_people:
-        people = [
-            Text("{name} ({note})", name=person.name, note=person.exclusion_reason) for person in table.excluded_people
-        ]
-        yield Text("Skipped: {names}", names=format_names(people))
+def _describe_left_out(people: Sequence[ListedPerson]) -> Iterator[LazyText]:
+    if names := [Text("{name} ({note})", name=person.name, note=person.exclusion_reason) for person in people]:
+        yield Text("Skipped: {names}", names=format_names(names))
 
 
 def _group_by_stakeholder(invited: Sequence[ImportPreviewRow]) -> list[LazyText]:

@@ -6,7 +6,7 @@ from collections import Counter
 from datetime import UTC, datetime
 
 from bot.domain.members import Role
-from bot.parse.member_lists import PastedMemberList
+from bot.parse.member_lists import PastedMemberList, remove_passwords
 from tests.support.database.database_dump import dump_cells, list_columns_containing
 from tests.support.harness import World
 from tests.support.samples.sample_member_lists import OPENSLIDES
@@ -117,7 +117,7 @@ Id,Topic,Author,Author name,Title,Description,Created at
 
 def parse_member_list(pasted: str, limit: int) -> list[tuple[str, ...]]:
     member_list = PastedMemberList(pasted)
-    people = (member_list.parse_line(line, lambda name: name == "Government") for _, line in member_list.lines[:limit])
+    people = (member_list.parse_row(row, lambda name: name == "Government") for row in member_list.rows[:limit])
     return [(person.name, person.email, person.role, person.affiliation, person.stakeholder) for (person,) in people]
 
 
@@ -126,7 +126,7 @@ def test_loomio_and_openslides_exports_are_parsed() -> None:
         ("Kaja Petersen", "kaja@pano.example", "coordinator", "", ""),
         ("Hla, Jr.", "hla@gov.example", "member", "", ""),
     ]
-    redacted = PastedMemberList(OPENSLIDES).without_passwords()
+    redacted = remove_passwords(OPENSLIDES)
     assert "s3cret" not in redacted
     for pasted in (OPENSLIDES, redacted):
         assert parse_member_list(pasted, 3) == [

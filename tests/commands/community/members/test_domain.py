@@ -124,8 +124,8 @@ def parse_member_list(pasted: str) -> list[ListedPerson]:
     member_list = PastedMemberList(pasted)
     return [
         person
-        for _, line in member_list.lines
-        for person in member_list.parse_line(line, lambda name: name == "civil society")
+        for row in member_list.rows
+        for person in member_list.parse_row(row, lambda name: name == "civil society")
     ]
 
 
@@ -172,8 +172,8 @@ def test_email_addresses_are_parsed_in_common_formats(pasted: str, people: list[
 
 def test_headers_and_blank_lines_are_skipped_and_line_numbers_are_kept() -> None:
     member_list = PastedMemberList("Name,Stakeholder group,Role\n\nana,government\n\nben,\n")
-    assert member_list.lines == [(3, "ana,government"), (5, "ben,")]
-    assert member_list.parse_line("ben,") == [ListedPerson("ben")], "a stakeholder group may follow later"
+    assert [row.number for row in member_list.rows] == [3, 5]
+    assert member_list.parse_row(member_list.rows[1]) == [ListedPerson("ben")], "a stakeholder group may follow later"
 
 
 def test_quoted_field_can_contain_a_comma() -> None:
@@ -209,9 +209,9 @@ def test_invalid_line_is_rejected(line: str) -> None:
 @given(st.text(st.characters(exclude_characters="\r"), max_size=400))
 def test_any_text_yields_people_or_command_errors(pasted: str) -> None:
     member_list = PastedMemberList(pasted)
-    for _, line in member_list.lines:
+    for row in member_list.rows:
         with suppress(CommandError):
-            assert all(person.name for person in member_list.parse_line(line))
+            assert all(person.name for person in member_list.parse_row(row))
 
 
 # The list of stakeholder groups

@@ -70,7 +70,7 @@ async def test_mention_supplies_the_display_name(world: World) -> None:
 async def test_unique_first_name_identifies_a_member(world: World) -> None:
     (ana,) = world.get_actors("ana")
     await ana.send('/group create "Tea"')
-    await ana.send('/member import "Maria Lopez | Paul Diop | Paul Ndiaye"')
+    await ana.send('/member import "Maria Lopez | Paul Diop | Paul Ndiaye" send:yes')
     assert "Maria Lopez" in (await ana.send("/member show maria")).text
     assert "More than one person matches “paul”" in (await ana.send("/member show paul", expect="refusal")).text
     assert (await ana.send("/member show mar", expect="refusal")).error_code is ErrorCode.NOT_FOUND

@@ -1,0 +1,349 @@
+"""The rows and columns of a pasted list, without its layout: titles, headings, list markers and Markdown."""
+
+from __future__ import annotations
+
+import csv
+import re
+from abc import ABC, abstractmethod
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import cache
+from itertools import islice
+from typing import TYPE_CHECKING, ClassVar, Final
+
+from bot.contracts.arguments import join_list, split_list
+from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
+from bot.errors import CommandError
+from bot.framework.form_limits import MAX_FORM_FIELDS
+from bot.framework.params import TextParam
+from bot.frozen import frozen
+from bot.i18n import Text
+from bot.i18n.catalog import fold_case_and_accents
+from bot.parse.values import MAX_FIELD_LENGTH, normalize_line_breaks
+from bot.rendering.phrases import join_with_overflow_count
+from bot.rendering.truncation import truncate_text
+
+if TYPE_CHECKING:
+    from markdown_it import MarkdownIt
+
+COLUMNS_PARAM: Final = TextParam(
+    description=Text("what the unknown columns of a table contain, such as Sector=stakeholder, Phone=ignore"),
+    max_length=4000,
+)
+IGNORED_COLUMN: Final = "ignore"
+MAX_LIST_LINES: Final = 2000
+MAX_IGNORED_LISTED: Final = 20
+_MAX_MARKDOWN_LENGTH: Final = 1000
+_MAX_COLUMNS: Final = 300
+MAX_QUOTED_LENGTH: Final = 30
+_LOOKAHEAD_LINES: Final = 100
+"""How far to look for the heading, or for the end of a quoted cell."""
+_TITLE_WORDS: Final = (
+    r"(?:open |new )?action(?: item| point)?s?|to[- ]?dos?|tasks|next steps|(?:co-?|vice[- ])?chairs?|members|observers"
+    r"|facilitators|coordinators|participants|attendees|present|membres|miembros|membros|tâches|tareas|tarefas"
+)
+_MARKER: Final = re.compile(
+    r"(?P<bullet>[-–—•·▪◦●○‣☐\uf0b7]\s*|[*+]\s+|\*(?!.*\*)|o\t|\(?(?:\d{1,3}(?:\.\d+)*[.)\t]|[a-z][.)](?=\s))(?!\d)\s*)?"
+    rf"(?:\[ ?\]\s*|(?P<tick>\[[xX]\]|[☑☒✓✔✅])\s*)?(?P<label>(?i:{_TITLE_WORDS})(?:[- ]\d+)? ?:\s+)?"
+)
+_TITLE: Final = re.compile(
+    r"(?:#(?!\d)|//|```|==|--).*|[^@]*[:：]|\[[^]@]*\]|~~[^~]*~~|[*_]{1,3}[^\s*_@][^*_@]*[*_]{1,3}"
+    rf"|(?i:{_TITLE_WORDS})(?: \([^@]*\)|(?:,| from| of| as of| [-–—]) [^@]*)?"
+)
+
+
+@frozen
+class Row:
+    """An entry of a pasted list."""
+
+    number: int
+    """Its first line, counted from 1."""
+    text: str
+    cells: Sequence[str]
+    is_ticked: bool = False
+
+
+class PastedList(ABC):
+    """A list, or a table with a heading. A subclass says which columns it can have.
+
+    Args:
+        text: What was pasted. In a single line, bars separate the rows, because Discord's options have no lines.
+        *answers: Values of `COLUMNS_PARAM`. A later answer replaces an earlier one.
+
+    Attributes:
+        rows: The entries. Reading stops once there are more than `MAX_LIST_LINES`.
+        heading: The cells of a table's heading. Empty for any other list.
+        columns: The meaning of each column, which is "" while it is unknown.
+        questions: A menu for each column whose heading does not say what it contains, by index.
+        skipped: The titles and other lines that are not entries.
+    """
+
+    columns_by_heading: ClassVar[Mapping[str, str]]
+    """The result of `index_headings`."""
+    column_labels: ClassVar[Mapping[str, Text]]
+    """The meanings that a person can give to a column."""
+    unused_export_headings: ClassVar[Mapping[str, str]]
+    """A pattern for the columns of another tool that need no question, by a heading that identifies the tool."""
+    value_pattern: ClassVar[re.Pattern[str]]
+    """What the cells of one column typically contain, and their heading does not."""
+    link_scheme: ClassVar[str]
+    """The links whose target is content. Of others, only the text is kept."""
+
+    def __init__(self, text: str, *answers: str) -> None:
+        text = normalize_line_breaks(text[:MAX_FIELD_LENGTH])
+        lines = [re.sub(r"^(?:> ?)+", "", line) for line in text.split("\n" if "\n" in text else "|")]
+        self.skipped: list[str] = []
+        if (start := self._find_heading(lines)) is None:
+            self.rows = self._read_lines(lines)
+            self.heading = [""] * min(self.count_unnamed_columns(), _MAX_COLUMNS)
+        else:
+            self.heading = self._split_line(lines[start])[:_MAX_COLUMNS]
+            self.rows = [*islice(self._read_table(lines, start), MAX_LIST_LINES + 1)]
+        self.columns = self.identify_columns() if self.heading else []
+        self.questions = dict(self._ask_about_columns(answers))
+
+    @abstractmethod
+    def is_value(self, cell: str) -> bool:
+        """Return whether a cell shows that its row is an entry, and not a heading."""
+
+    @abstractmethod
+    def identify_columns(self) -> list[str]:
+        """Return the meaning of each column as its heading and values show it, or ""."""
+
+    def count_unnamed_columns(self) -> int:
+        """Count the columns to ask about in a list without a heading."""
+        return 0
+
+    def guess_column(self, example: str) -> str:
+        """Return the meaning to preselect for an unknown column with this value."""
+        return IGNORED_COLUMN
+
+    def find_column(self, heading: str) -> str:
+        """Return the column that a heading names, or ""."""
+        return self.columns_by_heading.get(_make_key(heading.removesuffix("(s)")), "")
+
+    def list_values(self, index: int) -> list[str]:
+        """List the cells of a column that are not empty."""
+        return [cell for row in self.rows[:MAX_LIST_LINES] for cell in row.cells[index : index + 1] if cell]
+
+    def get_values(self, row: Row) -> dict[str, str]:
+        """Return a table's row by column, or raise `CommandError` if it has more cells than the heading."""
+        if any(row.cells[len(self.columns) :]):
+            raise CommandError(Text("This line has more than {maximum} columns.", maximum=len(self.columns)))
+        return dict(zip(self.columns, row.cells, strict=False))
+
+    def describe_ignored(self) -> Iterator[Text]:
+        """Yield the lines of a preview that name the unused columns and the skipped lines."""
+        pairs = zip(self.heading, self.columns, strict=True)
+        if headings := [cell[:MAX_QUOTED_LENGTH] for cell, column in pairs if cell and column == IGNORED_COLUMN]:
+            yield Text("Columns ignored: {columns}", columns=join_with_overflow_count(headings, MAX_IGNORED_LISTED))
+        titles = (truncate_text(line.strip("#=-:： "), MAX_QUOTED_LENGTH) for line in self.skipped if _has_words(line))
+        if quoted := [Text("“{text}”", text=title) for title in titles]:
+            yield Text("Lines skipped: {lines}", lines=join_with_overflow_count(quoted, MAX_IGNORED_LISTED))
+
+    # Rows
+
+    def _find_heading(self, lines: Sequence[str]) -> int | None:
+        """Return the index of a table's heading, which may follow titles and comments."""
+        rows = {index: self._split_line(line) for index, line in enumerate(lines[:_LOOKAHEAD_LINES])}
+        rows = {index: cells[:_MAX_COLUMNS] for index, cells in rows.items() if sum(map(_has_words, cells)) > 1}
+        found = None
+        above: list[str] = []
+        for position, (index, cells) in enumerate(rows.items()):
+            known_count = sum(bool(self.find_column(cell)) for cell in cells)
+            is_ruled = re.match(r"[ |:]*-[-: ]*\|", "".join(lines[index + 1 : index + 2]))
+            # Entries contain such words too: "Kaja, company, member", "Ben to agree on title, owner, deadline".
+            is_plausible = len(above) < 4 and "@" not in "".join(above) and len(cells[0].split()) < 4
+            if "@" not in lines[index] and (is_plausible or self.find_column(cells[0])):
+                if known_count > 1 or is_ruled:
+                    return index
+                if is_plausible and self._labels_columns(cells, [*rows.values()][position + 1 :], known_count):
+                    found = index
+            if not lines[index].startswith("#"):
+                above.append(lines[index])
+        return found
+
+    def _labels_columns(self, cells: Sequence[str], below: Sequence[Sequence[str]], known_count: int) -> bool:
+        """Return whether a row with at most one known heading is a heading nevertheless."""
+        if re.search(r"^# |\b\d+\b", ",".join(cells)):  # A title, such as "Action items, March 2027".
+            return False
+        value_count = max(
+            sum(bool(self.value_pattern.search(value)) for row in below for value in row[index : index + 1])
+            for index, cell in enumerate(cells)
+            if cell
+        )
+        if known_count:
+            return bool(self.find_column(cells[0])) or 2 * value_count > len(below)
+        return value_count == len(below) > 1 and not any(map(self.is_value, cells))
+
+    def _read_table(self, lines: Sequence[str], start: int) -> Iterator[Row]:
+        separator = _detect_separator(lines[start])
+        index = 0
+        while index < len(lines):
+            raw, line_count = _read_cells(lines[index : index + _LOOKAHEAD_LINES], separator)
+            cells = [self._remove_markdown(cell).removeprefix("- ") for cell in raw]
+            filled = [*filter(_has_words, cells)]
+            is_outside = index < start or lines[index].startswith("# ") or (separator == "|" and len(cells) == 1)
+            if filled and cells[:_MAX_COLUMNS] != self.heading:
+                if is_outside or (len(filled) == 1 and _TITLE.fullmatch("".join(raw).strip())):
+                    self.skipped.append(filled[0])
+                else:
+                    yield Row(index + 1, ", ".join(filled), cells)
+            index += line_count
+
+    def _read_lines(self, lines: Sequence[str]) -> list[Row]:
+        rows: list[Row] = []
+        is_in_item = False
+        for index, line in enumerate(lines):
+            if len(rows) > MAX_LIST_LINES:
+                break
+            plain = self._remove_markdown(line)
+            marker = _match_marker(plain)
+            text = plain[marker.end() :]
+            if not _has_words(text) or self.find_column(text) or _is_title(lines, index, text):
+                self.skipped.append(text)
+                is_in_item = False
+            elif is_in_item and line.startswith("  ") and not marker[0]:  # A wrapped line continues its item.
+                text = f"{rows[-1].text} {text}"
+                rows[-1] = replace(rows[-1], text=text, cells=self._split_line(text))
+                is_in_item = index - rows[-1].number < 5
+            else:
+                rows.append(Row(index + 1, text, self._split_line(text), is_ticked=bool(marker["tick"])))
+                is_in_item = bool(marker["bullet"])
+        return rows
+
+    def _split_line(self, line: str) -> list[str]:
+        return [*map(self._remove_markdown, _read_cells([line], _detect_separator(line))[0])]
+
+    def _remove_markdown(self, text: str) -> str:
+        """Remove emphasis, code marks and the syntax of links."""
+        if len(text) > _MAX_MARKDOWN_LENGTH or not re.search(r"[*`].+[*`]|\]\(\S+\)|^_[^@]*$", text):
+            return text.strip()
+        plain = ""
+        target = ""
+        for token in _get_markdown_parser().parseInline(text.strip())[0].children or ():
+            plain += token.content
+            target = str(token.attrs.get("href", target))
+            address = target.removeprefix("mailto:")
+            if token.type == "link_close" and target.startswith(self.link_scheme) and not plain.endswith(address):
+                plain += f" {address}"
+        return plain
+
+    # Unknown columns
+
+    def _ask_about_columns(self, answers: Sequence[str]) -> Iterator[tuple[int, FormField]]:
+        """Yield the index and menu of each unknown column, and enter its answer in `columns` if it is valid."""
+        pairs = (answer.rpartition("=") for text in answers for answer in split_list(text))
+        meanings = {_make_key(name): self.find_column(word) or _make_key(word) for name, _, word in pairs}
+        choices = {IGNORED_COLUMN: Text("Ignore this column")}
+        choices |= {meaning: label for meaning, label in self.column_labels.items() if meaning not in self.columns}
+        unknown = self.list_unknown_columns()
+        self.columns = [column or IGNORED_COLUMN for column in self.columns]
+        for index, key in unknown:
+            meaning = meanings.get(key, "")
+            is_valid = meaning == IGNORED_COLUMN or (meaning in choices and meaning not in self.columns)
+            self.columns[index] = meaning if is_valid else ""
+            yield index, self._make_question(index, key, choices, is_invalid=key in meanings and not is_valid)
+
+    def list_unknown_columns(self) -> list[tuple[int, str]]:
+        """List the index and key of each column that has values but no meaning.
+
+        The key names it in an answer. It is the heading or, if that is blank or repeated, the number from 1.
+        """
+        keys = [*map(_make_key, self.heading)]
+        unused = [pattern for key, pattern in self.unused_export_headings.items() if key in keys]
+        return [
+            (index, key if key and keys.count(key) == 1 else str(index + 1))
+            for index, key in enumerate(keys)
+            if not self.columns[index] and self.list_values(index)
+            if self.heading[index] != "#" and not re.fullmatch("|".join(("no", "id", *unused)), key)
+        ]
+
+    def _make_question(self, index: int, key: str, choices: Mapping[str, Text], *, is_invalid: bool) -> FormField:
+        example = self.list_values(index)[0][:MAX_QUOTED_LENGTH]
+        meaning = self.columns[index] or self.guess_column(example)
+        return FormField(
+            f"columns {key}=",
+            Text("Column “{heading}”", heading=self.heading[index].lstrip("# ")[:MAX_QUOTED_LENGTH] or key),
+            FieldType.SELECT,
+            required=True,
+            hint=Text("What does this column contain? Its first value is “{example}”.", example=example),
+            value=meaning if meaning in choices else IGNORED_COLUMN,
+            choices=tuple(Suggestion(*choice) for choice in choices.items()),
+            error=Text("Choose a meaning that no other column has, or ignore this column.") if is_invalid else None,
+        )
+
+    def format_answers(self) -> str:
+        """Return the valid answers about unknown columns, as a value of `COLUMNS_PARAM`."""
+        answered = (field for index, field in self.questions.items() if self.columns[index])
+        return join_list(field.name.removeprefix("columns ") + field.value for field in answered)
+
+    def add_questions(self, form: Form) -> Form:
+        """Add the menus to a form. Unanswered ones come first, and `earlier_columns` keeps what does not fit."""
+        if not self.questions:
+            return form
+        fields = (
+            *(field for index, field in self.questions.items() if not self.columns[index]),
+            *form.remove_fields("columns").fields,
+            *(field for index, field in self.questions.items() if self.columns[index]),
+        )
+        return replace(
+            form,
+            fields=fields if form.is_full else fields[:MAX_FORM_FIELDS],
+            hidden_values=(("earlier_columns", self.format_answers()),),
+        )
+
+
+def index_headings(headings: Mapping[str, str]) -> dict[str, str]:
+    """Map each heading to its column. `headings` gives the headings of each column, separated by bars."""
+    return {_make_key(word): column for column, words in headings.items() for word in words.split("|")}
+
+
+def _make_key(text: str) -> str:
+    return re.sub(r"[^\w@]+", "_", fold_case_and_accents(text)).strip("_")[:MAX_QUOTED_LENGTH].strip("_")
+
+
+def _has_words(text: str) -> bool:
+    return any(map(str.isalnum, text))
+
+
+def _match_marker(line: str) -> re.Match[str]:
+    match = _MARKER.match(line.strip())
+    assert match is not None, "every part of a marker is optional"
+    return match
+
+
+def _is_title(lines: Sequence[str], index: int, text: str) -> bool:
+    """Return whether a line is written as a title, or is set above others like one. `text` is its plain text."""
+    if _TITLE.fullmatch(lines[index].strip()) or _TITLE.fullmatch(text):
+        return True
+    begins_block = index == 0 or not _has_words(lines[index - 1])
+    if not begins_block or _match_marker(lines[index])[0] or re.search(r"[@\t|]| (?:to|will|by) ", text):
+        return False
+    first, second, third, *_ = *map(str.strip, lines[index + 1 : index + 4]), "", "", ""
+    is_set_apart = (index == 0 and not first and second and third) or (text.isupper() and first != first.upper())
+    return bool(first.startswith("==") or _match_marker(first or second)[0] or (is_set_apart and "," not in text))
+
+
+def _detect_separator(line: str) -> str:
+    """Return a line's strongest cell separator. Semicolons and commas may be those of other scripts."""
+    return next((separator for separator in "\t|;；؛,，、،" if separator in line), ",")
+
+
+def _read_cells(lines: Sequence[str], separator: str) -> tuple[list[str], int]:
+    """Read the first row as CSV, and count its lines. A quotation mark that is not closed ends with its line."""
+    if separator == "|":
+        cells = re.split(r"(?<!\\)\|", lines[0].strip().removeprefix("|").removesuffix("|"))
+        return [cell.replace("\\|", "|") for cell in cells], 1
+    reader = csv.reader((f"{line}\n" for line in lines), delimiter=separator, skipinitialspace=True, strict=True)
+    try:
+        return [cell.replace("\n", " ") for cell in next(reader)], reader.line_num
+    except csv.Error:
+        return next(csv.reader(lines[:1], delimiter=separator, skipinitialspace=True)), 1
+
+
+@cache
+def _get_markdown_parser() -> MarkdownIt:
+    from markdown_it import MarkdownIt  # Imported late: it is slow to load and rarely needed.
+
+    return MarkdownIt("zero", {"maxNesting": 3}).enable(["emphasis", "backticks", "link"])

@@ -1,0 +1,193 @@
+"""Lists and texts as people paste them: layout is not content, and lines are kept."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from bot.contracts.interactions import Form
+from bot.parse.member_lists import PastedMemberList
+from storage import action_items
+from storage.action_items import ActionItemStatus
+from storage.session import UnitOfWork
+from tests.support.harness import World
+from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.new_groups import get_main_group_id
+from tests.support.scenarios.web_members import create_web_group
+from tests.support.web.page_crawl import sign_in_as
+from tests.support.web.site import Site
+
+FILE = Path(__file__).parents[1] / "data" / "cases" / "pasted-texts.json"
+CASES = {case["id"]: case for case in json.loads(FILE.read_text(encoding="utf-8"))["cases"]}
+TASKS = [("Update Goal 9", "ben", "2027-01-15"), ("Print the badges", None, None)]
+TASK_LISTS = {
+    "minutes": "Tea working group, 1 December\n\n1. Ben to update Goal 9 by 15 January.\n2. Print the badges.",
+    "checklist": "## Next\n- [ ] **ben**: update Goal 9 (due 15 Jan)\n- [x] Book a room\n- [ ] Print the badges",
+    "word": "Follow-up\r\n•\tBen will update Goal 9 by 15 Jan 2027\r\n\r\nLogistics\r\n•\tPrint the badges",
+    "quoted-email": "> We agreed:\n>\n> a) Ben to update\n>    Goal 9 by 15 January\n> b) Print the badges",
+    "scribe": "Summary of the call\n=====\nACTION-1: ben to update Goal 9 - due 2027-01-15\nTODO: print the badges",
+    "chat": "*After the call*\nBen – update Goal 9, deadline: 15 Jan\n---\nPrint the badges",
+    "capitals": "DRAFTING\nben to update Goal 9 by 15 jan\n\nLOGISTICS\nPrint the badges",
+    "markdown": "# Plan\n\n| # | **Action** | Owner(s) | Due |\n|--|:--|--|--|\n| 1 | Update Goal 9 | ben | 15 Jan |\n"
+    "| 2 | Print the badges | – | |\n\nSee you soon.",
+    "sections": "Work plan\t\t\nWho\tWhat\tWhen\nben\tUpdate Goal 9\t1/15/2027\nLater:\t\t\nWho\tWhat\tWhen\n"
+    "\tPrint the badges\t",
+    "empty-first-column": "\tTask\tOwner\tDue\n\tUpdate Goal 9\tben\t15-Jan-27\n\tPrint the badges",
+    "french": "\ufeffTâche;Responsable;Échéance\r\nUpdate Goal 9;ben;15/01/2027\r\nPrint the badges;;\r\n;;",
+    "jira": 'Issue key,Summary,Description,Status,Assignee,Due date\nT-1,Update Goal 9,"One,\n\n# two",Open,ben,'
+    "15/Jan/27 12:00 AM\nT-2,Book a room,,Done,ben,01/Jan/26 12:00 AM\nT-3,Print the badges,,To Do,Unassigned,",
+    "notion": 'Name,Assignee,Due,Status\nUpdate Goal 9,ben,"January 15, 2027",Started\nPrint the badges,,,',
+    "box": "+--+--+--+\n| Task | Lead | Due |\n+--+--+--+\n| Update Goal 9 | ben | 2027-01-15 |\n"
+    "| Print the badges |||",
+}
+ROSTERS = {
+    "sections": "Chairs:\nKaja Berg <kaja@a.example>\n\nMembers (1)\nHla Win <hla@b.example>",
+    "labels": "Chair: Kaja Berg <kaja@a.example>\nVice-chair: Hla Win (hla@b.example)",
+    "numbered": "Tea committee 2027\n1. Kaja Berg - kaja@a.example\n2. Hla Win: hla@b.example",
+    "readme": "Maintainers\n-----\n* [Kaja Berg](mailto:kaja@a.example)\n"
+    "* [Hla Win](https://b.example) <hla@b.example>",
+    "markdown": "## Us\nName | Contact\n--- | ---\n**Kaja Berg** | `kaja@a.example`\nHla Win | <hla@b.example>",
+    "nested": "- Officers:\n  - Kaja Berg, kaja@a.example\n- Observers\n  - Hla Win, hla@b.example",
+    "spreadsheet": "Tea\nRoster\nDraft\nAs of May\nNo.\tName\tEmail\n1\tKaja Berg\tkaja@a.example\nObservers\t\t\n"
+    "2\tHla Win\thla@b.example",
+    "recipients": 'To: "Berg, Kaja" <kaja@a.example>\nCc: Hla Win <hla@b.example>',
+    "comments": "# Ask office@a.example, please\n[board]\nKaja Berg <kaja@a.example>\n\nHla Win <hla@b.example>",
+    "contact-above": "Questions, to office@a.example\n\nName,Email\nKaja Berg,kaja@a.example\nHla Win,hla@b.example",
+}
+
+
+def list_tasks(tx: UnitOfWork) -> list[tuple[str, str | None, str | None]]:
+    """List the text, first assignee and due day of the open action items."""
+    return [
+        (item.text, item.assignees[0].name if item.assignees else None, f"{item.due_at:%F}" if item.due_at else None)
+        for item in action_items.list_action_items(tx, get_main_group_id(tx), ActionItemStatus.OPEN, 200)
+    ]
+
+
+async def import_tasks(world: World, text: str, count: int) -> None:
+    ana, *_ = await create_group(world)
+    await ana.submit_form(await ana.open_form("/action import"), items=text)
+    await ana.click("Add 1 action item" if count == 1 else f"Add {count} action items")
+
+
+@pytest.mark.parametrize("name", TASK_LISTS)
+async def test_layout_does_not_change_the_tasks(world: World, name: str) -> None:
+    await import_tasks(world, TASK_LISTS[name], 2)
+    assert await world.read_db(list_tasks) == TASKS
+
+
+@pytest.mark.parametrize("name", ROSTERS)
+def test_layout_does_not_change_the_people(name: str) -> None:
+    pasted = PastedMemberList(ROSTERS[name])
+    people = [(person.name, person.email) for row in pasted.rows for person in pasted.parse_row(row)]
+    assert people == [("Kaja Berg", "kaja@a.example"), ("Hla Win", "hla@b.example")]
+    assert not pasted.questions
+
+
+@pytest.mark.parametrize(
+    ("line", "task"),
+    [
+        ("Redraft section 4 by Friday", ("Redraft section 4", None, "2026-12-04")),
+        ("ben to redraft section 4 by Friday 15:00", ("Redraft section 4", "ben", "2026-12-04")),
+        ("ben to redraft section 4", ("Redraft section 4", "ben", None)),
+        ("ben to review “Tea” part 2 by Friday", ("Review “Tea” part 2", "ben", "2026-12-04")),
+        ("ben to call @cleo by Friday", ("Call @cleo", "ben", "2026-12-04")),
+        ("ben to have it signed by the board", ("Have it signed by the board", "ben", None)),
+        ("ben to agree on title, owner, status", ("Agree on title, owner, status", "ben", None)),
+        ("Action items, 1 December\nPrint it", ("Print it", None, None)),
+        ("Check the due dates", ("Check the due dates", None, None)),
+        ("ben to read [it](https://a.example) by Friday", ("Read it https://a.example", "ben", "2026-12-04")),
+    ],
+)
+async def test_sentence_keeps_its_words(world: World, line: str, task: tuple[str | None, ...]) -> None:
+    await import_tasks(world, line, 1)
+    assert await world.read_db(list_tasks) == [task]
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize("name", ["tasks-from-a-spreadsheet", "tasks-from-a-tracker"])
+async def test_table_of_tasks_is_imported(world: World, name: str) -> None:
+    expected = [(item["text"], item["assignee"], item["due"]) for item in CASES[name]["items"]]
+    await import_tasks(world, CASES[name]["pasted"], len(expected))
+    assert await world.read_db(list_tasks) == expected
+
+
+@pytest.mark.postgres
+async def test_roster_with_a_title_is_imported(site: Site) -> None:
+    case = CASES["a-roster-with-a-title"]
+    ana = await create_web_group(site)
+    form = await ana.open_form("/member import")
+    await ana.submit_form(form, list=case["pasted"], columns="Account=ignore, Key=ignore")
+    reply = await ana.click("Send invitations")
+    assert " and ".join(person["name"] for person in case["invited"]) in reply.text
+
+
+async def test_line_that_is_only_a_name_needs_a_preview(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send("/member import @eve | Steering committee | @fay")
+    assert "Steering" not in (await ana.send("/member list")).text
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        *(f"Task,Due\nPrint it,{due}" for due in ("soon", "12:00 AM", "31/Feb/27 9:12 AM", "46400")),
+        *(
+            f"Fold it\nPrint it {due}"
+            for due in ("by 45/13/2027", "(due soon)", "05/Okt/27 9:12 AM", "by 3 Janury 27x")
+        ),
+    ],
+)
+async def test_unreadable_date_is_reported_at_its_row(world: World, text: str) -> None:
+    ana, *_ = await create_group(world)
+    assert "Line 2" in (await ana.send(f'/action import "{text}" confirmed:yes', expect="refusal")).text
+
+
+@pytest.mark.parametrize("heading", ["", "Aufgabe\tWer\tDeadline\n"])
+async def test_unknown_columns_of_tasks_are_asked_about(world: World, heading: str) -> None:
+    ana, *_ = await create_group(world)
+    text = f"{heading}Update Goal 9\tben\t2027-01-15\nPrint the badges\t\t"
+    await ana.submit_form(await ana.open_form("/action import"), items=text, expect="prompt")
+    form = world.last_response
+    assert isinstance(form, Form)
+    answers = dict(zip((field.name for field in form.fields[:-1]), ("text", "who", "due"), strict=False))
+    await ana.submit_form(form, "#main", expect="success", **answers)
+    await ana.click("Add 2 action items")
+    assert await world.read_db(list_tasks) == TASKS
+
+
+async def test_hundred_tasks_fit_in_the_browser(site: Site) -> None:
+    await create_web_group(site)
+    ana = await sign_in_as(site, "ana")
+    text = "\n".join(f"- ana to review chapter {number} of the annual report by 15 January" for number in range(100))
+    preview = await ana.click(
+        "Preview", await ana.get("/harmattan/ask/action.import"), expect="success", **{"f-items": text}
+    )
+    assert "chapter 99" in preview.visible_text
+    await ana.click("Add 100 action items", preview)
+    assert len(await site.world.read_db(list_tasks)) == 100
+
+
+@pytest.mark.postgres
+async def test_reminder_keeps_its_lines(world: World) -> None:
+    case = CASES["a-reminder-of-three-lines"]
+    ana, *_ = await create_group(world)
+    await ana.submit_form(await ana.open_form("/reminder add"), text=case["pasted"], when="in 1 hour")
+    (message,) = (await world.advance(hours=1)).list_dms("ana")
+    assert case["delivered"] in message
+
+
+async def test_page_shows_the_lines_of_a_note(site: Site) -> None:
+    ana = await create_web_group(site)
+    await ana.send('/action "Draft"')
+    await ana.send('/action note A-1 "One\nTwo"')
+    assert "One<br>" in (await (await sign_in_as(site, "ana")).get("/harmattan/A-1")).text
+
+
+async def test_error_names_the_option_that_is_too_long(world: World) -> None:
+    ana, *_ = await create_group(world)
+    reply = await ana.send(f'/poll open "Which?" options:"{"a" * 300} | {"b" * 301}"', expect="refusal")
+    assert "bbb" in reply.text
+    assert "aaa" not in reply.text
