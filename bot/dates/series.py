@@ -11,7 +11,7 @@ from typing import Final, TypeAlias
 from bot.dates.recurrence import Recurrence, find_first_occurrence, find_next_occurrence
 from bot.dates.recurrence_text import describe_rule
 from bot.dates.rrule import Frequency
-from bot.dates.timezones import local_to_utc, to_local_date
+from bot.dates.timezones import local_to_utc, move_local_time, to_local_date
 from bot.frozen import frozen
 from bot.i18n import LazyText, ShortDay, Text, join_and
 
@@ -121,6 +121,11 @@ class Series:
         return self.recurrence.parsed_rule.freq is Frequency.HOURLY
 
     @property
+    def follows_timezone(self) -> bool:
+        """Whether it moves with its owner's time zone. An hourly rule does not, nor does one that names a zone."""
+        return not (self.is_hourly or self.recurrence.parsed_rule.timezone)
+
+    @property
     def skipped_days(self) -> frozenset[date]:
         """The breaks of a single day."""
         return frozenset(days.first for days in self.breaks if days.is_single_day)
@@ -176,6 +181,33 @@ class Series:
                 return occurrence
             after = self._get_start(gap.last + _DAY, timezone) - datetime.resolution
         return None
+
+    def move_occurrence(self, due_at: datetime, old_timezone: str, timezone: str, now: datetime) -> datetime:
+        """Return when a pending occurrence is due after its owner's time zone has changed.
+
+        It keeps its local day and time. If that has passed, it keeps its instant instead, so that it is not skipped.
+        """
+        if not self.follows_timezone:
+            return due_at
+        moved = move_local_time(self.find_delayed(due_at, old_timezone, now) or due_at, old_timezone, timezone)
+        return moved if moved > now else due_at
+
+    def find_delayed(self, due_at: datetime, timezone: str, now: datetime) -> datetime | None:
+        """Return the past occurrence that a due time stands for, if `move_occurrence` has kept its instant."""
+        if self.find_next_by_rule(due_at - datetime.resolution, timezone) == due_at:
+            return None
+        passed = self.find_next_by_rule(due_at - _DAY, timezone)
+        return passed if passed and passed <= now else None
+
+    def is_still_due(self, due_at: datetime, timezone: str, holidays: Breaks, now: datetime) -> bool:
+        """Return whether a due time stands for a past occurrence, and neither is in a break."""
+        delayed = self.find_delayed(due_at, timezone, now)
+        return delayed is not None and not any(self.is_omitted(when, timezone, holidays) for when in (delayed, due_at))
+
+    def find_repeated(self, old_timezone: str, timezone: str, now: datetime) -> datetime | None:
+        """Return the next occurrence in a new time zone, if its local time has already passed in the old one."""
+        upcoming = self.find_next(now, timezone, holidays=())
+        return upcoming if upcoming and upcoming <= move_local_time(now, old_timezone, timezone) else None
 
     def iterate_days(self, periods: Breaks, after: datetime, timezone: str) -> Iterator[date]:
         """Yield the days in some periods on which the series occurs after an instant, whatever the holidays."""

@@ -219,6 +219,11 @@ def local_to_utc(local: datetime, timezone: str, *, second_occurrence: bool = Fa
         local = local.replace(second=0, microsecond=0) + timedelta(minutes=1)
 
 
+def move_local_time(instant: datetime, old_timezone: str, timezone: str) -> datetime:
+    """Return when the clocks of `timezone` show what those of `old_timezone` show at an instant, in UTC."""
+    return local_to_utc(instant.astimezone(get_timezone(old_timezone)).replace(tzinfo=None), timezone)
+
+
 def to_local_date(instant: datetime, timezone: str) -> date:
     """Return the calendar date of an instant in a time zone."""
     return instant.astimezone(get_timezone(timezone)).date()

@@ -29,14 +29,18 @@ class GroupCreated(Event):
 
 @frozen
 class GroupTimezoneChanged(Event):
-    """The event that the context's group has a new time zone."""
+    """The event that the context's group has a new time zone. Listeners move their series, and may report on them."""
 
+    old_timezone: str
     timezone: str
 
 
 @frozen
 class GroupHolidayChanged(Event):
     """The event that `ctx.group.holidays` have changed. Listeners reschedule their series, and may report on them."""
+
+    has_ended_early: bool
+    """Whether today was a holiday until now."""
 
 
 @frozen

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from bot.dates.timezones import get_timezone, is_end_of_day, local_to_utc
+from bot.dates.timezones import is_end_of_day, move_local_time
 from bot.errors import past_date_error
 from bot.framework.context import CommandContext
 from bot.ports.store import T
@@ -24,5 +24,5 @@ def resolve_due_date(ctx: CommandContext[T], field: str, requested: datetime, ti
         raise past_date_error(field, requested)
     if not is_end_of_day(requested, ctx.locale.timezone):
         return requested
-    due = local_to_utc(requested.astimezone(get_timezone(ctx.locale.timezone)).replace(tzinfo=None), timezone)
+    due = move_local_time(requested, ctx.locale.timezone, timezone)
     return due if due > ctx.now else requested

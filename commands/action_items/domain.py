@@ -11,7 +11,7 @@ from bot.framework.events import Event
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
 from commands.action_items.commands import AddActionItem
-from storage.action_items import ActionItem, ActionItemStatus
+from storage.action_items import ActionItem, ActionItemStatus, Audience
 from storage.members.memberships import Member
 
 DAY: Final = timedelta(days=1)
@@ -85,6 +85,8 @@ class ItemSnapshot:
     state: ActionItemStatus
     result: str
     ended_at: datetime | None
+    audience: Audience | None = None
+    """None in the states that 0.1.0 saved, where the assignees were the audience."""
 
     @classmethod
     def from_item(cls, item: ActionItem) -> ItemSnapshot:
@@ -100,6 +102,7 @@ class ItemSnapshot:
             state=item.state,
             result=item.result,
             ended_at=item.ended_at,
+            audience=item.audience,
         )
 
 

@@ -95,7 +95,7 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     if not form.get_value("due"):
         form = form.update_field("due", value=due_dates.format_due_field(ctx, item), initial_datetime=item.due_at)
     form = form.update_field("text", required=True).update_field("each", required=True).with_initial_values(values)
-    return replace(form, subtitle=format_recurrence(item.series, ctx.now) or form.subtitle)
+    return replace(form, subtitle=format_recurrence(item, ctx.now) or form.subtitle)
 
 
 def _add_follow_up_fields(form: Form, poll: Poll) -> Form:

@@ -184,7 +184,7 @@ def _to_schemas(ctx: Context, rows: Sequence[ActionItem]) -> list[schemas.Action
             days_overdue=domain.count_days_overdue(missed_at, ctx.now, ctx.locale.timezone) if missed_at else None,
             recurrence=series.recurrence.rule if series else None,
             breaks=make_breaks(series.breaks if series else ()),
-            recurrence_label=ctx.localize_optional(cards.format_recurrence(series, ctx.now)),
+            recurrence_label=ctx.localize_optional(cards.format_recurrence(row, ctx.now)),
             created_by=people[row.creator_number],
             label=row.label or None,
             result=row.result or None,

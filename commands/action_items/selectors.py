@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import chain
 
-from bot.contracts.arguments import split_list
+from bot.contracts.arguments import join_list, split_list
 from bot.contracts.interactions import Suggestion
 from bot.errors import CommandError, invalid_argument_error, not_found_error, permission_denied_error
 from bot.framework.feature import SuggestionFilter, accept_all_entities
@@ -24,7 +24,9 @@ from storage import action_items
 from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
 from storage.db.normalize import filter_matches, normalize_name
 from storage.decisions import decisions
+from storage.groups.tables import StakeholderGroup
 from storage.members import memberships, people
+from storage.members.memberships import Member
 from storage.polls import polls
 from storage.polls.polls import Poll
 
@@ -89,8 +91,10 @@ def resolve_assignees(ctx: Context, text: str, *, is_key: bool) -> AssignedMembe
         CommandError: A name is unknown or ambiguous, or the list has no members or too many.
     """
     if normalize_name(text) in NOBODY_KEYWORDS:
-        return ()
-    assignees = {member.participant_number: member for name in split_list(text) for member in _resolve_name(ctx, name)}
+        return AssignedMembers()
+    named = tuple(entry for name in split_list(text) for entry in _resolve_name(ctx, name))
+    members = {member.participant_number: member for entry in named for member in _list_members(ctx, entry)}
+    assignees = AssignedMembers(tuple(members.values()), named)
     if not assignees:
         raise invalid_argument_error("who", Text("This stakeholder group has no members. Choose another assignee."))
     if len(assignees) > _MAX_ASSIGNEES:
@@ -98,11 +102,31 @@ def resolve_assignees(ctx: Context, text: str, *, is_key: bool) -> AssignedMembe
             "who",
             Text("An action item can have at most {maximum} assignees. Choose fewer people.", maximum=_MAX_ASSIGNEES),
         )
-    return tuple(assignees.values())
+    return assignees
+
+
+def _list_members(ctx: Context, entry: Member | StakeholderGroup) -> list[Member]:
+    if isinstance(entry, Member):
+        return [entry]
+    return memberships.list_in_stakeholder_group(ctx.tx, ctx.group.id, entry.id)
+
+
+def list_audience_numbers(ctx: Context, item: ActionItem) -> list[ParticipantNumber]:
+    """List the active members whom an action item's audience stands for now."""
+    named = memberships.list_participants(ctx.tx, item.group_id, item.audience.participant_numbers)
+    numbers = {participant.number for participant in named if participant.is_active}
+    for stakeholder_id in item.audience.stakeholder_ids:
+        members = memberships.list_in_stakeholder_group(ctx.tx, item.group_id, stakeholder_id)
+        numbers.update(member.participant_number for member in members)
+    return sorted(numbers)
 
 
 def format_assignees_as_argument(assignees: AssignedMembers) -> str:
     """Format assignees as they would be typed in a command, such as "#3,#7"."""
+    if assignees.audience.stakeholder_ids:
+        return join_list(
+            f"#{entry.participant_number}" if isinstance(entry, Member) else entry.name for entry in assignees.named
+        )
     return format_assignee_numbers([member.participant_number for member in assignees])
 
 
@@ -111,7 +135,7 @@ def format_assignee_numbers(participants: Sequence[ParticipantNumber]) -> str:
     return ",".join(f"#{number}" for number in participants) or NOBODY
 
 
-def _resolve_name(ctx: Context, name: str) -> AssignedMembers:
+def _resolve_name(ctx: Context, name: str) -> tuple[Member | StakeholderGroup, ...]:
     tx = ctx.tx
     group = ctx.group
     if normalize_name(name) in _SELF_WORDS and ctx.membership_or_none is not None:
@@ -136,7 +160,7 @@ def _resolve_name(ctx: Context, name: str) -> AssignedMembers:
     return (member,)
 
 
-def _resolve_collective_name(ctx: Context, name: str) -> AssignedMembers:
+def _resolve_collective_name(ctx: Context, name: str) -> tuple[Member | StakeholderGroup, ...]:
     """Resolve a name that is not one member's: a stakeholder group, "everyone", or "Ana and Ben"."""
     if normalize_name(name) in _EVERYONE_WORDS:
         raise _make_everyone_error(ctx)
@@ -146,7 +170,7 @@ def _resolve_collective_name(ctx: Context, name: str) -> AssignedMembers:
         if len(names := compile_localized_pattern(_AND_PATTERN).split(name)) > 1:
             return tuple(member for part in names for member in _resolve_name(ctx, part))
         raise not_found_error(format_unknown_name(ctx, name)) from unknown
-    return tuple(memberships.list_in_stakeholder_group(ctx.tx, ctx.group.id, stakeholder.id))
+    return (stakeholder,)
 
 
 def _make_everyone_error(ctx: Context) -> CommandError:

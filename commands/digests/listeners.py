@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from bot.dates.recurrence import find_first_occurrence
 from bot.dates.series import Series
@@ -31,8 +30,9 @@ def schedule_default_digests(ctx: Context, event: GroupCreated) -> None:
 def reschedule_digests_for_timezone(ctx: Context, event: GroupTimezoneChanged) -> None:
     """Move the next digests to their usual hour in the group's new time zone."""
     for schedule in schedules.list_schedules(ctx.tx, ctx.group.id):
-        if schedule.due_at is not None:
-            services.advance_schedule(ctx, schedule, replace(ctx.group, timezone=event.timezone))
+        if schedule.series and schedule.due_at:
+            due_at = schedule.series.move_occurrence(schedule.due_at, event.old_timezone, event.timezone, ctx.now)
+            services.set_due_time(ctx.tx, schedule, due_at)
 
 
 def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:

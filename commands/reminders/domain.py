@@ -6,7 +6,7 @@ from datetime import datetime
 
 from bot.contracts.interactions import ChannelAlert
 from bot.dates.series import Breaks
-from bot.dates.timezones import get_timezone, local_to_utc, to_local_date
+from bot.dates.timezones import move_local_time, to_local_date
 from bot.domain.members import GroupProfile
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
@@ -103,15 +103,19 @@ def mark_cancelled(reminder: Reminder) -> None:
     reminder.fired_at = None
 
 
-def move_to_timezone(reminder: Reminder, timezone: str) -> None:
+def move_to_timezone(reminder: Reminder, timezone: str, now: datetime) -> None:
     """Let a series continue at the same local time in another zone, so that no day is repeated or left out.
 
     A one-off reminder, a snooze, an hourly series and a series that names its zone keep their instants.
     """
     series = reminder.series
-    if series is None or series.is_hourly or series.recurrence.parsed_rule.timezone:
+    if series is None or not series.follows_timezone:
         return
     if reminder.due_at is not None and reminder.due_at != reminder.snoozed_until:
-        local = reminder.due_at.astimezone(get_timezone(reminder.timezone))
-        reminder.due_at = local_to_utc(local.replace(tzinfo=None), timezone)
+        reminder.due_at = series.move_occurrence(reminder.due_at, reminder.timezone, timezone, now)
+    repeated = series.find_repeated(reminder.timezone, timezone, now)
+    if reminder.completed_until is not None and reminder.completed_until > now:
+        reminder.completed_until = move_local_time(reminder.completed_until, reminder.timezone, timezone)
+    elif repeated not in (None, reminder.due_at):
+        reminder.completed_until = repeated
     reminder.timezone = timezone

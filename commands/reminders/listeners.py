@@ -1,18 +1,20 @@
-"""Reactions to changes in the group: holidays, time zones and removed members."""
+"""Reactions to changes in the group: holidays, time zones, and removed or erased members."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
-from bot.domain.members import GroupProfile, resolve_locale
-from bot.framework.events import GroupHolidayChanged, GroupTimezoneChanged, MembersRemoved
+from bot.dates.recurrence import Recurrence
+from bot.domain.members import GroupProfile, GroupStatus, resolve_locale
+from bot.framework.events import GroupHolidayChanged, GroupTimezoneChanged, MembersRemoved, ParticipantErasing
 from bot.framework.member_events import PersonTimezoneChanged
 from bot.framework.summaries import GroupSeries
-from bot.i18n import Text
+from bot.i18n import LazyText, Text
 from commands.common.context import Context
-from commands.reminders import domain, services
-from storage import reminders
-from storage.account import notifications
+from commands.reminders import domain, services, views
+from storage import audit, reminders
+from storage.account import change_notices
 from storage.audit_kinds import ReminderAudit
 from storage.members import people
 from storage.reminders import Reminder
@@ -21,8 +23,12 @@ from storage.session import UnitOfWork
 
 def reschedule_for_holiday(ctx: Context, event: GroupHolidayChanged) -> None:
     """Move the group's repeating reminders out of its holiday, or back once that is called off."""
+    holidays = ctx.group.holidays
     for reminder in reminders.list_series(ctx.tx, ctx.group.id):
         if reminder.is_personal:
+            continue
+        series = reminder.series
+        if series and reminder.due_at and series.is_still_due(reminder.due_at, reminder.timezone, holidays, ctx.now):
             continue
         is_being_sent = reminder.due_at is not None and reminder.due_at <= ctx.now
         due_at = domain.find_next_due_time(reminder, ctx.group, ctx.now)
@@ -33,39 +39,60 @@ def reschedule_for_holiday(ctx: Context, event: GroupHolidayChanged) -> None:
 
 def follow_person_timezone(ctx: Context, event: PersonTimezoneChanged) -> None:
     """Move a person's own repeating reminders, in all their groups, to their new time zone."""
+    author = people.find_person(ctx.tx, event.person_id)
     for reminder in reminders.list_series_by_person(ctx.tx, event.person_id):
-        if reminder.is_personal:
-            _follow_timezone(ctx, reminder)
+        if author and reminder.is_personal:
+            group = people.get_group(ctx.tx, reminder.group_id)
+            _follow_timezone(ctx, reminder, resolve_locale(author, group).timezone)
 
 
-def follow_group_timezone(ctx: Context, event: GroupTimezoneChanged) -> None:
-    """Move the group's repeating reminders to its new time zone, and those of members without one of their own."""
+def follow_group_timezone(ctx: Context, event: GroupTimezoneChanged) -> LazyText | None:
+    """Move the repeating reminders that are in the group's time zone, except personal ones.
+
+    Those between members are reported here, because `list_group_series` leaves them out.
+    """
+    private = []
     for reminder in reminders.list_series(ctx.tx, ctx.group.id):
-        if not reminder.is_for_others:
-            _follow_timezone(ctx, reminder)
+        if reminder.is_personal or reminder.series is None:
+            continue
+        if reminder.is_for_group or reminder.timezone == event.old_timezone:
+            _follow_timezone(ctx, reminder, event.timezone)
+        elif reminder.series.follows_timezone:
+            # Its author's zone may now be the group's too. Unless the rule names it, Undo would move the reminder.
+            rule = replace(reminder.series.recurrence.parsed_rule, timezone=reminder.timezone)
+            reminder.series = replace(reminder.series, recurrence=Recurrence(rule.serialize()))
+        if reminder.is_for_others and reminder.due_at is not None:
+            private.append(reminder)
+    return views.format_timezone_change(private)
 
 
-def _follow_timezone(ctx: Context, reminder: Reminder) -> None:
-    group = people.get_group(ctx.tx, reminder.group_id)
-    timezone = group.timezone
-    if reminder.is_personal:
-        person_id = notifications.find_participant_person_id(ctx.tx, group.id, reminder.author_number)
-        author = people.find_person(ctx.tx, person_id) if person_id else None
-        timezone = resolve_locale(author, group).timezone if author else reminder.timezone
+def _follow_timezone(ctx: Context, reminder: Reminder, timezone: str) -> None:
     if timezone != reminder.timezone:
-        domain.move_to_timezone(reminder, timezone)
+        domain.move_to_timezone(reminder, timezone, ctx.now)
         services.schedule_reminder(ctx, reminder)
 
 
 def cancel_removed_members_reminders(ctx: Context, event: MembersRemoved) -> None:
-    """Cancel the group reminders of removed members, if the removal also cancels what they posted."""
+    """Cancel the reminders that removed members set for others, if the removal also cancels what they posted."""
     if not event.should_cancel_posts:
         return
     for participant in event.participant_numbers:
-        for reminder in reminders.list_group_reminders(ctx.tx, ctx.group.id, participant):
-            domain.mark_cancelled(reminder)
-            services.schedule_reminder(ctx, reminder)
-            services.log_group_reminder(ctx, ReminderAudit.CANCELLED, reminder)
+        for reminder in reminders.list_shared_by_author(ctx.tx, ctx.group.id, participant):
+            if reminder.due_at or reminder.series:
+                domain.mark_cancelled(reminder)
+                services.schedule_reminder(ctx, reminder)
+                services.log_group_reminder(ctx, ReminderAudit.CANCELLED, reminder)
+
+
+def end_erased_authors_series(ctx: Context, event: ParticipantErasing) -> None:
+    """Tell the coordinators which series are erased with their author, and delete the notices that quote one."""
+    group = people.get_group(ctx.tx, event.group_id)
+    for reminder in reminders.list_shared_by_author(ctx.tx, group.id, event.participant_number):
+        if entry := audit.find_latest_of_kind(ctx.tx, group.id, reminder.short_id, ReminderAudit.CANCELLED):
+            change_notices.delete_notices_of_entry(ctx.tx, group.id, entry.seq)
+        if reminder.series and reminder.due_at and group.status is not GroupStatus.CLOSED:
+            group_ctx = replace(ctx, group_or_none=group, now=max(ctx.now, ctx.tx.get_last_audit_entry_time(group)))
+            services.cancel_automatically(group_ctx, reminder, views.format_ended_by_erasure(reminder, ctx.now))
 
 
 def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:

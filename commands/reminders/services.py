@@ -17,6 +17,7 @@ from bot.i18n import Code, Text
 from bot.parse.schedule import complete_reschedule_phrase, parse_schedule
 from bot.parse.series import change_time_of_day, edit_series, get_next_occurrence, make_series
 from bot.parse.values import ArgumentConversionError
+from bot.rendering.reply_json import serialize_text
 from commands.common import moderation
 from commands.common.context import Context
 from commands.reminders import domain, permissions, selectors, views
@@ -30,7 +31,7 @@ from storage.db.base import copy_row
 from storage.db.short_ids import allocate_number
 from storage.engine.outbox import JobType
 from storage.groups import groups
-from storage.members.memberships import list_participants
+from storage.members.memberships import list_coordinators, list_participants
 from storage.reminders import AudienceKind, Reminder, ReminderSnapshot
 from storage.session import UnitOfWork
 
@@ -260,6 +261,19 @@ def cancel_reminder(ctx: Context, reminder: Reminder, reason: str) -> ReminderCh
     before = ReminderSnapshot.model_validate(reminder)
     domain.mark_cancelled(reminder)
     return _save_change(ctx, reminder, before)
+
+
+def cancel_automatically(ctx: Context, reminder: Reminder, headline: Text) -> int:
+    """End a reminder by a rule, and return the audit entry's number. Coordinators get `headline` if it repeats."""
+    seq = audit.log_event(ctx, ReminderAudit.CANCELLED, reminder, actor=None)
+    if reminder.series is not None:
+        person_ids = [member.person_id for member in list_coordinators(ctx.tx, reminder.group_id)]
+        change_notices.add_change_notice(
+            ctx, seq, reminder.short_id, person_ids, headline=serialize_text(headline), includes_caller=True
+        )
+    domain.mark_cancelled(reminder)
+    schedule_reminder(ctx, reminder)
+    return seq
 
 
 def _spend_audience_quota(ctx: Context, reminder: Reminder) -> None:

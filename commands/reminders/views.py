@@ -15,7 +15,17 @@ from bot.domain.invitations import InviteeTopic
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
-from bot.i18n import LazyText, Link, RelativeTime, ShortDateTime, StakeholderName, Text, to_text, verbatim_text
+from bot.i18n import (
+    LazyText,
+    Link,
+    RelativeTime,
+    ShortDateTime,
+    StakeholderName,
+    Text,
+    join_and,
+    to_text,
+    verbatim_text,
+)
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
 from bot.rendering.phrases import join_lines, join_with_overflow_count, with_group_name, with_label
 from commands.reminders.commands import (
@@ -295,3 +305,33 @@ def format_time_field(reminder: Reminder, timezone: str) -> str:
     if reminder.series is not None or reminder.due_at is None:
         return ""
     return f"{reminder.due_at.astimezone(get_timezone(timezone)):%Y-%m-%d %H:%M}"
+
+
+def format_timezone_change(reminders: Sequence[Reminder]) -> LazyText | None:
+    """Say which reminders between members have moved with the group's time zone. Their texts are private."""
+    lines = []
+    moved = [reminder.short_id for reminder in reminders if reminder.series and reminder.series.follows_timezone]
+    if moved:
+        lines.append(Text("These reminders between members follow the new time zone: {ids}.", ids=join_and(*moved)))
+    if kept := [reminder.short_id for reminder in reminders if reminder.short_id not in moved]:
+        lines.append(Text("These reminders between members keep their own time zone: {ids}.", ids=join_and(*kept)))
+    return join_lines(*lines) if lines else None
+
+
+def format_ended_for_observer(reminder: Reminder) -> Text:
+    """Tell a coordinator that an observer's series has ended. Only a reminder in the channels is quoted."""
+    name = Text("{label}, “{title}”", label=reminder.short_id, title=reminder.text)
+    return Text(
+        "A repeating reminder has ended, because its author is now an observer: {name}. Any member can set it again.",
+        name=name if reminder.is_for_group else reminder.short_id,
+    )
+
+
+def format_ended_by_erasure(reminder: Reminder, now: datetime) -> Text:
+    """Tell a coordinator that a series is erased with its author."""
+    return Text(
+        "Reminder {id} has ended, because its author’s data was erased. It was sent {recurrence}."
+        " Any member can set it again.",
+        id=reminder.short_id,
+        recurrence=format_schedule(reminder, now),
+    )

@@ -3,7 +3,13 @@
 from __future__ import annotations
 
 from bot.framework import hooks
-from bot.framework.events import MeetingDatesChanged, MemberLeft, MembersChanged
+from bot.framework.events import (
+    GroupHolidayChanged,
+    GroupTimezoneChanged,
+    MeetingDatesChanged,
+    MemberLeft,
+    MembersChanged,
+)
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
@@ -54,6 +60,8 @@ feature = Feature[UnitOfWork](
         OutboxMessageType(notifications.ASSIGN_PLATFORM_ROLE_MESSAGE, notifications.render_platform_role_update),
     ),
     listeners=(
+        listen_for(GroupHolidayChanged, listeners.resume_after_holiday),
+        listen_for(GroupTimezoneChanged, listeners.follow_timezone),
         listen_for(MeetingDatesChanged, listeners.follow_meetings),
         listen_for(MemberLeft, listeners.replan_turns_for_changed_members),
         listen_for(MembersChanged, listeners.replan_turns_for_changed_members),

@@ -1,11 +1,17 @@
-"""What happens to turns when members leave, go away or change their role."""
+"""What happens to turns when the group's members, meetings, holidays or time zone change."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
 from bot.domain.members import GroupProfile
-from bot.framework.events import MeetingDatesChanged, MemberLeft, MembersChanged
+from bot.framework.events import (
+    GroupHolidayChanged,
+    GroupTimezoneChanged,
+    MeetingDatesChanged,
+    MemberLeft,
+    MembersChanged,
+)
 from bot.framework.summaries import GroupSeries
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import join_lines
@@ -13,7 +19,8 @@ from commands.common.context import Context
 from commands.rotation import notifications
 from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.domain.roster import make_roster
-from commands.rotation.services import planning
+from commands.rotation.selectors import plans
+from commands.rotation.services import dates, planning
 from commands.rotation.views import notices
 from storage import audit
 from storage.audit_kinds import RotationAudit
@@ -58,3 +65,21 @@ def follow_meetings(ctx: Context, event: MeetingDatesChanged) -> None:
         # Whoever sets the dates influences who facilitates, which matters if they are party to a dispute.
         if rotation.role == FACILITATOR_ROLE_NAME and not event.is_routine:
             audit.log_event(ctx, RotationAudit.RESCHEDULED, rotation)
+
+
+def follow_timezone(ctx: Context, event: GroupTimezoneChanged) -> None:
+    """Move the turns to the group's new time zone. Replanning alone would choose the nearest dates, not the same."""
+    active = rotations.list_active(ctx.tx, ctx.group.id)
+    moved = [rotation for rotation in active if rotation.series.follows_timezone and not rotation.follows_meetings]
+    if moved:
+        with planning.replan_on_exit(ctx):
+            for rotation in moved:
+                dates.move_to_timezone(ctx, rotation, event.old_timezone)
+
+
+def resume_after_holiday(ctx: Context, event: GroupHolidayChanged) -> None:
+    """Start the rest of each omitted turn when the current holiday is called off."""
+    if event.has_ended_early and (states := plans.load_active_states(ctx)):
+        with planning.replan_on_exit(ctx):
+            for state in states:
+                dates.start_omitted_turn(ctx, state)

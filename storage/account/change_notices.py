@@ -108,14 +108,15 @@ def add_change_notice(
     headline: str = "",
     speed: Speed = Speed.DAILY,
     deadline: datetime | None = None,
+    includes_caller: bool = False,
 ) -> None:
-    """Store a notice of the audit entry `seq` for each person except the caller.
+    """Store a notice of the audit entry `seq` for each person, by default except the caller.
 
     Notification planning is scheduled for them. `headline` says what the change means for them, where the audit
     log's wording does not. It must name nobody, because it is not erased with a person. Make it with
     `reply_json.serialize_text`. A notice does not wait for a daily message that is too close to its `deadline`.
     """
-    others = sorted({person_id for person_id in person_ids if person_id != ctx.person.id})
+    others = sorted({person_id for person_id in person_ids if includes_caller or person_id != ctx.person.id})
     if not others:
         return
     session = ctx.tx

@@ -92,7 +92,7 @@ def _find_phrase(ctx: Context, command: AddActionItem | EditActionItem) -> Serie
     if rule.freq is Frequency.HOURLY or len(rule.hours) > 1:
         text = Text("An action item can repeat at most once a day. Choose a longer interval.")
         raise invalid_argument_error("every" if command.every else "due", text)
-    if rule.hours and not rule.timezone:
+    if rule.hours and not rule.timezone and ctx.locale.timezone != ctx.group.timezone:
         # The caller is shown the due time in their own zone, so it is read in that zone.
         return replace(phrase, recurrence=Recurrence(replace(rule, timezone=ctx.locale.timezone).serialize()))
     return phrase
@@ -114,7 +114,9 @@ def _start_series(
     timezone = rule.timezone or get_due_timezone(ctx, assignees)
     if not rule.hours:
         local = (due_at or end_of_day(ctx.now, timezone)).astimezone(get_timezone(timezone))
-        rule = replace(rule, hours=(local.hour,), minute=local.minute, timezone=timezone)
+        rule = replace(rule, hours=(local.hour,), minute=local.minute)
+        if timezone != ctx.group.timezone:
+            rule = replace(rule, timezone=timezone)
         phrase = replace(phrase, recurrence=Recurrence(rule.serialize()))
     first_day = to_local_date(due_at, timezone) if due_at and not phrase.starts else None
     series = make_series(ctx, phrase, timezone, field="every" if due_at else "due", first_day=first_day)

@@ -21,7 +21,7 @@ from bot.parse.values import convert_arguments
 from bot.rendering.phrases import join_lines
 from bot.rendering.role_labels import capitalize_first
 from commands.action_items import permissions, selectors
-from commands.action_items.commands import NOBODY, AddActionItem
+from commands.action_items.commands import NOBODY, AddActionItem, AssignedMembers
 from commands.action_items.domain import PastedItem
 from commands.action_items.services import due_dates
 from commands.common.context import Context
@@ -136,7 +136,7 @@ def _make_item(ctx: Context, arguments: dict[str, str], earlier: list[PastedItem
     if command.decision is not None:
         permissions.require_decision_in_force(ctx, command.decision)
     selectors.find_source_poll(ctx, command)
-    members = command.who or ()
+    members = command.who or AssignedMembers()
     assigned = sum(any(member.person_id != ctx.person_id for member in item.command.who or ()) for item in earlier)
     permissions.require_can_assign_to(ctx, members, is_mediation=False, unsaved_count=assigned)
     return PastedItem(

@@ -8,7 +8,8 @@ from datetime import datetime
 from typing import Final
 
 from bot.blocks import Block
-from bot.contracts.interactions import Reply
+from bot.contracts.interactions import Reply, RequestSource
+from bot.dates.timezones import move_local_time
 from bot.domain.audit_chain import AuditValue, format_timestamp
 from bot.errors import invalid_argument_error, require_change
 from bot.framework.events import ActionItemChanged
@@ -34,7 +35,7 @@ from commands.action_items.views import cards
 from commands.common.context import Context
 from storage import action_items, audit
 from storage.account import change_notices, delivery_log, notifications
-from storage.action_items import ActionItem, ActionItemStatus
+from storage.action_items import ActionItem, ActionItemStatus, Audience
 from storage.audit_kinds import ActionItemAudit
 from storage.db.normalize import normalize_name
 from storage.db.short_ids import allocate_number
@@ -86,6 +87,7 @@ def add_item(
         mediated_decision_id=mediated_decision_id,
         mediated_objection_id=mediated_objection_id,
     )
+    action_items.set_audience(item, command.who.audience if command.who else Audience(frozenset(assignees)))
     _save_new_item(ctx, item, assignees)
     return item
 
@@ -105,17 +107,23 @@ def add_mediation(
     return cards.render_added(item, ctx.now).followed_by(render_delivery_notes(ctx, item))
 
 
-def _save_new_item(ctx: Context, item: ActionItem, assignees: Sequence[ParticipantNumber]) -> None:
+def _save_new_item(
+    ctx: Context, item: ActionItem, assignees: Sequence[ParticipantNumber], informed: Collection[ParticipantNumber] = ()
+) -> None:
     action_items.set_assignees(ctx.tx, item, assignees)
     ctx.tx.save(item)
     facts: dict[str, AuditValue] = {**_make_facts(ctx, item), "assignees": [*assignees]}
     if item.due_at is not None:
         facts["due"] = format_timestamp(item.due_at)
-    # The assignees of a series know about it, so they are only reminded before each date.
-    is_repeat = item.previous_id is not None
-    before = assignees if is_repeat else ()
     recording.record_change(
-        ctx, item, ActionItemAudit.ADDED, before, facts, is_automatic=is_repeat, link=item.link or ""
+        ctx,
+        item,
+        ActionItemAudit.ADDED,
+        informed,
+        facts,
+        assigner=item.creator_number,
+        is_automatic=item.previous_id is not None,
+        link=item.link or "",
     )
 
 
@@ -140,11 +148,11 @@ def edit_item(ctx: Context, command: EditActionItem) -> None:
     before = ItemSnapshot.from_item(item)
     assignees = before.assignees
     if command.who is not None:
-        members = () if command.who is CLEARED else command.who
+        members = AssignedMembers() if command.who is CLEARED else command.who
         assignees = sorted(member.participant_number for member in members)
         if assignees != before.assignees:
             permissions.require_can_assign_to(ctx, members, is_mediation=item.is_mediation)
-            ctx.emit_event(ActionItemAssigning(item, members))
+            ctx.emit_event(ActionItemAssigning(item, tuple(members)))
     is_for_each = item.is_for_each if command.each is None else command.each
     after = replace(
         before,
@@ -155,6 +163,7 @@ def edit_item(ctx: Context, command: EditActionItem) -> None:
         assignees=assignees,
         is_for_each=is_for_each,
         done_times=before.done_times if is_for_each else {},
+        audience=_get_edited_audience(ctx, command),
     )
     require_change(before, after, cards.format_item_summary(item))
     released = set(before.assignees) - {*assignees, ctx.membership.participant_number}
@@ -162,6 +171,19 @@ def edit_item(ctx: Context, command: EditActionItem) -> None:
         permissions.require_can_manage(ctx, item)
     _apply_snapshot(ctx, item, after)
     _end_if_all_done(ctx, item)
+
+
+def _get_edited_audience(ctx: Context, command: EditActionItem) -> Audience:
+    item = command.action
+    if command.who is None:
+        return item.audience
+    audience = Audience() if command.who is CLEARED else command.who.audience
+    if ctx.request.source is RequestSource.FORM and audience == Audience(frozenset(item.assignee_numbers)):
+        return item.audience  # The form opens with this date's assignees.
+    others = replace(item.audience, participant_numbers=item.audience.participant_numbers - {*item.assignee_numbers})
+    if item.series is not None and item.is_for_each and not audience.includes(others):
+        permissions.require_can_manage(ctx, item)  # It releases others from their later parts.
+    return audience
 
 
 def _get_edited_poll_id(ctx: Context, command: EditActionItem) -> int | None:
@@ -185,7 +207,7 @@ def undo_change(ctx: Context, item: ActionItem, change: ItemChange) -> None:
         CommandError: It has changed again, an assignee can no longer have it, or the caller has lost their role.
     """
     before = change.before
-    if ItemSnapshot.from_item(item) != change.after:
+    if ItemSnapshot.from_item(item) != replace(change.after, audience=change.after.audience or item.audience):
         raise undo_conflict_error()
     if ctx.membership.participant_number not in before.assignees:
         permissions.require_can_manage(ctx, item)
@@ -208,12 +230,16 @@ def undo_change(ctx: Context, item: ActionItem, change: ItemChange) -> None:
 
 def _apply_snapshot(ctx: Context, item: ActionItem, new: ItemSnapshot) -> None:
     """Set everything except the status, and log and announce what differs."""
+    audience = new.audience or Audience(frozenset(new.assignees))
+    logged_audience = item.audience
     if new.assignees != item.assignee_numbers:
+        logged_audience = audience
         set_assignees(ctx, item, new.assignees, ActionItemAudit.ASSIGNED)
     item.occurrence_at = new.dates.occurrence_at
     if new.dates.due_at != item.due_at:
         _set_due_date(ctx, item, new.dates.due_at)
-    old = ItemSnapshot.from_item(item)
+    old = replace(ItemSnapshot.from_item(item), audience=logged_audience)
+    action_items.set_audience(item, audience)
     item.text = new.text
     item.label = new.label
     item.normalized_label = normalize_name(new.label)
@@ -415,6 +441,24 @@ def follow_holidays(ctx: Context, item: ActionItem) -> None:
             _set_due_date(ctx, item, due_at)
 
 
+def move_to_timezone(ctx: Context, item: ActionItem, old_timezone: str) -> None:
+    """Give the newest action item of a series its local day and time in the group's new time zone.
+
+    It keeps its due date if that has passed in either zone, or was set by hand.
+    """
+    if item.series is None or item.occurrence_at is None or not item.series.follows_timezone:
+        return
+    is_regular = item.ended_at is None and ctx.now < item.occurrence_at == item.due_at
+    item.occurrence_at = move_local_time(item.occurrence_at, old_timezone, ctx.group.timezone)
+    previous = ctx.tx.get_one(ActionItem, item.previous_id) if item.previous_id else None
+    if previous and previous.occurrence_at:  # Edits and holidays count from its day.
+        previous.occurrence_at = move_local_time(previous.occurrence_at, old_timezone, ctx.group.timezone)
+    if is_regular and item.occurrence_at > ctx.now and item.occurrence_at != item.due_at:
+        _set_due_date(ctx, item, item.occurrence_at)
+    else:
+        recording.reschedule_reminders_and_refresh_card(ctx, item)
+
+
 def add_next_occurrence(ctx: Context, item: ActionItem) -> None:
     """Pass an action item's series on to a copy that is due on the next date, if there is one."""
     if item.series is None:
@@ -441,16 +485,21 @@ def add_next_occurrence(ctx: Context, item: ActionItem) -> None:
         suspending_decision_id=item.suspending_decision_id,
     )
     item.series = None
-    assignees = [assignee.number for assignee in item.assignees if assignee.membership]
-    if item.assignees and not assignees:
+    action_items.set_audience(following, item.audience)
+    assignees = selectors.list_audience_numbers(ctx, item)
+    if item.audience_entries and not assignees:
         assignees = _list_successors(ctx, item)
-    _save_new_item(ctx, following, assignees)
+    # Those who know the series are only reminded before each date.
+    informed = {*item.assignee_numbers, *item.audience.participant_numbers}.intersection(assignees)
+    _save_new_item(ctx, following, assignees, informed)
 
 
 def _list_successors(ctx: Context, item: ActionItem) -> list[ParticipantNumber]:
     """List who gets an action item that has lost all its assignees: its creator, or else a coordinator."""
     creator = memberships.find_by_number(ctx.tx, item.group_id, item.creator_number)
-    successors = [creator] if creator else memberships.list_coordinators(ctx.tx, item.group_id)[:1]
+    successors = (
+        [creator] if creator and creator.is_active else memberships.list_coordinators(ctx.tx, item.group_id)[:1]
+    )
     return [member.participant_number for member in successors]
 
 

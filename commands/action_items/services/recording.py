@@ -12,7 +12,9 @@ from typing import Any, Final
 
 from bot.domain.audit_chain import AuditValue
 from bot.framework.events import ActionItemChanged
+from bot.i18n import Text
 from bot.ids import ParticipantNumber, PersonId
+from bot.rendering.reply_json import serialize_text
 from commands.action_items import domain
 from commands.common.context import Context
 from storage import action_items, audit
@@ -71,13 +73,29 @@ def record_change(
             assignment.was_declined = kind == ActionItemAudit.DECLINED
             _notify_of_gain(ctx, item, assignment, assigner or ctx.membership.participant_number)
     is_withdrawn = is_automatic and kind == ActionItemAudit.CANCELLED
-    _notify_of_loss(ctx, item, kind, before, audit_seq, is_correction=ctx.is_undo or is_withdrawn)
+    if is_automatic and kind == ActionItemAudit.COMPLETED:
+        _notify_of_dropped_part(ctx, item, audit_seq)
+    else:
+        _notify_of_loss(ctx, item, kind, before, audit_seq, is_correction=ctx.is_undo or is_withdrawn)
     if kind == ActionItemAudit.EDITED:
         notify_of_edit(ctx, item, audit_seq)
     if kind in _STATUS_AUDIT_KINDS and item.poll_id is not None:
         assert item.poll_short_id is not None
         ctx.emit_event(ActionItemChanged(item.group_id, item.poll_short_id))
     reschedule_reminders_and_refresh_card(ctx, item)
+
+
+def _notify_of_dropped_part(ctx: Context, item: ActionItem, audit_seq: int) -> None:
+    """Tell the creator, in one notice, that an action item has ended although its last part was never done."""
+    headline = Text(
+        "“{text}” was closed without its last part, because that person has left or is no longer assigned.",
+        text=item.text,
+    )
+    for person_id in notifications.list_person_ids_for_participants(ctx.tx, item.group_id, [item.creator_number]):
+        change_notices.delete_change_notices(
+            ctx.tx, person_id, item.group_id, item.short_id, [ActionItemAudit.DECLINED]
+        )
+        change_notices.add_change_notice(ctx, audit_seq, item.text, [person_id], headline=serialize_text(headline))
 
 
 def _notify_of_loss(

@@ -118,16 +118,23 @@ def describe_task(text: str, names: str, due: DueDate | ShortDay | None) -> Lazy
     return Text("“{text}” is assigned to {assignees} and due {due}.", text=text, assignees=names, due=due)
 
 
-def format_recurrence(series: Series | None, now: datetime) -> Text | None:
+def format_recurrence(item: ActionItem, now: datetime) -> Text | None:
     """Say how an action item repeats, or return None if it does not."""
-    return Text("Repeats {recurrence}.", recurrence=series.describe(now.date(), timezone=None)) if series else None
+    if item.series is None or item.ended_at is not None:
+        return None
+    return format_series(item.series, now, item.group.timezone)
+
+
+def format_series(series: Series | None, now: datetime, timezone: str | None = None) -> Text | None:
+    """Describe a series, if there is one. `timezone` is named to readers who have another."""
+    return Text("Repeats {recurrence}.", recurrence=series.describe(now.date(), timezone)) if series else None
 
 
 def format_pasted_item(line: PastedItem, now: datetime) -> LazyText:
     """Say what a line of a pasted list would add."""
     names = ", ".join(member.name for member in line.command.who or ())
     task = describe_task(line.command.text, names, DueDate(line.dates.due_at) if line.dates.due_at else None)
-    recurrence = format_recurrence(line.dates.series, now)
+    recurrence = format_series(line.dates.series, now)
     return join_lines(task, recurrence) if recurrence else task
 
 
@@ -271,7 +278,7 @@ def render_details(
     )
     shows_progress = item.has_parts and item.ended_at is None
     status = _format_progress(item) if shows_progress else format_status(item)
-    parts: list[Part] = [Bold(item.text), status, None if item.ended_at else format_recurrence(item.series, now), facts]
+    parts: list[Part] = [Bold(item.text), status, format_recurrence(item, now), facts]
     if earlier := len(notes[:-_MAX_NOTES_IN_CHAT]):
         parts.append(Footnote(Plural("{n} earlier note is not shown.", "{n} earlier notes are not shown.", n=earlier)))
     for note in notes[-_MAX_NOTES_IN_CHAT:]:
@@ -374,7 +381,7 @@ def render_added(item: ActionItem, now: datetime) -> Reply:
     return Reply.from_parts(
         StatusLine(Text("Added:"), format_item_summary(item)),
         _format_sharing(item),
-        format_recurrence(item.series, now),
+        format_recurrence(item, now),
         ButtonRow(buttons),
         list_item=make_web_list_item(item, now),
     )
@@ -385,7 +392,7 @@ def render_updated(item: ActionItem, now: datetime, undo: Sequence[Button] = ())
     return Reply.from_parts(
         StatusLine(Text("Updated:"), format_item_summary(item)),
         _format_sharing(item),
-        format_recurrence(item.series, now),
+        format_recurrence(item, now),
         ButtonRow(undo),
     )
 

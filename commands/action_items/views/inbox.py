@@ -93,7 +93,7 @@ def _render_assignment_card(
     item: ActionItem, assigner: Participant, group_name: str, decline: Button
 ) -> tuple[Block, ...]:
     due = Text("Due {due}.", due=DueDate(item.due_at)) if item.due_at else Text("There is no due date.")
-    recurrence = cards.format_recurrence(item.series, item.changed_at)
+    recurrence = cards.format_recurrence(item, item.changed_at)
     origin = Text("Assigned to you by {name}.", name=assigner.name)
     if group_name:
         origin = Text("Assigned to you by {name} in {group}.", name=assigner.name, group=group_name)

@@ -202,6 +202,8 @@ class SettingsChange:
     seat_limits: list[SeatLimit] | None
     page: tuple[str, datetime | None] | None
     """The page's address, and the time from which it is public, if it is."""
+    effects: Sequence[LazyText] = ()
+    """What a new time zone has moved, and what it has not."""
 
     @property
     def has_only_values(self) -> bool:

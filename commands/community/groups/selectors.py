@@ -325,6 +325,17 @@ def list_holidays(ctx: Context) -> Breaks:
     return list_remaining_breaks(ctx.group.holidays, to_local_date(ctx.now, ctx.group.timezone))
 
 
+def describe_timezone_change(ctx: Context) -> list[LazyText]:
+    """Say which of the group's running series have followed it to its new time zone, and which have their own."""
+    running = [
+        entry
+        for list_series in ctx.registry.get_hooks(hooks.group_series_hook)
+        for entry in list_series(ctx.tx, ctx.group)
+        if entry.series.find_next(ctx.now, entry.timezone, holidays=())
+    ]
+    return configuration.format_timezone_change(running)
+
+
 def describe_holiday_change(
     ctx: Context | MessageContext[UnitOfWork], group: GroupProfile, days: Breaks, *, is_added: bool, has_titles: bool
 ) -> list[LazyText]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from bot.dates.timezones import end_of_day, start_of_day
-from bot.domain.members import TERM_RENEWAL_PERIOD, GroupProfile, Role
+from bot.domain.members import TERM_RENEWAL_PERIOD, Role
 from bot.domain.notifications import DAY
 from storage.offices.elections import Election
 
@@ -21,7 +21,7 @@ def is_short_nomination_period(opens_at: datetime, closes_at: datetime) -> bool:
 
 
 def compute_vote_deadline(
-    group: GroupProfile,
+    timezone: str,
     nominations_opened_at: datetime,
     nominations_closed_at: datetime,
     min_duration: timedelta,
@@ -33,7 +33,7 @@ def compute_vote_deadline(
     a day is repeated to the minute.
 
     Args:
-        group: The group whose time zone decides when a day ends.
+        timezone: The time zone in which its days end.
         nominations_opened_at: Start of the nomination period.
         nominations_closed_at: End of the nomination period.
         min_duration: The shortest vote that the group's rules allow.
@@ -42,13 +42,10 @@ def compute_vote_deadline(
     opens_at = opens_at or nominations_closed_at
     if nominations_closed_at - nominations_opened_at < DAY:
         return opens_at + max(nominations_closed_at - nominations_opened_at, min_duration)
-    days = round(
-        (start_of_day(nominations_closed_at, group.timezone) - start_of_day(nominations_opened_at, group.timezone))
-        / DAY
-    )
+    days = round((start_of_day(nominations_closed_at, timezone) - start_of_day(nominations_opened_at, timezone)) / DAY)
     # The job runs slightly after 23:59, which must not add a day.
     earliest = (opens_at + min_duration).replace(second=0, microsecond=0)
-    return max(end_of_day(opens_at, group.timezone, days), end_of_day(earliest, group.timezone))
+    return max(end_of_day(opens_at, timezone, days), end_of_day(earliest, timezone))
 
 
 def get_time_for_counting_free_seats(election: Election, result_at: datetime) -> datetime:

@@ -58,8 +58,9 @@ def require_valid_extension(ctx: Context, event: BindingPollExtending) -> None:
         return
     new_election.require_max_nomination_period(event.until - call.opens_at, "until")
     shortest = get_min_poll_duration(ctx.tx, call.group_id, call)
-    result_at = domain.compute_vote_deadline(ctx.group, call.opens_at, event.until, shortest)
-    if permissions.get_election(ctx, call).term_ends_at <= result_at:
+    election = permissions.get_election(ctx, call)
+    result_at = domain.compute_vote_deadline(election.timezone, call.opens_at, event.until, shortest)
+    if election.term_ends_at <= result_at:
         text = Text(
             "Voting would close {closes}, after the term of office has ended. Choose an earlier date.",
             closes=ShortDateTime(result_at),

@@ -1,9 +1,17 @@
-"""Reactions to a scheduling poll's result, a changed holiday, a new channel and a new action item."""
+"""Reactions to a scheduling poll's result, a changed holiday or time zone, a new channel and a new action item."""
 
 from __future__ import annotations
 
 from bot.blocks import Block
-from bot.framework.events import ChannelAdded, GroupHolidayChanged, MeetingDatesChanged, PollEnded, PollEndReason
+from bot.dates.timezones import move_local_time
+from bot.framework.events import (
+    ChannelAdded,
+    GroupHolidayChanged,
+    GroupTimezoneChanged,
+    MeetingDatesChanged,
+    PollEnded,
+    PollEndReason,
+)
 from bot.framework.series import format_ended_by_holiday
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import Text
@@ -90,6 +98,15 @@ def reschedule_for_holiday(ctx: Context, event: GroupHolidayChanged) -> Text | N
         elif after.occurrence_at != meeting.occurrence_at:
             rescheduling.save_edit(ctx, meeting, after)
     return format_ended_by_holiday(cancelled)
+
+
+def follow_timezone(ctx: Context, event: GroupTimezoneChanged) -> None:
+    """Move the recurring meetings to the group's new time zone."""
+    for meeting in meetings.list_interrupted(ctx.tx, ctx.group.id):
+        if meeting.series and meeting.series.follows_timezone and meeting.resumes_after:
+            meeting.resumes_after = move_local_time(meeting.resumes_after, event.old_timezone, event.timezone)
+    for meeting in meetings.list_upcoming(ctx.tx, ctx.group.id, timing.MAX_PLANNED_MEETINGS):
+        rescheduling.move_to_timezone(ctx, meeting, event.old_timezone)
 
 
 def post_cards_to_new_channel(ctx: Context, event: ChannelAdded) -> None:

@@ -25,7 +25,7 @@ from commands.polls.services.editing.lost_votes import remove_voters
 from commands.polls.views.closing import render_result_with_removed_voters
 from storage.audit_kinds import PollAudit
 from storage.members import memberships
-from storage.polls import alternates, participation, polls, voter_rolls, voters
+from storage.polls import alternates, participation, poll_series, polls, voter_rolls, voters
 from storage.polls.polls import Poll
 from storage.polls.states import ExclusionReason, PollChangeKind
 from storage.session import UnitOfWork
@@ -89,6 +89,9 @@ def handle_removed_members(ctx: Context, event: MembersRemoved) -> None:
     Polls whose result another feature carries out are never cancelled, and a roll with a record date is frozen.
     """
     if event.should_cancel_posts:
+        for recurrence in poll_series.list_interrupted_recurrences(ctx.tx, ctx.group.id):
+            if ctx.tx.get_one(Poll, recurrence.poll_id).proposer_number in event.participant_numbers:
+                recurrence.is_interrupted = False  # Otherwise the end of the holiday would continue the series.
         for participant in event.participant_numbers:
             for poll in polls.list_unfinished_by_proposer(ctx.tx, ctx.group.id, participant):
                 # A poll with a purpose continues.

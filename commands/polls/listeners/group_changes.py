@@ -1,11 +1,11 @@
-"""The effect on polls when a group gets a channel, changes its holiday or is restored from a backup."""
+"""The effect on polls when a group gets a channel, changes its holiday or time zone, or is restored from a backup."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
 from bot.domain.members import GroupProfile
-from bot.framework.events import ChannelAdded, DatabaseRestored, GroupHolidayChanged
+from bot.framework.events import ChannelAdded, DatabaseRestored, GroupHolidayChanged, GroupTimezoneChanged
 from bot.framework.series import format_ended_by_holiday
 from bot.framework.summaries import GroupSeries
 from bot.i18n import Text
@@ -30,6 +30,13 @@ def post_cards_in_new_channel(ctx: Context, event: ChannelAdded) -> None:
 def reschedule_for_holiday(ctx: Context, event: GroupHolidayChanged) -> Text | None:
     """Move the scheduled rounds, and name those that had to be cancelled."""
     return format_ended_by_holiday(series.move_rounds_for_holiday(ctx))
+
+
+def follow_timezone(ctx: Context, event: GroupTimezoneChanged) -> None:
+    """Move the recurring polls to the group's new time zone. Open rounds keep their deadlines."""
+    scheduled = poll_series.list_scheduled_recurrences(ctx.tx, ctx.group.id)
+    for recurrence in scheduled + poll_series.list_interrupted_recurrences(ctx.tx, ctx.group.id):
+        series.move_to_timezone(ctx, recurrence, event.timezone)
 
 
 def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:

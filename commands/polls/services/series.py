@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from bot.dates.series import Series
+from bot.dates.timezones import move_local_time
 from bot.errors import invalid_argument_error, require_change
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import Text
@@ -18,7 +19,7 @@ from commands.polls.services.closing.cancelling import end_as_canceled
 from commands.polls.services.editing.rescheduling import move_scheduled_poll
 from commands.polls.services.notices import notify_proposer
 from commands.polls.services.opening.recurring import add_round, find_next_round_times, require_at_most_daily
-from storage.account import change_notices, notifications
+from storage.account import change_notices
 from storage.db.base import copy_row
 from storage.polls import poll_series, polls
 from storage.polls.poll_series import PollRecurrence
@@ -85,6 +86,8 @@ def move_rounds_for_holiday(ctx: Context) -> list[str]:
     cancelled = []
     for recurrence in poll_series.list_scheduled_recurrences(ctx.tx, ctx.group.id):
         poll = _get_round(ctx, recurrence)
+        if recurrence.series.is_still_due(poll.opens_at, recurrence.timezone, ctx.group.holidays, ctx.now):
+            continue
         times = _find_times(ctx, poll, recurrence.series, recurrence.timezone)
         if times is None:
             end_as_canceled(ctx, poll, PollChangeKind.CANCELLED)
@@ -95,12 +98,23 @@ def move_rounds_for_holiday(ctx: Context) -> list[str]:
     return cancelled
 
 
+def move_to_timezone(ctx: Context, recurrence: PollRecurrence, timezone: str) -> None:
+    """Let a series continue at the same local time in another zone. Its scheduled round keeps its duration."""
+    poll = _get_round(ctx, recurrence)
+    opens_at = recurrence.series.move_occurrence(poll.opens_at, recurrence.timezone, timezone, ctx.now)
+    if poll.state == PollStatus.SCHEDULED and opens_at != poll.opens_at:
+        # Later rounds copy the duration by the local clock, and the zones may change their clocks on different days.
+        start, end = (move_local_time(time, recurrence.timezone, timezone) for time in (poll.opens_at, poll.closes_at))
+        _move_round(ctx, poll, recurrence.series, opens_at, opens_at + (end - start))
+    recurrence.timezone = timezone
+
+
 def _continue_interrupted_series(ctx: Context) -> None:
-    """Schedule a round of each series that a holiday has ended, if it has a date again and its proposer is here."""
+    """Schedule a round of each series that a holiday has ended, if it has a date again."""
     for recurrence in poll_series.list_interrupted_recurrences(ctx.tx, ctx.group.id):
         poll = _get_round(ctx, recurrence)
         times = _find_times(ctx, poll, recurrence.series, recurrence.timezone)
-        if times and notifications.find_participant_person_id(ctx.tx, poll.group_id, poll.proposer_number):
+        if times:
             recurrence.is_interrupted = False
             add_round(ctx, poll, recurrence, *times)
 
@@ -123,7 +137,10 @@ def _restore_duration(poll: Poll, recurrence: PollRecurrence) -> Poll:
 def _find_times(ctx: Context, poll: Poll, series: Series, timezone: str) -> tuple[datetime, datetime] | None:
     after = min(ctx.now, poll.opens_at - datetime.resolution) if poll.state == PollStatus.SCHEDULED else ctx.now
     for previous in poll_series.list_earlier_polls(ctx.tx, poll.id, limit=1):
-        after = max(after, series.get_period_end(previous.opens_at, timezone))
+        opened_at = previous.opens_at
+        if series.follows_timezone:
+            opened_at = move_local_time(opened_at, ctx.tx.get_one(PollRecurrence, previous.id).timezone, timezone)
+        after = max(after, series.get_period_end(opened_at, timezone))
     return find_next_round_times(series, timezone, ctx.group.holidays, poll, after)
 
 

@@ -118,8 +118,17 @@ def _render_item_canceled(canceled: ItemCanceled, reason: str) -> Reply:
     )
 
 
+def format_series_not_opened(poll: Poll) -> Text:
+    """Say that a series has ended because one of its rounds could not open."""
+    return Text(
+        "“{question}” no longer repeats, because its next round could not open. To see why, use {show}",
+        question=poll.question,
+        show=Code(f"/poll show {poll.short_id}"),
+    )
+
+
 def render_restart_offer(poll: Poll) -> Reply:
-    """Offer to restart a series that stopped because nobody responded."""
+    """Offer to restart a series that Convenor has stopped."""
     return Reply.from_parts(ButtonRow([labels.make_repeat_poll_button(poll)]))
 
 

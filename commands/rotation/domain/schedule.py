@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date, datetime, time, timedelta
 from typing import NamedTuple
 
-from bot.dates.series import Breaks, DayRange, Series
+from bot.dates.series import Breaks, DayRange, Series, merge_breaks
 from bot.dates.timezones import get_timezone, local_to_utc
 from bot.frozen import frozen
 from commands.rotation.domain.confirmation import DAY
@@ -55,7 +55,8 @@ class TurnSchedule:
 
     def iterate_periods(self, earliest: datetime) -> Iterator[TurnPeriod]:
         """Yield the periods of the turns that start at or after an instant. There may be no end to them."""
-        delayed = {start for pause in self.series.pauses + self.holidays if (start := self._find_delayed_start(pause))}
+        pauses = merge_breaks(self.series.pauses + self.holidays)
+        delayed = {start for pause in pauses if (start := self._find_delayed_start(pause))}
         while True:
             regular = self.series.find_next(earliest - datetime.resolution, self.timezone, self.holidays)
             starts = [start for start in (regular, *delayed) if start is not None and start >= earliest]
@@ -83,19 +84,24 @@ class TurnSchedule:
         first = self.series.find_first(self.timezone)
         return round((self.make_period(first).ends_at - first) / DAY) if first else 0
 
-    def _find_delayed_start(self, pause: DayRange) -> datetime | None:
-        """Return when a turn that was due during a pause starts after it, if more than half of it is left.
+    def is_skipped(self, rest: TurnPeriod) -> bool:
+        """Return whether a period is the rest of a turn whose first day is skipped."""
+        return any(
+            self.make_period(self._get_instant(day, time.max)).ends_at == rest.ends_at
+            for day in self.series.skipped_days
+            if self.series.has_occurrence_on(day, self.timezone)
+        )
 
-        Otherwise a holiday on 1 January would leave a monthly rotation without a holder until February.
-        """
-        timezone = self.series.recurrence.parsed_rule.timezone or self.timezone
-        resumes_at, ends_at = self.make_period(local_to_utc(datetime.combine(pause.last + DAY, time()), timezone))
-        due_at = self.make_period(resumes_at - (ends_at - resumes_at)).ends_at
-        if due_at >= resumes_at or self.includes(due_at) or self.get_day(due_at) in self.series.skipped_days:
+    def _find_delayed_start(self, pause: DayRange) -> datetime | None:
+        """Return when a turn that was due during a pause starts after it, so that the role is not left vacant."""
+        due_at = self.make_period(self._get_instant(pause.first - DAY, time.max)).ends_at
+        if self.get_day(due_at) not in pause or self.series.is_hourly:
             return None
-        hour = due_at.astimezone(get_timezone(timezone)).time()
-        starts_at = local_to_utc(datetime.combine(pause.last + DAY, hour), timezone)
-        return starts_at if self.includes(starts_at) and ends_at - starts_at > starts_at - due_at else None
+        starts_at = self._get_instant(pause.last + DAY, time(*self.series.recurrence.parsed_rule.times_of_day[0]))
+        return starts_at if self.includes(starts_at) and not self.is_skipped(self.make_period(starts_at)) else None
+
+    def _get_instant(self, day: date, hour: time) -> datetime:
+        return local_to_utc(datetime.combine(day, hour), self.series.recurrence.parsed_rule.timezone or self.timezone)
 
 
 @frozen

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
+from bot.dates.timezones import move_local_time
 from commands.common.context import Context
 from commands.rotation.domain.confirmation import get_notice_start
 from commands.rotation.domain.plan import RotationState, list_serving_assignees
-from commands.rotation.domain.schedule import MeetingSchedule, TurnPeriod, TurnSchedule, match_turns_to_periods
+from commands.rotation.domain.schedule import TurnPeriod, TurnSchedule, match_turns_to_periods
 from storage import audit
 from storage.audit_kinds import TurnAudit
 from storage.db import short_ids
@@ -92,15 +93,39 @@ def _list_periods(
         is_far_enough = period.starts_at >= horizon and notice_start > now
         if future_count == MAX_UPCOMING_TURNS or (future_count >= MIN_UPCOMING_TURNS and is_far_enough):
             break
-    if earliest == now and schedule.includes(now) and not isinstance(schedule, MeetingSchedule):
-        # A turn that waited for the end of a pause starts at once if the pause is lifted.
-        rest = schedule.make_period(now)
-        is_waiting = any(
-            turn.is_upcoming and turn.meeting_number is None and turn.ends_at == rest.ends_at for turn in future
-        )
-        if is_waiting and not any(rest.get_overlap(period) for period in periods):
-            periods.insert(0, rest)
     return periods
+
+
+def move_to_timezone(ctx: Context, rotation: Rotation, old_timezone: str) -> None:
+    """Give future handovers their local day and time in the group's new zone. One that has passed there happens now."""
+
+    def move(instant: datetime) -> datetime:
+        if instant <= ctx.now:
+            return instant
+        return max(ctx.now, move_local_time(instant, old_timezone, ctx.group.timezone))
+
+    for turn in turns.list_for_rotation(ctx.tx, rotation.id):
+        period = TurnPeriod(move(turn.starts_at), move(turn.ends_at))
+        if turn.is_unfinished:
+            reschedule_turn(ctx, turn, period)
+        else:
+            turn.starts_at, turn.ends_at = period
+
+
+def start_omitted_turn(ctx: Context, state: RotationState) -> None:
+    """Start the rest of the current period after a break has ended early, unless a turn starts today anyway."""
+    schedule = state.schedule
+    first = schedule.series.find_first(schedule.timezone)
+    if state.rotation.follows_meetings or first is None or first > ctx.now or not schedule.includes(ctx.now):
+        return
+    rest = schedule.make_period(ctx.now)
+    if schedule.is_skipped(rest) or schedule.get_day(rest.ends_at) == schedule.get_day(ctx.now):
+        return
+    turn = next((turn for turn in state.turns if turn.is_unfinished and rest.get_overlap(turn)), None)
+    if turn is None:
+        add_turn(ctx, state.rotation, rest)
+    elif turn.starts_at > ctx.now:
+        reschedule_turn(ctx, turn, rest)
 
 
 def add_turn(ctx: Context, rotation: Rotation, period: TurnPeriod, meeting_number: int | None = None) -> None:

@@ -201,6 +201,9 @@ def _save_settings(ctx: Context, rotation: Rotation, settings: RotationSettings,
 
     if set(settings.series.breaks) < set(before.series.breaks):
         _resume_skipped_turn(ctx, rotation, before.series.skipped_days - settings.series.skipped_days)
+    if before.series.is_omitted(ctx.now, ctx.group.timezone, holidays=()):
+        (state,) = plans.load_states(ctx, ctx.group, [rotation])
+        dates.start_omitted_turn(ctx, state)
     if settings.platform_role != before.platform_role:
         platform_role.reserve_platform_role(ctx, rotation)
         platform_role.sync_platform_roles(ctx, rotation.group_id)

@@ -52,14 +52,14 @@ async def test_first_round_can_open_immediately(world: World) -> None:
     assert not re.search(r"Are you fine\? Opens", (await ana.send("/poll list")).text)
 
 
-async def test_series_ends_when_the_proposer_leaves(world: World) -> None:
+async def test_series_continues_when_the_proposer_leaves(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send("/member role @ben facilitator")
     await ben.send('/poll "Are you well?" every:monday')
     await ben.send("/member leave confirmed:yes")
     await world.advance(days=14)
     assert await list_audit_kinds(world, "P-1") == ["poll.scheduled", "poll.opened", "poll.closed"]
-    assert await list_audit_kinds(world, "P-2") == []
+    assert "poll.opened" in await list_audit_kinds(world, "P-2")
 
 
 async def test_hourly_recurrence_and_recurring_dates_are_rejected(world: World) -> None:

@@ -92,5 +92,5 @@ def test_only_the_next_occurrence_can_be_completed_in_advance() -> None:
 def test_only_a_local_time_follows_a_new_time_zone(rule: str, snoozed_until: datetime | None, hours: int) -> None:
     reminder = make_reminder(rule)
     reminder.snoozed_until = snoozed_until
-    domain.move_to_timezone(reminder, "Africa/Nairobi")
+    domain.move_to_timezone(reminder, "Africa/Nairobi", DUE - 12 * HOUR)
     assert reminder.due_at == DUE + hours * HOUR

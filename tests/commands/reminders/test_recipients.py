@@ -86,12 +86,11 @@ async def test_quota_also_counts_snoozing_and_rescheduling(world: World) -> None
     assert "daily limit of 5" in (await ben.send('/remind "Again" friday to:@cleo', expect="refusal")).text
 
 
-@pytest.mark.parametrize("line", ["/settings zone:America/Los_Angeles", "/group settings zone:America/Los_Angeles"])
-async def test_own_series_follows_a_change_of_timezone(world: World, line: str) -> None:
+async def test_own_series_follows_a_change_of_timezone(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/remind "Stretch" "every day 10:00"')
     assert (await world.advance(hours=1)).list_dms("ana")
-    await ana.send(line)
+    await ana.send("/settings zone:America/Los_Angeles")
     assert not (await world.advance(hours=31, minutes=59)).list_dms("ana")
     assert (await world.advance(minutes=1)).list_dms("ana")
 

@@ -480,8 +480,8 @@ def test_group_serves_first_if_its_only_member_is_busy_in_the_next_turn() -> Non
         assert first.holders[0].participant_number == busy
 
 
-@pytest.mark.parametrize(("last_paused_day", "first_day"), [(6, 7), (7, 15)])
-def test_turn_starts_after_a_holiday_only_if_more_than_half_is_left(last_paused_day: int, first_day: int) -> None:
+@pytest.mark.parametrize(("last_paused_day", "first_day"), [(6, 7), (7, 8), (13, 14), (14, 15), (20, 21)])
+def test_turn_starts_on_the_day_after_a_holiday(last_paused_day: int, first_day: int) -> None:
     series = Series(parse_recurrence("every other tuesday 14:00"), START.date())
     holidays = (DayRange(START.date(), date(2026, 12, last_paused_day)),)
     first = next(TurnSchedule(series, "UTC", holidays).iterate_periods(START))

@@ -25,9 +25,9 @@ async def list_days(world: World) -> list[str]:
         ('/rotation edit R-1 every:"every 2 weeks"', ["8 Dec", "22 Dec", "5 Jan"]),
         ('/rotation edit R-1 starts:"20 december"', ["22 Dec", "29 Dec", "5 Jan"]),
         ('/rotation edit R-1 until:"20 december"', ["8 Dec", "15 Dec"]),
-        ('/rotation edit R-1 pause:"14 dec to 27 dec"', ["8 Dec", "29 Dec", "5 Jan"]),
+        ('/rotation edit R-1 pause:"14 dec to 27 dec"', ["8 Dec", "28 Dec", "29 Dec"]),
         ('/rotation skip R-1 "10 december"', ["15 Dec", "22 Dec", "29 Dec"]),
-        ('/group pause "7 dec to 20 dec"', ["22 Dec", "29 Dec", "5 Jan"]),
+        ('/group pause "7 dec to 20 dec"', ["21 Dec", "22 Dec", "29 Dec"]),
     ],
 )
 async def test_turns_follow_an_edit_and_its_undo(world: World, line: str, days: list[str]) -> None:

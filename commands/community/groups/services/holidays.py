@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import Final
 
 from bot.blocks import Block
-from bot.dates.series import Breaks, DayRange, list_remaining_breaks, subtract_days
+from bot.dates.series import Breaks, DayRange, find_break, list_remaining_breaks, subtract_days
 from bot.dates.timezones import to_local_date
 from bot.domain.audit_chain import AuditValue
 from bot.domain.delivery_log import Speed
@@ -44,8 +44,9 @@ def set_holidays(ctx: Context, holidays: Breaks) -> HolidayUpdate:
     require_change(before, holidays, configuration.format_holidays(selectors.list_holidays(ctx)))
     added = subtract_days(holidays, *before)
     days = added or subtract_days(before, *holidays)
+    today = to_local_date(ctx.now, ctx.group.timezone)
     # Old holidays are forgotten. A recent one still counts towards the time for which notifications may wait.
-    horizon = to_local_date(ctx.now, ctx.group.timezone) - 2 * MAX_HOLIDAY
+    horizon = today - 2 * MAX_HOLIDAY
     before = list_remaining_breaks(before, horizon)
     holidays = list_remaining_breaks(holidays, horizon)
     groups.get_group_row(ctx.tx, ctx.group.id).holidays = holidays
@@ -57,7 +58,7 @@ def set_holidays(ctx: Context, holidays: Breaks) -> HolidayUpdate:
     actor = ctx.membership.participant_number
     seq = append_entry(ctx.tx, ctx.group.id, GroupAudit.SETTING_CHANGED, ctx.now, actor=actor, facts=facts)
     ctx = replace(ctx, group_or_none=replace(ctx.group, holidays=holidays))
-    reports = ctx.emit_event(GroupHolidayChanged())
+    reports = ctx.emit_event(GroupHolidayChanged(has_ended_early=not added and find_break(days, today) is not None))
     schedule_reminder(ctx, ctx.group)
 
     return HolidayUpdate(

@@ -56,7 +56,10 @@ def update_settings(ctx: Context, command: UpdateGroupSettings) -> SettingsChang
     for name, (new, _) in change.values.items():
         _save_setting(ctx, name, new)
     if "zone" in change.values:
-        ctx.emit_event(GroupTimezoneChanged(command.zone))
+        event = GroupTimezoneChanged(ctx.group.timezone, command.zone)
+        ctx = replace(ctx, group_or_none=replace(ctx.group, timezone=command.zone))
+        reports = ctx.emit_event(event)
+        change = replace(change, effects=[*selectors.describe_timezone_change(ctx), *reports])
     if change.stakeholder_plan is not None:
         _apply_stakeholder_plan(ctx, change.stakeholder_plan)
     if change.seat_limits is not None:

@@ -15,6 +15,7 @@ from bot.domain.members import GroupProfile, JoinPolicy, SpeakerOrder
 from bot.framework.calls import SELECTED, button_for, select_for, undo_buttons_for, unparsed
 from bot.framework.modules import Module
 from bot.framework.series import format_days_argument, format_removal_label
+from bot.framework.summaries import GroupSeries
 from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, TimezoneCity, join_and, verbatim_text
 from bot.i18n.catalog import get_native_language_name
 from bot.rendering.phrases import join_lines, with_label
@@ -77,7 +78,32 @@ def render_saved_settings(group: GroupProfile, change: SettingsChange, seat_limi
         rows.append((Text("Public page"), _format_public_page(*change.page)))
     undo_buttons = _make_revert_buttons(group, change.values) if change.has_only_values else ()
     lines = [Text("{label}: {value}", label=label, value=value) for label, value in rows]
-    return Reply.from_parts(StatusLine(Text("Saved:"), join_lines(*lines)), ButtonRow(undo_buttons))
+    return Reply.from_parts(StatusLine(Text("Saved:"), join_lines(*lines)), *change.effects, ButtonRow(undo_buttons))
+
+
+def format_timezone_change(entries: Sequence[GroupSeries]) -> list[LazyText]:
+    """Name the series that a new time zone has moved, and those that stay behind."""
+    texts: list[LazyText] = []
+    if moved := [entry.label for entry in entries if entry.series.follows_timezone]:
+        texts.append(
+            Text(
+                "These series now follow the new time zone: {series}. Open polls and one-off dates have not moved.",
+                series=join_and(*moved),
+            )
+        )
+    kept = [
+        Text("{name} ({zone})", name=entry.label, zone=TimezoneCity(timezone))
+        for entry in entries
+        if (timezone := entry.series.recurrence.parsed_rule.timezone)
+    ]
+    if kept:
+        texts.append(
+            Text(
+                "These series keep their own time zone: {series}. To move one, enter its day and time again.",
+                series=join_and(*kept),
+            )
+        )
+    return texts
 
 
 def _format_setting(name: str, value: str) -> LazyText:

@@ -64,6 +64,7 @@ def open_election(ctx: Context, command: OpenElection) -> OpenedElection:
         seat_count=command.seats,
         term_ends_at=term_ends_at,
         affiliation_limit=command.per_organisation or None,
+        timezone=ctx.group.timezone,
     )
     closes_at = command.closes or end_of_day(ctx.now, ctx.group.timezone, DEFAULT_NOMINATION_DAYS)
     return _open_nominations(ctx, election, command.question, closes_at)
@@ -85,7 +86,7 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
     group = ctx.group
     require_daily_quota(ctx)
     require_max_nomination_period(closes_at - ctx.now, "closes")
-    result_at = domain.compute_vote_deadline(group, ctx.now, closes_at, get_min_poll_duration(tx, group.id))
+    result_at = domain.compute_vote_deadline(election.timezone, ctx.now, closes_at, get_min_poll_duration(tx, group.id))
     if election.term_ends_at <= result_at:
         text = Text(
             "Voting closes {closes}. The term of office must end after voting closes, so choose a later end date.",

@@ -49,7 +49,7 @@ def open_vote(ctx: Context, call: Poll, election: Election) -> None:
         if (member := memberships.find_by_number(tx, election.group_id, candidate.participant_number))
     ]
     shortest = get_min_poll_duration(tx, election.group_id, call)
-    closes_at = domain.compute_vote_deadline(ctx.group, call.opens_at, call.closes_at, shortest, ctx.now)
+    closes_at = domain.compute_vote_deadline(election.timezone, call.opens_at, call.closes_at, shortest, ctx.now)
     continuing = list_holders_counted_for_affiliation_limit(
         tx, election, excluding=selectors.list_outgoing_office_holders(tx, election)
     )

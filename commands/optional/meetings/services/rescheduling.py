@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from bot.dates.series import Series
+from bot.dates.series import DayRange, Series
+from bot.dates.timezones import move_local_time
 from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.framework.events import MeetingDatesChanged
 from bot.i18n import Code, Text
@@ -82,6 +83,25 @@ def fit_to_series(ctx: Context, meeting: Meeting, series: Series) -> MeetingSnap
         after.occurrence_at = occurrence_at
         after.starts_at = occurrence_at
     return after
+
+
+def move_to_timezone(ctx: Context, meeting: Meeting, old_timezone: str) -> None:
+    """Give a recurring meeting its local day and time in the group's new time zone.
+
+    It keeps its start if it has begun or was moved by hand, or if the new time has passed.
+    """
+    series = meeting.series
+    timezone = ctx.group.timezone
+    if series is None or not series.follows_timezone:
+        return
+    is_regular = meeting.state == MeetingStatus.PLANNED and meeting.starts_at == meeting.occurrence_at
+    meeting.occurrence_at = move_local_time(meeting.occurrence_at, old_timezone, timezone)
+    repeated = series.find_repeated(old_timezone, timezone, ctx.now)
+    if repeated and repeated < meeting.occurrence_at:  # A later edit must not bring back the date of the last one.
+        day = series.get_day(repeated, timezone)
+        meeting.series = series.with_breaks([DayRange(day, day)], series.get_day(ctx.now, timezone))
+    if is_regular and meeting.occurrence_at > ctx.now and meeting.occurrence_at != meeting.starts_at:
+        save_edit(ctx, meeting, MeetingSnapshot.model_validate(meeting, update={"starts_at": meeting.occurrence_at}))
 
 
 def _apply_edit(ctx: Context, meeting: Meeting, after: MeetingSnapshot, reason: str = "") -> tuple[MeetingChange, int]:

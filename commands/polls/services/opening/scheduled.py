@@ -8,7 +8,7 @@ from datetime import datetime
 from bot.domain.polls.poll_rules import MIN_VOTES_FOR_SECRET_RESULT, RollSize, sum_roll_sizes
 from bot.domain.polls.results import PollResult
 from bot.ids import ParticipantNumber
-from bot.rendering.reply_json import serialize_reply
+from bot.rendering.reply_json import serialize_reply, serialize_text
 from commands.common.context import Context
 from commands.polls.domain.outbox_kinds import OPEN_POLL_JOB, POLL_CARD_KIND
 from commands.polls.selectors import charter_limits
@@ -17,13 +17,13 @@ from commands.polls.selectors.charter_limits import CharterLimits
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.selectors.quorum import count_independent_voters
 from commands.polls.services.audit_log import log_poll_event
-from commands.polls.views.closing import render_restart_offer
+from commands.polls.views.closing import format_series_not_opened, render_restart_offer
 from storage.account import change_notices, notifications
 from storage.audit_kinds import PollAudit
 from storage.charters.charters import PollCharter
 from storage.engine import outbox
 from storage.groups import groups
-from storage.members import people
+from storage.members import memberships, people
 from storage.polls import poll_items, poll_series
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus
@@ -57,7 +57,7 @@ def find_obstacle_to_opening(
 def finish_check_in_round(ctx: Context, poll: Poll, result: PollResult) -> None:
     """Refresh the next round's card, and stop the series after three rounds without a vote.
 
-    The proposer is then notified, and can restart it.
+    The proposer and the coordinators are then notified, and can restart it.
     """
     tx = ctx.tx
     if next_key := poll_series.find_next_poll_key(tx, poll.id):
@@ -76,14 +76,16 @@ def finish_check_in_round(ctx: Context, poll: Poll, result: PollResult) -> None:
     if (scheduled := poll_series.find_scheduled_poll(tx, poll.id)) is None:
         return
     seq = _cancel_scheduled(ctx, scheduled, PollAudit.SERIES_STOPPED, PollChangeKind.UNANSWERED)
-    group_ctx = replace(ctx, group_or_none=people.get_group(tx, poll.group_id))
-    proposer_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, [scheduled.proposer_number])
+    _notify_of_series_end(ctx, scheduled, seq)
+
+
+def _notify_of_series_end(ctx: Context, poll: Poll, seq: int, headline: str = "") -> None:
+    group_ctx = replace(ctx, group_or_none=people.get_group(ctx.tx, poll.group_id))
+    person_ids = notifications.list_person_ids_for_participants(ctx.tx, poll.group_id, [poll.proposer_number])
+    person_ids += [member.person_id for member in memberships.list_coordinators(ctx.tx, poll.group_id)]
+    buttons = serialize_reply(render_restart_offer(poll))
     change_notices.add_change_notice(
-        group_ctx,
-        seq,
-        poll.question,
-        proposer_ids,
-        serialize_reply(render_restart_offer(scheduled)),
+        group_ctx, seq, poll.question, person_ids, buttons, headline=headline, includes_caller=True
     )
 
 
@@ -97,6 +99,8 @@ def _cancel_scheduled(ctx: Context, poll: Poll, audit_kind: PollAudit, kind: Pol
 
 def cancel_unopenable_poll(ctx: Context, poll: Poll, kind: PollChangeKind) -> None:
     """Cancel a scheduled poll that cannot open, log the cause, and post a card that says why."""
-    _cancel_scheduled(ctx, poll, PollAudit.OPENING_FAILED, kind)
+    seq = _cancel_scheduled(ctx, poll, PollAudit.OPENING_FAILED, kind)
+    if poll_series.find_recurrence(ctx.tx, poll.id):
+        _notify_of_series_end(ctx, poll, seq, serialize_text(format_series_not_opened(poll)))
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
         outbox.enqueue_card(ctx.tx, POLL_CARD_KIND, poll.key, channel, ctx.now)

@@ -215,6 +215,15 @@ async def test_nominations_and_vote_close_at_the_end_of_a_day(
     assert f"Closes {vote_closes} Dec, 23:59" in next(post for post in response.posts if "Abstain" in post)
 
 
+async def test_a_new_time_zone_does_not_move_the_vote(world: World) -> None:
+    ana, ben = await import_electorate(world, "ben")
+    await ana.send('/member elect "Who?" until:2028-12-31 closes:friday')
+    await nominate_selves(ben)
+    await ana.send("/group settings zone:UTC+9")
+    response = await world.advance(days=4)
+    assert "Tue 8 Dec, 08:59" in next(post for post in response.posts if "Abstain" in post)
+
+
 async def test_ranking_accepts_numeric_names_and_up_to_25_candidates(world: World) -> None:
     ana, *others = await import_electorate(world, "1", *(f"p{number}" for number in range(25)))
     await ana.send(OPEN_ELECTION_LINE)
