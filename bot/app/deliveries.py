@@ -81,7 +81,7 @@ def _read_log(url: str, since: datetime) -> tuple[Sequence[NamedNotification], S
     if database.path is not None and not database.path.exists():
         raise UnavailableError(f"There is no database at {database.path}. Specify it with --database.")
     database.create_or_check_schema()
-    store = Store(database)
+    store = Store(database, copies_secrets=False)
     try:
         return asyncio.run(store.read(lambda tx: (delivery_log.list_log_entries(tx, since), tx.list_outages())))
     finally:

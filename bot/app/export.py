@@ -130,7 +130,7 @@ def _run_transaction(database: Database, work: Callable[[UnitOfWork], R], *, wri
 
     from storage.services.store import Store
 
-    store = Store(database)
+    store = Store(database, copies_secrets=False)
     try:
         return asyncio.run(store.write(work) if writes else store.read(work))
     finally:

@@ -10,6 +10,7 @@ from pathlib import Path
 import psycopg
 import pytest
 
+from bot.app.export import export_calendar
 from bot.errors import ErrorCode
 from storage.db.database import Database
 from storage.polls import secret_ballots
@@ -129,6 +130,19 @@ async def test_other_instance_copies_the_key_at_the_opening_and_erases_it_at_the
         await world.advance(days=3)
         await wait_for_keys([])
         await world.simulation.close()
+
+
+async def test_export_leaves_no_keys_in_its_directory(
+    postgres_url: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    world = World(postgres_url)
+    await set_up_secret_poll(world)
+    await world.simulation.close()
+    monkeypatch.setattr(Database, "sidecar_dir", tmp_path)
+
+    await asyncio.to_thread(export_calendar, postgres_url, "Tea")
+
+    assert not get_key_file(postgres_url).exists()
 
 
 async def test_outdated_key_is_erased_instead_of_restored(postgres_url: str) -> None:
