@@ -51,7 +51,7 @@ AREAS = {
         "commands/reminders": "domain jobs",
     },
     "rotation": {
-        "commands/rotation": "jobs handlers/manage handlers/turns",
+        "commands/rotation": "jobs handlers/edit handlers/turns",
         "commands/rotation/domain": "confirmation next_turn order plan roster schedule",
         "commands/rotation/services": "answers participation planning swaps",
     },

@@ -16,7 +16,7 @@ from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_c
 from bot.frozen import frozen
 from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
-from commands.reminders import forms, notifications, permissions, selectors, services, views
+from commands.reminders import forms, notifications, permissions, services, views
 from commands.reminders.commands import (
     AddReminder,
     CancelReminder,
@@ -28,6 +28,7 @@ from commands.reminders.commands import (
     SnoozeReminder,
 )
 from commands.reminders.domain import AUTHOR
+from commands.reminders.selectors import finding
 from commands.reminders.services import ReminderChange
 from commands.reminders.views import ListEntry
 from storage import reminders
@@ -48,7 +49,7 @@ def _choose_group(ctx: Context, command: AddReminder) -> Context:
     """Return a context with a group. A personal reminder from a private message goes to the caller's first."""
     if ctx.group_or_none is not None:
         return ctx
-    if command.to == AUTHOR and (first := next(selectors.iter_group_contexts(ctx), None)):
+    if command.to == AUTHOR and (first := next(finding.iter_group_contexts(ctx), None)):
         return first
     raise no_group_error(ctx, "")
 
@@ -59,7 +60,7 @@ def list_reminders(ctx: Context, command: ListReminders) -> Reply:
 
     Outside a group, the list covers all of the caller's groups.
     """
-    contexts = selectors.iter_group_contexts(ctx) if ctx.group_or_none is None else (ctx,)
+    contexts = finding.iter_group_contexts(ctx) if ctx.group_or_none is None else (ctx,)
     entries = [entry for group_ctx in contexts for entry in _iter_entries(group_ctx)]
     entries.sort(key=lambda entry: entry.reminder.due_at or ctx.now)
     return views.render_reminder_list(entries, ctx.now)

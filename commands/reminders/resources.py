@@ -13,7 +13,8 @@ from bot.framework.permissions import list_allowed_actions, list_unavailable_act
 from bot.framework.resources import Mutation, Query
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.reminders import commands, permissions, schemas, selectors, views
+from commands.reminders import commands, permissions, schemas, views
+from commands.reminders.selectors import finding
 from storage import reminders
 from storage.members.references import get_person_refs
 
@@ -34,7 +35,7 @@ def list_reminders(ctx: Context, command: commands.ListReminders, filters: Filte
 
 def get_reminder(ctx: Context, command: commands.ListReminders, key: schemas.ReminderKey) -> schemas.Reminder:
     """Get a reminder. Other members' personal reminders are not found."""
-    return _to_schema(ctx, selectors.get_reminder(ctx, key.reminder, is_key=False))
+    return _to_schema(ctx, finding.get_reminder(ctx, key.reminder, is_key=False))
 
 
 def get_reminder_schedule(

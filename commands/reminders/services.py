@@ -20,9 +20,10 @@ from bot.parse.values import ArgumentConversionError
 from bot.rendering.reply_json import serialize_text
 from commands.common import moderation
 from commands.common.context import Context
-from commands.reminders import domain, permissions, selectors, views
+from commands.reminders import domain, permissions, views
 from commands.reminders.commands import NEW_TIME_PARAM, AddReminder, EditReminder
 from commands.reminders.domain import Audience
+from commands.reminders.selectors import audiences
 from storage import audit, reminders
 from storage.account import change_notices, delivery_log, notifications
 from storage.account.delivery_log import Notification
@@ -144,7 +145,7 @@ def _authorize_alert(ctx: Context, reminder: Reminder) -> None:
 
 def update_recipients(ctx: Context, reminder: Reminder) -> None:
     """Store whom a reminder is addressed to now, so that they can see and stop it."""
-    members = selectors.list_members(ctx.tx, reminder, ctx.now)
+    members = audiences.list_members(ctx.tx, reminder, ctx.now)
     reminders.set_recipients(reminder, {member.participant_number for member in members})
 
 

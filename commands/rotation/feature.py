@@ -15,7 +15,7 @@ from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.rotation import jobs, listeners, notifications, resources, summaries
 from commands.rotation.audit_kinds import AUDIT_KINDS
-from commands.rotation.handlers import manage, show, turns
+from commands.rotation.handlers import create, edit, end, show, turns
 from commands.rotation.selectors import entities
 from commands.rotation.services import platform_role
 from storage.rotation import rotations
@@ -27,7 +27,7 @@ feature = Feature[UnitOfWork](
     aliases=("rota", "roster", "oncall", "on-call"),
     description=Text("Rotations: take turns as facilitator or in other roles"),
     resources=resources.RESOURCES,
-    commands=collect_handlers(manage.router, show.router, turns.router),
+    commands=collect_handlers(create.router, end.router, edit.router, show.router, turns.router),
     jobs=(
         handle_job(platform_role.CHECK_ROLE_SYNC_JOB, jobs.report_failed_role_sync),
         handle_job(rotations.REPLAN_JOB, jobs.replan_group, long_running=True),

@@ -10,7 +10,6 @@ from bot.framework.router import collect_handlers
 from bot.i18n import Plural, Text
 from commands.community.groups import (
     commands,
-    handlers,
     jobs,
     listeners,
     notifications,
@@ -19,6 +18,7 @@ from commands.community.groups import (
     selectors,
     summaries,
 )
+from commands.community.groups.handlers import close, create, settings, show
 from commands.community.groups.services import holidays
 from storage.audit_kinds import GroupAudit
 from storage.groups import dead_letters
@@ -30,7 +30,7 @@ feature = Feature[UnitOfWork](
     name="group",
     description=Text("Groups: creation, channels and settings"),
     resources=resources.RESOURCES,
-    commands=collect_handlers(handlers.router),
+    commands=collect_handlers(create.router, show.router, close.router, settings.router),
     entity_lookups=(
         EntityLookup(
             commands.CHANNEL_ENTITY,

@@ -1,4 +1,4 @@
-"""Creating, editing, pausing and ending a rotation, and opting out of it."""
+"""Editing and pausing a rotation, and opting out of it."""
 
 from __future__ import annotations
 
@@ -8,65 +8,27 @@ from bot.blocks import Part
 from bot.contracts.interactions import Reply, RequestSource
 from bot.dates.timezones import to_local_date
 from bot.errors import CommandError, FormRequired, invalid_argument_error
-from bot.framework import drafts
 from bot.framework.feature import passes_guard
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.router import CommandRouter
-from bot.framework.signature import get_signature
-from bot.framework.undo import make_undo_buttons, render_undoable_change
-from bot.i18n import Text, verbatim_text
+from bot.framework.undo import make_undo_buttons
+from bot.i18n import Text
 from commands.common.context import Context
 from commands.common.delivery import forecast
-from commands.rotation import forms, notifications, permissions
+from commands.rotation import forms, permissions
 from commands.rotation.commands import (
-    CreateRotation,
     EditRotation,
-    EndRotation,
     OptOutOfRotation,
     PauseRotation,
     SyncPlatformRole,
 )
 from commands.rotation.domain.changes import RotationEdit
 from commands.rotation.selectors import entities, plans
-from commands.rotation.services import editing, lifecycle, participation, planning, platform_role
-from commands.rotation.services.lifecycle import EndedRotation
+from commands.rotation.services import editing, participation, planning, platform_role
 from commands.rotation.views import overview
-from storage.groups import groups
-from storage.rotation import turns
 from storage.rotation.rotations import Rotation
 
 router = CommandRouter(Rotation)
-
-
-PREVIEW_TURN_COUNT = 4
-"""The number of turns that the preview and the confirmation of a new rotation show."""
-
-
-@router.command(customize_form=forms.customize_rotation_form)
-def create_rotation(ctx: Context, command: CreateRotation) -> Reply:
-    """Create a rotation and plan its first turns.
-
-    A form that had no preview of the turns is followed by one. A typed command starts the rotation at once.
-
-    Raises:
-        CommandError: The schedule, pool or platform role is invalid, the group has too many rotations, or
-            the role already rotates and the caller has not confirmed a second one.
-    """
-    rotation, immediate = lifecycle.make_rotation(ctx, command)
-    lifecycle.require_can_add(ctx, rotation, allows_duplicate=command.confirmed)
-    if ctx.request.source is RequestSource.FORM and not (command.confirmed or command.seed):
-        draft = drafts.save_draft(ctx, get_signature(CreateRotation), {**ctx.request.arguments, "confirmed": "yes"})
-        rotation.tiebreak_seed = lifecycle.derive_seed(draft)
-        return overview.render_preview(
-            rotation.role, plans.plan_first_turns(ctx, rotation, immediate, PREVIEW_TURN_COUNT), draft
-        )
-
-    lifecycle.start_rotation(ctx, rotation, immediate, command.pool)
-    first_turns = turns.list_for_rotation(ctx.tx, rotation.id)[:PREVIEW_TURN_COUNT]
-    has_stakeholders = not rotation.participants and bool(groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id))
-    reply = overview.render_rotation_started(rotation, first_turns, has_stakeholders=has_stakeholders)
-    holder_numbers = {number for turn in first_turns for number in turn.holder_numbers}
-    return reply.followed_by(notifications.render_holder_warnings(ctx, holder_numbers))
 
 
 def undo_edit(ctx: Context, saved: RotationEdit) -> Reply:
@@ -152,25 +114,3 @@ def opt_out_of_rotation(ctx: Context, command: OptOutOfRotation) -> Reply:
     if edit:
         parts.append(_confirm_edit(ctx, rotation, edit).blocks)
     return Reply.from_parts(parts)
-
-
-def undo_end_rotation(ctx: Context, saved: EndedRotation) -> Reply:
-    """Resume a rotation that has just been ended."""
-    lifecycle.resume_rotation(ctx, saved)
-    return Reply.from_text(Text("The rotation has been resumed."))
-
-
-@router.command(guards={"rotation": permissions.require_active_rotation}, undo=undo_end_rotation)
-def end_rotation(ctx: Context, command: EndRotation) -> Reply:
-    """End a rotation, and name the holders who will not hear of it."""
-    rotation = command.rotation
-    ending = lifecycle.end_rotation(ctx, rotation, command.reason)
-    warning = overview.format_reminder_warning(rotation) if ctx.person_id in ending.reminder_author_ids else None
-    if ctx.is_undo:
-        return Reply.from_parts(Text("This rotation has ended."), warning)
-    undo = make_undo_buttons(ctx, EndRotation, ending.saved)
-    return Reply.from_parts(
-        render_undoable_change(Text("Rotation ended:"), verbatim_text(rotation.role), command.reason, undo),
-        warning,
-        forecast.render_warnings(ctx, ending.relieved_person_ids),
-    )

@@ -1,4 +1,4 @@
-"""The commands that change agenda items, and notes in the minutes."""
+"""The commands that change agenda items."""
 
 from __future__ import annotations
 
@@ -8,12 +8,11 @@ from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, render_undoable_change
 from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
-from commands.optional.meetings import commands, forms, permissions
-from commands.optional.meetings.selectors import details, in_session
-from commands.optional.meetings.services import agenda, minutes
+from commands.optional.meetings import commands, permissions
+from commands.optional.meetings.selectors import details
+from commands.optional.meetings.services import agenda
 from commands.optional.meetings.services.agenda import RemovedAgendaItem
-from commands.optional.meetings.views import minutes_text
-from storage.optional.meetings.meetings import Meeting, MeetingStatus
+from storage.optional.meetings.meetings import Meeting
 
 router = CommandRouter(Meeting)
 
@@ -50,29 +49,3 @@ def remove_agenda_item(ctx: Context, command: commands.RemoveAgendaItem) -> Repl
     return Reply(
         render_undoable_change(Text("Removed from the agenda:"), verbatim_text(item.text), command.reason, undo)
     )
-
-
-@router.command(guards={"meeting": permissions.require_can_add_note}, is_implied_target=permissions.is_in_session)
-def add_note(ctx: Context, command: commands.AddMinuteNote) -> Reply:
-    """Add a note to the minutes, optionally replacing another. After adjournment it is a correction."""
-    meeting = command.meeting
-    number, replaced = minutes.add_note(ctx, command)
-    blocks = minutes_text.render_note_added(meeting, number, command.text)
-    if replaced is not None:
-        blocks += minutes_text.render_note_struck(meeting, command.replaces, replaced, can_undo=not ctx.is_undo)
-    if meeting.state == MeetingStatus.RUNNING and permissions.can_chair_meeting(ctx, meeting):
-        blocks += in_session.render_chair_controls(ctx, meeting)
-    return Reply(blocks)
-
-
-@router.command(
-    guards={"meeting": permissions.require_can_add_note},
-    customize_form=forms.customize_strike_form,
-    is_implied_target=permissions.is_in_session,
-)
-def strike_or_restore_note(ctx: Context, command: commands.StrikeMinuteNote) -> Reply:
-    """Strike a note from the minutes, or restore it."""
-    note = minutes.strike_or_restore_note(ctx, command)
-    if command.restore:
-        return Reply.from_text(minutes_text.format_note(command.note, note, is_correction=False))
-    return Reply(minutes_text.render_note_struck(command.meeting, command.note, note, can_undo=not ctx.is_undo))

@@ -1,0 +1,1 @@
+"""Handlers of the commands that create, show, configure and close a group."""

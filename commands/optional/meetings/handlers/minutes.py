@@ -1,0 +1,40 @@
+"""The commands that add and strike notes in the minutes."""
+
+from __future__ import annotations
+
+from bot.contracts.interactions import Reply
+from bot.framework.router import CommandRouter
+from commands.common.context import Context
+from commands.optional.meetings import commands, forms, permissions
+from commands.optional.meetings.selectors import in_session
+from commands.optional.meetings.services import minutes
+from commands.optional.meetings.views import minutes_text
+from storage.optional.meetings.meetings import Meeting, MeetingStatus
+
+router = CommandRouter(Meeting)
+
+
+@router.command(guards={"meeting": permissions.require_can_add_note}, is_implied_target=permissions.is_in_session)
+def add_note(ctx: Context, command: commands.AddMinuteNote) -> Reply:
+    """Add a note to the minutes, optionally replacing another. After adjournment it is a correction."""
+    meeting = command.meeting
+    number, replaced = minutes.add_note(ctx, command)
+    blocks = minutes_text.render_note_added(meeting, number, command.text)
+    if replaced is not None:
+        blocks += minutes_text.render_note_struck(meeting, command.replaces, replaced, can_undo=not ctx.is_undo)
+    if meeting.state == MeetingStatus.RUNNING and permissions.can_chair_meeting(ctx, meeting):
+        blocks += in_session.render_chair_controls(ctx, meeting)
+    return Reply(blocks)
+
+
+@router.command(
+    guards={"meeting": permissions.require_can_add_note},
+    customize_form=forms.customize_strike_form,
+    is_implied_target=permissions.is_in_session,
+)
+def strike_or_restore_note(ctx: Context, command: commands.StrikeMinuteNote) -> Reply:
+    """Strike a note from the minutes, or restore it."""
+    note = minutes.strike_or_restore_note(ctx, command)
+    if command.restore:
+        return Reply.from_text(minutes_text.format_note(command.note, note, is_correction=False))
+    return Reply(minutes_text.render_note_struck(command.meeting, command.note, note, can_undo=not ctx.is_undo))

@@ -1,0 +1,35 @@
+"""The command `/poll recuse`."""
+
+from __future__ import annotations
+
+from bot.contracts.interactions import Reply
+from bot.domain.disclosures import DisclosureQuestion
+from bot.errors import FormRequired
+from bot.framework.router import CommandRouter
+from bot.parse.values import uses_entity_keys
+from commands.common.context import Context
+from commands.governance.disclosures.commands import Disclose
+from commands.polls.commands.managing import RecuseFromPoll
+from commands.polls.permissions import can_vote, require_can_recuse
+from commands.polls.services.voting import recusal
+from commands.polls.views import managing
+from storage.polls.polls import Poll
+
+router = CommandRouter(Poll)
+
+
+@router.command(suggestion_filters={"poll": can_vote})
+def recuse_from_poll(ctx: Context, command: RecuseFromPoll) -> Reply:
+    """Give up the caller's vote in a poll, once they have confirmed it."""
+    poll = command.poll
+    require_can_recuse(ctx, poll)
+    if not command.confirmed:  # Recusal shares its form with declaring an interest.
+        form_values = {
+            "question": DisclosureQuestion.INTEREST.value,
+            "answer": command.reason,
+            "poll": poll.key if uses_entity_keys(ctx.request) else poll.short_id,
+            "recuse": "yes",
+        }
+        raise FormRequired(Disclose.path, form_values)
+    objection_notice, alternate = recusal.recuse_from_poll(ctx, poll, command.reason)
+    return managing.render_recusal(objection_notice, alternate)

@@ -1,0 +1,1 @@
+"""Finding and suggesting reminders and their audiences."""

@@ -1,0 +1,40 @@
+"""Ending a rotation."""
+
+from __future__ import annotations
+
+from bot.contracts.interactions import Reply
+from bot.framework.router import CommandRouter
+from bot.framework.undo import make_undo_buttons, render_undoable_change
+from bot.i18n import Text, verbatim_text
+from commands.common.context import Context
+from commands.common.delivery import forecast
+from commands.rotation import permissions
+from commands.rotation.commands import EndRotation
+from commands.rotation.services import lifecycle
+from commands.rotation.services.lifecycle import EndedRotation
+from commands.rotation.views import overview
+from storage.rotation.rotations import Rotation
+
+router = CommandRouter(Rotation)
+
+
+def undo_end_rotation(ctx: Context, saved: EndedRotation) -> Reply:
+    """Resume a rotation that has just been ended."""
+    lifecycle.resume_rotation(ctx, saved)
+    return Reply.from_text(Text("The rotation has been resumed."))
+
+
+@router.command(guards={"rotation": permissions.require_active_rotation}, undo=undo_end_rotation)
+def end_rotation(ctx: Context, command: EndRotation) -> Reply:
+    """End a rotation, and name the holders who will not hear of it."""
+    rotation = command.rotation
+    ending = lifecycle.end_rotation(ctx, rotation, command.reason)
+    warning = overview.format_reminder_warning(rotation) if ctx.person_id in ending.reminder_author_ids else None
+    if ctx.is_undo:
+        return Reply.from_parts(Text("This rotation has ended."), warning)
+    undo = make_undo_buttons(ctx, EndRotation, ending.saved)
+    return Reply.from_parts(
+        render_undoable_change(Text("Rotation ended:"), verbatim_text(rotation.role), command.reason, undo),
+        warning,
+        forecast.render_warnings(ctx, ending.relieved_person_ids),
+    )
