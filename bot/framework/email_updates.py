@@ -14,7 +14,7 @@ from bot.ids import ParticipantNumber
 
 @frozen(kw_only=True)
 class EmailUpdate:
-    """An update about a group. Each recipient gets it once, and again if its `essential_content` changes."""
+    """An update about a group. Each recipient gets it once, and again if its `version` changes."""
 
     deduplication_key: str
     """Identifies the update, so that it is not sent twice."""
@@ -24,8 +24,8 @@ class EmailUpdate:
     """The line above the title, if the email has nothing else."""
     subject: LazyText
     """The subject of the email, unless the recipient also has pending items."""
-    essential_content: LazyText
-    """The essential content. If it changes, the update is sent again."""
+    version: str
+    """As for an `InboxItem`."""
     blocks: tuple[Block, ...]
     """The body below the title. If `is_public` is set, it says nothing about the recipient."""
     show_entity_button: Button

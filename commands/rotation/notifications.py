@@ -15,7 +15,7 @@ from bot.domain.members import MemberAccess
 from bot.domain.notifications import MemberState
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text, join_and
 from bot.ids import ParticipantNumber
@@ -203,8 +203,10 @@ def list_role_sync_failure_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             yield InboxItem(
                 with_group_name(group_name, text),
                 (retry,),
+                key=f"badge {rotation.key}",
+                group_id=group.group_id,
+                version=make_version(role.name),
                 is_problem=True,
-                entity_key_override=f"badge {rotation.key}",
                 web_link_target=details,
             )
 

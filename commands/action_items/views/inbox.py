@@ -32,6 +32,9 @@ def make_inbox_item(own: InboxAssignment, now: datetime, group_name: str) -> Inb
         return InboxItem(
             with_group_name(group_name, with_label(verbatim_text(ensure_full_stop(text)), status)),
             (cards.make_done_button(item), *buttons),
+            key=item.key,
+            group_id=item.group_id,
+            version=str(assignment.assigned_at),
             push_notification_text=with_group_name(group_name, subject),
             due_at=item.due_at,
             invitee_topic=InviteeTopic.ACTION_ITEM,
@@ -39,7 +42,6 @@ def make_inbox_item(own: InboxAssignment, now: datetime, group_name: str) -> Inb
             speed=speed if is_new else Speed.DIGEST,
             sender_number=assignment.assigner_number or item.creator_number,
             needs_deadline_reminder=item.due_at is not None,
-            change_fingerprint=str(assignment.assigned_at),
             web_link_target=replace(cards.make_web_list_item(item, now), text=with_group_name(group_name, status)),
         )
 

@@ -49,7 +49,7 @@ def collect_pending_inbox_items(
     pending = planner.index_pending_items_by_key(items)
     for key, item in pending.items():
         if mention_routes and item.group_id is None:  # Any channel will do, but must not learn what it is.
-            pending[key] = replace(item, group_id_override=min(mention_routes), public_line=UNNAMED_ITEM_LINE)
+            pending[key] = replace(item, group_id=min(mention_routes), public_line=UNNAMED_ITEM_LINE)
     return pending
 
 

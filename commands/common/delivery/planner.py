@@ -17,7 +17,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 from functools import cache, cached_property, partial
-from hashlib import sha256
 from typing import Final
 
 from bot.dates.series import Breaks
@@ -35,11 +34,8 @@ from bot.domain.notifications import DAY, NotificationSchedule, make_default_sch
 from bot.framework.email_updates import EmailUpdate
 from bot.framework.inbox import DueDigest, InboxItem
 from bot.frozen import frozen
-from bot.i18n import LazyText
 from bot.ids import PersonId
 from bot.ports.queues import QueuePriority
-from bot.rendering.phrases import remove_group_name
-from bot.rendering.reply_json import serialize_text
 from commands.common.context import Context
 from commands.common.delivery import invitees, mentions
 from commands.common.delivery.invitees import Invitee
@@ -59,10 +55,10 @@ _DELAY_REASONS: Final[tuple[DeliveryReason, ...]] = (DeliveryReason.AWAY, Delive
 
 @frozen
 class _Plan:
-    """A planned notification, with the fingerprint of what it says."""
+    """A planned notification, with the version of what it says."""
 
     notification: Notification
-    fingerprint: str
+    version: str
 
     @property
     def is_digest(self) -> bool:
@@ -73,15 +69,8 @@ def index_pending_items_by_key(items: Iterable[InboxItem]) -> dict[str, InboxIte
     """Return pending items by their planning key. Further items about the same entity get a suffix."""
     by_key: dict[str, InboxItem] = {}
     for item in items:
-        key = item.entity_key
-        by_key[f"{key} {hash_text(item.text)}" if key in by_key else key] = item
+        by_key[f"{item.key} {item.version}" if item.key in by_key else item.key] = item
     return by_key
-
-
-def hash_text(text: LazyText) -> str:
-    """Return a short hash of a text, which is used to detect that an item's wording has changed."""
-    # Items gain their group's name when the person is added to a second group, which is no news about them.
-    return sha256(serialize_text(remove_group_name(text)).encode()).hexdigest()[:16]
 
 
 def plan_notifications(
@@ -104,6 +93,9 @@ def plan_notifications(
         after_refusal: Whether a message has just been refused, so that its notifications are due again.
     """
     planner = _Planner(ctx, settings, mention_routes)
+    if planner.unversioned:
+        _adopt_current_versions(ctx, planner.unversioned, pending, updates)
+        planner = _Planner(ctx, settings, mention_routes)
     if settings.has_open_invitation:
         invitee = invitees.load_invitee(ctx, settings)
         items = invitee.select_items(pending)
@@ -128,6 +120,22 @@ def plan_notifications(
         # An item that was just announced may need a reminder, and an overdue one its next notice.
         plans = planner.plan(pending, updates)
     _hold_until_due(ctx, settings, [plan.notification for plan in plans], planner.held)
+
+
+def _adopt_current_versions(
+    ctx: Context, items: Sequence[NotifiedItem], pending: Mapping[str, InboxItem], updates: Sequence[EmailUpdate]
+) -> None:
+    """Record that what release 0.1.0 told a person is still current. An item that returns later is news."""
+    versions = {update.deduplication_key: update.version for update in updates}
+    versions |= {key: item.version for key, item in pending.items()}
+    taken = {item.entity_key for item in notifications.list_notified_items(ctx.tx, items[0].person_id)}
+    for item in items:
+        key = item.entity_key
+        stem, has_unknown_suffix, _ = key.partition(notifications.UNKNOWN_KEY_SUFFIX)
+        if has_unknown_suffix:
+            key = next((other for other in pending if pending[other].key == stem and other not in taken), key)
+            taken.add(key)
+        notifications.set_key_and_version(ctx.tx, item, key, versions.get(key, "obsolete"))
 
 
 def get_schedule(settings: NotificationSettings, route: MentionRoute | None, holidays: Breaks) -> NotificationSchedule:
@@ -193,6 +201,7 @@ class _Planner:
         self.groups = memberships.get_availability_by_group(ctx.tx, person_id, ctx.now)
         self.held = {entry.entity_key: entry for entry in delivery_log.list_planned_notifications(ctx.tx, person_id)}
         items = notifications.list_notified_items(ctx.tx, person_id)
+        self.unversioned = [item for item in items if item.version == notifications.UNKNOWN_VERSION]
         self.failed = [item for item in items if item.message_subject and not item.is_delivered]
         # Undelivered items are planned again as soon as the person can be reached.
         is_reachable = settings.is_reachable(ctx.now)
@@ -233,10 +242,10 @@ class _Planner:
                 reason=DeliveryReason.FALLBACK,
             )
             if isinstance(subject, EmailUpdate):
-                plans.append(_Plan(notification, failed.text_hash))
+                plans.append(_Plan(notification, failed.version))
             elif subject.needs_deadline_reminder or notification.kind is not NotificationKind.REMINDER:
                 notification = replace(notification, is_confidential=subject.is_confidential)
-                plans.append(_Plan(notification, subject.change_fingerprint or hash_text(subject.text)))
+                plans.append(_Plan(notification, subject.version))
         return plans
 
     def _plan_item(self, key: str, item: InboxItem, after: datetime) -> _Plan | None:
@@ -246,9 +255,8 @@ class _Planner:
         schedule = self._get_schedule(item.group_id, ignores_holiday=item.ignores_holiday)
         previous = self.notified.get(key)
         notified_at = previous.notified_at if previous else None
-        fingerprint = item.change_fingerprint or hash_text(item.text)
         deadline = self._find_earliest(item.due_at, item.expires_at)
-        speed = self._get_speed(key, item, fingerprint)
+        speed = self._get_speed(key, item)
         time: SendTimeWithReason | None
         if speed is not Speed.DIGEST:
             kind = NotificationKind.NEW
@@ -280,13 +288,12 @@ class _Planner:
             reason=reason,
             is_confidential=item.is_confidential,
         )
-        return _Plan(self._apply_delays(notification, item, schedule), fingerprint)
+        return _Plan(self._apply_delays(notification, item, schedule), item.version)
 
     def _plan_digest(self, key: str, item: InboxItem, digest: DueDigest, after: datetime) -> _Plan | None:
         """Plan a digest for its own time. A member's weekly one waits for their daily message if it is late."""
-        fingerprint = hash_text(item.text)
         if not digest.follows_personal_schedule:  # The job that made the issue has logged it for each recipient.
-            return _Plan(self.held[key], fingerprint) if key in self.held else None
+            return _Plan(self.held[key], item.version) if key in self.held else None
         if key in self.notified:
             return None
         schedule = self._get_schedule(item.group_id, ignores_holiday=True)
@@ -301,7 +308,7 @@ class _Planner:
             send_at=time[0],
             reason=time[1],
         )
-        return _Plan(self._apply_delays(notification, item, schedule), fingerprint)
+        return _Plan(self._apply_delays(notification, item, schedule), item.version)
 
     def _advance_to_digest(self, plans: list[_Plan]) -> list[_Plan]:
         """Make today's daily message due if a digest is, so that it does not repeat the digest a little later."""
@@ -320,8 +327,7 @@ class _Planner:
     def _plan_update(self, update: EmailUpdate, after: datetime) -> _Plan | None:
         """Plan a result or minutes. They are news for too short a time to wait for a holiday."""
         schedule = self._get_schedule(update.group_id, ignores_holiday=True)
-        fingerprint = hash_text(update.essential_content)
-        speed = self._get_speed(update.deduplication_key, update, fingerprint)
+        speed = self._get_speed(update.deduplication_key, update)
         if speed is Speed.DIGEST:
             return None
         send_at, reason = self._get_announcement_time(update, schedule, speed, after, deadline=None)
@@ -334,7 +340,7 @@ class _Planner:
             send_at=send_at,
             reason=reason,
         )
-        return _Plan(self._apply_delays(notification, update, schedule), fingerprint)
+        return _Plan(self._apply_delays(notification, update, schedule), update.version)
 
     def _get_announcement_time(
         self,
@@ -349,12 +355,12 @@ class _Planner:
             return self.now, DeliveryReason.DEADLINE_NEAR
         return rules.get_send_time(schedule, speed, after, deadline)
 
-    def _get_speed(self, key: str, item: InboxItem | EmailUpdate, fingerprint: str) -> Speed:
+    def _get_speed(self, key: str, item: InboxItem | EmailUpdate) -> Speed:
         """Return how soon an item must be announced. `DIGEST` means that it need not be."""
         previous = self.notified.get(key)
         if previous is not None and previous.is_repeat_requested:
             return Speed.AT_ONCE if previous.requester_id or item.speed is Speed.AT_ONCE else Speed.DAILY
-        if self._is_own(item) or (previous is not None and previous.text_hash == fingerprint):
+        if self._is_own(item) or (previous is not None and previous.version == item.version):
             return Speed.DIGEST
         return Speed.DAILY if item.speed is Speed.DIGEST and key in self.owed else item.speed
 
@@ -548,7 +554,7 @@ def _record_notified(
         kind=notification.kind,
         message_subject=message,
         position=position,
-        text_hash=plan.fingerprint,
+        version=plan.version,
         deadline=notification.deadline,
         notified_at=ctx.now,
         is_delivered=is_delivered,

@@ -16,7 +16,7 @@ from bot.domain.members import GroupProfile
 from bot.framework.calls import button_for, unparsed
 from bot.framework.context import MessageContext
 from bot.framework.delivery_status import can_be_posted_again, explain_delivery_failure
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import ONLY_VERSION, InboxItem, make_version
 from bot.i18n import Bold, Code, Text, verbatim_text
 from bot.rendering.phrases import join_lines
 from commands.common.context import Context
@@ -146,20 +146,24 @@ def list_delivery_failure_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         if not group.is_coordinator:
             continue
         resend_button = button_for(Text("Resend messages"), ResendFailedMessages, group.group_id)
-        for address, is_dead_letter, failure in dead_letters.list_channel_failures(ctx.tx, group.group_id):
-            channel = address
+        for channel, is_dead_letter, failure in dead_letters.list_channel_failures(ctx.tx, group.group_id):
+            can_resend = can_be_posted_again(failure, is_dead_letter=is_dead_letter)
             is_removable = (
                 failure in dead_letters.CHANNEL_LOST_FAILURES
                 and len(groups.list_channel_addresses(ctx.tx, group.group_id)) > 1
             )
             buttons = (
                 *((_make_remove_button(group.group_id, channel),) if is_removable else ()),
-                *((resend_button,) if can_be_posted_again(failure, is_dead_letter=is_dead_letter) else ()),
+                *((resend_button,) if can_resend else ()),
             )
+            key = f"group resend {group.group_id}" if can_resend else "delivery failure"
             text = explain_delivery_failure(failure, channel, ctx.tx.capabilities, is_dead_letter=is_dead_letter)
             yield InboxItem(
                 text,
                 buttons,
+                key="remove" if is_removable else key,
+                group_id=group.group_id,
+                version=make_version(str(channel), failure, is_dead_letter),
                 is_problem=True,
                 web_link_target=button_for(Text("Manage group"), ShowManageMenu, group.group_id),
             )
@@ -181,7 +185,14 @@ def list_missing_permission_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         and ctx.is_coordinator
         and ctx.tx.is_group_channel(group.id, ctx.request.channel.without_thread)
     ):
-        yield InboxItem(configuration.format_missing_permissions(missing), speed=Speed.DIGEST, web_link_target=None)
+        yield InboxItem(
+            configuration.format_missing_permissions(missing),
+            key="missing permissions",
+            group_id=None,
+            version=ONLY_VERSION,
+            speed=Speed.DIGEST,
+            web_link_target=None,
+        )
 
 
 def list_platform_outage_inbox_items(ctx: Context) -> Iterable[InboxItem]:
@@ -189,7 +200,15 @@ def list_platform_outage_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     for outage in outages.list_for_coordinator(ctx.tx, ctx.person_id):
         problem = Bold(Text("{platform} is not responding.", platform=outage.platform_display_name))
         text = Text("{problem} Messages to that platform will be delayed.", problem=problem)
-        yield InboxItem(text, is_problem=True, speed=Speed.DIGEST, web_link_target=None)
+        yield InboxItem(
+            text,
+            key=f"outage {outage.platform_display_name}",
+            group_id=None,
+            version=ONLY_VERSION,
+            is_problem=True,
+            speed=Speed.DIGEST,
+            web_link_target=None,
+        )
 
 
 def _make_remove_button(group_id: int, channel: ChannelRef) -> Button:

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from functools import partial
 
 from bot.framework.calls import button_for, unparsed
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import ONLY_VERSION, InboxItem, make_version
 from bot.i18n import Bold, LazyText, Plural, Text
 from bot.rendering import phrases
 from bot.rendering.phrases import join_with_overflow_count
@@ -40,6 +40,9 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                 group=name,
             ),
             (manage,),
+            key=f"manage {group_id}",
+            group_id=group_id,
+            version=ONLY_VERSION,
             web_link_target=manage,
         )
         group_names[group_id] = name
@@ -79,7 +82,9 @@ def _list_deactivated_items(tx: UnitOfWork, group_id: int, other_group_name: str
         yield InboxItem(
             phrases.with_group_name(other_group_name, text),
             (show, remove),
-            entity_key_override=key,
+            key=key,
+            group_id=group_id,
+            version=make_version(participants),
             web_link_target=show,
         )
 
@@ -101,6 +106,8 @@ def _list_deleted_role_items(tx: UnitOfWork, group_id: int, other_group_name: st
         yield InboxItem(
             phrases.with_group_name(other_group_name, text),
             (choose,),
-            entity_key_override=f"role {role.platform_role_id}",
+            key=f"role {role.platform_role_id}",
+            group_id=group_id,
+            version=make_version(group_id, role.member_count),
             web_link_target=button_for(Text("Members"), ListMembers, group_id),
         )

@@ -11,7 +11,7 @@ from bot.contracts.interactions import MessageContent
 from bot.domain.delivery_log import Speed
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import ONLY_VERSION, InboxItem
 from bot.i18n import LazyText, Plural, Text
 from bot.ids import PersonId
 from bot.rendering.phrases import join_lines, join_with_overflow_count
@@ -56,11 +56,11 @@ def list_unwarned_erasure_notices(ctx: Context) -> Iterable[InboxItem]:
         key = f"erasure {group_id} {started_at.isoformat()}"
         yield InboxItem(
             join_lines(text, Text("{options}.", options=names), consequence),
+            key=key,
+            group_id=group_id,
+            version=key,
             is_informational=True,
             push_notification_text=Text("Former members’ names will be erased"),
-            change_fingerprint=key,
-            entity_key_override=key,
-            group_id_override=group_id,
             web_link_target=None,
         )
 
@@ -113,6 +113,9 @@ def list_erasure_warnings(ctx: Context) -> Iterable[InboxItem]:
         yield InboxItem(
             _format_warning(max(ERASURE_NOTICE_DAYS - countdown.elapsed_days, 1)),
             (_KEEP_BUTTON,),
+            key="privacy keep",
+            group_id=None,
+            version=ONLY_VERSION,
             speed=Speed.DIGEST,  # The warning has a message of its own, whose delivery starts the countdown.
             web_link_target=button_for(Text("Details"), ShowPrivacySummary),
         )

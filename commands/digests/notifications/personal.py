@@ -16,7 +16,7 @@ from bot.dates.series import find_break
 from bot.dates.timezones import to_local_date
 from bot.domain.notifications import DAY
 from bot.framework.calls import button_for
-from bot.framework.inbox import DueDigest, InboxItem, RenderedDigest
+from bot.framework.inbox import ONLY_VERSION, DueDigest, InboxItem, RenderedDigest
 from bot.framework.summaries import SummaryContext
 from bot.i18n import Text
 from bot.rendering.phrases import with_group_name
@@ -102,9 +102,11 @@ def _make_item(ctx: Context, group_id: int, key: str, digest: DueDigest) -> Inbo
     return InboxItem(
         with_group_name(group_name, text),
         (button,),
+        key=key,
+        group_id=group_id,
+        version=ONLY_VERSION,
         public_line=text,
         is_informational=True,
-        entity_key_override=key,
         digest=digest,
         web_link_target=button,
     )

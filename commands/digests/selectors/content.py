@@ -107,8 +107,8 @@ def _add_needs_you(
     content: DigestContent, inbox: Sequence[InboxItem], daily_items: Sequence[InboxItem], urgent: Sequence[SummaryItem]
 ) -> DigestContent:
     """Put what needs the reader first, and remove from each later section what an earlier one shows."""
-    daily_keys = {item.entity_key for item in daily_items}
-    others = [item for item in inbox if item.entity_key not in daily_keys]
+    daily_keys = {item.key for item in daily_items}
+    others = [item for item in inbox if item.key not in daily_keys]
     pending = sorted((*daily_items, *others), key=lambda item: item.sort_key)
     shown = [item for item in (*pending[:MAX_LINES_PER_SECTION], *daily_items) if item.group_id == content.group.id]
     needs_you: list[DigestItem] = [*pending, *_drop_repeated(urgent, [*shown, *others])]
@@ -170,7 +170,7 @@ def _list_inbox_items(context: SummaryContext[UnitOfWork]) -> list[InboxItem]:
 
 
 def _drop_repeated(items: Sequence[SummaryItem], inbox: Sequence[InboxItem]) -> tuple[SummaryItem, ...]:
-    keys = {key for item in inbox for key in (item.entity_key, item.short_id) if key}
+    keys = {key for item in inbox for key in (item.key, item.short_id) if key}
     return tuple(item for item in items if keys.isdisjoint((_get_key(item), item.short_id)))
 
 

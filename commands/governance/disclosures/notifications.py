@@ -12,7 +12,7 @@ from typing import Final
 from bot.blocks import Button
 from bot.domain.disclosures import DisclosureChoice, DisclosureQuestion
 from bot.framework.calls import button_for
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import ONLY_VERSION, InboxItem, make_version
 from bot.i18n import Bold, LazyText, Text, verbatim_text
 from bot.rendering.phrases import with_group_name, with_label
 from commands.common.context import Context
@@ -30,7 +30,7 @@ _MAX_QUOTE_LENGTH: Final = 200
 
 
 def get_confirmation_key(group_id: int) -> str:
-    """Return the `InboxItem.entity_key` of the request to confirm a statement."""
+    """Return the `InboxItem.key` of the request to confirm a statement."""
     return f"disclose confirmation {group_id}"
 
 
@@ -45,13 +45,14 @@ def list_statement_items(ctx: Context) -> Iterable[InboxItem]:
         policy = policies.get_policy(ctx.tx, group_id)
         button = make_disclose_button(question, group_id)
         own_question = verbatim_text(policy.member_question) if policy.member_question else None
+        version = make_version(policy.member_question)
         if not statement and policy.asks(question):
             text = with_label(
                 Text("Please answer the question that the group asks every member:"),
                 own_question or PROMPTS[question],
             )
             respond = replace(button, label=Text("Respond"))
-            yield _make_item(ctx, group_id, f"disclose interest {group_id}", text, respond)
+            yield _make_item(ctx, group_id, f"disclose interest {group_id}", version, text, respond)
         elif statement and ctx.now < requested_at + STATEMENT_CONFIRMATION_PERIOD:
             text = Text(
                 "{label} “{statement}” {question}",
@@ -64,7 +65,7 @@ def list_statement_items(ctx: Context) -> Iterable[InboxItem]:
                 button_for(Text("Confirm statement"), confirm, group_id),
                 replace(button, label=Text("Change")),
             )
-            yield _make_item(ctx, group_id, get_confirmation_key(group_id), text, *buttons)
+            yield _make_item(ctx, group_id, get_confirmation_key(group_id), version, text, *buttons)
 
 
 def list_capacity_items(ctx: Context) -> Iterable[InboxItem]:
@@ -72,13 +73,15 @@ def list_capacity_items(ctx: Context) -> Iterable[InboxItem]:
     question = DisclosureQuestion.CAPACITY
     for group_id in disclosures.list_groups_awaiting_capacity(ctx.tx, ctx.person_id):
         button = make_disclose_button(question, group_id)
-        yield _make_item(ctx, group_id, f"disclose capacity {group_id}", PROMPTS[question], button)
+        yield _make_item(ctx, group_id, f"disclose capacity {group_id}", ONLY_VERSION, PROMPTS[question], button)
 
 
-def _make_item(ctx: Context, group_id: int, key: str, text: LazyText, *buttons: Button) -> InboxItem:
+def _make_item(ctx: Context, group_id: int, key: str, version: str, text: LazyText, *buttons: Button) -> InboxItem:
     return InboxItem(
         with_group_name(groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, group_id), text),
         buttons,
-        entity_key_override=key,
+        key=key,
+        group_id=group_id,
+        version=version,
         web_link_target=button_for(Text("Details"), ShowMember, group_id),
     )

@@ -9,7 +9,7 @@ from hashlib import sha256
 from bot.domain.members import TERM_RENEWAL_PERIOD, Role
 from bot.framework.calls import button_for
 from bot.framework.hooks import ButtonSlot
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Plural, Text
 from bot.rendering.phrases import with_group_name
 from bot.rendering.role_labels import format_ended_term_count
@@ -53,7 +53,9 @@ def list_expired_term_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             yield InboxItem(
                 with_group_name(other_group, text),
                 buttons,
-                entity_key_override=f"terms {group.group_id}",
+                key=f"terms {group.group_id}",
+                group_id=group.group_id,
+                version=make_version(*(fact for member in expired for fact in (member.id, member.term_ends_at))),
                 web_link_target=button_for(Text("Members"), ListMembers, group.group_id),
             )
 
@@ -78,7 +80,9 @@ def list_exceeded_seat_limit_items(ctx: Context) -> Iterator[InboxItem]:
             yield InboxItem(
                 with_group_name(other_group, text),
                 (button,),
-                entity_key_override=f"seats {group.group_id} {digest}",
+                key=f"seats {group.group_id} {digest}",
+                group_id=group.group_id,
+                version=make_version(excess.wanted_seats),
                 web_link_target=button,
             )
 

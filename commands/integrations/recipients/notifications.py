@@ -8,7 +8,7 @@ from functools import partial
 from bot.blocks import Button
 from bot.domain.delivery_log import Speed
 from bot.framework.calls import button_for, unparsed
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import with_group_name
 from commands.common.context import Context
@@ -71,6 +71,9 @@ def list_inbox_items(ctx: Context) -> Iterator[InboxItem]:
             yield InboxItem(
                 text,
                 make_resume_and_remove_buttons(group.id, recipient),
+                key=selectors.make_recipient_button_id(recipient),
+                group_id=group.id,
+                version=make_version(group.id, recipient.owner_number),
                 is_problem=True,
                 speed=Speed.AT_ONCE,
                 web_link_target=details,

@@ -22,7 +22,7 @@ from bot.domain.schemas import Schema, WebhookEvent, WebhookGroup
 from bot.framework import hooks
 from bot.framework.calls import button_for
 from bot.framework.context import CommandContext, MessageContext
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.framework.registry import Registry
 from bot.framework.summaries import DecisionSummary
 from bot.i18n import Text
@@ -178,6 +178,9 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                 yield InboxItem(
                     text,
                     views.make_webhook_buttons(webhook, ResendEvents, RemoveWebhook),
+                    key=webhook.key,
+                    group_id=group.group_id,
+                    version=make_version(backlog.undelivered_count, backlog.failure),
                     is_problem=True,
                     speed=Speed.AT_ONCE,
                     web_link_target=details,

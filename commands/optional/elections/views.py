@@ -11,7 +11,7 @@ from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, StatusLine
 from bot.contracts.interactions import Reply
 from bot.domain.delivery_log import Speed
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, TextArg, join_and, verbatim_text
 from bot.rendering.phrases import (
     ensure_full_stop,
@@ -199,6 +199,9 @@ def render_invitation_to_stand_for_election(poll: Poll, other_group: str) -> Inb
     return InboxItem(
         with_group_name(other_group, text),
         buttons,
+        key=poll.key,
+        group_id=poll.group_id,
+        version=make_version("stand", poll.closes_at),
         due_at=poll.closes_at,
         public_line=text,
         sender_number=poll.proposer_number,
@@ -218,11 +221,13 @@ def render_nomination_inbox_item(poll: Poll, nominator: str, reason: str, other_
     return InboxItem(
         with_group_name(other_group, join_lines(text, format_text_or_erased_placeholder(reason)) if reason else text),
         make_accept_and_decline_buttons(poll),
+        key=f"{poll.key} nomination",
+        group_id=poll.group_id,
+        version=make_version(nominator, reason, poll.closes_at),
         due_at=poll.closes_at,
         speed=Speed.AT_ONCE,
         ignores_holiday=True,
         needs_deadline_reminder=True,
-        entity_key_override=f"{poll.key} nomination",
         web_link_target=poll.short_id,
     )
 
@@ -247,7 +252,9 @@ def render_vacancy_notice(
     return InboxItem(
         with_group_name(other_group, text),
         (make_details_button(poll),),
-        entity_key_override=key,
+        key=key,
+        group_id=poll.group_id,
+        version=make_version(leaver.participant_number),
         web_link_target=poll.short_id,
     )
 
@@ -262,10 +269,12 @@ def render_seat_offer(poll: Poll, election: Election, deadline: datetime, other_
     return InboxItem(
         with_group_name(other_group, text),
         make_accept_and_decline_buttons(poll),
+        key=f"{poll.key} offer",
+        group_id=poll.group_id,
+        version=make_version(deadline),
         due_at=deadline,
         speed=Speed.AT_ONCE,
         ignores_holiday=True,
         needs_deadline_reminder=True,
-        entity_key_override=f"{poll.key} offer",
         web_link_target=poll.short_id,
     )

@@ -9,7 +9,7 @@ from bot.blocks import Block, Button, ButtonRow, Paragraph
 from bot.domain.delivery_log import Speed
 from bot.errors import CommandError, ErrorCode
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, LazyText, Text
 from bot.rendering.phrases import join_lines, join_sentences
 from commands.optional.letters.commands import VerifySignature
@@ -105,7 +105,9 @@ def make_sign_again_inbox_item(
     return InboxItem(
         join_lines(text, *edit_notices, prompt),
         (sign, read_button, decline),
+        key=f"sign {poll.key}",
+        group_id=poll.group_id,
+        version=make_version(poll.current_text_digest, poll.edited_at, poll.corrected_at, signature_counts),
         speed=Speed.DAILY if signature_counts else Speed.AT_ONCE,
-        entity_key_override=f"sign {poll.key}",
         web_link_target=poll.short_id,
     )

@@ -13,7 +13,7 @@ from bot.contracts.interactions import MessageContent, UserLocale
 from bot.domain.delivery_log import MAX_ITEMS_FOR_NOTIFICATION_PLANNING, NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD
 from bot.framework.context import MessageContext
 from bot.framework.email_updates import EmailUpdate
-from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem
+from bot.framework.inbox import ONLY_VERSION, UNNAMED_ITEM_LINE, InboxItem, make_version
 from bot.framework.summaries import SummaryContext
 from bot.i18n import verbatim_text
 from bot.rendering.phrases import join_lines, with_group_name
@@ -102,6 +102,7 @@ def _make_inbox_item(
     if is_offered and not (is_sender and is_responsible and not request.helper_number):
         text = views.format_response_needed_notice(view)
         buttons = (views.make_claim_button(side),)
+        version = _make_request_version(view)
     elif must_respond or must_review:
         group_ctx = ctx.for_group(
             tx.read_once(
@@ -112,10 +113,13 @@ def _make_inbox_item(
         text = views.format_response_needed_notice(view) if must_respond else views.format_event_notice(view, last)
         buttons = tuple(permissions.list_allowed_buttons(group_ctx, side)[: 4 if must_respond else 2])
         due = request.due_at if must_respond else None
+        version = _make_request_version(view) if must_respond else make_version(last.event.id)
     elif is_recent and by_others and not is_bystander:
         text = views.format_event_notice(view, last)
+        version = make_version(last.event.id)
     elif is_overdue:
         text = views.format_overdue_notice(view)
+        version = make_version("overdue", state, request.due_at)
         due = request.due_at
     else:
         return None
@@ -132,12 +136,21 @@ def _make_inbox_item(
     return InboxItem(
         with_group_name(other_group, text),
         buttons,
+        key=key,
+        group_id=group_id,
+        version=version,
         due_at=due,
         # Strangers must not get their words into the channel.
         public_line=UNNAMED_ITEM_LINE if side.is_unsolicited else None,
-        entity_key_override=key,
         web_link_target=list_item,
     )
+
+
+def _make_request_version(view: LiaisonRequestView) -> str:
+    """Return the version of a request that awaits a response. What the reader's own group does is no news."""
+    side = view.side
+    event_ids = (entry.event.id for entry in view.events if entry.event.group_id != side.group_id)
+    return make_version(side.request.due_at, side.is_overdue(view.now), *event_ids)
 
 
 def list_response_email_updates(context: SummaryContext[UnitOfWork]) -> Iterable[EmailUpdate]:
@@ -167,7 +180,7 @@ def list_response_email_updates(context: SummaryContext[UnitOfWork]) -> Iterable
                     occurred_at=event_view.event.created_at,
                     title=title,
                     subject=title,
-                    essential_content=line,
+                    version=ONLY_VERSION,
                     blocks=(Paragraph(line),),
                     show_entity_button=views.make_details_button(side),
                     group_id=group_id,

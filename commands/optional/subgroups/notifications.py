@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from datetime import timedelta
 
 from bot.framework.calls import button_for
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Text
 from bot.rendering.phrases import with_group_name
 from commands.common.context import Context
@@ -61,6 +61,8 @@ def list_link_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                 yield InboxItem(
                     text,
                     buttons,
-                    entity_key_override=link.key if is_parent else f"{link.key} {group.group_id}",
+                    key=link.key if is_parent else f"{link.key} {group.group_id}",
+                    group_id=group.group_id,
+                    version=make_version(link.state, link.ends_at, link.has_ended(now), link.reason),
                     web_link_target=details_button,
                 )

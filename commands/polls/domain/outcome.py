@@ -46,6 +46,8 @@ class PollOutcome:
     """Whether the label makes sense without the question, as when it says who was elected to what."""
     is_non_binding: bool = False
     """Whether the votes gave a result that is not a decision. The explanation says so too."""
+    adopted_item_count: int = 0
+    """How many items of a multipart poll the group adopted."""
     silence: Silence | None = None
     qualified_label: LazyText | None = None
     """The label with a reservation: "Passed, with 3 of 4 stakeholder groups voting"."""

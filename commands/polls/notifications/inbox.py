@@ -14,12 +14,11 @@ from bot.domain.polls.poll_rules import LastCall
 from bot.framework import hooks
 from bot.framework.calls import button_for, unparsed
 from bot.framework.feature import passes_guard
-from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem, get_channel_news_speed
+from bot.framework.inbox import ONLY_VERSION, UNNAMED_ITEM_LINE, InboxItem, get_channel_news_speed, make_version
 from bot.i18n import Bold, Text, verbatim_text
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import join_lines, join_sentences, with_group_name
 from commands.common.context import Context
-from commands.common.delivery.planner import hash_text
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.outbox_kinds import RESULT_EMAIL_KEY_PREFIX
 from commands.polls.domain.periods import MIN_POLL_DURATION_FOR_REMINDER
@@ -33,6 +32,7 @@ from commands.polls.selectors.outcome import (
     list_outcomes,
     load_execution_failure,
     load_visible_result,
+    make_outcome_version,
 )
 from commands.polls.selectors.versions import find_amendment
 from commands.polls.selectors.working_days import is_about_office_or_rules
@@ -88,14 +88,15 @@ def list_voter_and_proposer_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         if entered_by_name and (warning := format_inference_warning(poll, people.get_group(ctx.tx, poll.group_id))):
             edit_notices.append(warning)
         if edit_notices or entered_by_name or needs_call_to_vote(ctx, poll, voter):
+            edits = edits_by_poll.get(poll.id, [])
             item = lists.make_vote_inbox_item(
                 entry,
+                version=_make_vote_version(poll, voter, len(edits) if edit_notices else 0),
                 entered_by=entered_by_name,
                 alternate_for=alternate_for,
                 edit_notices=edit_notices,
                 amendment=find_amendment(ctx, poll, voter),
             )
-            edits = edits_by_poll.get(poll.id, [])
             if poll.group_id in ctx.mention_group_ids:
                 yield from _list_items_for_mention(ctx, poll, voter, item, edits)
             else:
@@ -117,6 +118,13 @@ def list_voter_and_proposer_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             yield lists.make_all_voted_inbox_item(
                 poll, groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, poll.group_id)
             )
+
+
+def _make_vote_version(poll: Poll, voter: Voter, edit_count: int) -> str:
+    """Return the version of a request to vote. `edit_count` is 0 if no edit concerns this voter."""
+    entered_vote = (voter.entered_by_number, voter.choice) if voter.has_voted and voter.entered_by_number else ()
+    standing = voter.has_voted, voter.has_outdated_vote, voter.represented_participant_number
+    return make_version(poll.question, poll.closes_at, edit_count, *standing, *entered_vote)
 
 
 def _list_items_for_mention(
@@ -146,7 +154,7 @@ def _list_items_for_mention(
             speed=Speed.AT_ONCE,
             sender_number=voter.entered_by_number,
             needs_deadline_reminder=False,
-            entity_key_override=f"{poll.key} entered",
+            key=f"{poll.key} entered",
         )
 
 
@@ -167,7 +175,7 @@ def _add_speed_and_sender(
         return replace(item, speed=Speed.AT_ONCE, sender_number=voter.entered_by_number)
     ignores_vote = _ignores_vote(ctx, poll)
     if ignores_vote:
-        item = replace(item, change_fingerprint=f"{poll.closes_at} {len(edits)}")
+        item = replace(item, version=f"{poll.closes_at} {len(edits)}")
     if poll.last_call and poll.last_call.closes_at == poll.closes_at:
         item = replace(item, is_last_call=_gets_last_call(ctx, poll, poll.last_call, voter))
         if not edits:  # The others are only reminded of the new deadline.
@@ -212,15 +220,16 @@ def list_result_items(ctx: Context) -> Iterable[InboxItem]:
         yield InboxItem(
             with_group_name(other_group, join_lines(headline, outcome.full_explanation)),
             (button_for(Text("View result"), partial(ShowPoll, poll=unparsed(poll.key)), poll.group_id),),
+            key=RESULT_EMAIL_KEY_PREFIX + poll.key,
+            group_id=poll.group_id,
+            version=make_outcome_version(ended, outcome),
             is_informational=True,
             speed=Speed.AT_ONCE,
             push_notification_text=headline,
-            change_fingerprint=hash_text(headline),
             sender_number=senders.get(poll.id),
             ignores_holiday=True,  # It would no longer be news afterwards.
             voting_period=(poll.opens_at, poll.closes_at),
             public_line=Text("The result of your poll “{question}” is ready.", question=poll.question),
-            entity_key_override=RESULT_EMAIL_KEY_PREFIX + poll.key,
             web_link_target=ListItem(poll.short_id, verbatim_text(poll.question), summary, poll.closes_at),
         )
 
@@ -245,11 +254,12 @@ def list_draft_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         yield InboxItem(
             with_group_name(other_group, text),
             make_reader_buttons(poll),
+            key=f"{poll.key} draft",
+            group_id=poll.group_id,
+            version=poll.key,  # An edit is not announced again.
             public_line=text,
             is_informational=True,
             sender_number=poll.proposer_number,
-            change_fingerprint=poll.key,  # An edit is not announced again.
-            entity_key_override=f"{poll.key} draft",
             web_link_target=lists.make_poll_list_item(poll),
         )
 
@@ -268,10 +278,12 @@ def list_reassigned_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         yield InboxItem(
             with_group_name(other_group, text),
             (make_details_button(poll),),
+            key=f"{poll.key} handover",
+            group_id=poll.group_id,
+            version=ONLY_VERSION,
             due_at=poll.closes_at,
             speed=Speed.AT_ONCE,
             sender_number=find_actor_number(ctx.tx, poll.group_id, poll.short_id, [PollAudit.REASSIGNED]),
-            entity_key_override=f"{poll.key} handover",
             web_link_target=poll.short_id,
         )
 
@@ -300,10 +312,12 @@ def list_execution_failure_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             yield InboxItem(
                 with_group_name(groups.get_name_unless_current_group(tx, ctx.group_or_none, poll.group_id), text),
                 (*buttons, button_for(Text("Details"), partial(ShowPoll, poll=unparsed(poll.key)), poll.group_id)),
+                key=f"{poll.key} failed",
+                group_id=poll.group_id,
+                version=ONLY_VERSION,
                 is_problem=True,
                 speed=Speed.AT_ONCE,
                 ignores_holiday=True,  # Like any other result.
-                entity_key_override=f"{poll.key} failed",
                 web_link_target=poll.short_id,
             )
 

@@ -6,7 +6,7 @@ from functools import partial
 
 from bot.blocks import Block, FieldList, Paragraph, StatusLine
 from bot.framework.calls import button_for
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, Code, LazyText, Text, join_and, to_text
 from bot.rendering import phrases
 from commands.polls.commands.managing import BreakTie
@@ -27,7 +27,14 @@ def make_tie_inbox_item(tie: PollTie, other_group: str) -> InboxItem:
         text = Text("This poll ended in a tie: {question}", question=Bold(tie.poll.question))
         label = Text("Break tie")
     draw = button_for(label, partial(BreakTie, poll=tie.poll), tie.group_id)
-    return InboxItem(phrases.with_group_name(other_group, text), (draw,), web_link_target=tie.poll.short_id)
+    return InboxItem(
+        phrases.with_group_name(other_group, text),
+        (draw,),
+        key=tie.poll.key,
+        group_id=tie.group_id,
+        version=make_version("tie", bool(tie.draw_sources)),
+        web_link_target=tie.poll.short_id,
+    )
 
 
 def render_tie_details(details: PollDetails) -> tuple[Block, ...]:

@@ -12,7 +12,7 @@ from bot.contracts.interactions import Reply
 from bot.domain.delivery_log import Speed
 from bot.domain.invitations import InviteeTopic
 from bot.framework.calls import button_for, undo_buttons_for
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.framework.undo import render_undoable_change
 from bot.i18n import Bold, LazyText, Plural, ShortDay, Text
 from bot.ids import ParticipantNumber
@@ -34,21 +34,24 @@ def make_turn_confirmation_inbox_item(turn: Turn) -> InboxItem:
     """Build the inbox item that asks a holder to confirm their turn."""
     item = _make_inbox_item(
         turn,
+        make_version("offer", turn.starts_at),
         Text("{text}", text=Bold(_format_request(turn))),
         *labels.make_answer_buttons(turn, Text("Decline")),
     )
     return replace(item, public_line=_format_request(turn))
 
 
-def _make_inbox_item(turn: Turn, text: LazyText, *buttons: Button) -> InboxItem:
+def _make_inbox_item(turn: Turn, version: str, text: LazyText, *buttons: Button) -> InboxItem:
     return InboxItem(
         text,
         buttons,
+        key=turn.key,
+        group_id=turn.group_id,
+        version=version,
         due_at=turn.starts_at,
         expires_at=turn.ends_at,
         invitee_topic=InviteeTopic.TURN,
         public_line=split_lines(text)[0],  # Every member can see who has which turn.
-        entity_key_override=turn.key,
         web_link_target=turn.short_id,
     )
 
@@ -69,13 +72,10 @@ def _format_request(turn: Turn) -> LazyText:
 def make_backup_takeover_inbox_item(turn: Turn, now: datetime) -> InboxItem:
     """Build the inbox item that asks the backup to take a turn that needs cover."""
     text = Text("{reason} {request}", reason=Bold(_format_cover_reason(turn, now)), request=_format_request(turn))
-    item = _make_inbox_item(turn, text, *labels.make_answer_buttons(turn, Text("No")))
-    return replace(
-        item,
-        speed=Speed.AT_ONCE,
-        public_line=_format_request(turn),
-        change_fingerprint=f"cover {_identify_cover_need(turn, now)}",
+    item = _make_inbox_item(
+        turn, f"cover {_identify_cover_need(turn, now)}", text, *labels.make_answer_buttons(turn, Text("No"))
     )
+    return replace(item, speed=Speed.AT_ONCE, public_line=_format_request(turn))
 
 
 def _find_holder_to_cover(turn: Turn, now: datetime) -> TurnAssignment | None:
@@ -115,10 +115,9 @@ def make_handover_notice(
     headline = Text("You are now the facilitator until {day}.", day=day)
     text = join_lines(Bold(headline), *lines, successor)
     return replace(
-        _make_inbox_item(turn, text, *buttons),
+        _make_inbox_item(turn, f"until {turn.ends_at:%Y-%m-%d}", text, *buttons),
         card=to_blocks(card),
         push_notification_text=headline,
-        change_fingerprint=f"until {turn.ends_at:%Y-%m-%d}",
     )
 
 
@@ -139,11 +138,13 @@ def _identify_cover_need(turn: Turn, now: datetime) -> str:
     return f"{turn.state} {turn.rescheduled_at} {holder.changed_at if holder else None}"
 
 
-def _make_notice(turn: Turn, text: LazyText, fingerprint: str) -> InboxItem:
-    """Build an item that needs no answer. It is announced again only if its `fingerprint` changes."""
-    item = _make_inbox_item(turn, text, labels.make_explain_button(turn.group_id, Text("Explain turn order"), turn.key))
+def _make_notice(turn: Turn, text: LazyText, version: str) -> InboxItem:
+    """Build an item that needs no answer."""
+    item = _make_inbox_item(
+        turn, version, text, labels.make_explain_button(turn.group_id, Text("Explain turn order"), turn.key)
+    )
     speed = Speed.AT_ONCE if turn.starts_at <= turn.changed_at else Speed.DAILY
-    return replace(item, speed=speed, change_fingerprint=fingerprint, is_informational=True)
+    return replace(item, speed=speed, is_informational=True)
 
 
 def make_called_off_notice(turn: Turn) -> InboxItem:
@@ -189,26 +190,29 @@ def make_vacancy_notice(turn: Turn, now: datetime, is_notified: Callable[[Partic
         text = Text("{reason} {request}", reason=text, request=request)
     title = Text("{turn}: this turn needs cover.", turn=labels.format_role_and_day(turn))
     assign = button_for(Text("Assign turn"), partial(OverrideTurn, turn=turn), turn.group_id)
+    version = f"vacancy {_identify_cover_need(turn, now)} {bool(turn.backup_number)}"
     return replace(
-        _make_inbox_item(turn, join_lines(Bold(title), text), assign),
-        public_line=title,
-        speed=Speed.AT_ONCE,
-        change_fingerprint=f"vacancy {_identify_cover_need(turn, now)} {bool(turn.backup_number)}",
+        _make_inbox_item(turn, version, join_lines(Bold(title), text), assign), public_line=title, speed=Speed.AT_ONCE
     )
 
 
 def make_turn_started_notice(turn: Turn) -> InboxItem:
     """Build the inbox item that tells a holder that their turn has started."""
+    version = make_version("started", turn.ends_at)
     day = ShortDay(get_last_day(turn))
     if turn.rotation.role != FACILITATOR_ROLE_NAME:
         explain = labels.make_explain_button(turn.group_id, Text("Why was I chosen?"), turn.key)
         return _make_inbox_item(
-            turn, Text("You are now serving as {role} until {day}.", day=day, role=Bold(turn.rotation.role)), explain
+            turn,
+            version,
+            Text("You are now serving as {role} until {day}.", day=day, role=Bold(turn.rotation.role)),
+            explain,
         )
     headline = Bold(Text("You are now the facilitator until {day}.", day=day))
     new_poll = button_for(Text("New poll"), OpenPoll, turn.group_id)
     return _make_inbox_item(
         turn,
+        version,
         Text("{now} You can create polls during your turn.", now=headline),
         new_poll,
         button_for(Text("View help"), ShowHelp),
@@ -222,8 +226,10 @@ def make_turn_reminder(turn: Turn) -> InboxItem:
     text = Text("Your turn as facilitator runs from {day} to {until}.", day=day, until=end)
     if turn.rotation.role != FACILITATOR_ROLE_NAME:
         text = Text("Your turn as {role} runs from {day} to {until}.", day=day, until=end, role=turn.rotation.role)
+    version = make_version("confirmed", turn.starts_at, turn.ends_at)
     return replace(
-        _make_inbox_item(turn, Text("{text}", text=Bold(text)), labels.make_swap_button(turn)), is_informational=True
+        _make_inbox_item(turn, version, Text("{text}", text=Bold(text)), labels.make_swap_button(turn)),
+        is_informational=True,
     )
 
 
@@ -242,7 +248,8 @@ def make_swap_request_inbox_item(turn: Turn, other: Turn | None) -> InboxItem:
     text = Text("{reason} {request}", reason=handover, request=_format_request(turn))
     if other is not None:
         text = Text("{request} {turns}", request=headline, turns=_format_exchange(turn, other, name))
-    item = _make_inbox_item(turn, text, *labels.make_answer_buttons(turn, Text("No")))
+    version = make_version("swap", turn.swap_requester_number, turn.starts_at, other.starts_at if other else None)
+    item = _make_inbox_item(turn, version, text, *labels.make_answer_buttons(turn, Text("No")))
     return replace(item, speed=Speed.AT_ONCE, sender_number=turn.swap_requester_number)
 
 

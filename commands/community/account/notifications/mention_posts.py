@@ -13,8 +13,9 @@ from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
 from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem
 from bot.i18n import LazyText, Text, join_and
-from bot.rendering.phrases import join_lines
-from commands.common.delivery import mentions, planner
+from bot.rendering.phrases import join_lines, remove_group_name
+from bot.rendering.reply_json import serialize_text
+from commands.common.delivery import mentions
 from commands.common.delivery.pending import collect_pending_inbox_items
 from commands.community.account.commands import ShowInbox
 from storage.account import delivery_log, notifications, reach
@@ -53,7 +54,7 @@ def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent |
         if item is None or item.is_confidential:
             continue
         line = _format_line(tx, entry, item)
-        line_key = planner.hash_text(line)
+        line_key = serialize_text(remove_group_name(line))
         lines[line_key] = line
         keys.add(entry.entity_key)
         if routes[entry.person_id] in audience.named:

@@ -13,7 +13,7 @@ from bot.domain.delivery_log import Speed
 from bot.domain.notifications import NotificationFrequency
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import button_for
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import ONLY_VERSION, InboxItem, make_version
 from bot.i18n import Bold, Code, LazyText, Plural, Text, verbatim_text
 from bot.rendering.phrases import (
     append_facilitators,
@@ -186,6 +186,9 @@ def make_unreachable_warning_item() -> InboxItem:
     return InboxItem(
         Text("Convenor cannot send you direct messages."),
         (help_button,),
+        key="messages",
+        group_id=None,
+        version=ONLY_VERSION,
         is_problem=True,
         speed=Speed.DIGEST,
         web_link_target=help_button,
@@ -246,6 +249,9 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
     return InboxItem(
         with_group_name(group_name, text),
         buttons,
+        key=notice.entity_key,
+        group_id=notice.group_id,
+        version=make_version(notice.is_undone),
         is_informational=True,
         public_line=public_line,
         depends_on_vote=notice.entry.kind == PollAudit.CANCELLED,
@@ -253,8 +259,6 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
         expires_at=notice.deadline,
         ignores_holiday=notice.speed is Speed.AT_ONCE,  # These include recalls and rulings on appeals.
         sender_number=notice.entry.actor_number,
-        entity_key_override=notice.entity_key,
-        group_id_override=notice.group_id,
         web_link_target=page,
     )
 

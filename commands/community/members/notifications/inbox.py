@@ -13,7 +13,7 @@ from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD, S
 from bot.domain.members import GroupProfile
 from bot.domain.notifications import MemberState
 from bot.framework.calls import button_for, by_number, unparsed
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import ONLY_VERSION, InboxItem, make_version
 from bot.i18n import Bold, Code, ShortDay, Text
 from bot.rendering.phrases import with_group_name
 from commands.common.context import Context
@@ -73,6 +73,9 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             if member.is_pending_approval:
                 yield InboxItem(
                     Text("Your request to join {group} has been declined.", group=Bold(group.name)),
+                    key="declined",
+                    group_id=None,
+                    version=make_version(group.id),
                     speed=Speed.AT_ONCE,
                     web_link_target=None,
                 )
@@ -82,7 +85,9 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                 group=Bold(group.name),
                 reason=reason or "",
             )
-            yield InboxItem(text, web_link_target=None)
+            yield InboxItem(
+                text, key="removed", group_id=None, version=make_version(group.id, reason), web_link_target=None
+            )
         elif member.role_changed_at is not None and member.role_changed_at >= (member.reviewed_at or member.joined_at):
             if member.role_changed_at > since:
                 yield role_views.make_role_changed_item(group, member, office_holders.get_office_role(member))
@@ -102,7 +107,8 @@ def _make_reviewed_item(tx: UnitOfWork, group: GroupProfile, member: Member) -> 
     for entry in audit.list_latest_entries(tx, group.id, f"#{member.participant_number}"):
         if entry.kind in (MemberAudit.MOVED, MemberAudit.MOVE_DECLINED) and entry.created_at == member.reviewed_at:
             destination = json.loads(entry.body)["facts"]["to"]
-            return replace(item, text=move_views.format_decision(group.name, entry.kind, destination))
+            text = move_views.format_decision(group.name, entry.kind, destination)
+            return replace(item, text=text, version=make_version(entry.seq))
     return item
 
 
@@ -227,6 +233,9 @@ def list_alternate_request_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         yield InboxItem(
             text,
             (accept, decline),
+            key=f"#{request.member.number}",
+            group_id=group.id,
+            version=make_version("alternate", group.id, request.proxy_until),
             speed=Speed.AT_ONCE,
             sender_number=request.member.number,
             web_link_target=button_for(Text("Details"), partial(ShowMember, who=requester), group.id),
@@ -274,8 +283,10 @@ def _make_lapse_notice(ctx: Context, lapsed: alternates.Alternate, text: Text) -
     return InboxItem(
         with_group_name(other_group, text),
         (members,),
+        key=f"alternate {lapsed.id}",
+        group_id=lapsed.member.group_id,
+        version=ONLY_VERSION,
         is_informational=True,
-        entity_key_override=f"alternate {lapsed.id}",
         web_link_target=members,
     )
 
@@ -293,6 +304,8 @@ def list_conflict_of_interest_items(ctx: Context) -> Iterable[InboxItem]:
         yield InboxItem(
             with_group_name(other_group_name, text),
             (replace(reassign, style=ButtonStyle.PRIMARY),),
-            entity_key_override=f"{poll.key} interest",
+            key=f"{poll.key} interest",
+            group_id=poll.group_id,
+            version=ONLY_VERSION,
             web_link_target=poll.short_id,
         )

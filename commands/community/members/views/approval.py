@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
@@ -11,7 +12,7 @@ from bot.domain.members import Role
 from bot.errors import ErrorCode
 from bot.framework.buttons import make_cancel_button
 from bot.framework.calls import button_for, by_number, unparsed
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, TextArg, join_and
 from bot.rendering.phrases import format_overflow_count, join_lines, with_group_name
 from bot.rendering.role_labels import capitalize_first, format_role
@@ -73,34 +74,23 @@ def make_join_request_item(
         partial(ApproveMember, who=by_number(member.participant_number), decline=True),
         member.group_id,
     )
-    page = button_for(Text("Members"), ListMembers, member.group_id)
-    if listed is None:
-        return InboxItem(
-            description,
-            (
-                make_approve_button(Text("Approve"), member),
-                decline_button,
-            ),
-            web_link_target=page,
+    buttons: tuple[Button, ...] = (make_approve_button(Text("Approve"), member), decline_button)
+    if listed is not None:
+        description = join_lines(
+            description, _describe_listed(listed, has_other_address=bool(address and listed.invitation_status))
         )
-    text = join_lines(
-        description, _describe_listed(listed, has_other_address=bool(address and listed.invitation_status))
+        if member.is_pending_approval:
+            buttons = make_approve_button(Text("Approve as new member"), member), claim_button, decline_button
+        else:
+            buttons = claim_button, replace(decline_button, label=Text("Not the same person"))
+    return InboxItem(
+        description,
+        buttons,
+        key=f"#{member.participant_number}",
+        group_id=member.group_id,
+        version=make_version("join", member.id, member.is_pending_approval, member.stakeholder, listed is None),
+        web_link_target=button_for(Text("Members"), ListMembers, member.group_id),
     )
-    if not member.is_pending_approval:
-        return InboxItem(
-            text,
-            (
-                claim_button,
-                button_for(
-                    Text("Not the same person"),
-                    partial(ApproveMember, who=by_number(member.participant_number), decline=True),
-                    member.group_id,
-                ),
-            ),
-            web_link_target=page,
-        )
-    approve_button = make_approve_button(Text("Approve as new member"), member)
-    return InboxItem(text, (approve_button, claim_button, decline_button), web_link_target=page)
 
 
 def make_approve_button(label: Text, member: Member) -> Button:
@@ -172,6 +162,9 @@ def make_join_limit_reached_item(group: JoinedGroup, joined_count: int) -> Inbox
     return InboxItem(
         Text("{joined} Further requests to join need your approval.", joined=label),
         (review_button, approve_all_button),
+        key="yes",  # Release 0.1.0 stored this, the argument of "Approve all".
+        group_id=group.group_id,
+        version=make_version(group.group_id, joined_count),
         web_link_target=button_for(Text("Members"), ListMembers, group.group_id),
     )
 
@@ -183,6 +176,9 @@ def make_join_request_count_item(group: JoinedGroup, count: int) -> InboxItem:
     return InboxItem(
         with_group_name(group.group_name, Text("{name}", name=label)),
         (review_button,),
+        key=f"member approve {group.group_id}",
+        group_id=group.group_id,
+        version=make_version("requests", count),
         web_link_target=button_for(Text("Members"), ListMembers, group.group_id),
     )
 
@@ -300,5 +296,8 @@ def make_change_request_item(group_name: str, member: Member) -> InboxItem:
     return InboxItem(
         with_group_name(group_name, Text("{request}", request=Bold(request))),
         (agree, decline),
+        key=f"#{member.participant_number}",
+        group_id=member.group_id,
+        version=make_version("change", member.id, member.requested_stakeholder),
         web_link_target=button_for(Text("Members"), ListMembers, member.group_id),
     )

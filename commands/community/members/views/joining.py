@@ -144,4 +144,13 @@ def make_added_to_group_item(group: GroupProfile, inviter_name: str) -> InboxIte
     if inviter_name:
         text = Text("{name} has added you to {group}.", name=Bold(inviter_name), group=group.name)
     show = button_for(Text("View group"), ShowGroup, group.id)
-    return InboxItem(text, (show,), public_line=text, is_informational=True, web_link_target=show)
+    return InboxItem(
+        text,
+        (show,),
+        key=f"group show {group.id}",
+        group_id=group.id,
+        version="added",
+        public_line=text,
+        is_informational=True,
+        web_link_target=show,
+    )

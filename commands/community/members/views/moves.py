@@ -7,7 +7,7 @@ from functools import partial
 from bot.blocks import Button
 from bot.domain.delivery_log import Speed
 from bot.framework.calls import button_for, by_number, unparsed
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, LazyText, ShortDay, StakeholderName, Text, TextArg
 from bot.ids import ParticipantNumber
 from commands.community.members.commands import JoinGroup, MoveMember, ShowMember
@@ -79,7 +79,9 @@ def make_correction_item(group_name: str, proposed: StakeholderGroup, proposer: 
         (accept, decline),
         speed=Speed.AT_ONCE,
         sender_number=proposer,
-        entity_key_override=f"stakeholder correction {group_id}",
+        key=f"stakeholder correction {group_id}",
+        group_id=group_id,
+        version=make_version(proposed.id),
         web_link_target=button_for(Text("My membership"), ShowMember, group_id),
     )
 

@@ -13,7 +13,7 @@ from bot.domain.invitations import MAX_EMAILS, MIN_ACCEPTANCES_FOR_TRUST
 from bot.domain.members import InvitationStatus
 from bot.domain.notifications import MemberState
 from bot.framework.calls import SELECTED, button_for, by_number, select_for
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, verbatim_text
 from bot.rendering.phrases import join_commas, join_lines, with_group_name
@@ -35,6 +35,7 @@ class ReachRow:
     label: LazyText
     detail: LazyText | None
     buttons: tuple[Button, ...]
+    bounced_address: str | None
 
 
 def make_row(member: Member, reach: MemberReach, bounced_address: str | None) -> ReachRow:
@@ -55,7 +56,7 @@ def make_row(member: Member, reach: MemberReach, bounced_address: str | None) ->
             buttons.append(make_correct_address_button(member))
         elif member.is_yet_to_join:
             buttons.append(button_for(Text("Add address"), reinvite, member.group_id, open_form=True))
-    return ReachRow(member, reach.state, label, detail, tuple(buttons))
+    return ReachRow(member, reach.state, label, detail, tuple(buttons), bounced_address)
 
 
 def make_correct_address_button(member: Member) -> Button:
@@ -122,8 +123,10 @@ def make_unreachable_member_item(row: ReachRow, other_group: str, now: datetime)
     return InboxItem(
         join_lines(Text("{text}", text=Bold(title)), text),
         row.buttons or (details,),
+        key=f"unreachable {member.id}",
+        group_id=member.group_id,
+        version=make_version(member.invitation_status, row.bounced_address),
         is_problem=True,
-        entity_key_override=f"unreachable {member.id}",
         web_link_target=ListItem("", title, text, now, title_link_button=members),
     )
 
@@ -140,4 +143,12 @@ def make_unreachable_count_item(group_id: int, count: int, other_group: str, *, 
             "{name} Many emails have bounced. Please check the email addresses of the people invited.", name=problem
         )
     members = button_for(Text("View list"), ListMembers, group_id)
-    return InboxItem(with_group_name(other_group, text), (members,), is_problem=True, web_link_target=members)
+    return InboxItem(
+        with_group_name(other_group, text),
+        (members,),
+        key=f"member list {group_id}",
+        group_id=group_id,
+        version=make_version(count, is_sending_stopped),
+        is_problem=True,
+        web_link_target=members,
+    )

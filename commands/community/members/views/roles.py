@@ -10,7 +10,7 @@ from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupProfile, Role
 from bot.framework.calls import button_for, by_number, undo_buttons_for
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, ShortDateTime, StakeholderName, Text, verbatim_text
 from bot.rendering.phrases import join_lines
 from bot.rendering.role_labels import format_role, with_term_end
@@ -83,6 +83,9 @@ def make_membership_reviewed_item(group: GroupProfile, member: Member) -> InboxI
     return InboxItem(
         Text("{description}", description=Bold(description)),
         (show, button_for(Text("View help"), ShowHelp)),
+        key=f"group show {group.id}",
+        group_id=group.id,
+        version=make_version(member.role, member.term_ends_at, member.stakeholder),
         is_informational=True,
         web_link_target=show,
     )
@@ -98,7 +101,7 @@ def make_role_changed_item(group: GroupProfile, member: Member, role: Role) -> I
         make_membership_reviewed_item(group, member),
         text=Text("{text}", text=Bold(description)),
         public_line=description,
-        change_fingerprint=str(member.role_changed_at),
+        version=str(member.role_changed_at),
     )
 
 

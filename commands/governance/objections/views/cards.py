@@ -11,7 +11,7 @@ from bot.contracts.interactions import Reply
 from bot.domain.delivery_log import Speed
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import SELECTED, button_for, select_for
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, Code, LazyText, Plural, ShortDateTime, StakeholderName, Text, join_and, verbatim_text
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import (
@@ -220,13 +220,15 @@ def _make_inbox_item(
     return InboxItem(
         join_lines(Text("{question}", question=Bold(objection.poll.question)), text),
         buttons,
+        key=objection.key,
+        group_id=objection.group_id,
+        version=make_version(objection.state, objection.text_seq, objection.response_seq, objection.ruling_seq),
         push_notification_text=Text(
             "{title} {text}", title=ensure_full_stop(objection.poll.question), text=split_lines(text)[0]
         ),
         due_at=objection.poll.closes_at,
         speed=Speed.AT_ONCE,
         sender_number=sender or (None if objection.is_anonymous else objection.author_number),
-        entity_key_override=objection.key,
         web_link_target=list_item,
     )
 
@@ -244,9 +246,11 @@ def render_multipart_poll_response_request(parent: Poll, count: int) -> InboxIte
     return InboxItem(
         with_label(text, parent.question),
         (show,),
+        key=f"{parent.key} objections",
+        group_id=parent.group_id,
+        version=make_version(count),
         due_at=parent.closes_at,
         speed=Speed.AT_ONCE,
-        entity_key_override=f"{parent.key} objections",
         web_link_target=parent.short_id,
     )
 
@@ -335,9 +339,7 @@ def render_changed_text_notice(objection: Objection, amendment: Amendment) -> In
     )
     again = button_for(Text("Object again"), partial(RaiseObjection, poll=poll), objection.group_id)
     item = _make_inbox_item(objection, text, again, details, sender=latest.actor_number)
-    return replace(
-        item, is_informational=True, is_confidential=objection.is_anonymous, change_fingerprint=f"edit {latest.seq}"
-    )
+    return replace(item, is_informational=True, is_confidential=objection.is_anonymous, version=f"edit {latest.seq}")
 
 
 def render_overruled_notice(objection: Objection) -> InboxItem:

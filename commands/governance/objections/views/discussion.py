@@ -59,9 +59,11 @@ def make_inbox_item(comment: Objection) -> InboxItem:
     return InboxItem(
         join_lines(heading, text),
         (make_reply_button(comment), details),
+        key=comment.key,
+        group_id=comment.group_id,
+        version=comment.key,  # An edit notifies nobody.
         is_informational=True,
         push_notification_text=heading,
-        change_fingerprint=comment.key,  # An edit notifies nobody.
         web_link_target=ListItem(comment.short_id, verbatim_text(comment.poll.question), text, comment.raised_at),
     )
 

@@ -8,7 +8,7 @@ from functools import partial
 from bot.blocks import Block, Button, ButtonRow, Heading, ListItem, Paragraph, to_blocks
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for, unparsed
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, Code, LazyText, Plural, Text, verbatim_text
 from bot.rendering.phrases import (
     ensure_full_stop,
@@ -157,8 +157,10 @@ def render_response_request(poll: PollWithUnansweredComments, first: Objection) 
     return InboxItem(
         message,
         (_make_respond_button(first, Text("Respond")), read),
+        key=f"{poll.poll_key} comments",
+        group_id=poll.group_id,
+        version=make_version(poll.unanswered_count),
         due_at=poll.closes_at,
-        entity_key_override=f"{poll.poll_key} comments",
         web_link_target=f"P-{poll.poll_number}",
     )
 
@@ -192,7 +194,9 @@ def render_resolve_or_maintain_prompt(comment: Objection) -> InboxItem:
     return InboxItem(
         text,
         make_resolve_or_maintain_buttons(comment),
-        entity_key_override=comment.key,
+        key=comment.key,
+        group_id=comment.group_id,
+        version=make_version(comment.response_seq),
         push_notification_text=push,
         web_link_target=list_item,
     )

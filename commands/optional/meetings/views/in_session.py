@@ -11,7 +11,7 @@ from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragra
 from bot.domain.delivery_log import Speed
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import Call, button_for, by_number, undo_buttons_for
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import ONLY_VERSION, InboxItem
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
 from bot.rendering.phrases import format_name_or_placeholder, join_lines, with_badge, with_label
@@ -330,9 +330,11 @@ def render_chair_inbox_item(meeting: Meeting) -> InboxItem:
     return InboxItem(
         text,
         (button_for(Text("Go to meeting"), partial(commands.ShowMeeting, meeting=meeting), meeting.group_id),),
+        key=f"{meeting.key} chair",
+        group_id=meeting.group_id,
+        version=ONLY_VERSION,
         due_at=meeting.ends_at,
         expires_at=meeting.ends_at,
         speed=Speed.DIGEST,
-        entity_key_override=f"{meeting.key} chair",
         web_link_target=meeting.short_id,
     )

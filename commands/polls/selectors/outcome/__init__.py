@@ -11,9 +11,10 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cached_property
 
-from bot.blocks import Button, ButtonRow, Paragraph
+from bot.blocks import Button, ButtonRow, Paragraph, Tone
 from bot.domain.polls.methods import VotingMethod
 from bot.domain.polls.results import PollResult
+from bot.framework.inbox import make_version
 from bot.i18n import LazyText
 from bot.ids import ParticipantNumber
 from bot.rendering.reply_json import deserialize_reply
@@ -137,6 +138,16 @@ def get_outcomes_by_poll_id(
     """Return the outcome of each given poll that has ended, by poll id, as `list_outcomes` does."""
     rows = closed.list_by_ids(tx, [poll.id for poll in listed_polls if has_ended(poll)])
     return list_outcomes(tx, rows, public=public)
+
+
+def make_outcome_version(row: EndedPoll, outcome: PollOutcome) -> str:
+    """Return the version of a result's notification, which is sent again if the outcome changes or is disputed."""
+    poll, due_at, decision = row
+    winners = poll.result.winner_keys if poll.result else ()
+    decided = (decision.outcome, decision.replaced_by_id, *decision.winning_options) if decision else ()
+    is_appealed = decision is not None and decision.state == DecisionStatus.APPEALED
+    standing = due_at is None, outcome.tone is Tone.WARNING, is_appealed
+    return make_version(outcome.is_adopted, outcome.adopted_item_count, *standing, *winners, *decided)
 
 
 def load_visible_result(poll: Poll, *, public: bool) -> PollResult | None:

@@ -30,7 +30,9 @@ def combine_item_outcomes(parent: Poll, outcomes: Mapping[str, PollOutcome]) -> 
         tone = Tone.WARNING
     elif passed:
         tone = Tone.SUCCESS
-    return PollOutcome(label, _format_items_by_outcome(outcomes), tone, is_adopted=passed > 0)
+    return PollOutcome(
+        label, _format_items_by_outcome(outcomes), tone, is_adopted=passed > 0, adopted_item_count=passed
+    )
 
 
 def _combine_undecided_outcomes(parent: Poll, outcomes: Mapping[str, PollOutcome]) -> PollOutcome:

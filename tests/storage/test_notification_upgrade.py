@@ -1,0 +1,38 @@
+"""An upgrade from 0.1.0, which stored hashes of the wording, repeats no notification and loses none."""
+
+from __future__ import annotations
+
+import pytest
+import sqlalchemy as sa
+
+from storage.account.notifications import UNKNOWN_VERSION
+from storage.db.database import Database
+from storage.services.migrate import migrate_database
+from tests.storage.migration_fixtures import load_dump, read_rows
+from tests.support.web.site import open_site
+
+
+def read_waiting(database: Database) -> set[tuple[int, str]]:
+    """Return the person and the key of each announcement that is held."""
+    entries = read_rows(database)["notification"]
+    return {(row["person_id"], row["entity_key"]) for row in entries if (row["state"], row["kind"]) == ("held", "new")}
+
+
+@pytest.mark.parametrize("suffix", ["", " 0123456789abcdef"])
+async def test_only_what_was_waiting_is_announced(empty_database_url: str, suffix: str) -> None:
+    database = Database(empty_database_url)
+    now = load_dump(database, "0.1.0")
+    with database.begin_schema_change() as connection:  # The second item with a key had a hash as its suffix.
+        rename = "UPDATE notified_item SET entity_key = entity_key || :suffix WHERE entity_key = 'disclose capacity 1'"
+        assert connection.execute(sa.text(rename), {"suffix": suffix}).rowcount
+    waiting = read_waiting(database)
+    told = {(row["person_id"], row["entity_key"].removesuffix(suffix)) for row in read_rows(database)["notified_item"]}
+    assert waiting & told, "some items have changed since they were announced"
+
+    migrate_database(database, now)
+    async with open_site(empty_database_url, start=now) as site:
+        await site.world.advance(seconds=0)
+
+    assert waiting <= read_waiting(database)
+    assert read_waiting(database) & told == waiting & told
+    assert UNKNOWN_VERSION not in {row["version"] for row in read_rows(database)["notified_item"]}
