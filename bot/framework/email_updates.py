@@ -6,7 +6,7 @@ from datetime import datetime
 
 from bot.addresses import GROUP_ID_LINK_PREFIX, ChannelRef, MessageRef
 from bot.blocks import Block, Button
-from bot.domain.delivery_log import Speed
+from bot.framework.inbox import NotificationPolicy
 from bot.frozen import frozen
 from bot.i18n import LazyText, Link, TextArg
 from bot.ids import ParticipantNumber
@@ -35,7 +35,7 @@ class EmailUpdate:
     """The short id of its web page, such as D-2."""
     poll_short_id: str = ""
     """The short id of the poll whose result it is. The delivery log lists it under that id."""
-    speed: Speed = Speed.DAILY
+    policy: NotificationPolicy
     sender_number: ParticipantNumber | None = None
     """As for an `InboxItem`."""
     voting_period: tuple[datetime, datetime] | None = None

@@ -8,7 +8,6 @@ from typing import Any
 
 from bot.contracts.arguments import join_list
 from bot.contracts.interactions import FieldType, Form, FormField, RequestSource, Suggestion
-from bot.domain.invitations import InviteeTopic
 from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.i18n import Text
 from commands.action_items import selectors
@@ -18,6 +17,7 @@ from commands.action_items.services import due_dates
 from commands.action_items.services.importing import PastedActionItems
 from commands.action_items.views.cards import format_recurrence
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.common.delivery.forecast import warn_of_unreached_members
 from storage.action_items import ActionItem
 from storage.polls.polls import Poll
@@ -68,7 +68,7 @@ def customize_action_item_form(ctx: Context, arguments: Mapping[str, Any], form:
         form = form.remove_fields("each")
     if form.path == AddActionItem.path and (poll := arguments.get("poll")):
         form = _add_follow_up_fields(form, poll)
-    return warn_of_unreached_members(ctx, form.map_fields(customize_field), "who", InviteeTopic.ACTION_ITEM)
+    return warn_of_unreached_members(ctx, form.map_fields(customize_field), "who", policies.ASSIGNMENT)
 
 
 def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:

@@ -7,11 +7,11 @@ from dataclasses import replace
 from typing import Any
 
 from bot.contracts.interactions import FieldType, Form, FormField, RequestSource, Suggestion
-from bot.domain.invitations import InviteeTopic
 from bot.framework.series import SERIES_FIELDS, add_series_subtitle
 from bot.i18n import Text
 from bot.rendering.truncation import truncate_text
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.common.delivery.forecast import warn_of_unreached_members
 from commands.reminders import views
 from commands.reminders.commands import AudienceKeyword
@@ -59,4 +59,4 @@ def _customize_audience_field(ctx: Context, form: Form) -> Form:
         hint = Text("Enter names, a stakeholder group, the role of a rotation, “group” or “me”.")
         return replace(field, field_type=FieldType.TEXT, value=ctx.request.arguments.get("to", field.value), hint=hint)
 
-    return warn_of_unreached_members(ctx, form.map_fields(customize_field), "to", InviteeTopic.REMINDER)
+    return warn_of_unreached_members(ctx, form.map_fields(customize_field), "to", policies.REMINDER)

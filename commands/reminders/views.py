@@ -10,8 +10,6 @@ from functools import partial
 from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Footnote, Heading, ListItem, Paragraph, Part, StatusLine
 from bot.contracts.interactions import ChannelAlert, Reply
 from bot.dates.timezones import get_timezone
-from bot.domain.delivery_log import Speed
-from bot.domain.invitations import InviteeTopic
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
@@ -28,6 +26,7 @@ from bot.i18n import (
 )
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
 from bot.rendering.phrases import join_lines, join_with_overflow_count, with_group_name, with_label
+from commands.common.delivery import policies
 from commands.reminders.commands import (
     CancelReminder,
     CompleteReminder,
@@ -195,7 +194,7 @@ def make_inbox_item(reminder: Reminder, lifetime: timedelta) -> InboxItem:
         due_at=reminder.fired_at,
         expires_at=reminder.fired_at and reminder.fired_at + lifetime,
         public_line=Text("A reminder that you set is due."),
-        speed=Speed.DIGEST,
+        policy=policies.INBOX_ONLY,
         web_link_target=details,
     )
 
@@ -219,9 +218,8 @@ def make_received_inbox_item(reminder: Reminder, group_name: str, now: datetime)
         key=reminder.key,
         group_id=reminder.group_id,
         version=reminder.fired_at.isoformat(),
-        speed=Speed.AT_ONCE,
+        policy=policies.REMINDER,
         sender_number=reminder.author_number,
-        invitee_topic=InviteeTopic.REMINDER,
         public_line=Text("You have a reminder from {name}.", name=reminder.author.name),
         web_link_target=button_for(Text("Details"), ListReminders, reminder.group_id),
     )

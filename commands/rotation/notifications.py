@@ -10,7 +10,6 @@ from functools import partial
 from bot.blocks import Block, Paragraph
 from bot.contracts.interactions import MessageContent
 from bot.domain.delivery_log import Speed
-from bot.domain.invitations import InviteeTopic
 from bot.domain.members import MemberAccess
 from bot.domain.notifications import MemberState
 from bot.framework.calls import button_for
@@ -21,7 +20,7 @@ from bot.i18n import Text, join_and
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import with_group_name
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import forecast, policies
 from commands.rotation.commands import RotationSection, ShowRotation, SyncPlatformRole
 from commands.rotation.domain import confirmation, roster
 from commands.rotation.domain.confirmation import DAY, TurnOfferKind
@@ -106,20 +105,18 @@ def _find_holder_item(ctx: Context, turn: Turn, holder: TurnAssignment) -> Inbox
         if ctx.now >= expires_at:
             return None
         speed = Speed.DIGEST if has_read else Speed.AT_ONCE
-        return replace(_make_start_notice(ctx, turn), expires_at=expires_at, speed=speed, is_informational=True)
+        return replace(
+            _make_start_notice(ctx, turn), expires_at=expires_at, policy=policies.TURN_NOTICE.with_speed(speed)
+        )
     if holder.state == AssigneeStatus.AWAITING_CONFIRMATION:
         speed = Speed.AT_ONCE if turn.former_holder else Speed.DAILY  # A successor is asked for cover.
-        return replace(notices.make_turn_confirmation_inbox_item(turn), speed=speed, needs_deadline_reminder=True)
+        return notices.make_turn_confirmation_inbox_item(turn).with_speed(speed)
     changed_at = None
     if turn.rescheduled_at is not None and turn.rescheduled_at >= holder.changed_at:
         changed_at = turn.rescheduled_at
     elif turn.former_holder is not None and turn.former_holder.state == AssigneeStatus.SWAPPED:
         changed_at = holder.changed_at
-    reminder = replace(
-        notices.make_turn_reminder(turn),
-        speed=Speed.DAILY if changed_at else Speed.DIGEST,
-        needs_deadline_reminder=True,
-    )
+    reminder = notices.make_turn_reminder(turn).with_speed(Speed.DAILY if changed_at else Speed.DIGEST)
     is_soon = ctx.now >= confirmation.get_working_day_before(
         turn.starts_at, 1, ctx.locale.timezone, turn.group.holidays
     )
@@ -206,7 +203,7 @@ def list_role_sync_failure_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                 key=f"badge {rotation.key}",
                 group_id=group.group_id,
                 version=make_version(role.name),
-                is_problem=True,
+                policy=policies.PROBLEM,
                 web_link_target=details,
             )
 
@@ -285,15 +282,13 @@ def make_cover_forecast(ctx: Context, turn: Turn) -> forecast.Forecast:
     else:
         numbers = [member.participant_number for member in memberships.list_coordinators(ctx.tx, turn.group_id)]
     person_ids = notifications.list_person_ids_for_participants(ctx.tx, turn.group_id, numbers)
-    return forecast.make_forecast(
-        ctx, person_ids, Speed.AT_ONCE, deadline=turn.starts_at, has_sender=False, invitee_topic=InviteeTopic.TURN
-    )
+    return forecast.make_forecast(ctx, person_ids, policies.COVER_REQUEST, deadline=turn.starts_at, has_sender=False)
 
 
 def render_holder_warnings(ctx: Context, numbers: Collection[ParticipantNumber]) -> tuple[Block, ...]:
     """Name those of the participants who will not hear that they have gained or lost a turn."""
     person_ids = notifications.list_person_ids_for_participants(ctx.tx, ctx.group.id, numbers)
-    return forecast.render_warnings(ctx, person_ids, invitee_topic=InviteeTopic.TURN)
+    return forecast.render_warnings(ctx, person_ids, policies.TURN_OFFER)
 
 
 def _announce_handover(ctx: Context, turn: Turn) -> None:

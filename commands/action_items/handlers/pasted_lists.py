@@ -6,8 +6,6 @@ from dataclasses import replace
 
 from bot.blocks import ButtonRow, ButtonStyle, StatusLine
 from bot.contracts.interactions import Reply
-from bot.domain.delivery_log import Speed
-from bot.domain.invitations import InviteeTopic
 from bot.errors import CommandError, FormRequired
 from bot.framework import drafts
 from bot.framework.buttons import make_continue_button, make_edit_draft_button
@@ -25,7 +23,7 @@ from commands.action_items.services import importing, lifecycle
 from commands.action_items.services.importing import PastedActionItems
 from commands.action_items.views import cards
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import forecast, policies
 from storage.action_items import ActionItemStatus
 
 router = CommandRouter()
@@ -69,9 +67,7 @@ def import_action_items(ctx: Context, command: ImportActionItems) -> Reply:
     items = [lifecycle.add_item(ctx, line.command) for line in lines]
     person_ids = {member.person_id for line in lines for member in line.command.who or ()}
     deadline = min((item.due_at for item in items if item.due_at), default=None)
-    planned = forecast.make_forecast(
-        ctx, sorted(person_ids), Speed.AT_ONCE, deadline=deadline, invitee_topic=InviteeTopic.ACTION_ITEM
-    )
+    planned = forecast.make_forecast(ctx, sorted(person_ids), policies.ASSIGNMENT, deadline=deadline)
     return Reply.from_parts(
         StatusLine(Text("Added:"), Plural("{n} action item", "{n} action items", n=len(items))),
         join_lines(*map(cards.format_menu_label, items)),

@@ -8,13 +8,13 @@ from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph
 from bot.domain.delivery_log import Speed
-from bot.domain.invitations import InviteeTopic
 from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import DueDate, LazyText, Text, verbatim_text
 from bot.rendering.phrases import ensure_full_stop, join_lines, with_group_name, with_label
 from commands.action_items.commands import EditActionItem, ShowActionItem
 from commands.action_items.views import cards
+from commands.common.delivery import policies
 from storage.action_items import ActionAssignment, ActionItem, InboxAssignment
 from storage.groups.tables import Participant
 
@@ -37,11 +37,9 @@ def make_inbox_item(own: InboxAssignment, now: datetime, group_name: str) -> Inb
             version=str(assignment.assigned_at),
             push_notification_text=with_group_name(group_name, subject),
             due_at=item.due_at,
-            invitee_topic=InviteeTopic.ACTION_ITEM,
+            policy=policies.ASSIGNMENT.with_speed(speed if is_new else Speed.DIGEST),
             public_line=_format_public_line(own, now),
-            speed=speed if is_new else Speed.DIGEST,
             sender_number=assignment.assigner_number or item.creator_number,
-            needs_deadline_reminder=item.due_at is not None,
             web_link_target=replace(cards.make_web_list_item(item, now), text=with_group_name(group_name, status)),
         )
 

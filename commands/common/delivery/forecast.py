@@ -5,29 +5,27 @@ The times come from the planner's rules, so a confirmation promises what the del
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import field, replace
 from datetime import datetime
-from functools import cache
+from functools import cache, partial
 from typing import Final
 
 from bot.blocks import Block, Paragraph
 from bot.contracts.interactions import Form, FormField
-from bot.domain.delivery_log import IMMEDIATE_REASONS, UNDO_DELAY, DeliveryReason, Speed, get_send_time
+from bot.domain.delivery_log import UNDO_DELAY, Speed
 from bot.domain.invitations import InviteeTopic
 from bot.domain.notifications import DAY
+from bot.framework.inbox import NotificationPolicy
 from bot.frozen import frozen
 from bot.i18n import LazyText, Plural, ShortDateTime, ShortDay, Text, TextArg
 from bot.ids import ParticipantNumber, PersonId
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
 from bot.rendering.phrases import join_lines, join_with_overflow_count, mark_essential
 from commands.common.context import Context
-from commands.common.delivery import invitees, mentions
-from commands.common.delivery.planner import apply_delays, get_schedule
+from commands.common.delivery import invitees, mentions, policies, timing
 from storage.account import delivery_log, notifications, reach
 from storage.account.delivery_log import Notification
-from storage.account.notifications import NotificationSettings
-from storage.account.reach import MentionRoute
 from storage.members import memberships
 
 MAX_RECIPIENTS: Final = delivery_log.NOTIFICATION_PLANNING_BATCH_SIZE
@@ -144,63 +142,14 @@ class Forecast:
         return join_with_overflow_count([self.names[person_id] for person_id in sorted(person_ids)], MAX_LISTED_NAMES)
 
 
-@frozen(kw_only=True)
-class _Timing:
-    """What decides when an item is sent, apart from its recipient. `make_forecast` describes the fields."""
-
-    ctx: Context
-    speed: Speed
-    start: datetime
-    deadline: datetime | None
-    ignores_holiday: bool
-    has_sender: bool
-    list_immediate: Callable[[], list[Notification]]
-    """Lists the recent immediate notifications of all recipients. Most forecasts need not load them."""
-
-    def predict(
-        self,
-        settings: NotificationSettings,
-        absences: Sequence[tuple[datetime, datetime]],
-        route: MentionRoute | None,
-        invitee: invitees.EmailProspect | None,
-    ) -> tuple[datetime, datetime | None]:
-        """Return when a person will be notified, and the end of the absence that delays it, if any."""
-        schedule = get_schedule(settings, route, () if self.ignores_holiday else self.ctx.group.holidays)
-        speed = invitees.limit_speed(self.speed) if invitee else self.speed
-        sender_id = self.ctx.person.id if self.has_sender else None
-        away_until: datetime | None = None
-        while True:  # The planner, too, plans again when an absence ends.
-            start = away_until or self.start
-            send_at, reason = get_send_time(schedule, speed, start, self._find_deadline(start))
-            recent = self.list_immediate() if reason in IMMEDIATE_REASONS else []
-            others = [entry for entry in recent if entry.person_id == settings.person_id]
-            if invitee:
-                send_at = invitees.apply_daily_limit(schedule, send_at, invitee.last_email_at)
-            send_at, reason = apply_delays(
-                schedule, (send_at, reason), absences, others, sender_id, is_confidential=False
-            )
-            if reason is not DeliveryReason.AWAY:
-                return send_at, away_until
-            away_until = send_at
-
-    def is_too_late(self, send_at: datetime) -> bool:
-        """Return whether the deadline passes while a notification waits."""
-        return self.deadline is not None and self.start < self.deadline <= send_at
-
-    def _find_deadline(self, after: datetime) -> datetime | None:
-        return self.deadline if self.deadline is not None and self.deadline > after else None
-
-
 def make_forecast(
     ctx: Context,
     person_ids: Iterable[PersonId],
-    speed: Speed,
+    policy: NotificationPolicy,
     *,
     deadline: datetime | None = None,
     start: datetime | None = None,
-    ignores_holiday: bool = False,
     has_sender: bool = True,
-    invitee_topic: InviteeTopic | None = None,
     is_repeat: bool = False,
 ) -> Forecast:
     """Work out when people will hear of an item that the caller causes in the current group.
@@ -208,17 +157,15 @@ def make_forecast(
     Args:
         ctx: The sender's context.
         person_ids: The recipients. The caller is left out.
-        speed: The item's speed.
+        policy: The item's policy.
         deadline: When the item is due, if ever.
         start: When it enters their inboxes. None means now.
-        ignores_holiday: As for an `InboxItem`.
         has_sender: False if the item has no `sender_number`, and so shares a limit with all others that have none.
-        invitee_topic: As for an `InboxItem`.
         is_repeat: Whether it is a reminder or an edit, which counts as no new poll for invitees.
     """
     ids = set(person_ids).difference([ctx.person.id])
     forecast = Forecast(ctx.now, len(ids))
-    has_new_poll = invitee_topic is InviteeTopic.BINDING_POLL and not is_repeat
+    has_new_poll = policy.invitee_topic is InviteeTopic.BINDING_POLL and not is_repeat
     is_large = len(ids) > MAX_RECIPIENTS
     if is_large:
         # A post names the lowest ids, so whoever is left over among these is left over among all.
@@ -229,15 +176,13 @@ def make_forecast(
         forecast = replace(forecast, unchecked_count=len(in_doubt) - len(ids))
     if not ids:
         return forecast
-    timing = _Timing(
-        ctx=ctx,
-        speed=speed,
-        start=start or ctx.now,
-        deadline=deadline,
-        ignores_holiday=ignores_holiday,
-        has_sender=has_sender,
-        list_immediate=cache(lambda: delivery_log.list_immediate_notifications(ctx.tx, ids, ctx.now - DAY)),
-    )
+    start = start or ctx.now
+    load_immediate = cache(lambda: delivery_log.list_immediate_notifications(ctx.tx, ids, ctx.now - DAY))
+
+    def list_immediate(person_id: PersonId) -> list[Notification]:
+        own = (entry for entry in load_immediate() if entry.person_id == person_id)
+        return timing.select_by_sender(own, ctx.person.id if has_sender else None, policy)
+
     rows = notifications.list_settings_with_absences(ctx.tx, ctx.group.id, ids, ctx.now)
     recipients = [settings for settings, _ in rows]
     mention_routes = mentions.get_usable_routes(ctx, recipients)
@@ -250,16 +195,18 @@ def make_forecast(
         is_reached = (
             invitee.can_be_emailed if invitee else settings.is_reachable(ctx.now) or person_id in mention_routes
         )
-        if invitee and invitee_topic is None:
+        if invitee and policy.invitee_topic is None:
             forecast.unaccepted.append(person_id)
             continue
         if not is_reached:
             forecast.unreached.append(person_id)
             continue
-        send_at, away_until = timing.predict(settings, absences, mention_routes.get(person_id), invitee)
+        schedule = timing.get_schedule(settings, mention_routes.get(person_id), ctx.group.holidays, policy)
+        recipient = timing.Recipient(schedule, absences, partial(list_immediate, person_id))
+        send_at, away_until = _predict_time(recipient, invitee, policy.speed, start, deadline)
         if away_until is not None:
             forecast.away[person_id] = away_until
-        if timing.is_too_late(send_at):
+        if deadline is not None and start < deadline <= send_at:
             forecast.too_late.append(person_id)
         elif away_until is None or len(ids) == 1:  # One absence must not set the time for all.
             forecast.times[person_id] = send_at
@@ -267,38 +214,42 @@ def make_forecast(
 
 
 def make_participant_forecast(
-    ctx: Context,
-    numbers: Iterable[ParticipantNumber],
-    *,
-    deadline: datetime | None = None,
-    ignores_holiday: bool = False,
-    invitee_topic: InviteeTopic | None = None,
+    ctx: Context, numbers: Iterable[ParticipantNumber], policy: NotificationPolicy, *, deadline: datetime | None
 ) -> Forecast:
-    """Work out when some participants will hear of an item that is sent at once. See `make_forecast`."""
+    """Work out when some participants will hear of an item. See `make_forecast`."""
     ids = notifications.list_person_ids_for_participants(ctx.tx, ctx.group.id, numbers)
-    return make_forecast(
-        ctx, ids, Speed.AT_ONCE, deadline=deadline, ignores_holiday=ignores_holiday, invitee_topic=invitee_topic
-    )
+    return make_forecast(ctx, ids, policy, deadline=deadline)
 
 
 def render_warnings(
-    ctx: Context,
-    person_ids: Iterable[PersonId],
-    *,
-    invitee_topic: InviteeTopic | None = None,
+    ctx: Context, person_ids: Iterable[PersonId], policy: NotificationPolicy = policies.NOTICE
 ) -> tuple[Block, ...]:
-    """Name those who will miss a daily item, in a reply that promises no time. See `make_forecast`."""
-    return make_forecast(ctx, person_ids, Speed.DAILY, invitee_topic=invitee_topic).render_warnings()
+    """Name those who will miss an item, in a reply that promises no time. See `make_forecast`."""
+    return make_forecast(ctx, person_ids, policy).render_warnings()
 
 
-def warn_of_unreached_members(ctx: Context, form: Form, field_name: str, invitee_topic: InviteeTopic) -> Form:
+def _predict_time(
+    recipient: timing.Recipient,
+    invitee: invitees.EmailProspect | None,
+    speed: Speed,
+    start: datetime,
+    deadline: datetime | None,
+) -> tuple[datetime, datetime | None]:
+    if invitee is None:
+        return timing.predict_announcement_time(recipient, speed, start, deadline, None)
+    return timing.predict_announcement_time(
+        recipient, invitees.limit_speed(speed), start, deadline, invitee.last_email_at
+    )
+
+
+def warn_of_unreached_members(ctx: Context, form: Form, field_name: str, policy: NotificationPolicy) -> Form:
     """Name the members who cannot be reached, below the field in which the sender chooses recipients."""
     if ctx.membership_or_none is None or all(other.name != field_name for other in form.fields):
         return form
     person_ids = memberships.list_active_person_ids(ctx.tx, ctx.group.id, limit=MAX_RECIPIENTS + 2)
     if len(person_ids) > MAX_RECIPIENTS + 1:
         return form  # The confirmation warns about those who were chosen.
-    planned = make_forecast(ctx, person_ids, Speed.DAILY, invitee_topic=invitee_topic)
+    planned = make_forecast(ctx, person_ids, policy.with_speed(Speed.DAILY))
     warnings = replace(planned, away={}).format_warnings()
 
     def add_hint(other: FormField) -> FormField:

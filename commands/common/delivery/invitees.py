@@ -16,13 +16,13 @@ from bot.addresses import ChannelRef, to_canonical_mailbox
 from bot.domain.delivery_log import DeliveryReason, NotificationKind, Speed
 from bot.domain.invitations import MIN_ACCEPTANCES_FOR_TRUST
 from bot.domain.members import InvitationStatus
-from bot.domain.notifications import NotificationSchedule
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
 from bot.ids import PersonId
 from bot.ports.store import EmailQuota
 from bot.ports.web import WebServices
 from commands.common.context import Context
+from commands.common.delivery import timing
 from storage.account import delivery_log, linking, reach
 from storage.account.delivery_log import Notification
 from storage.account.notifications import NotificationSettings
@@ -64,13 +64,6 @@ def limit_speed(speed: Speed) -> Speed:
     return Speed.DAILY if speed is Speed.AT_ONCE else speed
 
 
-def apply_daily_limit(schedule: NotificationSchedule, send_at: datetime, last_email_at: datetime | None) -> datetime:
-    """Return `send_at`, or the first daily message after the day of the last email if that is later."""
-    while last_email_at is not None and schedule.get_local_date(send_at) <= schedule.get_local_date(last_email_at):
-        send_at = schedule.get_next_send_time(send_at)
-    return send_at
-
-
 @frozen(kw_only=True)
 class Invitee:
     """A person's open invitations, and what their mailbox has been sent."""
@@ -94,14 +87,14 @@ class Invitee:
     def select_items(self, pending: Mapping[str, InboxItem]) -> dict[str, InboxItem]:
         """Return the pending items that invitees receive."""
         return {
-            key: replace(item, speed=limit_speed(item.speed))
+            key: item.with_speed(limit_speed(item.policy.speed))
             for key, item in pending.items()
-            if item.group_id in self.members and item.invitee_topic is not None
+            if item.group_id in self.members and item.policy.invitee_topic is not None
         }
 
     def get_send_time(self, earliest: datetime) -> datetime:
         """Return when the mailbox can get an email, from a given time on."""
-        return apply_daily_limit(self.settings.schedule, earliest, self.last_email_at)
+        return timing.apply_daily_limit(self.settings.schedule, earliest, self.last_email_at)
 
     def postpone(self, notification: Notification) -> Notification:
         """Return a notification with a time at which the mailbox can get another email."""

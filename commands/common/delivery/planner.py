@@ -1,10 +1,10 @@
 """The notification planner, which decides whether each notification is sent now, held or dropped.
 
-Features only list what is pending for a person (`InboxItem`) and its `Speed`, so nothing has to be cancelled
+Features only list what is pending for a person (`InboxItem`) and its policy, so nothing has to be cancelled
 when a vote is cast. Each run of `plan_notifications` is idempotent, and:
 
 1. finds the announcement, reminder or overdue notice that each item needs next;
-2. computes its time with the rules in `bot.domain.delivery_log`;
+2. computes its time with the rules in `timing`;
 3. holds it during an absence, or if its sender has reached their limit;
 4. sends what is due, stores the rest as held, and schedules a job for the earliest.
 
@@ -15,11 +15,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import UTC, datetime
 from functools import cache, cached_property, partial
 from typing import Final
 
-from bot.dates.series import Breaks
 from bot.domain import delivery_log as rules
 from bot.domain.delivery_log import (
     IMMEDIATE_REASONS,
@@ -30,14 +29,14 @@ from bot.domain.delivery_log import (
     Speed,
 )
 from bot.domain.invitations import InviteeTopic
-from bot.domain.notifications import DAY, NotificationSchedule, make_default_schedule
+from bot.domain.notifications import DAY, NotificationSchedule
 from bot.framework.email_updates import EmailUpdate
 from bot.framework.inbox import DueDigest, InboxItem
 from bot.frozen import frozen
 from bot.ids import PersonId
 from bot.ports.queues import QueuePriority
 from commands.common.context import Context
-from commands.common.delivery import invitees, mentions
+from commands.common.delivery import invitees, mentions, timing
 from commands.common.delivery.invitees import Invitee
 from storage.account import delivery_log, notifications
 from storage.account.delivery_log import Notification
@@ -104,7 +103,7 @@ def plan_notifications(
         pending = {
             key: item
             for key, item in pending.items()
-            if item.group_id not in invitee.members or (item.is_confidential and key not in items)
+            if item.group_id not in invitee.members or (item.policy.is_confidential and key not in items)
         }
         updates = [update for update in updates if update.group_id not in invitee.members]
     unreachable_reason = settings.find_unreachable_reason(ctx.now)
@@ -136,54 +135,6 @@ def _adopt_current_versions(
             key = next((other for other in pending if pending[other].key == stem and other not in taken), key)
             taken.add(key)
         notifications.set_key_and_version(ctx.tx, item, key, versions.get(key, "obsolete"))
-
-
-def get_schedule(settings: NotificationSettings, route: MentionRoute | None, holidays: Breaks) -> NotificationSchedule:
-    """Return when a person hears from a group. Mentions follow the group's hour, so that they share a post."""
-    schedule = settings.schedule
-    if route is not None:
-        shared = make_default_schedule(route.timezone)
-        schedule = (
-            replace(schedule, timezone=shared.timezone, hour=shared.hour) if settings.has_chosen_frequency else shared
-        )
-    return replace(schedule, holidays=holidays)
-
-
-def apply_delays(
-    schedule: NotificationSchedule,
-    time: SendTimeWithReason,
-    absences: Iterable[tuple[datetime, datetime]],
-    others: Iterable[Notification],
-    sender_id: PersonId | None,
-    *,
-    is_confidential: bool,
-) -> SendTimeWithReason:
-    """Postpone a time for an absence, or for the sender's limit. The planner and the forecast both decide by this.
-
-    Args:
-        schedule: The recipient's schedule.
-        time: When the item would be sent.
-        absences: The start and end of each of the recipient's absences, earliest first.
-        others: The recipient's other immediate notifications, planned or sent.
-        sender_id: As for a `Notification`.
-        is_confidential: Such items have a limit of their own, because their sender could notice whose was used up.
-    """
-    send_at, reason = time
-    # Held notifications with the same time will share a message.
-    messages = {
-        entry.send_at if entry.state is DeliveryState.HELD else entry.message_subject
-        for entry in others
-        if (entry.sender_id, entry.is_confidential) == (sender_id, is_confidential)
-        and schedule.get_local_date(entry.send_at) == schedule.get_local_date(send_at)
-    }
-    limited_at = send_at
-    if reason in IMMEDIATE_REASONS and len(messages - {send_at}) >= rules.MAX_IMMEDIATE_MESSAGES:
-        limited_at = schedule.get_next_send_time(send_at)
-        reason = DeliveryReason.SENDER_LIMIT
-    for starts_at, ends_at in absences:
-        if starts_at <= send_at < ends_at or starts_at <= limited_at < ends_at:
-            return ends_at, DeliveryReason.AWAY
-    return limited_at, reason
 
 
 class _Planner:
@@ -243,8 +194,8 @@ class _Planner:
             )
             if isinstance(subject, EmailUpdate):
                 plans.append(_Plan(notification, failed.version))
-            elif subject.needs_deadline_reminder or notification.kind is not NotificationKind.REMINDER:
-                notification = replace(notification, is_confidential=subject.is_confidential)
+            elif subject.policy.needs_deadline_reminder or notification.kind is not NotificationKind.REMINDER:
+                notification = replace(notification, is_confidential=subject.policy.is_confidential)
                 plans.append(_Plan(notification, subject.version))
         return plans
 
@@ -252,8 +203,10 @@ class _Planner:
         """Plan the announcement, reminder or overdue notice that a pending item needs next."""
         if item.digest is not None:
             return self._plan_digest(key, item, item.digest, after)
-        schedule = self._get_schedule(item.group_id, ignores_holiday=item.ignores_holiday)
         previous = self.notified.get(key)
+        requester_id = previous.requester_id if previous else None
+        recipient = self._make_recipient(key, item, requester_id)
+        schedule = recipient.schedule
         notified_at = previous.notified_at if previous else None
         deadline = self._find_earliest(item.due_at, item.expires_at)
         speed = self._get_speed(key, item)
@@ -262,8 +215,8 @@ class _Planner:
             kind = NotificationKind.NEW
             # Nobody should turn up at a meeting's former time.
             former = previous.deadline if previous and item.calendar_event else None
-            time = self._get_announcement_time(item, schedule, speed, after, self._find_earliest(deadline, former))
-        elif deadline is not None and item.needs_deadline_reminder:
+            time = self._get_announcement_time(item, recipient, speed, after, self._find_earliest(deadline, former))
+        elif deadline is not None and item.policy.needs_deadline_reminder:
             kind = NotificationKind.REMINDER
             time = rules.find_reminder_time(schedule, after, deadline, notified_at)
         elif deadline is None and item.due_at is not None and item.expires_at is None:
@@ -273,12 +226,12 @@ class _Planner:
             return None
         if time is None:
             return None
-        send_at, reason = time
-        if kind is NotificationKind.REMINDER and reason in IMMEDIATE_REASONS and self._is_own(item):
+        if kind is NotificationKind.REMINDER and time[1] in IMMEDIATE_REASONS and self._is_own(item):
             return None  # They have only just set the deadline.
+        send_at, reason = time if kind is NotificationKind.NEW else timing.apply_delays(recipient, time)
         notification = Notification(
             person_id=self.settings.person_id,
-            sender_id=previous.requester_id if previous else None,
+            sender_id=requester_id,
             group_id=item.group_id,
             kind=kind,
             entity_key=key,
@@ -286,9 +239,9 @@ class _Planner:
             send_at=send_at,
             deadline=deadline,
             reason=reason,
-            is_confidential=item.is_confidential,
+            is_confidential=item.policy.is_confidential,
         )
-        return _Plan(self._apply_delays(notification, item, schedule), item.version)
+        return _Plan(self._reconcile_with_held(notification, item, recipient.schedule), item.version)
 
     def _plan_digest(self, key: str, item: InboxItem, digest: DueDigest, after: datetime) -> _Plan | None:
         """Plan a digest for its own time. A member's weekly one waits for their daily message if it is late."""
@@ -296,10 +249,10 @@ class _Planner:
             return _Plan(self.held[key], item.version) if key in self.held else None
         if key in self.notified:
             return None
-        schedule = self._get_schedule(item.group_id, ignores_holiday=True)
-        time: SendTimeWithReason = digest.issued_at, DeliveryReason.SCHEDULED
+        recipient = self._make_recipient(key, item)
+        time = timing.apply_delays(recipient, (digest.issued_at, DeliveryReason.SCHEDULED))
         if self.now - digest.issued_at > rules.MIN_DELAY_LOGGED_AS_LATE:
-            time = rules.get_send_time(schedule, Speed.DAILY, after)
+            time = timing.get_announcement_time(recipient, Speed.DAILY, after, None)
         notification = Notification(
             person_id=self.settings.person_id,
             group_id=item.group_id,
@@ -308,7 +261,7 @@ class _Planner:
             send_at=time[0],
             reason=time[1],
         )
-        return _Plan(self._apply_delays(notification, item, schedule), item.version)
+        return _Plan(self._reconcile_with_held(notification, item, recipient.schedule), item.version)
 
     def _advance_to_digest(self, plans: list[_Plan]) -> list[_Plan]:
         """Make today's daily message due if a digest is, so that it does not repeat the digest a little later."""
@@ -325,12 +278,12 @@ class _Planner:
         return [advance(plan) for plan in plans]
 
     def _plan_update(self, update: EmailUpdate, after: datetime) -> _Plan | None:
-        """Plan a result or minutes. They are news for too short a time to wait for a holiday."""
-        schedule = self._get_schedule(update.group_id, ignores_holiday=True)
+        """Plan a result or minutes."""
+        recipient = self._make_recipient(update.deduplication_key, update)
         speed = self._get_speed(update.deduplication_key, update)
         if speed is Speed.DIGEST:
             return None
-        send_at, reason = self._get_announcement_time(update, schedule, speed, after, deadline=None)
+        send_at, reason = self._get_announcement_time(update, recipient, speed, after, deadline=None)
         notification = Notification(
             person_id=self.settings.person_id,
             group_id=update.group_id,
@@ -340,65 +293,69 @@ class _Planner:
             send_at=send_at,
             reason=reason,
         )
-        return _Plan(self._apply_delays(notification, update, schedule), update.version)
+        return _Plan(self._reconcile_with_held(notification, update, recipient.schedule), update.version)
 
     def _get_announcement_time(
         self,
         item: InboxItem | EmailUpdate,
-        schedule: NotificationSchedule,
+        recipient: timing.Recipient,
         speed: Speed,
         after: datetime,
         deadline: datetime | None,
     ) -> SendTimeWithReason:
         """Return when news is sent. That of a short poll does not wait for the daily message."""
-        if item.voting_period and rules.is_too_short_to_wait(schedule, *item.voting_period):
-            return self.now, DeliveryReason.DEADLINE_NEAR
-        return rules.get_send_time(schedule, speed, after, deadline)
+        if item.voting_period and rules.is_too_short_to_wait(recipient.schedule, *item.voting_period):
+            return timing.apply_delays(recipient, (self.now, DeliveryReason.DEADLINE_NEAR))
+        return timing.get_announcement_time(recipient, speed, after, deadline)
 
     def _get_speed(self, key: str, item: InboxItem | EmailUpdate) -> Speed:
         """Return how soon an item must be announced. `DIGEST` means that it need not be."""
         previous = self.notified.get(key)
         if previous is not None and previous.is_repeat_requested:
-            return Speed.AT_ONCE if previous.requester_id or item.speed is Speed.AT_ONCE else Speed.DAILY
+            return Speed.AT_ONCE if previous.requester_id or item.policy.speed is Speed.AT_ONCE else Speed.DAILY
         if self._is_own(item) or (previous is not None and previous.version == item.version):
             return Speed.DIGEST
-        return Speed.DAILY if item.speed is Speed.DIGEST and key in self.owed else item.speed
+        return Speed.DAILY if item.policy.speed is Speed.DIGEST and key in self.owed else item.policy.speed
 
-    def _get_schedule(self, group_id: int | None, *, ignores_holiday: bool) -> NotificationSchedule:
-        if group_id not in self.groups:
-            return self.settings.schedule
-        holidays = () if ignores_holiday else self.groups[group_id].holidays
-        return get_schedule(self.settings, self.mention_routes.get(group_id), holidays)
+    def _make_recipient(
+        self, key: str, item: InboxItem | EmailUpdate, requester_id: PersonId | None = None
+    ) -> timing.Recipient:
+        def list_immediate() -> list[Notification]:
+            others = (entry for entry in self._immediate if entry != self.held.get(key))
+            return timing.select_by_sender(others, requester_id or self._find_sender_id(item), item.policy)
 
-    def _apply_delays(
+        schedule = self.settings.schedule
+        if item.group_id in self.groups:
+            route = self.mention_routes.get(item.group_id)
+            schedule = timing.get_schedule(self.settings, route, self.groups[item.group_id].holidays, item.policy)
+        back_at = self._find_absence_end(item.group_id)
+        absences = [(datetime.min.replace(tzinfo=UTC), back_at)] if back_at else []
+        return timing.Recipient(schedule, absences, list_immediate)
+
+    def _find_sender_id(self, item: InboxItem | EmailUpdate) -> PersonId | None:
+        if item.group_id is None or item.sender_number is None:
+            return None
+        return self.find_person_id(item.group_id, item.sender_number)
+
+    def _reconcile_with_held(
         self, notification: Notification, item: InboxItem | EmailUpdate, schedule: NotificationSchedule
     ) -> Notification:
-        """Adjust a notification for an absence, for what an earlier run planned, and for its sender's limit."""
+        """Adjust a notification for what an earlier run planned, and name the sender of an urgent one."""
+        if notification.reason is DeliveryReason.AWAY:
+            return notification
+        is_urgent = notification.reason in (*IMMEDIATE_REASONS, DeliveryReason.SENDER_LIMIT)
+        if is_urgent:
+            notification = replace(notification, sender_id=notification.sender_id or self._find_sender_id(item))
         held = self.held.get(notification.entity_key)
-        sender_id = notification.sender_id
-        others = []
-        if notification.reason in IMMEDIATE_REASONS:
-            if sender_id is None and item.group_id is not None and item.sender_number is not None:
-                sender_id = self.find_person_id(item.group_id, item.sender_number)
-            if sender_id is not None or item.speed is Speed.AT_ONCE:  # Otherwise nobody has caused it.
-                others = [entry for entry in self._immediate if entry != held]
-        back_at = self._find_absence_end(item.group_id)
-        absences = [(notification.send_at, back_at)] if back_at else []
-        time = notification.send_at, notification.reason
-        send_at, reason = apply_delays(
-            schedule, time, absences, others, sender_id, is_confidential=notification.is_confidential
-        )
-        if reason is DeliveryReason.AWAY:
-            return replace(notification, send_at=send_at, reason=reason)
         if held is not None and held.kind is notification.kind:
             is_late = held.reason is DeliveryReason.DOWNTIME or self._was_missed(held)
-            if is_late and notification.reason not in IMMEDIATE_REASONS:
+            if is_late and not is_urgent:
                 morning = schedule.as_daily().get_next_send_time(self.now) if self._was_missed(held) else held.send_at
                 return replace(notification, send_at=morning, reason=DeliveryReason.DOWNTIME)
             if not is_late and held.reason in IMMEDIATE_REASONS and held.send_at <= notification.send_at:
                 # Otherwise every run would begin the time for Undo again.
                 return replace(notification, send_at=held.send_at, reason=held.reason, sender_id=held.sender_id)
-        return replace(notification, send_at=send_at, reason=reason, sender_id=sender_id)
+        return notification
 
     @cached_property
     def _immediate(self) -> list[Notification]:
@@ -495,9 +452,11 @@ def _queue_invitee_email(
         own = {plan.notification.entity_key: plan for plan in of_group[:MAX_ITEMS_PER_MESSAGE]}
         if not own and group_id not in invitee.queued_group_ids:
             continue
-        has_new_poll = any(items[key].invitee_topic is InviteeTopic.BINDING_POLL for key in own.keys() - announced)
+        has_new_poll = any(
+            items[key].policy.invitee_topic is InviteeTopic.BINDING_POLL for key in own.keys() - announced
+        )
         has_new_poll |= any(
-            items[key].is_last_call and planner.notified[key].deadline != items[key].due_at
+            items[key].policy.is_last_call and planner.notified[key].deadline != items[key].due_at
             for key in own.keys() & announced
         )
         try:

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from bot.domain.members import GroupStatus
 from bot.framework.calls import button_for
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, Rank
 from bot.framework.permissions import make_button_filter
 from bot.framework.resources import Mutation, Query, make_action
 from bot.i18n import Text, TimezoneCity
@@ -90,7 +90,7 @@ def _to_schema(ctx: Context, item: InboxItem, addresses: Mapping[int | None, str
         group_address=addresses.get(item.group_id),
         due_at=item.due_at,
         is_overdue=item.expires_at is None and item.due_at is not None and item.due_at < ctx.now,
-        is_problem=item.is_problem,
+        is_problem=item.policy.rank is Rank.PROBLEM,
         view=make_action(entry.title_link_button, ctx.localize) if entry.title_link_button else None,
         actions=[make_action(button, ctx.localize) for button in entry.buttons if not button.link_target],
     )

@@ -11,7 +11,6 @@ from bot.addresses import ChannelRef
 from bot.blocks import Button, Paragraph
 from bot.contracts.interactions import MessageContent, OptionalPermission, UserLocale
 from bot.dates.series import Breaks, DayRange
-from bot.domain.delivery_log import Speed
 from bot.domain.members import GroupProfile
 from bot.framework.calls import button_for, unparsed
 from bot.framework.context import MessageContext
@@ -20,6 +19,7 @@ from bot.framework.inbox import ONLY_VERSION, InboxItem, make_version
 from bot.i18n import Bold, Code, Text, verbatim_text
 from bot.rendering.phrases import join_lines
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.community.groups import selectors
 from commands.community.groups.commands import ChannelChangeChoice, ManageChannels, ResendFailedMessages, ShowManageMenu
 from commands.community.groups.views import configuration, overview
@@ -164,7 +164,7 @@ def list_delivery_failure_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                 key="remove" if is_removable else key,
                 group_id=group.group_id,
                 version=make_version(str(channel), failure, is_dead_letter),
-                is_problem=True,
+                policy=policies.PROBLEM,
                 web_link_target=button_for(Text("Manage group"), ShowManageMenu, group.group_id),
             )
 
@@ -190,7 +190,7 @@ def list_missing_permission_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             key="missing permissions",
             group_id=None,
             version=ONLY_VERSION,
-            speed=Speed.DIGEST,
+            policy=policies.INBOX_ONLY,
             web_link_target=None,
         )
 
@@ -205,8 +205,7 @@ def list_platform_outage_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             key=f"outage {outage.platform_display_name}",
             group_id=None,
             version=ONLY_VERSION,
-            is_problem=True,
-            speed=Speed.DIGEST,
+            policy=policies.INBOX_ONLY_PROBLEM,
             web_link_target=None,
         )
 

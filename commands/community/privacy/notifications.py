@@ -8,7 +8,6 @@ from typing import Final
 
 from bot.blocks import ButtonRow, ButtonStyle, Paragraph
 from bot.contracts.interactions import MessageContent
-from bot.domain.delivery_log import Speed
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
 from bot.framework.inbox import ONLY_VERSION, InboxItem
@@ -16,6 +15,7 @@ from bot.i18n import LazyText, Plural, Text
 from bot.ids import PersonId
 from bot.rendering.phrases import join_lines, join_with_overflow_count
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.community.privacy import domain
 from commands.community.privacy.commands import PostponeAutomaticErasure, ShowPrivacySummary
 from storage.account import notifications
@@ -59,7 +59,7 @@ def list_unwarned_erasure_notices(ctx: Context) -> Iterable[InboxItem]:
             key=key,
             group_id=group_id,
             version=key,
-            is_informational=True,
+            policy=policies.NOTICE,
             push_notification_text=Text("Former members’ names will be erased"),
             web_link_target=None,
         )
@@ -116,6 +116,6 @@ def list_erasure_warnings(ctx: Context) -> Iterable[InboxItem]:
             key="privacy keep",
             group_id=None,
             version=ONLY_VERSION,
-            speed=Speed.DIGEST,  # The warning has a message of its own, whose delivery starts the countdown.
+            policy=policies.INBOX_ONLY,  # The warning has a message of its own, whose delivery starts the countdown.
             web_link_target=button_for(Text("Details"), ShowPrivacySummary),
         )

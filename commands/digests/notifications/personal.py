@@ -21,6 +21,7 @@ from bot.framework.summaries import SummaryContext
 from bot.i18n import Text
 from bot.rendering.phrases import with_group_name
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.digests import domain, views
 from commands.digests.commands import ShowDigest
 from commands.digests.domain import WEEK, DigestContent
@@ -106,7 +107,7 @@ def _make_item(ctx: Context, group_id: int, key: str, digest: DueDigest) -> Inbo
         group_id=group_id,
         version=ONLY_VERSION,
         public_line=text,
-        is_informational=True,
+        policy=policies.REPORT,
         digest=digest,
         web_link_target=button,
     )

@@ -82,7 +82,7 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                 if objection.state == ObjectionStatus.ANSWERED
                 else cards.render_overruled_notice(objection)
             )
-            yield replace(item, is_confidential=True)
+            yield replace(item, policy=replace(item.policy, is_confidential=True))
     yield from map(
         cards.render_overruled_notice,
         objections.list_by_author(tx, person_id, ObjectionStatus.OVERRULED, ctx.inbox_limit),

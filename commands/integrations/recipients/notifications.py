@@ -6,12 +6,12 @@ from collections.abc import Iterator
 from functools import partial
 
 from bot.blocks import Button
-from bot.domain.delivery_log import Speed
 from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import with_group_name
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.community.groups.commands import ManageChannels
 from commands.integrations.recipients import selectors
 from commands.integrations.recipients.commands import ListRecipients, ResumeRecipient
@@ -74,7 +74,6 @@ def list_inbox_items(ctx: Context) -> Iterator[InboxItem]:
                 key=selectors.make_recipient_button_id(recipient),
                 group_id=group.id,
                 version=make_version(group.id, recipient.owner_number),
-                is_problem=True,
-                speed=Speed.AT_ONCE,
+                policy=policies.URGENT_PROBLEM,
                 web_link_target=details,
             )

@@ -16,7 +16,6 @@ from bot.addresses import ChannelRef
 from bot.blocks import Paragraph
 from bot.contracts.interactions import MessageContent, Request, RequestSource, SystemActor
 from bot.contracts.webhooks import WebhookRequest
-from bot.domain.delivery_log import Speed
 from bot.domain.members import GroupProfile, PersonProfile
 from bot.domain.schemas import Schema, WebhookEvent, WebhookGroup
 from bot.framework import hooks
@@ -30,6 +29,7 @@ from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import with_group_name, with_label
 from bot.system import generate_key
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.integrations.webhooks import views
 from commands.integrations.webhooks.commands import ListWebhooks, RemoveWebhook, ResendEvents
 from storage.groups import groups
@@ -181,7 +181,6 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                     key=webhook.key,
                     group_id=group.group_id,
                     version=make_version(backlog.undelivered_count, backlog.failure),
-                    is_problem=True,
-                    speed=Speed.AT_ONCE,
+                    policy=policies.URGENT_PROBLEM,
                     web_link_target=details,
                 )

@@ -6,14 +6,13 @@ from functools import partial
 
 from bot.blocks import Paragraph
 from bot.contracts.interactions import Reply
-from bot.domain.delivery_log import Speed
 from bot.errors import FormRequired
 from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import forecast, policies
 from commands.optional.elections import forms, permissions, selectors, views
 from commands.optional.elections.commands import OpenElection, WithdrawCandidacy
 from commands.optional.elections.services import candidacy, new_election, vacancies
@@ -33,9 +32,7 @@ def open_election(ctx: Context, command: OpenElection) -> Reply:
     ):  # Looking for those who are not reached would hold up other commands.
         planned = forecast.Forecast(ctx.now, len(opened.invited))
     else:
-        planned = forecast.make_forecast(
-            ctx, opened.invited, Speed.DAILY, deadline=opened.poll.closes_at, ignores_holiday=True
-        )
+        planned = forecast.make_forecast(ctx, opened.invited, policies.CALL_TO_STAND, deadline=opened.poll.closes_at)
     return views.render_election_opened(opened.poll, opened.election, opened.outgoing).followed_by(*planned.render())
 
 
@@ -55,7 +52,7 @@ def stand_nominate_or_accept_seat(ctx: Context, command: NominateCandidate) -> R
             "{name} has been nominated and will be listed as a candidate if they accept.", name=member.name
         )
         notified = forecast.make_participant_forecast(
-            ctx, [member.participant_number], deadline=poll.closes_at, ignores_holiday=True
+            ctx, [member.participant_number], policies.CANDIDACY, deadline=poll.closes_at
         )
         return Reply((Paragraph(confirmation), *notified.render()))
     if offer := selectors.find_own_seat_offer(ctx, poll):

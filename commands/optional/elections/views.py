@@ -9,7 +9,6 @@ from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, StatusLine
 from bot.contracts.interactions import Reply
-from bot.domain.delivery_log import Speed
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, TextArg, join_and, verbatim_text
@@ -22,6 +21,7 @@ from bot.rendering.phrases import (
     with_group_name,
 )
 from bot.rendering.role_labels import format_role, format_term_end, format_term_number, with_term_end
+from commands.common.delivery import policies
 from commands.common.offices.labels import format_member_names
 from commands.optional.elections.commands import OpenElection, WithdrawCandidacy
 from commands.polls.commands.closing import CancelPoll
@@ -205,7 +205,7 @@ def render_invitation_to_stand_for_election(poll: Poll, other_group: str) -> Inb
         due_at=poll.closes_at,
         public_line=text,
         sender_number=poll.proposer_number,
-        ignores_holiday=True,
+        policy=policies.CALL_TO_STAND,
         web_link_target=list_item,
     )
 
@@ -225,9 +225,7 @@ def render_nomination_inbox_item(poll: Poll, nominator: str, reason: str, other_
         group_id=poll.group_id,
         version=make_version(nominator, reason, poll.closes_at),
         due_at=poll.closes_at,
-        speed=Speed.AT_ONCE,
-        ignores_holiday=True,
-        needs_deadline_reminder=True,
+        policy=policies.CANDIDACY,
         web_link_target=poll.short_id,
     )
 
@@ -273,8 +271,6 @@ def render_seat_offer(poll: Poll, election: Election, deadline: datetime, other_
         group_id=poll.group_id,
         version=make_version(deadline),
         due_at=deadline,
-        speed=Speed.AT_ONCE,
-        ignores_holiday=True,
-        needs_deadline_reminder=True,
+        policy=policies.CANDIDACY,
         web_link_target=poll.short_id,
     )

@@ -6,12 +6,12 @@ from collections.abc import Sequence
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph
-from bot.domain.delivery_log import Speed
 from bot.errors import CommandError, ErrorCode
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, LazyText, Text
 from bot.rendering.phrases import join_lines, join_sentences
+from commands.common.delivery import policies
 from commands.optional.letters.commands import VerifySignature
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.commands.voting import SigningCapacityChoice, SignLetter
@@ -108,6 +108,6 @@ def make_sign_again_inbox_item(
         key=f"sign {poll.key}",
         group_id=poll.group_id,
         version=make_version(poll.current_text_digest, poll.edited_at, poll.corrected_at, signature_counts),
-        speed=Speed.DAILY if signature_counts else Speed.AT_ONCE,
+        policy=policies.REQUEST if signature_counts else policies.URGENT_REQUEST,
         web_link_target=poll.short_id,
     )

@@ -18,6 +18,7 @@ from bot.framework.summaries import SummaryContext
 from bot.i18n import verbatim_text
 from bot.rendering.phrases import join_lines, with_group_name
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.optional.liaisons import domain, permissions, selectors, views
 from commands.optional.liaisons.views import LiaisonRequestView
 from storage.groups import groups
@@ -181,6 +182,7 @@ def list_response_email_updates(context: SummaryContext[UnitOfWork]) -> Iterable
                     title=title,
                     subject=title,
                     version=ONLY_VERSION,
+                    policy=policies.REPORT,
                     blocks=(Paragraph(line),),
                     show_entity_button=views.make_details_button(side),
                     group_id=group_id,

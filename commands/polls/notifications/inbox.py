@@ -19,6 +19,7 @@ from bot.i18n import Bold, Text, verbatim_text
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import join_lines, join_sentences, with_group_name
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.outbox_kinds import RESULT_EMAIL_KEY_PREFIX
 from commands.polls.domain.periods import MIN_POLL_DURATION_FOR_REMINDER
@@ -137,24 +138,22 @@ def _list_items_for_mention(
     line = card.format_voting_period(poll)
     if poll.last_call:
         line = Text("Last call: {text}", text=line)
-    public = replace(
-        _add_speed_and_sender(ctx, poll, voter, item, edits),
-        public_line=join_sentences(line, format_restore_notice(poll)),
-        depends_on_vote=poll.visibility != VoteVisibility.SECRET,
+    is_secret = poll.visibility == VoteVisibility.SECRET
+    public = _add_speed_and_sender(ctx, poll, voter, item, edits)
+    policy = replace(
+        public.policy,
+        speed=public.policy.speed if poll.is_binding else Speed.DIGEST,
+        depends_on_vote=not is_secret,
+        needs_deadline_reminder=poll.is_binding and poll.closes_at - poll.opens_at > MIN_POLL_DURATION_FOR_REMINDER,
     )
-    if poll.is_binding:
-        yield replace(public, needs_deadline_reminder=poll.closes_at - poll.opens_at > MIN_POLL_DURATION_FOR_REMINDER)
-    else:
-        yield replace(public, speed=Speed.DIGEST, needs_deadline_reminder=False)
+    yield replace(public, policy=policy, public_line=join_sentences(line, format_restore_notice(poll)))
     if voter.has_voted and voter.entered_by_number:  # They must be able to check a vote cast in their name.
         yield replace(
             item,
-            public_line=UNNAMED_ITEM_LINE,
-            is_confidential=poll.visibility == VoteVisibility.SECRET,
-            speed=Speed.AT_ONCE,
-            sender_number=voter.entered_by_number,
-            needs_deadline_reminder=False,
             key=f"{poll.key} entered",
+            policy=replace(item.policy, speed=Speed.AT_ONCE, is_confidential=is_secret, needs_deadline_reminder=False),
+            public_line=UNNAMED_ITEM_LINE,
+            sender_number=voter.entered_by_number,
         )
 
 
@@ -172,21 +171,24 @@ def _add_speed_and_sender(
     """
     is_mention = poll.group_id in ctx.mention_group_ids
     if voter.has_voted and voter.entered_by_number and not is_mention:
-        return replace(item, speed=Speed.AT_ONCE, sender_number=voter.entered_by_number)
+        return replace(item.with_speed(Speed.AT_ONCE), sender_number=voter.entered_by_number)
     ignores_vote = _ignores_vote(ctx, poll)
     if ignores_vote:
         item = replace(item, version=f"{poll.closes_at} {len(edits)}")
     if poll.last_call and poll.last_call.closes_at == poll.closes_at:
-        item = replace(item, is_last_call=_gets_last_call(ctx, poll, poll.last_call, voter))
+        is_last_call = _gets_last_call(ctx, poll, poll.last_call, voter)
+        item = replace(item, policy=replace(item.policy, is_last_call=is_last_call))
         if not edits:  # The others are only reminded of the new deadline.
-            return replace(item, speed=Speed.DAILY if item.is_last_call else Speed.DIGEST)
+            return item.with_speed(Speed.DAILY if is_last_call else Speed.DIGEST)
     if edits:
         voids_vote = edits[-1].kind is PollChangeKind.AMENDED if ignores_vote else not voter.has_voted
-        return replace(item, speed=Speed.AT_ONCE if voids_vote else Speed.DAILY, sender_number=edits[-1].actor_number)
+        return replace(
+            item.with_speed(Speed.AT_ONCE if voids_vote else Speed.DAILY), sender_number=edits[-1].actor_number
+        )
     speed = Speed.DAILY if poll.is_binding or voter.has_outdated_vote else get_channel_news_speed(ctx.account)
     if poll.is_check_in and voter.participant_number == poll.proposer_number:
-        return replace(item, speed=speed)  # Each round opens by itself, and asks its proposer too.
-    return replace(item, speed=speed, sender_number=poll.proposer_number)
+        return item.with_speed(speed)  # Each round opens by itself, and asks its proposer too.
+    return replace(item.with_speed(speed), sender_number=poll.proposer_number)
 
 
 def _gets_last_call(ctx: Context, poll: Poll, last_call: LastCall, voter: Voter) -> bool:
@@ -223,11 +225,9 @@ def list_result_items(ctx: Context) -> Iterable[InboxItem]:
             key=RESULT_EMAIL_KEY_PREFIX + poll.key,
             group_id=poll.group_id,
             version=make_outcome_version(ended, outcome),
-            is_informational=True,
-            speed=Speed.AT_ONCE,
+            policy=policies.OWN_RESULT,
             push_notification_text=headline,
             sender_number=senders.get(poll.id),
-            ignores_holiday=True,  # It would no longer be news afterwards.
             voting_period=(poll.opens_at, poll.closes_at),
             public_line=Text("The result of your poll “{question}” is ready.", question=poll.question),
             web_link_target=ListItem(poll.short_id, verbatim_text(poll.question), summary, poll.closes_at),
@@ -243,7 +243,7 @@ def list_chosen_time_items(ctx: Context) -> Iterable[InboxItem]:
         result = load_visible_result(poll, public=False)
         assert result is not None, "a poll with an event has been counted"
         item = chosen_time.make_inbox_item(poll, result, find_time_chooser(ctx.tx, poll), other_group)
-        yield replace(item, speed=Speed.AT_ONCE if number == poll.proposer_number else get_event_speed(poll))
+        yield item.with_speed(Speed.AT_ONCE if number == poll.proposer_number else get_event_speed(poll))
 
 
 def list_draft_inbox_items(ctx: Context) -> Iterable[InboxItem]:
@@ -258,7 +258,7 @@ def list_draft_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             group_id=poll.group_id,
             version=poll.key,  # An edit is not announced again.
             public_line=text,
-            is_informational=True,
+            policy=policies.NOTICE,
             sender_number=poll.proposer_number,
             web_link_target=lists.make_poll_list_item(poll),
         )
@@ -282,7 +282,7 @@ def list_reassigned_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             group_id=poll.group_id,
             version=ONLY_VERSION,
             due_at=poll.closes_at,
-            speed=Speed.AT_ONCE,
+            policy=policies.URGENT_REQUEST,
             sender_number=find_actor_number(ctx.tx, poll.group_id, poll.short_id, [PollAudit.REASSIGNED]),
             web_link_target=poll.short_id,
         )
@@ -315,9 +315,7 @@ def list_execution_failure_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                 key=f"{poll.key} failed",
                 group_id=poll.group_id,
                 version=ONLY_VERSION,
-                is_problem=True,
-                speed=Speed.AT_ONCE,
-                ignores_holiday=True,  # Like any other result.
+                policy=policies.UNAPPLIED_RESULT,
                 web_link_target=poll.short_id,
             )
 

@@ -12,6 +12,7 @@ from bot.domain.polls.verdict import ResultReason
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.common.delivery.forecast import Forecast, make_forecast
 from commands.polls.domain.time_slots import OfferedTime, is_all_day_slot, parse_offered_time, parse_time_slot_option
 from commands.polls.selectors.outcome import get_outcome
@@ -87,7 +88,9 @@ def get_event_speed(poll: Poll) -> Speed:
 def forecast_chosen_time(ctx: Context, poll: Poll) -> Forecast:
     """Work out when the members hear of the time that the caller has just chosen."""
     person_ids = delivery_log.list_member_person_ids(ctx.tx, poll.group_id)
-    return make_forecast(ctx, person_ids, get_event_speed(poll), deadline=poll.event_starts_at)
+    return make_forecast(
+        ctx, person_ids, policies.CHOSEN_TIME.with_speed(get_event_speed(poll)), deadline=poll.event_starts_at
+    )
 
 
 def find_calendar_url(ctx: Context, poll: Poll) -> str | None:

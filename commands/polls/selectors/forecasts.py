@@ -7,10 +7,9 @@ from collections.abc import Iterable
 
 from bot.blocks import Block
 from bot.domain.delivery_log import DeliveryReason, DeliveryState, Speed
-from bot.domain.invitations import InviteeTopic
 from bot.ids import PersonId
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import forecast, policies
 from commands.polls.domain.changes import AffectedVoters, NotEmailed
 from commands.polls.views.opening import render_audience
 from storage.account import delivery_log
@@ -45,7 +44,7 @@ def forecast_opening(ctx: Context, poll: Poll) -> forecast.Forecast | NotEmailed
     else:
         voter_ids = participation.list_roll_person_ids(ctx.tx, poll.id)
     if poll.is_draft:
-        return forecast.make_forecast(ctx, voter_ids, Speed.DAILY)
+        return forecast.make_forecast(ctx, voter_ids, policies.NOTICE)
     return make_opening_forecast(ctx, poll, voter_ids)
 
 
@@ -64,15 +63,9 @@ def _make_forecast(
 ) -> forecast.Forecast:
     """Work out when people hear of a poll, or of a change to it."""
     start = max(ctx.now, poll.opens_at)
+    policy = policies.make_vote_policy(is_binding=poll.is_binding, has_record_date=poll.has_record_date)
     return forecast.make_forecast(
-        ctx,
-        person_ids,
-        speed,
-        deadline=poll.closes_at,
-        start=start,
-        ignores_holiday=poll.has_record_date,
-        is_repeat=is_repeat,
-        invitee_topic=InviteeTopic.BINDING_POLL if poll.is_binding else None,
+        ctx, person_ids, policy.with_speed(speed), deadline=poll.closes_at, start=start, is_repeat=is_repeat
     )
 
 

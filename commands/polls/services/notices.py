@@ -5,6 +5,7 @@ from __future__ import annotations
 from bot.domain.delivery_log import Speed
 from bot.ids import PersonId
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.common.delivery.forecast import Forecast, make_forecast
 from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
 from commands.polls.selectors.forecasts import forecast_for_roll
@@ -26,7 +27,7 @@ def notify_proposer(ctx: Context, poll: Poll, seq: int) -> Forecast:
     """Tell the proposer about the audit entry `seq`, unless they are the caller."""
     proposer_ids = list_proposer_ids(ctx.tx, poll)
     change_notices.add_change_notice(ctx, seq, poll.question, proposer_ids)
-    return make_forecast(ctx, proposer_ids, Speed.DAILY)
+    return make_forecast(ctx, proposer_ids, policies.NOTICE)
 
 
 def remind_voters(ctx: Context, poll: Poll) -> Forecast:

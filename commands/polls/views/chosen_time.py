@@ -28,6 +28,7 @@ from bot.domain.polls.results import PollResult
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Link, Text, TextArg, to_text, verbatim_text
 from bot.rendering.phrases import format_participant, join_lines, join_sentences, with_group_name
+from commands.common.delivery import policies
 from commands.polls.commands.viewing import PollSectionChoice
 from commands.polls.domain.outbox_kinds import RESULT_EMAIL_KEY_PREFIX
 from commands.polls.domain.time_slots import find_time_slot_end, is_all_day_slot
@@ -104,10 +105,9 @@ def make_inbox_item(poll: Poll, result: PollResult, chooser: Participant | None,
         due_at=event.starts_at,
         card=_render_notification(poll, result, chooser, time, other_group),
         public_line=headline,
-        is_informational=True,
+        policy=policies.CHOSEN_TIME,
         push_notification_text=headline,
         sender_number=chooser.number if chooser else None,
-        needs_deadline_reminder=True,
         calendar_event=event,
         web_link_target=ListItem(poll.short_id, event.title, summary, event.starts_at),
     )

@@ -6,13 +6,12 @@ from functools import partial
 
 from bot.blocks import ButtonRow
 from bot.contracts.interactions import Reply
-from bot.domain.invitations import InviteeTopic
 from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter, guard_for
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import forecast, policies
 from commands.rotation import forms, notifications, permissions
 from commands.rotation.commands import ConfirmTurn, DeclineTurn, EditRotation, OverrideTurn, SkipTurn, SwapTurn
 from commands.rotation.domain.changes import SkippedPeriod
@@ -85,7 +84,7 @@ def swap_turn(ctx: Context, command: SwapTurn) -> Reply:
     turn = command.turn
     partner = swaps.request_swap(ctx, turn, command.who, command.for_)
     planned = forecast.make_participant_forecast(
-        ctx, [partner.participant_number], deadline=turn.starts_at, invitee_topic=InviteeTopic.TURN
+        ctx, [partner.participant_number], policies.COVER_REQUEST, deadline=turn.starts_at
     )
     return Reply.from_parts(
         notices.format_swap_requested(partner.name, is_exchange=turn.swap_turn_id is not None), planned.render()

@@ -10,13 +10,13 @@ from functools import partial
 from bot.blocks import Button, ButtonRow, ButtonStyle, Footnote, Heading, Part, to_blocks
 from bot.contracts.interactions import Reply
 from bot.domain.delivery_log import Speed
-from bot.domain.invitations import InviteeTopic
 from bot.framework.calls import button_for, undo_buttons_for
 from bot.framework.inbox import InboxItem, make_version
 from bot.framework.undo import render_undoable_change
 from bot.i18n import Bold, LazyText, Plural, ShortDay, Text
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import join_lines, split_lines
+from commands.common.delivery import policies
 from commands.community.account.commands import ShowHelp
 from commands.polls.commands.opening import OpenPoll
 from commands.rotation.commands import ConfirmTurn, OverrideTurn
@@ -38,7 +38,7 @@ def make_turn_confirmation_inbox_item(turn: Turn) -> InboxItem:
         Text("{text}", text=Bold(_format_request(turn))),
         *labels.make_answer_buttons(turn, Text("Decline")),
     )
-    return replace(item, public_line=_format_request(turn))
+    return replace(item, policy=policies.TURN_OFFER, public_line=_format_request(turn))
 
 
 def _make_inbox_item(turn: Turn, version: str, text: LazyText, *buttons: Button) -> InboxItem:
@@ -50,7 +50,7 @@ def _make_inbox_item(turn: Turn, version: str, text: LazyText, *buttons: Button)
         version=version,
         due_at=turn.starts_at,
         expires_at=turn.ends_at,
-        invitee_topic=InviteeTopic.TURN,
+        policy=policies.TURN_NOTICE,
         public_line=split_lines(text)[0],  # Every member can see who has which turn.
         web_link_target=turn.short_id,
     )
@@ -75,7 +75,7 @@ def make_backup_takeover_inbox_item(turn: Turn, now: datetime) -> InboxItem:
     item = _make_inbox_item(
         turn, f"cover {_identify_cover_need(turn, now)}", text, *labels.make_answer_buttons(turn, Text("No"))
     )
-    return replace(item, speed=Speed.AT_ONCE, public_line=_format_request(turn))
+    return replace(item, policy=policies.COVER_REQUEST, public_line=_format_request(turn))
 
 
 def _find_holder_to_cover(turn: Turn, now: datetime) -> TurnAssignment | None:
@@ -144,7 +144,7 @@ def _make_notice(turn: Turn, text: LazyText, version: str) -> InboxItem:
         turn, version, text, labels.make_explain_button(turn.group_id, Text("Explain turn order"), turn.key)
     )
     speed = Speed.AT_ONCE if turn.starts_at <= turn.changed_at else Speed.DAILY
-    return replace(item, speed=speed, is_informational=True)
+    return item.with_speed(speed)
 
 
 def make_called_off_notice(turn: Turn) -> InboxItem:
@@ -192,7 +192,9 @@ def make_vacancy_notice(turn: Turn, now: datetime, is_notified: Callable[[Partic
     assign = button_for(Text("Assign turn"), partial(OverrideTurn, turn=turn), turn.group_id)
     version = f"vacancy {_identify_cover_need(turn, now)} {bool(turn.backup_number)}"
     return replace(
-        _make_inbox_item(turn, version, join_lines(Bold(title), text), assign), public_line=title, speed=Speed.AT_ONCE
+        _make_inbox_item(turn, version, join_lines(Bold(title), text), assign),
+        public_line=title,
+        policy=policies.COVER_REQUEST,
     )
 
 
@@ -229,7 +231,7 @@ def make_turn_reminder(turn: Turn) -> InboxItem:
     version = make_version("confirmed", turn.starts_at, turn.ends_at)
     return replace(
         _make_inbox_item(turn, version, Text("{text}", text=Bold(text)), labels.make_swap_button(turn)),
-        is_informational=True,
+        policy=policies.TURN_REMINDER,
     )
 
 
@@ -250,7 +252,7 @@ def make_swap_request_inbox_item(turn: Turn, other: Turn | None) -> InboxItem:
         text = Text("{request} {turns}", request=headline, turns=_format_exchange(turn, other, name))
     version = make_version("swap", turn.swap_requester_number, turn.starts_at, other.starts_at if other else None)
     item = _make_inbox_item(turn, version, text, *labels.make_answer_buttons(turn, Text("No")))
-    return replace(item, speed=Speed.AT_ONCE, sender_number=turn.swap_requester_number)
+    return replace(item, policy=policies.COVER_REQUEST, sender_number=turn.swap_requester_number)
 
 
 def _format_exchange(turn: Turn, other: Turn, name: str) -> LazyText:

@@ -51,7 +51,7 @@ def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent |
         if entry.person_id not in inboxes:
             continue
         item = inboxes[entry.person_id].get(entry.entity_key)
-        if item is None or item.is_confidential:
+        if item is None or item.policy.is_confidential:
             continue
         line = _format_line(tx, entry, item)
         line_key = serialize_text(remove_group_name(line))
@@ -78,7 +78,7 @@ def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent |
 
 def _format_line(tx: UnitOfWork, entry: Notification, item: InboxItem) -> LazyText:
     # A voter's first notice must name the poll, because their silence can count from then on.
-    is_singled_out = entry.reason is DeliveryReason.FALLBACK and item.depends_on_vote
+    is_singled_out = entry.reason is DeliveryReason.FALLBACK and item.policy.depends_on_vote
     if is_singled_out and not notified_voters.is_first_notice(tx, entry):
         return UNNAMED_ITEM_LINE
     return item.format_public_line()

@@ -30,6 +30,7 @@ from bot.rendering.plain_text import list_numbered_buttons
 from bot.rendering.reply_json import deserialize_reply
 from bot.rendering.role_labels import format_deactivation_notice
 from commands.action_items.commands import AddActionItem, ListActionItems
+from commands.common.delivery import policies
 from commands.community.account.commands import ShowHelp, ShowInbox, UpdatePersonalSettings
 from commands.community.groups.commands import ShowGroup, ShowManageMenu
 from commands.community.privacy.commands import ShowPrivacySummary
@@ -189,8 +190,7 @@ def make_unreachable_warning_item() -> InboxItem:
         key="messages",
         group_id=None,
         version=ONLY_VERSION,
-        is_problem=True,
-        speed=Speed.DIGEST,
+        policy=policies.INBOX_ONLY_PROBLEM,
         web_link_target=help_button,
     )
 
@@ -246,18 +246,16 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name:
     elif notice.actor_name and not is_completion:
         text = join_lines(text, Text("Changed by {name}.", name=format_name_or_placeholder(notice.actor_name)))
     buttons = tuple(list_numbered_buttons(deserialize_reply(notice.buttons).blocks)) if notice.buttons else ()
+    policy = policies.URGENT_CHANGE if notice.speed is Speed.AT_ONCE else policies.NOTICE.with_speed(notice.speed)
     return InboxItem(
         with_group_name(group_name, text),
         buttons,
         key=notice.entity_key,
         group_id=notice.group_id,
         version=make_version(notice.is_undone),
-        is_informational=True,
+        policy=replace(policy, depends_on_vote=notice.entry.kind == PollAudit.CANCELLED),
         public_line=public_line,
-        depends_on_vote=notice.entry.kind == PollAudit.CANCELLED,
-        speed=notice.speed,
         expires_at=notice.deadline,
-        ignores_holiday=notice.speed is Speed.AT_ONCE,  # These include recalls and rulings on appeals.
         sender_number=notice.entry.actor_number,
         web_link_target=page,
     )

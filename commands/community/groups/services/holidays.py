@@ -10,7 +10,6 @@ from bot.blocks import Block
 from bot.dates.series import Breaks, DayRange, find_break, list_remaining_breaks, subtract_days
 from bot.dates.timezones import to_local_date
 from bot.domain.audit_chain import AuditValue
-from bot.domain.delivery_log import Speed
 from bot.domain.members import GroupProfile
 from bot.domain.notifications import DAY, MAX_HOLIDAY, make_default_schedule
 from bot.errors import require_change
@@ -18,7 +17,7 @@ from bot.framework.events import GroupHolidayChanged
 from bot.rendering.phrases import join_lines
 from bot.rendering.reply_json import serialize_text
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import forecast, policies
 from commands.community.groups import notifications, selectors
 from commands.community.groups.domain import HolidayChange, HolidayUpdate
 from commands.community.groups.views import configuration
@@ -81,11 +80,13 @@ def _announce_holiday(ctx: Context, seq: int, days: Breaks, *, is_added: bool) -
         outbox.enqueue_message(ctx.tx, notifications.HOLIDAYS_CHANGED_MESSAGE, f"{group.id}/{seq}", channel, ctx.now)
     today = to_local_date(ctx.now, group.timezone)
     is_soon = any((period.first - today).days <= SHORT_NOTICE_DAYS for period in days + selectors.list_holidays(ctx))
-    speed = Speed.AT_ONCE if is_soon else Speed.DAILY
+    policy = policies.URGENT_CHANGE if is_soon else policies.NOTICE
     person_ids = people.list_email_only_person_ids(ctx.tx, group.id)
     headline = join_lines(*selectors.describe_holiday_change(ctx, group, days, is_added=is_added, has_titles=False))
-    change_notices.add_change_notice(ctx, seq, group.name, person_ids, headline=serialize_text(headline), speed=speed)
-    return forecast.make_forecast(ctx, person_ids, speed, ignores_holiday=is_soon).render()
+    change_notices.add_change_notice(
+        ctx, seq, group.name, person_ids, headline=serialize_text(headline), speed=policy.speed
+    )
+    return forecast.make_forecast(ctx, person_ids, policy).render()
 
 
 def schedule_reminder(ctx: Context, group: GroupProfile) -> None:

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from bot.contracts.interactions import Reply
-from bot.domain.delivery_log import Speed
 from bot.errors import invalid_argument_error
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import forecast, policies
 from commands.community.members import selectors
 from commands.community.members.commands import AlternateActionChoice, ManageAlternate
 from commands.community.members.services import alternates
@@ -26,7 +25,7 @@ def manage_alternate(ctx: Context, command: ManageAlternate) -> Reply:
         raise invalid_argument_error("who", Text("You cannot be your own alternate. Choose someone else."))
     if command.change is AlternateActionChoice.ASK:
         until = alternates.request_alternate(ctx, caller, other, command.until)
-        delivery = forecast.make_forecast(ctx, [other.person_id], Speed.AT_ONCE)
+        delivery = forecast.make_forecast(ctx, [other.person_id], policies.URGENT_REQUEST)
         return Reply.from_parts(views.format_request_sent(other, until), *delivery.render())
     if command.change is AlternateActionChoice.END:
         text = views.format_arrangement_ended(alternates.end_arrangement(ctx, caller, other), caller, other)

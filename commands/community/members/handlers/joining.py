@@ -6,7 +6,6 @@ from typing import assert_never
 
 from bot.blocks import Paragraph
 from bot.contracts.interactions import Reply
-from bot.domain.delivery_log import Speed
 from bot.errors import CommandError
 from bot.framework import joining
 from bot.framework.hooks import ButtonSlot
@@ -15,7 +14,7 @@ from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from bot.rendering.phrases import join_lines
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import forecast, policies
 from commands.common.delivery.mentions import render_opt_in_offer
 from commands.common.offices import seat_limits
 from commands.community.members import forms, permissions, selectors
@@ -142,5 +141,5 @@ def _add_request_forecast(ctx: Context, reply: Reply) -> Reply:
         for member in memberships.list_coordinators(ctx.tx, ctx.group.id)
         if member.person_id != ctx.person.id
     ]
-    planned = forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, has_sender=False)
+    planned = forecast.make_forecast(ctx, person_ids, policies.URGENT_REQUEST, has_sender=False)
     return reply.followed_by(*planned.render())

@@ -9,7 +9,7 @@ from datetime import datetime
 from functools import partial
 
 from bot.blocks import ButtonStyle
-from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD, Speed
+from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD
 from bot.domain.members import GroupProfile
 from bot.domain.notifications import MemberState
 from bot.framework.calls import button_for, by_number, unparsed
@@ -17,6 +17,7 @@ from bot.framework.inbox import ONLY_VERSION, InboxItem, make_version
 from bot.i18n import Bold, Code, ShortDay, Text
 from bot.rendering.phrases import with_group_name
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.common.offices import office_holders
 from commands.community.members import permissions, selectors
 from commands.community.members.commands import AlternateActionChoice, ListMembers, ManageAlternate, ShowMember
@@ -58,7 +59,7 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     own_groups = groups.list_joined_groups(tx, person_id)
     for joined in own_groups:
         if joined.is_coordinator:
-            yield from (replace(item, speed=Speed.AT_ONCE) for item in _list_join_items(ctx, joined))
+            yield from (replace(item, policy=policies.URGENT_REQUEST) for item in _list_join_items(ctx, joined))
             yield from _list_unreachable_items(ctx, joined)
     since = _get_start_of_recent_changes(ctx)
     for member in memberships.list_changed_by_others(tx, person_id, since):
@@ -76,7 +77,7 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                     key="declined",
                     group_id=None,
                     version=make_version(group.id),
-                    speed=Speed.AT_ONCE,
+                    policy=policies.URGENT_REQUEST,
                     web_link_target=None,
                 )
                 continue
@@ -103,7 +104,7 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
 
 def _make_reviewed_item(tx: UnitOfWork, group: GroupProfile, member: Member) -> InboxItem:
     """Build the item about a coordinator's latest decision on a membership, which may have been about a move."""
-    item = replace(role_views.make_membership_reviewed_item(group, member), speed=Speed.AT_ONCE)
+    item = replace(role_views.make_membership_reviewed_item(group, member), policy=policies.URGENT_NOTICE)
     for entry in audit.list_latest_entries(tx, group.id, f"#{member.participant_number}"):
         if entry.kind in (MemberAudit.MOVED, MemberAudit.MOVE_DECLINED) and entry.created_at == member.reviewed_at:
             destination = json.loads(entry.body)["facts"]["to"]
@@ -236,7 +237,7 @@ def list_alternate_request_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             key=f"#{request.member.number}",
             group_id=group.id,
             version=make_version("alternate", group.id, request.proxy_until),
-            speed=Speed.AT_ONCE,
+            policy=policies.URGENT_REQUEST,
             sender_number=request.member.number,
             web_link_target=button_for(Text("Details"), partial(ShowMember, who=requester), group.id),
         )
@@ -286,7 +287,7 @@ def _make_lapse_notice(ctx: Context, lapsed: alternates.Alternate, text: Text) -
         key=f"alternate {lapsed.id}",
         group_id=lapsed.member.group_id,
         version=ONLY_VERSION,
-        is_informational=True,
+        policy=policies.NOTICE,
         web_link_target=members,
     )
 

@@ -75,7 +75,7 @@ def _load_email_part(
     tx = context.tx
     group = people.get_group(tx, member.group_id)
     inviter = memberships.find_inviter(tx, member.group_id, member)
-    poll_key = next((item.key for item in items if item.invitee_topic is InviteeTopic.BINDING_POLL), None)
+    poll_key = next((item.key for item in items if item.policy.invitee_topic is InviteeTopic.BINDING_POLL), None)
     return EmailPart(
         group=group,
         member=member,

@@ -166,16 +166,16 @@ def _render_facts(part: EmailPart, locale: UserLocale, now: datetime) -> FieldLi
     if part.is_invitation:
         rows.append((Text("Your role"), _format_role(part.member)))
     for item in part.items:
-        assert item.invitee_topic is not None, "the planner sends invitees nothing else"
+        assert item.policy.invitee_topic is not None, "the planner sends invitees nothing else"
         title = format_plain_text(remove_group_name(item.to_list_item(now).title), locale)
         lines: list[LazyText] = [verbatim_text(truncate_text(remove_links(title), MAX_TITLE_LENGTH))]
-        if item.due_at and item.invitee_topic is InviteeTopic.BINDING_POLL:
+        if item.due_at and item.policy.invitee_topic is InviteeTopic.BINDING_POLL:
             deadline = Text("Vote by {closes}", closes=item.due_at)
-            lines.append(Text("Last call: {text}", text=deadline) if item.is_last_call else deadline)
-        elif item.due_at and item.invitee_topic is InviteeTopic.ACTION_ITEM:
+            lines.append(Text("Last call: {text}", text=deadline) if item.policy.is_last_call else deadline)
+        elif item.due_at and item.policy.invitee_topic is InviteeTopic.ACTION_ITEM:
             due = DueDate(item.due_at)
             lines.append(Text("Due {due}.", due=due) if now < item.due_at else Text("It was due {due}.", due=due))
-        rows.append((_TOPIC_LABELS[item.invitee_topic], join_lines(*lines)))
+        rows.append((_TOPIC_LABELS[item.policy.invitee_topic], join_lines(*lines)))
     return FieldList(tuple(rows))
 
 

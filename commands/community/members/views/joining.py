@@ -13,6 +13,7 @@ from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, StakeholderName, Text, verbatim_text
 from bot.rendering.phrases import format_participation_policy, join_lines
 from bot.rendering.role_labels import format_role
+from commands.common.delivery import policies
 from commands.community.groups.commands import ShowGroup
 from commands.community.members import domain
 from commands.community.members.commands import JoinGroup, LeaveGroup
@@ -151,6 +152,6 @@ def make_added_to_group_item(group: GroupProfile, inviter_name: str) -> InboxIte
         group_id=group.id,
         version="added",
         public_line=text,
-        is_informational=True,
+        policy=policies.NOTICE,
         web_link_target=show,
     )

@@ -5,11 +5,11 @@ from __future__ import annotations
 from functools import partial
 
 from bot.blocks import Button
-from bot.domain.delivery_log import Speed
 from bot.framework.calls import button_for, by_number, unparsed
 from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, LazyText, ShortDay, StakeholderName, Text, TextArg
 from bot.ids import ParticipantNumber
+from commands.common.delivery import policies
 from commands.community.members.commands import JoinGroup, MoveMember, ShowMember
 from commands.community.members.views.labels import format_representation
 from storage.audit_kinds import MemberAudit
@@ -77,7 +77,7 @@ def make_correction_item(group_name: str, proposed: StakeholderGroup, proposer: 
     return InboxItem(
         text,
         (accept, decline),
-        speed=Speed.AT_ONCE,
+        policy=policies.URGENT_REQUEST,
         sender_number=proposer,
         key=f"stakeholder correction {group_id}",
         group_id=group_id,

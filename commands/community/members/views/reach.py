@@ -17,6 +17,7 @@ from bot.framework.inbox import InboxItem, make_version
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, verbatim_text
 from bot.rendering.phrases import join_commas, join_lines, with_group_name
+from commands.common.delivery import policies
 from commands.common.delivery.labels import format_state
 from commands.community.members.commands import ListMembers, ReinviteMember, ShowMember
 from storage.account.reach import MemberReach
@@ -126,7 +127,7 @@ def make_unreachable_member_item(row: ReachRow, other_group: str, now: datetime)
         key=f"unreachable {member.id}",
         group_id=member.group_id,
         version=make_version(member.invitation_status, row.bounced_address),
-        is_problem=True,
+        policy=policies.PROBLEM,
         web_link_target=ListItem("", title, text, now, title_link_button=members),
     )
 
@@ -149,6 +150,6 @@ def make_unreachable_count_item(group_id: int, count: int, other_group: str, *, 
         key=f"member list {group_id}",
         group_id=group_id,
         version=make_version(count, is_sending_stopped),
-        is_problem=True,
+        policy=policies.PROBLEM,
         web_link_target=members,
     )

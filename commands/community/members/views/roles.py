@@ -14,6 +14,7 @@ from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, ShortDateTime, StakeholderName, Text, verbatim_text
 from bot.rendering.phrases import join_lines
 from bot.rendering.role_labels import format_role, with_term_end
+from commands.common.delivery import policies
 from commands.common.offices.terms_of_office import Office
 from commands.community.account.commands import ShowHelp
 from commands.community.groups.commands import ShowGroup
@@ -86,7 +87,7 @@ def make_membership_reviewed_item(group: GroupProfile, member: Member) -> InboxI
         key=f"group show {group.id}",
         group_id=group.id,
         version=make_version(member.role, member.term_ends_at, member.stakeholder),
-        is_informational=True,
+        policy=policies.NOTICE,
         web_link_target=show,
     )
 

@@ -6,7 +6,6 @@ from datetime import datetime
 
 from bot.blocks import Block, Paragraph
 from bot.contracts.interactions import Reply
-from bot.domain.delivery_log import Speed
 from bot.errors import permission_denied_error
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
@@ -14,7 +13,7 @@ from bot.ids import PersonId
 from bot.rendering import phrases
 from commands.action_items.services.lifecycle import add_mediation
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import forecast, policies
 from commands.common.offices import procedures
 from commands.governance.decisions import forms, permissions
 from commands.governance.decisions.commands import (
@@ -42,7 +41,7 @@ def challenge_outcome(ctx: Context, command: ChallengeOutcome) -> Reply:
     """Record a challenge and notify those who must respond. The outcome remains in force meanwhile."""
     ctx = permissions.make_party_context(ctx, command.decision)
     responders, due_at = appealing.add_challenge(ctx, command.decision, command.reason)
-    planned = forecast.make_participant_forecast(ctx, responders, deadline=due_at, ignores_holiday=True)
+    planned = forecast.make_participant_forecast(ctx, responders, policies.DISPUTE, deadline=due_at)
     return Reply.from_parts(cards.format_challenge_confirmation(command.decision, due_at), *planned.render())
 
 
@@ -97,7 +96,7 @@ def decide_appeal(ctx: Context, command: DecideAppeal) -> Reply:
     confirmed = command.disposition is AppealRuling.CONFIRMED
     return Reply.from_parts(
         cards.format_appeal_ruling_confirmation(appeal.appellant.name, confirmed=confirmed),
-        *forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, ignores_holiday=True).render(),
+        *forecast.make_forecast(ctx, person_ids, policies.URGENT_CHANGE).render(),
     )
 
 
@@ -128,6 +127,4 @@ def request_mediation(ctx: Context, command: RequestMediation) -> Reply:
 
 def _render_forecast(ctx: Context, person_ids: list[PersonId], deadline: datetime | None) -> tuple[Block, ...]:
     """Say when people hear that a dispute needs them."""
-    return forecast.make_forecast(
-        ctx, person_ids, Speed.AT_ONCE, deadline=deadline, ignores_holiday=True, has_sender=False
-    ).render()
+    return forecast.make_forecast(ctx, person_ids, policies.DISPUTE, deadline=deadline, has_sender=False).render()

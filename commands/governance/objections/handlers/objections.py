@@ -13,7 +13,7 @@ from bot.framework.router import CommandRouter, guard_for
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import forecast, policies
 from commands.governance.objections import forms, permissions
 from commands.governance.objections.commands import (
     JOIN_GROUP_TO_OBJECT_PROMPT,
@@ -158,7 +158,7 @@ def _render_author_forecast(ctx: Context, objection: Objection) -> tuple[Block, 
     if objection.is_anonymous or objection.mailing_list_post:
         return ()
     return forecast.make_participant_forecast(
-        ctx, [objection.author_number], deadline=objection.poll.closes_at
+        ctx, [objection.author_number], policies.URGENT_REQUEST, deadline=objection.poll.closes_at
     ).render()
 
 

@@ -9,7 +9,7 @@ from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import format_participant
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import forecast, policies
 from commands.governance.objections import domain, permissions
 from commands.governance.objections.commands import UNRESOLVED_STATUSES, AuthorAttributionChoice, RaiseObjection
 from commands.governance.objections.domain import (
@@ -267,5 +267,5 @@ def describe_response_request(ctx: Context, poll: Poll, author: ParticipantNumbe
     proposer_name = names.get(poll.proposer_number)
     if ctx.membership_or_none is None or poll.is_open_call:
         return ResponseRequest(proposer_name)
-    planned = forecast.make_participant_forecast(ctx, list(names), deadline=poll.closes_at)
+    planned = forecast.make_participant_forecast(ctx, list(names), policies.URGENT_REQUEST, deadline=poll.closes_at)
     return ResponseRequest(proposer_name, tuple(planned.format_lines()))

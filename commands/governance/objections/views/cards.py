@@ -8,7 +8,6 @@ from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Select, to_blocks
 from bot.contracts.interactions import Reply
-from bot.domain.delivery_log import Speed
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import SELECTED, button_for, select_for
 from bot.framework.inbox import InboxItem, make_version
@@ -22,6 +21,7 @@ from bot.rendering.phrases import (
     split_lines,
     with_label,
 )
+from commands.common.delivery import policies
 from commands.governance.decisions.commands import RequestMediation
 from commands.governance.objections.commands import (
     EscalateCommentToObjection,
@@ -227,7 +227,7 @@ def _make_inbox_item(
             "{title} {text}", title=ensure_full_stop(objection.poll.question), text=split_lines(text)[0]
         ),
         due_at=objection.poll.closes_at,
-        speed=Speed.AT_ONCE,
+        policy=policies.URGENT_REQUEST,
         sender_number=sender or (None if objection.is_anonymous else objection.author_number),
         web_link_target=list_item,
     )
@@ -250,7 +250,7 @@ def render_multipart_poll_response_request(parent: Poll, count: int) -> InboxIte
         group_id=parent.group_id,
         version=make_version(count),
         due_at=parent.closes_at,
-        speed=Speed.AT_ONCE,
+        policy=policies.URGENT_REQUEST,
         web_link_target=parent.short_id,
     )
 
@@ -339,7 +339,11 @@ def render_changed_text_notice(objection: Objection, amendment: Amendment) -> In
     )
     again = button_for(Text("Object again"), partial(RaiseObjection, poll=poll), objection.group_id)
     item = _make_inbox_item(objection, text, again, details, sender=latest.actor_number)
-    return replace(item, is_informational=True, is_confidential=objection.is_anonymous, version=f"edit {latest.seq}")
+    return replace(
+        item,
+        policy=replace(policies.URGENT_NOTICE, is_confidential=objection.is_anonymous),
+        version=f"edit {latest.seq}",
+    )
 
 
 def render_overruled_notice(objection: Objection) -> InboxItem:
@@ -347,7 +351,7 @@ def render_overruled_notice(objection: Objection) -> InboxItem:
     label = Text("{name} has overruled your objection:", name=format_participant(objection.ruled_by))
     text = with_label(label, format_text_or_erased_placeholder(objection.ruling))
     item = _make_inbox_item(objection, text, _make_details_button(objection), sender=objection.ruled_by_number)
-    return replace(item, is_informational=True)
+    return replace(item, policy=policies.URGENT_NOTICE)
 
 
 def render_objection_ended_notice_for_supporter(objection: Objection) -> InboxItem:

@@ -11,6 +11,7 @@ from bot.framework.calls import button_for, undo_buttons_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, Text, verbatim_text
 from bot.rendering.phrases import format_participant, format_text_or_erased_placeholder, join_lines
+from commands.common.delivery import policies
 from commands.governance.objections.commands import DeleteComment, EditComment, ReplyToComment, ShowObjection
 from commands.governance.objections.domain import DiscussionCommentPosted
 from commands.governance.objections.views import cards, public_comments
@@ -62,7 +63,7 @@ def make_inbox_item(comment: Objection) -> InboxItem:
         key=comment.key,
         group_id=comment.group_id,
         version=comment.key,  # An edit notifies nobody.
-        is_informational=True,
+        policy=policies.NOTICE,
         push_notification_text=heading,
         web_link_target=ListItem(comment.short_id, verbatim_text(comment.poll.question), text, comment.raised_at),
     )

@@ -7,7 +7,6 @@ from functools import partial
 
 from bot.blocks import Paragraph
 from bot.contracts.interactions import Reply, RequestSource
-from bot.domain.delivery_log import Speed
 from bot.errors import CommandError, ErrorCode
 from bot.framework.calls import undo_buttons_for
 from bot.framework.params import PersonRef
@@ -15,7 +14,7 @@ from bot.framework.router import CommandRouter
 from bot.i18n import Code, Text
 from bot.rendering.phrases import join_lines
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import forecast, policies
 from commands.optional.meetings import commands, permissions
 from commands.optional.meetings.selectors import in_session
 from commands.optional.meetings.services import attendance, proceedings, speaker_queue
@@ -142,9 +141,7 @@ def _confirm_adjournment(ctx: Context, meeting: Meeting) -> Reply:
             Text("The meeting has been adjourned. The minutes are available in the group channel."), *resume
         )
     readers = people.list_email_only_person_ids(ctx.tx, meeting.group_id)
-    planned = forecast.make_forecast(
-        ctx, readers, Speed.DAILY, start=ctx.now + proceedings.MINUTES_EMAIL_DELAY, ignores_holiday=True
-    )
+    planned = forecast.make_forecast(ctx, readers, policies.REPORT, start=ctx.now + proceedings.MINUTES_EMAIL_DELAY)
     return Reply.from_text(
         join_lines(
             Text("The meeting has been adjourned. Members will receive the minutes by email."),

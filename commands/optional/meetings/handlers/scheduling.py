@@ -15,7 +15,7 @@ from bot.framework.signature import NEEDS_REVIEW_FLAG
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import forecast, policies
 from commands.optional.meetings import commands, forms, notifications, permissions
 from commands.optional.meetings.selectors import details
 from commands.optional.meetings.selectors.meetings import find_overlap
@@ -124,10 +124,12 @@ def _render_planned_emails(ctx: Context, meeting: Meeting) -> tuple[Block, ...]:
     """Say when the members without a chat hear of a new meeting."""
     person_ids = people.list_email_only_person_ids(ctx.tx, ctx.group.id)
     start = max(ctx.now, meeting.starts_at - MAX_REMINDER_LEAD_TIME)
-    return forecast.make_forecast(ctx, person_ids, Speed.DAILY, deadline=meeting.starts_at, start=start).render()
+    return forecast.make_forecast(ctx, person_ids, policies.MEETING, deadline=meeting.starts_at, start=start).render()
 
 
 def _render_change_forecast(ctx: Context, meeting: Meeting, deadline: datetime) -> tuple[Block, ...]:
     """Say when those who expect a meeting hear that it has moved or is cancelled."""
     person_ids = meetings.list_person_ids_with_blank_rsvp(ctx.tx, meeting.group_id, meeting.id)
-    return forecast.make_forecast(ctx, person_ids, Speed.AT_ONCE, deadline=deadline).render()
+    return forecast.make_forecast(
+        ctx, person_ids, policies.MEETING.with_speed(Speed.AT_ONCE), deadline=deadline
+    ).render()

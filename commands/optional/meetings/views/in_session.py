@@ -8,7 +8,6 @@ from typing import Final
 
 from bot import blocks
 from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, Select, StatusLine, Tone
-from bot.domain.delivery_log import Speed
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import Call, button_for, by_number, undo_buttons_for
 from bot.framework.inbox import ONLY_VERSION, InboxItem
@@ -17,6 +16,7 @@ from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, join_and, ve
 from bot.rendering.phrases import format_name_or_placeholder, join_lines, with_badge, with_label
 from bot.rendering.role_labels import capitalize_first
 from commands.action_items.commands import AddActionItem, ListActionItems
+from commands.common.delivery import policies
 from commands.optional.meetings import commands
 from commands.optional.meetings.domain.speaking_order import SpeakerPriorityReason, SpeakerQueue
 from commands.optional.meetings.views import cards
@@ -335,6 +335,6 @@ def render_chair_inbox_item(meeting: Meeting) -> InboxItem:
         version=ONLY_VERSION,
         due_at=meeting.ends_at,
         expires_at=meeting.ends_at,
-        speed=Speed.DIGEST,
+        policy=policies.INBOX_ONLY,
         web_link_target=meeting.short_id,
     )

@@ -5,7 +5,6 @@ from __future__ import annotations
 from functools import partial
 
 from bot.domain.audit_chain import AuditValue
-from bot.domain.delivery_log import Speed
 from bot.errors import CommandError
 from bot.framework.buttons import undo_expired_error
 from bot.framework.calls import button_for
@@ -14,6 +13,7 @@ from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Text
 from bot.ids import PersonId
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.common.delivery.forecast import make_forecast
 from commands.polls.commands.closing import CancelPoll
 from commands.polls.domain.changes import Cancellation, ItemCanceled, PollCanceled, PostingUndone
@@ -45,7 +45,7 @@ def cancel_poll(ctx: Context, poll: Poll, reason: str) -> Cancellation:
     if ctx.is_undo:
         _require_no_votes(ctx.tx, poll)
     # Voters are notified too, but a warning about one would show that they have voted.
-    forecast = make_forecast(ctx, list_proposer_ids(ctx.tx, poll), Speed.DAILY)
+    forecast = make_forecast(ctx, list_proposer_ids(ctx.tx, poll), policies.NOTICE)
     if poll.parent_id is not None:
         _cancel_item(ctx, poll, reason)
         return ItemCanceled(poll, forecast, len(objections.summarize_objections(ctx.tx, poll.id).open_short_ids))

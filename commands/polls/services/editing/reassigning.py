@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from bot.domain.delivery_log import Speed
 from bot.domain.members import Role
 from bot.errors import CommandError, invalid_argument_error, not_found_error
 from bot.i18n import Text
 from bot.ids import PersonId
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.common.delivery.forecast import make_forecast
 from commands.polls.commands.managing import ReassignPoll
 from commands.polls.domain.changes import PollReassigned
@@ -49,8 +49,8 @@ def reassign_poll(ctx: Context, command: ReassignPoll) -> PollReassigned:
     return PollReassigned(
         poll,
         new_manager.name,
-        manager_forecast=make_forecast(ctx, [new_manager.person_id], Speed.AT_ONCE, deadline=poll.closes_at),
-        former_manager_forecast=make_forecast(ctx, former_ids, Speed.DAILY),
+        manager_forecast=make_forecast(ctx, [new_manager.person_id], policies.URGENT_REQUEST, deadline=poll.closes_at),
+        former_manager_forecast=make_forecast(ctx, former_ids, policies.NOTICE),
     )
 
 

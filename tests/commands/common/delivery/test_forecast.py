@@ -2,11 +2,17 @@
 
 from __future__ import annotations
 
+import re
+from datetime import UTC, datetime, timedelta
+from random import Random  # noqa: TID251 - with a seed
+
 import pytest
 
+from bot.domain.delivery_log import UNDO_DELAY
 from commands.common.delivery import forecast
-from tests.support.harness import World
+from tests.support.harness import START, World
 from tests.support.scenarios.adopted_report import run_query
+from tests.support.scenarios.chat_and_email import open_chat_and_email_world
 from tests.support.scenarios.groups import create_group
 
 
@@ -48,3 +54,35 @@ async def test_settings_name_the_route(world: World) -> None:
         await ben.send(f"/settings messages:{choice}")
         (shown,) = (await run_query(ben, "/me"))["notifications"]["state_labels"]
         assert label in shown
+
+
+def parse_promise(reply: str, now: datetime) -> datetime:
+    if match := re.search(r"notified by \w+ (\d+) Dec, (\d+):(\d+)", reply):
+        day, hour, minute = map(int, match.groups())
+        return datetime(2026, 12, day, hour, minute, tzinfo=UTC)
+    assert "within two minutes" in reply
+    return now + UNDO_DELAY
+
+
+@pytest.mark.seeds(4, fuzz=10)
+async def test_promised_time_is_the_time_of_sending(pooled_database_url: str, seed: int) -> None:
+    random = Random(seed)
+    async with open_chat_and_email_world(pooled_database_url, START) as tea:
+        world = tea.world
+        ana, ben, *_ = await create_group(world)
+        await ben.send(f"/settings messages:{random.choice(('immediately', 'daily', 'weekly'))}")
+        await ben.send(f"/settings zone:{random.choice(('Europe/Paris', 'Asia/Kathmandu', 'America/Santiago'))}")
+        if random.random() < 0.5:
+            await ben.send('/away until:"2 december"')
+        promises = {}
+        for number in range(10):
+            await world.advance(minutes=random.choice((1, 7, 7, 7, 400, 1900)))
+            due_at = world.now + timedelta(hours=random.choice((60, 100, 300)))
+            reply = await ana.send(f'/action add "Chapter {number}" who:@ben due:"{due_at:%Y-%m-%d %H:%M} UTC"')
+            promises[f"Chapter {number}"] = parse_promise(reply.text, world.now)
+        await world.advance(days=8)
+
+        for title, promised_at in promises.items():
+            sent_at = tea.list_messages("ben", title)[0].received_at
+            assert sent_at <= promised_at
+            assert sent_at in promises.values(), "it comes early only in the message that another item causes"

@@ -11,8 +11,9 @@ from bot.domain import delivery_log as rules
 from bot.domain.delivery_log import DeliveryReason, DeliveryState, NotificationKind, Speed
 from bot.domain.notifications import NotificationFrequency, NotificationSchedule
 from bot.ids import PersonId
-from commands.common.delivery.invitees import apply_daily_limit, limit_speed
-from commands.common.delivery.planner import apply_delays
+from commands.common.delivery import policies
+from commands.common.delivery.invitees import limit_speed
+from commands.common.delivery.timing import Recipient, apply_daily_limit, apply_delays, select_by_sender
 from storage.account.delivery_log import Notification
 
 DAILY = NotificationSchedule("UTC")
@@ -50,7 +51,8 @@ def test_limit_counts_one_senders_other_messages_of_the_day(third: Notification,
     others = [replace(SENT, message_subject="first"), replace(SENT, message_subject="second"), third]
     time = (MONDAY, DeliveryReason.AT_ONCE)
     expected = (MONDAY + DAY, DeliveryReason.SENDER_LIMIT) if is_limited else time
-    assert apply_delays(DAILY, time, (), others, PersonId(2), is_confidential=False) == expected
+    recipient = Recipient(DAILY, (), lambda: select_by_sender(others, PersonId(2), policies.URGENT_REQUEST))
+    assert apply_delays(recipient, time) == expected
 
 
 def test_invitee_gets_one_email_a_day_and_nothing_at_once() -> None:

@@ -7,6 +7,7 @@ from dataclasses import replace
 from syrupy.assertion import SnapshotAssertion
 
 from bot.rendering.button_limit import fit_buttons
+from commands.common.delivery import policies
 from commands.community.account.views import daily_message as views
 from tests.support.chat.notation import format_view, render_notation
 from tests.support.samples.sample_inbox_items import ACTION, GROUP, POLL, TURN
@@ -36,7 +37,7 @@ def test_every_item_has_its_buttons() -> None:
 
 
 def test_information_comes_last_and_is_not_counted() -> None:
-    lines = render_notation(views.render_chat_message([replace(TURN, is_informational=True), POLL]))
+    lines = render_notation(views.render_chat_message([replace(TURN, policy=policies.NOTICE), POLL]))
     assert (lines[0], lines[3]) == ("# 1 item needs your attention", "-# **For your information**")
 
 

@@ -1,0 +1,46 @@
+"""The policy of each kind of notification. An inbox item and its forecast use the same one."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.domain.delivery_log import Speed
+from bot.domain.invitations import InviteeTopic
+from bot.framework.inbox import NotificationPolicy, Rank
+
+REQUEST = NotificationPolicy()
+URGENT_REQUEST = NotificationPolicy(Speed.AT_ONCE)
+INBOX_ONLY = NotificationPolicy(Speed.DIGEST)
+PROBLEM = NotificationPolicy(rank=Rank.PROBLEM)
+URGENT_PROBLEM = PROBLEM.with_speed(Speed.AT_ONCE)
+INBOX_ONLY_PROBLEM = PROBLEM.with_speed(Speed.DIGEST)
+NOTICE = NotificationPolicy(rank=Rank.NOTICE)
+URGENT_NOTICE = NOTICE.with_speed(Speed.AT_ONCE)
+
+REPORT = replace(NOTICE, ignores_holiday=True)
+"""A result, minutes or a digest, which would no longer be news after a holiday."""
+OWN_RESULT = REPORT.with_speed(Speed.AT_ONCE)
+UNAPPLIED_RESULT = replace(OWN_RESULT, rank=Rank.PROBLEM)
+URGENT_CHANGE = replace(URGENT_NOTICE, ignores_holiday=True)
+"""These include recalls and rulings on appeals."""
+
+DISPUTE = replace(URGENT_REQUEST, ignores_holiday=True)
+CALL_TO_STAND = NotificationPolicy(ignores_holiday=True)
+CANDIDACY = NotificationPolicy(Speed.AT_ONCE, ignores_holiday=True, needs_deadline_reminder=True)
+"""A nomination, or the offer of a vacant seat."""
+
+MEETING = NotificationPolicy(needs_deadline_reminder=True)
+CHOSEN_TIME = replace(MEETING, rank=Rank.NOTICE)
+ASSIGNMENT = NotificationPolicy(Speed.AT_ONCE, invitee_topic=InviteeTopic.ACTION_ITEM, needs_deadline_reminder=True)
+REMINDER = NotificationPolicy(Speed.AT_ONCE, invitee_topic=InviteeTopic.REMINDER)
+
+TURN_OFFER = NotificationPolicy(invitee_topic=InviteeTopic.TURN, needs_deadline_reminder=True)
+TURN_REMINDER = replace(TURN_OFFER, rank=Rank.NOTICE)
+TURN_NOTICE = replace(NOTICE, invitee_topic=InviteeTopic.TURN)
+COVER_REQUEST = NotificationPolicy(Speed.AT_ONCE, invitee_topic=InviteeTopic.TURN)
+
+
+def make_vote_policy(*, is_binding: bool, has_record_date: bool) -> NotificationPolicy:
+    """Build the policy of a request to vote, from the poll's attributes of the same names."""
+    topic = InviteeTopic.BINDING_POLL if is_binding else None
+    return NotificationPolicy(invitee_topic=topic, ignores_holiday=has_record_date)
