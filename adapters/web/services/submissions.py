@@ -10,7 +10,7 @@ from typing import Final
 
 import fastapi
 
-from adapters.common.command_paths import ACCEPT_INVITATION_PATH, CHANGE_EMAIL_PATH
+from adapters.common.command_paths import ACCEPT_INVITATION_PATH, CHANGE_EMAIL_PATH, VOTE_PATH
 from adapters.common.html.renderer import EMPTY_HTML, Html, get_title_from_blocks
 from adapters.common.http import get_client_ip, get_client_network, get_query
 from adapters.common.links.claims import FlashClaims, LinkClaims, PageClaims, SessionClaims
@@ -122,7 +122,12 @@ async def execute_submission(
         return await _render_sheet(site, form, resolved, claims, submission, is_restricted=is_restricted)
     if not claims.visitor_name:
         await site.scope.record_link_use(claims)
+    if resolved.path == VOTE_PATH and await _was_executed(site, request):
+        # The vote may have been changed elsewhere since, so it is cast again. If not, its first toast still holds.
+        request = replace(request, id=generate_key())
     response = await call_engine(site, request, claims)
+    if request.id != resolved.id and await _was_executed(site, request):
+        resolved = replace(resolved, id=request.id)
     if isinstance(response, Reply) and response.is_successful and not is_read_only(site, resolved.path):
         if claims.visitor_name:
             await _register_newcomer(site, claims, http_request, is_restricted=is_restricted)
@@ -134,6 +139,10 @@ async def execute_submission(
     if not is_restricted and session != submission.session_claims:
         page.headers.update(site.sessions.make_sign_in_headers(session))
     return page
+
+
+async def _was_executed(site: WebSite, request: Request) -> bool:
+    return await site.engine.store.read(lambda tx: tx.find_stored_reply(request.id)) is not None
 
 
 async def _register_newcomer(

@@ -27,6 +27,21 @@ async def test_last_vote_from_one_page_counts_once_whichever_instances_receive_i
         assert (await list_audit_kinds(first.world, "P-1")).count("ballot.cast") == 3
 
 
+async def test_vote_from_an_old_page_replaces_one_that_was_cast_elsewhere(site: Site) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await ana.send('/poll open "Adopt?"')
+    old = await amina.get("/harmattan/P-1")
+    other = await amina.get("/harmattan/P-1")
+    for page, label in ((old, "Yes"), (other, "No"), (old, "Yes"), (old, "Yes")):
+        assert "/harmattan/P-1?flash=" in (await amina.click(label, page)).url
+        assert await site.world.read_db(lambda tx: tx.exec(select(Ballot.choice)).one()) == label.lower()
+    assert (await list_audit_kinds(site.world, "P-1")).count("ballot.cast") == 3
+
+    await ana.send('/poll edit P-1 question:"Reject the plan?" confirmed:yes')
+    assert "flash=" not in (await amina.click("Yes", old, expect="refusal")).url
+
+
 async def test_double_click_takes_effect_once_across_instances(postgres_url: str) -> None:
     async with open_site(postgres_url) as first:
         await create_web_group(first)
