@@ -21,6 +21,7 @@ from storage.groups import groups
 from storage.integrations import recipients, tokens
 from storage.members import people
 from storage.polls.interruptions import set_restoring_since
+from storage.polls.secret_keys import KEY_FILE_SUFFIX
 from storage.services import health, restore_check, verification
 from storage.services.restore_check import find_last_audit_entry_time
 
@@ -90,7 +91,9 @@ async def restore_backup(
     path = Database(url).path
     if path is not None and not path.exists():
         raise NotABackupError(f"There is no database at {path}. Copy the backup to that path first.")
-    app = build_app(url, {}, clock=clock, allow_backup=True)
+    # An instance's key file may have keys that the backup lacks. Nothing would erase a new file elsewhere.
+    has_key_file = Database(url).get_sidecar_path(KEY_FILE_SUFFIX).exists()
+    app = build_app(url, {}, clock=clock, allow_backup=True, copies_secrets=has_key_file)
     try:
         since = since or restore_check.find_backup_time(app.database) or find_last_audit_entry_time(app.database)
         if since is None:

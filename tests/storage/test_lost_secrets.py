@@ -11,9 +11,10 @@ import psycopg
 import pytest
 
 from bot.app.export import export_calendar
+from bot.app.restore import restore_backup
 from bot.errors import ErrorCode
 from storage.db.database import Database
-from storage.polls import secret_ballots
+from storage.polls import secret_ballots, secret_keys
 from storage.polls.secret_keys import KEY_FILE_SUFFIX, open_key_file
 from storage.services.migrate import migrate_database
 from storage.services.store import Store
@@ -132,7 +133,7 @@ async def test_other_instance_copies_the_key_at_the_opening_and_erases_it_at_the
         await world.simulation.close()
 
 
-async def test_export_leaves_no_keys_in_its_directory(
+async def test_export_and_restore_leave_no_keys_in_their_directory(
     postgres_url: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world = World(postgres_url)
@@ -141,8 +142,33 @@ async def test_export_leaves_no_keys_in_its_directory(
     monkeypatch.setattr(Database, "sidecar_dir", tmp_path)
 
     await asyncio.to_thread(export_calendar, postgres_url, "Tea")
+    await restore_backup(postgres_url, None, world.simulation.clock)
 
     assert not get_key_file(postgres_url).exists()
+
+
+async def test_restore_in_the_directory_of_an_instance_uses_its_keys(postgres_url: str) -> None:
+    world = World(postgres_url)
+    await set_up_secret_poll(world)
+    await world.simulation.close()
+    simulate_crash(postgres_url)
+
+    await restore_backup(postgres_url, None, world.simulation.clock)
+
+    with closing(Store(Database(postgres_url), copies_secrets=False)) as store:
+        assert await store.read(lambda tx: secret_ballots.find_secret(tx, 1))
+
+
+@pytest.mark.logs_errors("store_unavailable")
+async def test_wait_for_a_locked_key_file_ends(postgres_url: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    world = World(postgres_url)
+    *_, eve = await set_up_secret_poll(world)
+    with open_key_file(get_key_file(postgres_url)), monkeypatch.context() as patch:
+        patch.setattr(secret_keys, "MAX_LOCK_WAIT_SECONDS", 0.05)
+        async with asyncio.timeout(TIMEOUT_SECONDS):
+            assert (await eve.send("/vote P-1 Nairobi", expect="refusal")).error_code is ErrorCode.BUSY
+    await eve.send("/vote P-1 Geneva")
+    await world.simulation.close()
 
 
 async def test_outdated_key_is_erased_instead_of_restored(postgres_url: str) -> None:
