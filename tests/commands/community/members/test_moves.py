@@ -5,9 +5,13 @@ from __future__ import annotations
 import re
 
 import pytest
+from sqlmodel import select
 
 from bot.errors import ErrorCode
+from storage.polls import voter_rolls
+from storage.polls.ballots import Ballot
 from tests.support.harness import Actor, World
+from tests.support.scenarios.alternates import MEMBERS_AND_OBSERVER, appoint_alternate
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, create_group
 from tests.support.scenarios.new_groups import activate_group, read_memberships
 
@@ -124,6 +128,31 @@ async def test_correction_needs_the_members_consent(
     await ben.click(answer)
     assert await read_choice(world, "ben") == (expected, "")
     assert (await read_memberships(world))["ben"].proposed_stakeholder_id is None
+
+
+async def test_vote_follows_a_claimed_membership_to_its_stakeholder_group(world: World) -> None:
+    ana, *_ = await create_group(world)
+    kaja = world.get_actor("Kaja Petersen")
+    await ana.send("/member import Kaja Petersen, government")
+    await kaja.send("/join civil society")
+    await ana.send('/poll "Adopt?"')
+    await kaja.send("/vote P-1 yes")
+    await ana.send("/inbox")
+    await ana.click("Confirm identity")
+    membership_id = await world.read_db(lambda tx: tx.exec(select(Ballot.membership_id)).one())
+    assert await world.read_db(lambda tx: voter_rolls.get_stakeholder(tx, 1, membership_id)) == GOVERNMENT
+
+
+async def test_alternate_who_has_moved_does_not_step_in(world: World) -> None:
+    ana, ben, _, eve = await create_group(world, members=MEMBERS_AND_OBSERVER)
+    await appoint_alternate(world)
+    for question in ("Adopt?", "Publish?"):
+        await ana.send(f'/poll "{question}"')
+    await ben.send('/poll recuse P-1 "I wrote it." confirmed:yes')
+    await eve.send("/join civil society role:observer")
+    await ben.send('/poll recuse P-2 "I wrote it." confirmed:yes')
+    await eve.send("/vote P-1 yes")
+    await eve.send("/vote P-2 yes", expect="refusal")
 
 
 async def test_unclaimed_membership_is_corrected_directly(world: World, ana: Actor) -> None:
