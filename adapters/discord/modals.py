@@ -52,7 +52,8 @@ def render_modal(form: Form, command_mentions: CommandMentions = NO_COMMAND_MENT
     custom_id = (PREVIEW_MODAL_ID_PREFIX if form.parts else MODAL_ID_PREFIX) + form.draft_key
     assert len(custom_id) <= MAX_CUSTOM_ID_LENGTH
     visible_fields = _list_visible_fields(form.fields)[:MAX_MODAL_FIELDS]
-    if len(visible_fields) == MAX_MODAL_FIELDS and _list_intro_errors(form, visible_fields):
+    needs_note = form.is_note_required and not form.parts  # Otherwise the preview follows, and shows it.
+    if len(visible_fields) == MAX_MODAL_FIELDS and (needs_note or _list_intro_errors(form, visible_fields)):
         visible_fields = _make_room_for_intro(visible_fields)
     text = _format_intro(form, visible_fields, command_mentions) if len(visible_fields) < MAX_MODAL_FIELDS else ""
     labels = disambiguate_labels([field.label for field in visible_fields], partial(_format_label, locale=form.locale))

@@ -21,7 +21,7 @@ from adapters.common.previews import (
 from adapters.discord.command_mentions import CommandMentions
 from adapters.discord.limits import MAX_COMPONENTS_PER_MESSAGE, MAX_MODAL_FIELDS, MAX_TOTAL_COMPONENT_TEXT_LENGTH
 from adapters.discord.rendering import make_action_row, render_blocks, render_card
-from bot.blocks import Button, ButtonRow, ButtonStyle, Heading
+from bot.blocks import Button, ButtonRow, ButtonStyle, Heading, Paragraph
 from bot.contracts.interactions import Form, FormField, Reply, Request, Response, list_param_names_of_field
 from bot.engine.dispatcher import Engine
 from bot.framework.buttons import CONTINUE_DRAFT_PATH
@@ -72,7 +72,9 @@ def render_preview(form: Form, command_mentions: CommandMentions) -> ui.LayoutVi
 
     The question stands in for a card that cannot be built, or leaves no room for the rest.
     """
-    notes = (*render_preview_notes(form), PREVIEW_NOTICE)
+    notes = [*render_preview_notes(form), PREVIEW_NOTICE]
+    if form.note is not None:
+        notes.append(Paragraph(form.note))
     draft = ("draft", form.draft_key)
     buttons = [Button(form.submit_label, PREVIEW_BUTTON_PATH, (draft,), ButtonStyle.PRIMARY)]
     buttons += (

@@ -579,6 +579,8 @@ class Form:
     """The subject, if the title alone does not name it: the question of a poll, for example."""
     note: LazyText | None = None
     """What submitting it means. Chats show it beside the fields, and Discord only if it has room."""
+    is_note_required: bool = False
+    """Whether Discord omits an optional field to make room for the note."""
     submit_label: LazyText = DEFAULT_SUBMIT_LABEL
     extra_submit_buttons: tuple[str, tuple[Suggestion, ...]] = ("", ())
     """Further submit buttons on a web page: the name of a parameter, and the value that each button gives it."""

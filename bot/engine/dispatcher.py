@@ -500,7 +500,8 @@ def _move_to_private_conversation(prepared: PreparedCommand[T]) -> PreparedComma
     account = request.account_or_none
     # A card that a group has left behind in the channel must not act on the caller's own group.
     is_card_button = request.source is RequestSource.CLICK and bool(prepared.raw_arguments)
-    is_personal = prepared.signature.command.is_personal(prepared.raw_arguments)
+    command = prepared.signature.command
+    is_personal = command.personal or command.is_personal(prepared.raw_arguments)
     if account is None or is_card_button or not (is_personal and request.channel.is_on_chat_platform):
         return None
     # The channel may be on another server, whose roles say nothing about the caller's group.

@@ -138,7 +138,7 @@ def make_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Form:
     if prepared.request.line and prepared.is_unambiguous:
         validate_arguments(ctx, prepared.signature, prepared.converted_values)
     form = generate_form(ctx, prepared.signature, prepared.raw_arguments, prepared.errors)
-    return replace(form, note=_format_destination(ctx)) if prepared.leaves_conversation else form
+    return replace(form, note=_format_destination(ctx), is_note_required=True) if prepared.leaves_conversation else form
 
 
 def _format_destination(ctx: CommandContext[T]) -> Text:

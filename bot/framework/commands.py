@@ -231,6 +231,7 @@ class Command:
         scope: Whether it concerns a group.
         personal: It is the caller's own business. It also works in a channel without a group, and is not reviewed
             in a private conversation with others. Override `is_personal` if that depends on its arguments.
+            A command that does both works in such a channel with any arguments.
         read_only: It changes nothing, and runs on a reading connection.
         long_running: It may take long, and runs in a transaction of its own instead of in a batch.
         survives_role_loss: A member who has lost their platform role can still use it, as a party to a procedure or in

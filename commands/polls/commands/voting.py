@@ -1,5 +1,6 @@
 """The commands with which people take part: voting, signing a letter and nominating a candidate."""
 
+from collections.abc import Mapping
 from enum import StrEnum
 from typing import Annotated
 
@@ -69,6 +70,11 @@ class CastVote(Command):
             hidden=True,
         ),
     ] = 0
+
+    @classmethod
+    def is_personal(cls, arguments: Mapping[str, str]) -> bool:
+        """Return whether the vote has no reason, which others could read. An objection always has one."""
+        return not arguments.get("reason")
 
 
 # Cards show buttons for the following commands. Their handlers are in `commands/optional`.

@@ -181,3 +181,10 @@ def test_submitted_values_are_parsed_as_command_text() -> None:
         "odd": "",
     }
     assert parse_modal_values("nothing") == {}
+
+
+def test_only_a_required_note_takes_the_place_of_the_fifth_field() -> None:
+    fields = tuple(FormField(name, verbatim_text(name)) for name in "abcde")
+    form = replace(FORM, fields=fields, note=verbatim_text("This goes to Tea"))
+    assert list(get_modal_fields(form)) == list("abcde")
+    assert get_intro_text(replace(form, is_note_required=True)) == "This goes to Tea"

@@ -56,3 +56,26 @@ async def test_personal_commands_run_at_once(ana: SlackUser, channel: str) -> No
     await ana.click_button("Undo", added)
     assert "buy milk" not in (await ana.run_command("reminders", channel)).block_text
     assert "Wash the cups" in (await ana.run_command("tasks", channel)).block_text
+
+
+async def test_objection_asks_first_and_a_plain_vote_does_not(rig: SlackRig, ana: SlackUser) -> None:
+    await ana.run_command('poll open "Adopt?" method:consent')
+    for line, channel, receipt in (
+        ("vote P-1 agree", COLLEAGUE, "You voted"),
+        ('vote P-1 agree "Good work"', NO_GROUP, "Good work"),
+    ):
+        assert receipt in (await ana.run_command(line, channel)).block_text
+    question = await ana.run_command('vote P-1 object "Ben is useless"', COLLEAGUE)
+    await rig.run_pending()
+    assert not list_posts(rig.slack, "Ben is useless")
+    assert DESTINATION in question.block_text
+    await ana.click_button("Confirm", question)
+    await rig.run_pending()
+    assert list_posts(rig.slack, "Ben is useless")
+
+
+async def test_reason_for_a_secret_vote_is_refused_instead_of_drafted(rig: SlackRig, ana: SlackUser) -> None:
+    for name in ("ben", "cleo"):
+        await add_slack_user(rig.slack, rig.deliver, name).run_command("join government")
+    await ana.run_command('poll open "Adopt?" votes:secret')
+    assert "could identify you" in (await ana.run_command('vote P-1 no "Too dear"', COLLEAGUE)).block_text

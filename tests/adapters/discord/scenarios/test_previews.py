@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import discord
 import pytest
 
 from commands.polls.commands.params import MAX_OPTION_LENGTH, MAX_OPTIONS, MAX_QUESTION_LENGTH
@@ -46,6 +47,16 @@ async def test_form_leads_to_the_preview_with_its_secrecy(simulation: Simulation
     preview = await ana.submit_modal(form, question="Green tea?")
     assert "Posted:" in (await ana.click("Post poll", preview.data)).text
     assert "secret" in get_text(simulation.get_message("# Green tea?")).lower()
+
+
+async def test_preview_in_a_private_thread_names_the_channel(simulation: Simulation, ana: Member) -> None:
+    kind = discord.ChannelType.private_thread
+    simulation.env.backend.create_thread(simulation.channel.id, "A thread", ana.actor.id, type=kind.value)
+    ana.channel = simulation.channel.threads[-1]
+    form = await ana.run_line("poll open")
+    preview = await ana.submit_modal(form, question="Green tea?")
+    assert "This goes to Tea in" in preview.text
+    assert len(list_field_names(await ana.click("Rules", preview.data))) == 5
 
 
 async def test_refused_preview_can_be_continued(ana: Member) -> None:
