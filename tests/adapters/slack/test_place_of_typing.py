@@ -66,11 +66,11 @@ async def test_objection_asks_first_and_a_plain_vote_does_not(rig: SlackRig, ana
     ):
         assert receipt in (await ana.run_command(line, channel)).block_text
     question = await ana.run_command('vote P-1 object "Ben is useless"', COLLEAGUE)
-    await rig.run_pending()
+    await rig.advance(minutes=5)
     assert not list_posts(rig.slack, "Ben is useless")
     assert DESTINATION in question.block_text
     await ana.click_button("Confirm", question)
-    await rig.run_pending()
+    await rig.advance(minutes=5)
     assert list_posts(rig.slack, "Ben is useless")
 
 

@@ -8,6 +8,7 @@ import pytest
 from sqlmodel import select
 
 from bot.errors import ErrorCode
+from bot.ids import MembershipId
 from storage.polls import voter_rolls
 from storage.polls.ballots import Ballot
 from tests.support.harness import Actor, World
@@ -140,7 +141,7 @@ async def test_vote_follows_a_claimed_membership_to_its_stakeholder_group(world:
     await ana.send("/inbox")
     await ana.click("Confirm identity")
     membership_id = await world.read_db(lambda tx: tx.exec(select(Ballot.membership_id)).one())
-    assert await world.read_db(lambda tx: voter_rolls.get_stakeholder(tx, 1, membership_id)) == GOVERNMENT
+    assert await world.read_db(lambda tx: voter_rolls.get_stakeholder(tx, 1, MembershipId(membership_id))) == GOVERNMENT
 
 
 async def test_alternate_who_has_moved_does_not_step_in(world: World) -> None:
