@@ -22,6 +22,7 @@ from bot.framework.joining import is_first_change_in_group
 from bot.framework.member_events import MemberStatusReported
 from bot.framework.permissions import drop_refused_buttons, require_permission
 from bot.framework.signature import GROUP_PARAM
+from bot.framework.steps import StepsRequired
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.parse.parser import PreparedCommand, prepare_command
@@ -162,6 +163,8 @@ class CommandExecutor:
                 if prepared.missing_param_names or prepared.needs_form
                 else execute_prepared_command(member_ctx, prepared)
             )
+        except StepsRequired:  # They cannot run within the transaction of the command that joins.
+            return open_form
         except CommandError as error:
             return (
                 open_form

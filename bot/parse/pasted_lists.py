@@ -5,7 +5,7 @@ from __future__ import annotations
 import csv
 import re
 from abc import ABC, abstractmethod
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
 from itertools import islice
@@ -34,20 +34,27 @@ IGNORED_COLUMN: Final = "ignore"
 MAX_LIST_LINES: Final = 2000
 MAX_IGNORED_LISTED: Final = 20
 _MAX_MARKDOWN_LENGTH: Final = 1000
+_MAX_MARKDOWN_SYMBOLS: Final = 6000
+"""The punctuation in one list that is read as Markdown. The parser's time grows with it."""
 _MAX_COLUMNS: Final = 300
 MAX_QUOTED_LENGTH: Final = 30
 _LOOKAHEAD_LINES: Final = 100
 """How far to look for the heading, or for the end of a quoted cell."""
-_TITLE_WORDS: Final = (
-    r"(?:open |new )?action(?: item| point)?s?|to[- ]?dos?|tasks|next steps|(?:co-?|vice[- ])?chairs?|members|observers"
-    r"|facilitators|coordinators|participants|attendees|present|membres|miembros|membros|tâches|tareas|tarefas"
+PEOPLE_TITLE_WORDS: Final = (
+    r"(?:co-?|vice[- ])?chairs?|secretary|treasurer|scribe|members|observers|facilitators|coordinators|participants"
+    r"|attendees|present|absent|apologies|regrets|membres|miembros|membros"
 )
+_TITLE_WORDS: Final = (
+    rf"(?:open |new )?action(?: item| point)?s?|to[- ]?dos?|tasks|next steps|tâches|tareas|tarefas|{PEOPLE_TITLE_WORDS}"
+)
+TICK: Final = r"\[[xX]\]|[☑☒✓✔✅]"
 _MARKER: Final = re.compile(
-    r"(?P<bullet>[-–—•·▪◦●○‣☐\uf0b7]\s*|[*+]\s+|\*(?!.*\*)|o\t|\(?(?:\d{1,3}(?:\.\d+)*[.)\t]|[a-z][.)](?=\s))(?!\d)\s*)?"
-    rf"(?:\[ ?\]\s*|(?P<tick>\[[xX]\]|[☑☒✓✔✅])\s*)?(?P<label>(?i:{_TITLE_WORDS})(?:[- ]\d+)? ?:\s+)?"
+    r"(?P<bullet>[-–—•·▪◦●○‣☐\uf0b7]\s*|[*+]\s+|\*(?!.*\*)|o\t"
+    r"|\(?(?:\d{1,3}(?:\.\d+)*[.)\t]|(?:[a-z]|[ivx]{2,4})[.)](?=\s))(?!\d)\s*)?"
+    rf"(?:(?:\[ ?\]|{TICK})\s*)?(?:(?:AI|(?i:{_TITLE_WORDS}))(?:[- ]\d+)? ?:\s+)?"
 )
 _TITLE: Final = re.compile(
-    r"(?:#(?!\d)|//|```|==|--).*|[^@]*[:：]|\[[^]@]*\]|~~[^~]*~~|[*_]{1,3}[^\s*_@][^*_@]*[*_]{1,3}"
+    r"(?:#(?!\d)|//|```|==|--|<!--).*|[^@]*[:：]|\[[^]@]*\]|~~[^~]*~~|[*_]{1,3}[^\s*_@][^*_@]*[*_]{1,3}"
     rf"|(?i:{_TITLE_WORDS})(?: \([^@]*\)|(?:,| from| of| as of| [-–—]) [^@]*)?"
 )
 
@@ -60,7 +67,8 @@ class Row:
     """Its first line, counted from 1."""
     text: str
     cells: Sequence[str]
-    is_ticked: bool = False
+    marker: str = ""
+    """The bullet, tick box and label before the text."""
 
 
 class PastedList(ABC):
@@ -91,7 +99,8 @@ class PastedList(ABC):
 
     def __init__(self, text: str, *answers: str) -> None:
         text = normalize_line_breaks(text[:MAX_FIELD_LENGTH])
-        lines = [re.sub(r"^(?:> ?)+", "", line) for line in text.split("\n" if "\n" in text else "|")]
+        lines = self._normalize_separators(re.sub(r"(?m)^(?:> ?)+", "", text).split("\n" if "\n" in text else "|"))
+        self._markdown_symbol_count = 0
         self.skipped: list[str] = []
         if (start := self._find_heading(lines)) is None:
             self.rows = self._read_lines(lines)
@@ -122,6 +131,12 @@ class PastedList(ABC):
         """Return the column that a heading names, or ""."""
         return self.columns_by_heading.get(_make_key(heading.removesuffix("(s)")), "")
 
+    def skip_rows(self, predicate: Callable[[Row], bool]) -> None:
+        """Move some rows to `skipped`. A list that was not read to its end keeps them, so that it is refused."""
+        if len(self.rows) <= MAX_LIST_LINES:
+            self.skipped += [row.text for row in self.rows if predicate(row)]
+            self.rows = [row for row in self.rows if not predicate(row)]
+
     def list_values(self, index: int) -> list[str]:
         """List the cells of a column that are not empty."""
         return [cell for row in self.rows[:MAX_LIST_LINES] for cell in row.cells[index : index + 1] if cell]
@@ -143,6 +158,14 @@ class PastedList(ABC):
 
     # Rows
 
+    def _normalize_separators(self, lines: list[str]) -> list[str]:
+        """Put tabs in a table that is aligned with spaces, and single bars in a wiki's heading."""
+        for line in lines[:_LOOKAHEAD_LINES]:
+            cells = re.split(" {2,}", line, maxsplit=10)
+            if _detect_separator(line) not in line and sum(bool(self.find_column(cell)) for cell in cells) > 1:
+                return [re.sub(" {2,}", "\t", line.strip()) for line in lines]
+        return [line.replace("||", "|") if re.fullmatch(r"\|\|(?:[^|]+\|\|){2,}", line) else line for line in lines]
+
     def _find_heading(self, lines: Sequence[str]) -> int | None:
         """Return the index of a table's heading, which may follow titles and comments."""
         rows = {index: self._split_line(line) for index, line in enumerate(lines[:_LOOKAHEAD_LINES])}
@@ -151,11 +174,10 @@ class PastedList(ABC):
         above: list[str] = []
         for position, (index, cells) in enumerate(rows.items()):
             known_count = sum(bool(self.find_column(cell)) for cell in cells)
-            is_ruled = re.match(r"[ |:]*-[-: ]*\|", "".join(lines[index + 1 : index + 2]))
             # Entries contain such words too: "Kaja, company, member", "Ben to agree on title, owner, deadline".
             is_plausible = len(above) < 4 and "@" not in "".join(above) and len(cells[0].split()) < 4
             if "@" not in lines[index] and (is_plausible or self.find_column(cells[0])):
-                if known_count > 1 or is_ruled:
+                if known_count > 1 or _is_ruled(lines, index):
                     return index
                 if is_plausible and self._labels_columns(cells, [*rows.values()][position + 1 :], known_count):
                     found = index
@@ -178,18 +200,41 @@ class PastedList(ABC):
 
     def _read_table(self, lines: Sequence[str], start: int) -> Iterator[Row]:
         separator = _detect_separator(lines[start])
-        index = 0
-        while index < len(lines):
+        first_heading = [*self.heading]
+        keys = [self.find_column(cell) or cell for cell in first_heading]
+        later_keys: list[str] = []
+        end = 0
+        while (index := end) < len(lines):
             raw, line_count = _read_cells(lines[index : index + _LOOKAHEAD_LINES], separator)
+            end += line_count
+            if not any(map(_has_words, raw)):
+                continue
             cells = [self._remove_markdown(cell).removeprefix("- ") for cell in raw]
             filled = [*filter(_has_words, cells)]
             is_outside = index < start or lines[index].startswith("# ") or (separator == "|" and len(cells) == 1)
-            if filled and cells[:_MAX_COLUMNS] != self.heading:
-                if is_outside or (len(filled) == 1 and _TITLE.fullmatch("".join(raw).strip())):
-                    self.skipped.append(filled[0])
-                else:
-                    yield Row(index + 1, ", ".join(filled), cells)
-            index += line_count
+            if index == start or cells == first_heading:
+                later_keys = []
+            elif is_outside or not filled or (len(filled) == 1 and _TITLE.fullmatch("".join(raw).strip())):
+                self.skipped += filled[:1]
+            elif len(keys) + len(cells) < _MAX_COLUMNS and self._begins_table(lines, index, filled):
+                later_keys = self._extend_heading(keys, cells)
+            else:
+                yield Row(index + 1, ", ".join(filled), _reorder_cells(cells, later_keys, keys))
+
+    def _begins_table(self, lines: Sequence[str], index: int, cells: Sequence[str]) -> bool:
+        """Return whether a row is the heading of a further table."""
+        if "|" not in lines[index - 1] and "+" not in lines[index - 1] and _is_ruled(lines, index):
+            return True
+        return len(cells) > 1 and all(map(self.find_column, cells))
+
+    def _extend_heading(self, keys: list[str], cells: Sequence[str]) -> list[str]:
+        """Add a further table's new columns to `heading` and its `keys`, and return that table's own keys."""
+        own_keys = [self.find_column(cell) or cell for cell in cells]
+        for key, cell in zip(own_keys, cells, strict=True):
+            if key not in keys:
+                keys.append(key)
+                self.heading.append(cell)
+        return own_keys
 
     def _read_lines(self, lines: Sequence[str]) -> list[Row]:
         rows: list[Row] = []
@@ -197,6 +242,9 @@ class PastedList(ABC):
         for index, line in enumerate(lines):
             if len(rows) > MAX_LIST_LINES:
                 break
+            if not line:
+                is_in_item = False
+                continue
             plain = self._remove_markdown(line)
             marker = _match_marker(plain)
             text = plain[marker.end() :]
@@ -208,7 +256,7 @@ class PastedList(ABC):
                 rows[-1] = replace(rows[-1], text=text, cells=self._split_line(text))
                 is_in_item = index - rows[-1].number < 5
             else:
-                rows.append(Row(index + 1, text, self._split_line(text), is_ticked=bool(marker["tick"])))
+                rows.append(Row(index + 1, text, self._split_line(text), marker[0]))
                 is_in_item = bool(marker["bullet"])
         return rows
 
@@ -218,6 +266,9 @@ class PastedList(ABC):
     def _remove_markdown(self, text: str) -> str:
         """Remove emphasis, code marks and the syntax of links."""
         if len(text) > _MAX_MARKDOWN_LENGTH or not re.search(r"[*`].+[*`]|\]\(\S+\)|^_[^@]*$", text):
+            return text.strip()
+        self._markdown_symbol_count += len(re.findall(r"[^\w\s/.,()]|_", text))
+        if self._markdown_symbol_count > _MAX_MARKDOWN_SYMBOLS:
             return text.strip()
         plain = ""
         target = ""
@@ -325,6 +376,18 @@ def _is_title(lines: Sequence[str], index: int, text: str) -> bool:
     return bool(first.startswith("==") or _match_marker(first or second)[0] or (is_set_apart and "," not in text))
 
 
+def _is_ruled(lines: Sequence[str], index: int) -> bool:
+    return bool(re.match(r"[ |:]*-[-: ]*\|", "".join(lines[index + 1 : index + 2])))
+
+
+def _reorder_cells(cells: list[str], own_keys: Sequence[str], keys: Sequence[str]) -> list[str]:
+    """Put the cells of a further table under the first one's heading. Surplus cells stay at the end."""
+    if not own_keys:
+        return cells
+    values = dict(reversed([*zip(own_keys, cells, strict=False)]))
+    return [values.get(key, "") for key in keys] + cells[len(own_keys) :]
+
+
 def _detect_separator(line: str) -> str:
     """Return a line's strongest cell separator. Semicolons and commas may be those of other scripts."""
     return next((separator for separator in "\t|;；؛,，、،" if separator in line), ",")
@@ -334,7 +397,7 @@ def _read_cells(lines: Sequence[str], separator: str) -> tuple[list[str], int]:
     """Read the first row as CSV, and count its lines. A quotation mark that is not closed ends with its line."""
     if separator == "|":
         cells = re.split(r"(?<!\\)\|", lines[0].strip().removeprefix("|").removesuffix("|"))
-        return [cell.replace("\\|", "|") for cell in cells], 1
+        return [re.sub("<br ?/?>", " ", cell).replace("\\|", "|") for cell in cells], 1
     reader = csv.reader((f"{line}\n" for line in lines), delimiter=separator, skipinitialspace=True, strict=True)
     try:
         return [cell.replace("\n", " ") for cell in next(reader)], reader.line_num

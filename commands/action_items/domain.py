@@ -119,6 +119,7 @@ class ItemChange:
 class PastedItem:
     """A valid line of a pasted list."""
 
+    arguments: dict[str, str]
     command: AddActionItem
     dates: DueDates
 

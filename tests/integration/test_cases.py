@@ -22,7 +22,15 @@ from tests.support.harness import World
 
 FOLDER = Path(__file__).parents[1] / "data" / "cases"
 CASES = {path.stem: path.read_text(encoding="utf-8") for path in sorted(FOLDER.glob("*.play"))}
-ON_POSTGRES = ("a-heading-is-not-a-member", "a-number-is-not-a-time", "options-that-are-sentences")
+ON_POSTGRES = (
+    "a-heading-is-not-a-member",
+    "a-number-is-not-a-time",
+    "options-that-are-sentences",
+    "declining-one-week",
+    "a-facilitator-after-the-holiday",
+    "every-series-follows-the-zone",
+    "the-reminder-outlives-its-author",
+)
 
 
 @pytest.mark.parametrize(

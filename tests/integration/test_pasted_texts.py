@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from adapters.console.play import run_script_line
+from adapters.console.script import parse_script
 from bot.contracts.interactions import Form
 from bot.parse.member_lists import PastedMemberList
 from storage import action_items
@@ -39,6 +41,10 @@ TASK_LISTS = {
     "jira": 'Issue key,Summary,Description,Status,Assignee,Due date\nT-1,Update Goal 9,"One,\n\n# two",Open,ben,'
     "15/Jan/27 12:00 AM\nT-2,Book a room,,Done,ben,01/Jan/26 12:00 AM\nT-3,Print the badges,,To Do,Unassigned,",
     "notion": 'Name,Assignee,Due,Status\nUpdate Goal 9,ben,"January 15, 2027",Started\nPrint the badges,,,',
+    "aligned": "Task           Owner  Due\n----           -----  ---\nUpdate Goal 9  ben    15 Jan\nPrint the badges",
+    "attendance": "Present: ana, ben\nApologies: cleo\n\nAI: ben to update Goal 9 by 15 Jan\nii. Print the badges",
+    "two-tables": "|Who|What|Due|\n|-|-|-|\n|ben|Update<br>Goal 9|15 Jan|\n|ben|~~Book a room~~||\n\n"
+    "|Task|Owner|\n|-|-|\n|Print the badges||",
     "box": "+--+--+--+\n| Task | Lead | Due |\n+--+--+--+\n| Update Goal 9 | ben | 2027-01-15 |\n"
     "| Print the badges |||",
 }
@@ -52,6 +58,10 @@ ROSTERS = {
     "nested": "- Officers:\n  - Kaja Berg, kaja@a.example\n- Observers\n  - Hla Win, hla@b.example",
     "spreadsheet": "Tea\nRoster\nDraft\nAs of May\nNo.\tName\tEmail\n1\tKaja Berg\tkaja@a.example\nObservers\t\t\n"
     "2\tHla Win\thla@b.example",
+    "aligned": "Name       Email\nKaja Berg  kaja@a.example\nHla Win    hla@b.example",
+    "wiki": "|| Name || Email ||\n| Kaja Berg | kaja@a.example |\n| Hla Win | hla@b.example |",
+    "two-tables": "Name,Email\nKaja Berg,kaja@a.example\n\nEmail,Company,Name\nhla@b.example,Reef,Hla Win",
+    "stakeholders": "<!-- Sorted -->\nSecretary: Kaja Berg <kaja@a.example>\nCivil society\nHla Win <hla@b.example>",
     "recipients": 'To: "Berg, Kaja" <kaja@a.example>\nCc: Hla Win <hla@b.example>',
     "comments": "# Ask office@a.example, please\n[board]\nKaja Berg <kaja@a.example>\n\nHla Win <hla@b.example>",
     "contact-above": "Questions, to office@a.example\n\nName,Email\nKaja Berg,kaja@a.example\nHla Win,hla@b.example",
@@ -158,15 +168,48 @@ async def test_unknown_columns_of_tasks_are_asked_about(world: World, heading: s
     assert await world.read_db(list_tasks) == TASKS
 
 
-async def test_hundred_tasks_fit_in_the_browser(site: Site) -> None:
-    await create_web_group(site)
-    ana = await sign_in_as(site, "ana")
+async def test_list_is_kept_while_its_author_joins(world: World) -> None:
+    await create_group(world)
+    lines, _ = parse_script('zoe: /action import Print it | Fold it\nzoe: press "Government"')
+    steps = [await run_script_line(world.simulation, line) for line in lines]
+    assert "Fold it" in steps[-1].text
+
+
+async def test_each_error_of_a_row_is_named(world: World) -> None:
+    ana, *_ = await create_group(world)
+    reply = await ana.send('/action import "Task,Owner,Due\nPrint it,Zed,soon"', expect="refusal")
+    assert reply.text.count("Line 2") == 2
+
+
+def test_markdown_is_read_only_up_to_a_limit() -> None:
+    rows = PastedMemberList("**Kaja** **Berg**\n" * 1000).rows
+    assert "*" not in rows[0].text
+    assert "*" in rows[-1].text
+
+
+async def test_hundred_tasks_fit_in_a_chat(world: World) -> None:
+    await import_tasks(world, "\n".join(f"Review chapter {number}" for number in range(100)), 100)
+    assert len(await world.read_db(list_tasks)) == 100
+
+
+async def test_facilitator_assigns_a_hundred_tasks_in_the_browser(site: Site) -> None:
+    ana = await create_web_group(site)
+    await ana.send("/member add @ben role:facilitator")
+    site.world.app.engine.registry.enforces_quotas = True
+    ben = await sign_in_as(site, "ben")
     text = "\n".join(f"- ana to review chapter {number} of the annual report by 15 January" for number in range(100))
-    preview = await ana.click(
-        "Preview", await ana.get("/harmattan/ask/action.import"), expect="success", **{"f-items": text}
+    refusal = await ben.click(
+        "Preview",
+        await ben.get("/harmattan/ask/action.import"),
+        expect="refusal",
+        **{"f-items": text.replace("15 J", "45 J")},
+    )
+    assert "Line 100" in refusal.visible_text
+    preview = await ben.click(
+        "Preview", await ben.get("/harmattan/ask/action.import"), expect="success", **{"f-items": text}
     )
     assert "chapter 99" in preview.visible_text
-    await ana.click("Add 100 action items", preview)
+    await ben.click("Add 100 action items", preview)
     assert len(await site.world.read_db(list_tasks)) == 100
 
 

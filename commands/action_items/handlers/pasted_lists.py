@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 
 from bot.blocks import ButtonRow, ButtonStyle, StatusLine
 from bot.contracts.interactions import Reply
@@ -12,6 +14,7 @@ from bot.framework.buttons import make_continue_button, make_edit_draft_button
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.router import CommandRouter
 from bot.framework.signature import GROUP_PARAM, SKIP_CONFIRMATION_PARAM, get_signature
+from bot.framework.steps import BATCH_SIZE, StepRunner, StepsRequired
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Plural, Text
@@ -25,6 +28,7 @@ from commands.action_items.views import cards
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
 from storage.action_items import ActionItemStatus
+from storage.session import UnitOfWork
 
 router = CommandRouter()
 
@@ -56,32 +60,51 @@ def import_action_items(ctx: Context, command: ImportActionItems) -> Reply:
         CommandError: The list is too long, or has bad lines. Each is named, and nothing is saved.
         FormRequired: The list has a column whose meaning is unknown.
     """
-    pasted = PastedActionItems(command.items, command.earlier_columns, command.columns)
+    _require_unused_preview(ctx)
+    raise StepsRequired(partial(_import_in_steps, command))
+
+
+async def _import_in_steps(command: ImportActionItems, steps: StepRunner[UnitOfWork]) -> Callable[[Context], Reply]:
+    """Read a list on a snapshot and save it in batches, because either can take seconds."""
+    pasted = await steps.read(lambda _: PastedActionItems(command.items, command.earlier_columns, command.columns))
     if pasted.list_unknown_columns():
         raise FormRequired(ImportActionItems.path)
-    if command.confirmed and ctx.request.draft_key:
-        _use_preview(ctx)
-    lines = importing.plan_import(ctx, pasted)
+    lines = await steps.read(lambda ctx: importing.plan_import(ctx, pasted))
     if not command.confirmed:
-        return _make_preview(ctx, command, pasted, lines)
-    items = [lifecycle.add_item(ctx, line.command) for line in lines]
+        return lambda ctx: _make_preview(ctx, command, pasted, lines)
+    keys: list[str] = []
+    for start in range(0, len(lines), BATCH_SIZE):
+        try:
+            keys += await steps.write(partial(importing.save_batch, items=lines[start:][:BATCH_SIZE], start=start))
+        except CommandError as error:
+            text = Text(
+                "The import stopped at line {number}. {reason} Paste the list again from that line.",
+                number=pasted.rows[start].number,
+                reason=error.text,
+            )
+            raise CommandError(text, error.code) from error
+    return lambda ctx: _finish_import(ctx, lines, keys)
+
+
+def _finish_import(ctx: Context, lines: list[PastedItem], keys: list[str]) -> Reply:
+    if ctx.request.draft_key:
+        _require_unused_preview(ctx)
+        ctx.tx.store_reply(f"import {ctx.request.draft_key}", ctx.now, "")
+    items = [selectors.get_action_item(ctx, key, is_key=True) for key in keys]
     person_ids = {member.person_id for line in lines for member in line.command.who or ()}
     deadline = min((item.due_at for item in items if item.due_at), default=None)
     planned = forecast.make_forecast(ctx, sorted(person_ids), policies.ASSIGNMENT, deadline=deadline)
     return Reply.from_parts(
         StatusLine(Text("Added:"), Plural("{n} action item", "{n} action items", n=len(items))),
         join_lines(*map(cards.format_menu_label, items)),
-        ButtonRow(make_undo_buttons(ctx, ImportActionItems, ImportedItems([item.key for item in items]))),
+        ButtonRow(make_undo_buttons(ctx, ImportActionItems, ImportedItems(keys))),
         planned.render(),
     )
 
 
-def _use_preview(ctx: Context) -> None:
-    """Record that a preview has been confirmed, so that a second click adds nothing."""
-    request_id = f"import {ctx.request.draft_key}"
-    if ctx.tx.find_stored_reply(request_id) is not None:
+def _require_unused_preview(ctx: Context) -> None:
+    if ctx.request.draft_key and ctx.tx.find_stored_reply(f"import {ctx.request.draft_key}") is not None:
         raise CommandError(Text("This action has already been completed."))
-    ctx.tx.store_reply(request_id, ctx.now, "")
 
 
 def _make_preview(
@@ -100,7 +123,7 @@ def _make_preview(
     edit = make_edit_draft_button(Text("Edit"), drafts.save_draft(ctx, signature, arguments))
     return Reply.from_parts(
         Text("Check the list. Nothing has been saved yet."),
-        [cards.format_pasted_item(line, ctx.now) for line in lines],
+        join_lines(*(cards.format_pasted_item(line, ctx.now) for line in lines)),
         [*pasted.describe_ignored()],
         ButtonRow((add, edit)),
     )

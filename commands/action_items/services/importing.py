@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from hashlib import sha256
 from typing import ClassVar, Final
 
 from bot.contracts.arguments import quote_argument
@@ -13,7 +14,7 @@ from bot.framework.signature import get_signature
 from bot.i18n import Text
 from bot.parse.binder import bind_tokens
 from bot.parse.matchers import is_mention, match_people
-from bot.parse.pasted_lists import PastedList, Row, index_headings
+from bot.parse.pasted_lists import PEOPLE_TITLE_WORDS, TICK, PastedList, Row, index_headings
 from bot.parse.resolver import validate_arguments
 from bot.parse.tokenizer import UnclosedQuoteError, tokenize_line
 from bot.parse.usage import make_unbound_tokens_error
@@ -23,11 +24,11 @@ from bot.rendering.role_labels import capitalize_first
 from commands.action_items import permissions, selectors
 from commands.action_items.commands import NOBODY, AddActionItem, AssignedMembers
 from commands.action_items.domain import PastedItem
-from commands.action_items.services import due_dates
+from commands.action_items.services import due_dates, lifecycle
 from commands.common.context import Context
 
 MAX_PASTED_ITEMS: Final = 100
-"""It bounds the transaction, and the length of the preview."""
+"""It bounds the length of the preview."""
 _MAX_LINE_LENGTH: Final = 500
 _MAX_QUOTED_LENGTH: Final = 60
 _LEADING_NAMES: Final = re.compile(r'(?P<names>[^:"“]{1,200}?)(?P<separator>: | to | will | [-–—] )(?P<task>.+)')
@@ -46,7 +47,7 @@ _FINISHED_STATUS: Final = re.compile(
 
 
 class PastedActionItems(PastedList):
-    """A pasted list of action items. Those that it marks as finished are skipped."""
+    """A pasted list of action items. Finished ones are skipped, as are lines such as "Present: Ana, Ben"."""
 
     columns_by_heading = index_headings(
         {
@@ -73,8 +74,7 @@ class PastedActionItems(PastedList):
 
     def __init__(self, text: str, *answers: str) -> None:
         super().__init__(text, *answers)
-        self.skipped += [row.text for row in self.rows if self._is_finished(row)]
-        self.rows = [row for row in self.rows if not self._is_finished(row)]
+        self.skip_rows(self._is_skipped)
 
     def is_value(self, cell: str) -> bool:
         """Return whether a cell is a date."""
@@ -96,9 +96,13 @@ class PastedActionItems(PastedList):
         ]
         return max(widths) if 3 * len(widths) > len(self.rows) else 0
 
-    def _is_finished(self, row: Row) -> bool:
-        status = dict(zip(self.columns, row.cells, strict=False)).get("status", "")
-        return row.is_ticked or bool(_FINISHED_STATUS.fullmatch(status))
+    def _is_skipped(self, row: Row) -> bool:
+        values = dict(zip(self.columns, row.cells, strict=False))
+        return bool(
+            re.search(rf"{TICK}|^(?i:{PEOPLE_TITLE_WORDS})", row.marker)
+            or re.fullmatch("~~[^~]*~~", values.get("text", ""))
+            or _FINISHED_STATUS.fullmatch(values.get("status", ""))
+        )
 
 
 def plan_import(ctx: Context, pasted: PastedActionItems) -> list[PastedItem]:
@@ -118,15 +122,30 @@ def plan_import(ctx: Context, pasted: PastedActionItems) -> list[PastedItem]:
             items.append(_make_item(ctx, arguments, items))
         except CommandError as error:
             line = row.text[:_MAX_QUOTED_LENGTH]
-            problems.append(
-                Text("Line {number}, “{line}”: {problem}", number=row.number, line=line, problem=error.text)
-            )
+            problems += [
+                Text("Line {number}, “{line}”: {problem}", number=row.number, line=line, problem=problem)
+                for problem in [field.text for field in error.field_errors] or [error.text]
+            ]
     if problems:
-        raise invalid_argument_error("items", join_lines(*problems, Text("Nothing was saved.")))
+        raise invalid_argument_error("items", join_lines(*problems[:MAX_PASTED_ITEMS], Text("Nothing was saved.")))
     return items
 
 
-def _make_item(ctx: Context, arguments: dict[str, str], earlier: list[PastedItem]) -> PastedItem:
+def save_batch(ctx: Context, items: Sequence[PastedItem], start: int) -> list[str]:
+    """Check the items from index `start` of a list again, add them, and return their keys.
+
+    A batch that an interrupted request has already saved is not added twice.
+    """
+    digest = sha256(repr([item.arguments for item in items]).encode()).hexdigest()  # A draft can be edited.
+    batch_id = f"import {ctx.request.draft_key or ctx.request.id} {start} {digest}"
+    if (saved := ctx.tx.find_stored_reply(batch_id)) is not None:
+        return saved.split()
+    keys = [lifecycle.add_item(ctx, _make_command(ctx, item.arguments)).key for item in items]
+    ctx.tx.store_reply(batch_id, ctx.now, " ".join(keys))
+    return keys
+
+
+def _make_command(ctx: Context, arguments: dict[str, str]) -> AddActionItem:
     signature = get_signature(AddActionItem)
     values, missing, errors = convert_arguments(signature, {"who": NOBODY} | arguments)
     require_valid_fields(errors)
@@ -135,12 +154,17 @@ def _make_item(ctx: Context, arguments: dict[str, str], earlier: list[PastedItem
     command = AddActionItem(**validate_arguments(ctx, signature, values))
     if command.decision is not None:
         permissions.require_decision_in_force(ctx, command.decision)
+    return command
+
+
+def _make_item(ctx: Context, arguments: dict[str, str], earlier: list[PastedItem]) -> PastedItem:
+    command = _make_command(ctx, arguments)
     selectors.find_source_poll(ctx, command)
     members = command.who or AssignedMembers()
     assigned = sum(any(member.person_id != ctx.person_id for member in item.command.who or ()) for item in earlier)
     permissions.require_can_assign_to(ctx, members, is_mediation=False, unsaved_count=assigned)
     return PastedItem(
-        command, due_dates.make_due_dates(ctx, command, [member.participant_number for member in members])
+        arguments, command, due_dates.make_due_dates(ctx, command, [member.participant_number for member in members])
     )
 
 

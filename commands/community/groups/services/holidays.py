@@ -97,6 +97,15 @@ def schedule_reminder(ctx: Context, group: GroupProfile) -> None:
         HOLIDAY_REMINDER_JOB.schedule(ctx.tx, group, due_at)
 
 
+def move_reminder(ctx: Context, timezone: str) -> None:
+    """Move the pending reminder from the group's time zone to a new one. If its time has passed there, it is due."""
+    pending = (days for days in ctx.group.holidays if get_holiday_reminder_time(ctx.group, days) > ctx.now)
+    if days := next(pending, None):
+        due_at = get_holiday_reminder_time(replace(ctx.group, timezone=timezone), days)
+        HOLIDAY_REMINDER_JOB.cancel(ctx.tx, ctx.group)
+        HOLIDAY_REMINDER_JOB.schedule(ctx.tx, ctx.group, max(due_at, ctx.now))
+
+
 def get_holiday_reminder_time(group: GroupProfile, days: DayRange) -> datetime:
     """Return the time of a holiday's reminder, on the last working day before it."""
     return make_default_schedule(group.timezone).get_last_send_time_on_or_before(days.first - DAY)

@@ -20,6 +20,7 @@ from commands.common.context import Context
 from commands.community.groups import domain, notifications, selectors
 from commands.community.groups.commands import MAX_STAKEHOLDER_NAME_LENGTH, UpdateGroupSettings
 from commands.community.groups.domain import SettingsChange, StakeholderChangePlan
+from commands.community.groups.services import holidays
 from storage.audit import append_entry
 from storage.audit_kinds import GroupAudit
 from storage.db.normalize import normalize_name
@@ -56,6 +57,7 @@ def update_settings(ctx: Context, command: UpdateGroupSettings) -> SettingsChang
     for name, (new, _) in change.values.items():
         _save_setting(ctx, name, new)
     if "zone" in change.values:
+        holidays.move_reminder(ctx, command.zone)
         event = GroupTimezoneChanged(ctx.group.timezone, command.zone)
         ctx = replace(ctx, group_or_none=replace(ctx.group, timezone=command.zone))
         reports = ctx.emit_event(event)
