@@ -19,6 +19,7 @@ from adapters.slack.rendering import (
     render_blocks,
     render_notification_text,
     render_overflow_menu,
+    split_text,
     truncate_blocks,
     truncate_mrkdwn,
 )
@@ -27,12 +28,19 @@ from bot.blocks import (
     Breakdown,
     ButtonRow,
     FieldList,
+    Paragraph,
+    Quote,
     Table,
     split_overflow_menu,
     to_blocks,
 )
 from bot.contracts.interactions import ChannelAlert, MessageContent, UserLocale
 from bot.framework.pagination import make_pagination_buttons
+from bot.i18n import verbatim_text
+from bot.rendering.formatter import format_plain_text
+
+_MAX_PIECE_LENGTH = limits.MAX_MESSAGE_LENGTH // 6
+"""The characters of a long text that always fit on a page. Escaping turns one into as many as five."""
 
 
 def render_post_pages(content: MessageContent, max_pages: int) -> list[RenderedMessage]:
@@ -95,7 +103,7 @@ def get_reply_page_with_buttons(
     pages: list[list[Block]] = [[]]
     chars_left = 0
     blocks_left = 0
-    for piece in (piece for block in blocks for piece in _split_rows(block)):
+    for piece in (piece for block in blocks for piece in _split_block(block, locale)):
         parts = render_blocks((piece,), locale)
         length = sum(map(count_block_chars, parts))
         if pages[-1] and (length > chars_left or len(parts) > blocks_left):
@@ -112,8 +120,12 @@ def get_reply_page_with_buttons(
     return to_blocks([*_merge_rows(pages[page - 1]), ButtonRow(buttons)])
 
 
-def _split_rows(block: Block) -> Iterator[Block]:
+def _split_block(block: Block, locale: UserLocale) -> Iterator[Block]:
+    """Yield the pieces between which a page can end. A text that is longer than a page loses its formatting."""
     match block:
+        case Paragraph() | Quote() if not fits_in_message(render_blocks((block,), locale)):
+            for text in split_text(format_plain_text(block.text, locale), _MAX_PIECE_LENGTH):
+                yield replace(block, text=verbatim_text(text))
         case FieldList():
             yield from (FieldList((row,)) for row in block.rows)
         case Breakdown():

@@ -218,7 +218,7 @@ def _render_block(block: ChatBlock, locale: UserLocale, action_numbers: Iterator
         case Footnote():
             yield from map(
                 _make_context,
-                _split_text(format_line(Text("{text} {id}", text=block.text, id=block.short_id))),
+                split_text(format_line(Text("{text} {id}", text=block.text, id=block.short_id))),
             )
         case StatusLine():
             yield from split_into_section_blocks(format_mrkdwn(block.full_text_with_symbol, locale))
@@ -226,11 +226,11 @@ def _render_block(block: ChatBlock, locale: UserLocale, action_numbers: Iterator
             yield from split_into_section_blocks("\n".join(render_table_rows_as_lines(block, format_line)))
         case Chart():
             lines = "\n".join(render_chart_lines(block, format_line, _format_bar))
-            yield from map(_make_context if block.is_head_count else make_section_block, _split_text(lines))
+            yield from map(_make_context if block.is_head_count else make_section_block, split_text(lines))
         case Quote(is_copyable=True):
             yield from (
                 make_section_block(f"```{part}```")
-                for part in _split_text(format_copyable_text(block, locale), MAX_CODE_BLOCK_LENGTH)
+                for part in split_text(format_copyable_text(block, locale), MAX_CODE_BLOCK_LENGTH)
             )
         case Quote():
             text = format_mrkdwn(format_quote(block), locale)
@@ -382,10 +382,10 @@ def _render_select(select: Select, locale: UserLocale, action_numbers: Iterator[
 
 def split_into_section_blocks(text: str) -> Iterator[Json]:
     """Yield section blocks for `mrkdwn` text, splitting it where it exceeds the section limit."""
-    return map(make_section_block, _split_text(text))
+    return map(make_section_block, split_text(text))
 
 
-def _split_text(text: str, max_length: int = limits.MAX_SECTION_LENGTH) -> Iterator[str]:
+def split_text(text: str, max_length: int = limits.MAX_SECTION_LENGTH) -> Iterator[str]:
     """Split text into non-empty parts of at most `max_length` characters."""
     rest = text.strip("\n")
     while len(rest) > max_length:

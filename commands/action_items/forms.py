@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from bot.contracts.arguments import join_list
-from bot.contracts.interactions import FieldType, Form, FormField, RequestSource, Suggestion
+from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
 from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.i18n import Text
 from commands.action_items import selectors
@@ -22,8 +22,6 @@ from commands.common.delivery.forecast import warn_of_unreached_members
 from storage.action_items import ActionItem
 from storage.polls.polls import Poll
 
-_MAX_PREFILL_LENGTH = 200
-"""The number of characters that are copied into a form from a message."""
 _MAX_NAMES_LENGTH = 200
 """The longest list of assignees that can be submitted."""
 _EACH_CHOICES = (Suggestion("yes", Text("Each person")), Suggestion("no", Text("Any one of them")))
@@ -51,8 +49,6 @@ def customize_action_item_form(ctx: Context, arguments: Mapping[str, Any], form:
                 return replace(field, choices=_EACH_CHOICES)
             case "every":
                 return replace(field, start_field="due")
-            case "text" if ctx.request.source is RequestSource.SHORTCUT:
-                return replace(field, value=field.value[:_MAX_PREFILL_LENGTH])
             case "who" if form.is_full:
                 value = ctx.request.arguments.get("who", "")
                 return replace(field, field_type=FieldType.PEOPLE, choices=(), value=value)

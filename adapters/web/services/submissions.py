@@ -419,7 +419,8 @@ def restore_oversized(form: Form, values: Mapping[str, str]) -> Form:
         value = values.get(field.name, "")
         if len(value) > MAX_FIELD_LENGTH:
             error = FieldError(field.name, format_too_long(value, field.max_length))
-            form = add_form_errors(form.update_field(field.name, value=value), (*form.field_errors, error))
+            others = (other for other in form.field_errors if other.field != field.name)
+            form = add_form_errors(form.update_field(field.name, value=value), (*others, error))
     return form
 
 

@@ -12,7 +12,12 @@ from tests.adapters.slack.fake_server import TEAM, TIMEOUT_SECONDS, FakeMessage,
 from tests.adapters.slack.harness import SlackRig
 from tests.adapters.slack.test_end_to_end import list_posts
 from tests.adapters.slack.users import SlackUser, add_slack_user, get_button, make_picker_value
-from tests.support.scenarios.repeated_polls import SETTINGS, assert_copies_are_faithful
+from tests.support.scenarios.repeated_polls import (
+    SETTINGS,
+    assert_copies_are_faithful,
+    read_settings,
+    store_longest_text,
+)
 
 
 @pytest.fixture
@@ -161,3 +166,17 @@ async def test_repeated_poll_keeps_its_rules(rig: SlackRig, batch: str) -> None:
         assert await ana.submit_for_ack(view, {"question": f"{poll} again?"}) == {}
 
     await assert_copies_are_faithful(rig.app.store, batch, ana.run_command, repeat)
+
+
+async def test_longest_text_survives_an_edit_and_a_copy(rig: SlackRig, ana: SlackUser) -> None:
+    posted = await ana.run_command('poll open "Green?"')
+    text = await store_longest_text(rig.app.store)
+    details = as_message(await ana.open_modal("poll show P-1"))
+    assert get_button(details.buttons, "Show more (2 of 2)")
+    await ana.submit_modal(await ana.click_for_modal("Edit", posted), {"question": "Black?"})
+    preview = await ana.change_form(await ana.open_modal("poll open like:P-1"), {"question": "White?"}, "Preview")
+    await ana.submit_for_ack(preview, {})
+    await rig.run_pending()
+    assert list_posts(rig.slack, "Black?")
+    for number in (1, 2):
+        assert (await read_settings(rig.app.store, number))["text"] == text

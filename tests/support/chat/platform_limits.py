@@ -5,11 +5,16 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from datetime import datetime
+from itertools import count
 from typing import Any
 
 from adapters.common.html.renderer import HtmlRenderer, render_hidden_inputs
+from adapters.discord.command_mentions import NO_COMMAND_MENTIONS
+from adapters.discord.responses import render_reply_page
+from adapters.slack.pagination import get_reply_page_with_buttons
+from adapters.slack.rendering import render_message
 from bot.blocks import Block, Button, ButtonRow, Select, to_chat_blocks
-from bot.contracts.interactions import Form, UserLocale
+from bot.contracts.interactions import Form, Reply, Response, UserLocale
 from bot.engine.dispatcher import DRAFT_BUTTON_PATHS
 from bot.framework.buttons import COMMAND_MENU_PATH
 from bot.framework.form_limits import MAX_FORM_FIELDS, MAX_MENU_OPTIONS
@@ -20,8 +25,9 @@ from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import render_plain_text
 from bot.system import generate_key
 from storage.polls.text_versions import compute_digest
-from tests.adapters.discord.limit_checks import assert_fits_discord, assert_form_fits_discord
-from tests.adapters.slack.limit_checks import check_slack, check_slack_form
+from tests.adapters.discord import request_schemas
+from tests.adapters.discord.limit_checks import assert_fits_discord, assert_form_fits_discord, make_message_body
+from tests.adapters.slack.limit_checks import check_rendered, check_slack, check_slack_form
 
 MAX_BLOCKS = 50
 """Blocks per message (Slack)."""
@@ -146,3 +152,29 @@ def check_form(form: Form, signatures: Mapping[str, CommandSignature]) -> None:
             assert 0 < len(format_text(choice.label, form.locale, PlainMarkup())) <= MAX_CHOICE_LENGTH
     check_slack_form(form)
     assert_form_fits_discord(form)
+
+
+def read_all_pages(reply: Response) -> tuple[str, str]:
+    """Assert that each page of a reply is valid, and return all that Slack and Discord receive.
+
+    This is for a reply with more pages than a post can have, which `check_blocks` rejects.
+    """
+    assert isinstance(reply, Reply)
+    draft_key = generate_key()
+    slack_pages = []
+    discord_pages = []
+    for page in count(1):
+        blocks = get_reply_page_with_buttons(reply.blocks, reply.locale, draft_key, page)
+        rendered = render_message(blocks, reply.locale)
+        check_rendered(rendered)
+        assert rendered.fits_without_truncation
+        slack_pages.append(rendered.blocks)
+        if "Show more" not in str(rendered.blocks):
+            break
+    for page in count(1):
+        body = make_message_body(render_reply_page(reply, draft_key, page, NO_COMMAND_MENTIONS))
+        assert not request_schemas.validate_message(body)
+        discord_pages.append(body)
+        if "Show more" not in str(body):
+            break
+    return str(slack_pages), str(discord_pages)

@@ -72,3 +72,10 @@ async def assert_copies_are_faithful(
         original = await read_settings(store, number)
         copy = await read_settings(store, number + 1)
         assert copy == original, f"{settings}: {copy} differs from {original}"
+
+
+async def store_longest_text(store: Store) -> str:
+    """Give the first poll a background that only the browser can submit, and return it."""
+    text = "Tea. " * 3999 + "Milk."
+    await store.write(lambda tx: tx.get_one(polls.Poll, 1).sqlmodel_update({"text": text}))
+    return text

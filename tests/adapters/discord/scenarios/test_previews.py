@@ -8,7 +8,12 @@ import pytest
 from commands.polls.commands.params import MAX_OPTION_LENGTH, MAX_OPTIONS, MAX_QUESTION_LENGTH
 from tests.adapters.discord.simulation import Member, SimulatedResponse, Simulation
 from tests.adapters.discord.users import BotResponse, get_buttons, get_text
-from tests.support.scenarios.repeated_polls import SETTINGS, assert_copies_are_faithful
+from tests.support.scenarios.repeated_polls import (
+    SETTINGS,
+    assert_copies_are_faithful,
+    read_settings,
+    store_longest_text,
+)
 
 
 def list_field_names(modal: BotResponse) -> list[str]:
@@ -88,3 +93,14 @@ async def test_repeated_poll_keeps_its_rules(simulation: Simulation, ana: Member
         assert "Posted:" in (await ana.click("Post poll", preview.data)).text
 
     await assert_copies_are_faithful(simulation.app.store, batch, ana.run_line, repeat)
+
+
+async def test_long_text_survives_an_edit_and_a_copy(simulation: Simulation, ana: Member) -> None:
+    posted = await ana.run_line('poll open "Green?"')
+    text = await store_longest_text(simulation.app.store)
+    assert "Updated:" in (await ana.submit_modal(await ana.click("Edit", posted.data), question="Black?")).text
+    preview = await ana.submit_modal(await ana.run_line("poll open like:P-1"), question="White?")
+    preview = await edit_part(ana, preview, "Background")
+    await ana.click("Post poll", preview.data)
+    for number in (1, 2):
+        assert (await read_settings(simulation.app.store, number))["text"] == text

@@ -12,6 +12,7 @@ from bot.errors import ErrorCode
 from commands.polls.tally.ballot_files import parse_ballot_file
 from commands.polls.tally.elections import RankedBallot
 from storage.polls import polls
+from tests.support.chat.platform_limits import read_all_pages
 from tests.support.harness import Actor, World
 from tests.support.samples.poll_cases import PUBLISHED_DATA_DIR
 from tests.support.scenarios.elections import advance_past_election, import_electorate
@@ -135,8 +136,9 @@ async def test_long_amendments_cannot_block_a_vote(world: World) -> None:
         await actor.send(f'/object P-1.2 "No" resolve:"{actor.name * 660}"')
     assert 'only:"O-1, O-2"' in (await ana.send("/amendment vote P-1.2", expect="refusal")).text
     await ana.send('/amendment vote P-1.2 only:"O-1, O-2"')
-    world.simulation.checks_limits = False  # They allow five pages, which limits posts but not replies.
-    assert "dan" * 660 in "".join((await ben.send("/poll P-2")).text.split()), "voters can read all of it"
+    for received in read_all_pages(await world.dispatch(ben.make_request("/poll P-2"))):
+        assert received.count("dan") >= 659, "a page can end within the word"
+        assert received.count("Fees.") >= 2800, "voters can read all of it"
 
 
 async def test_amendment_options_cannot_be_spoofed_or_edited(world: World) -> None:
