@@ -114,6 +114,7 @@ def _change_membership(ctx: Context, command: JoinGroup, before: Member) -> Repl
             reply = views.render_name_changed(command.name, member.stakeholder)
         case OwnChange.SAVED:
             reply = views.render_membership_changed(member.stakeholder, member.role)
+            reply = reply.followed_by(move_views.format_pending_move(member))
         case OwnChange.REQUESTED if member.move_due_at is not None:
             reply = Reply.from_parts(move_views.format_pending_move(member))
         case OwnChange.REQUESTED:

@@ -108,7 +108,8 @@ def _change_stakeholder_and_role(
         moves.choose_stakeholder(ctx, member, stakeholder)
     if role is not member.role:
         _choose_role(ctx, selectors.reload_member(ctx, member), role)
-    if (stakeholder is not None or role.rank > member.role.rank) and selectors.reload_member(ctx, member).has_request:
+    changed = selectors.reload_member(ctx, member)
+    if changed.role is not role or (stakeholder is not None and changed.has_requested_move):
         ctx.emit_event(MembersChanged((member.participant_number,)))
         return OwnChange.REQUESTED
     if (stakeholder is not None and member.stakeholder_id is None) or member.is_pending_approval:

@@ -207,3 +207,9 @@ async def test_platform_role_is_not_an_approval(world: World) -> None:
     await ana.send("/member approve @dan decline:yes")
     await world.advance(days=2)
     assert await read_choice(world, "dan") == ("", "")
+
+
+async def test_observer_is_not_told_that_their_vote_awaits_approval(world: World, ana: Actor) -> None:
+    eve = world.get_actor("eve")
+    await eve.send(f'/join "{TECHNICAL}" role:observer')
+    assert "You can take part in the meantime." in (await eve.send("/join role:member")).text
