@@ -46,9 +46,9 @@ def sync_objection_with_vote(ctx: Context, event: VoteChanged) -> LazyText | Non
 
 
 def notify_former_objectors(ctx: Context, event: PollReworded) -> None:
-    """Tell those whose objection was resolved that the text has changed."""
+    """Tell those whose objection was resolved or withdrawn that the text has changed."""
     for objection in objections.list_for_poll(ctx.tx, event.poll.id):
-        if objection.state == ObjectionStatus.RESOLVED:
+        if objection.state in (ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN):
             responding.notify_author(ctx, objection)
 
 

@@ -30,7 +30,7 @@ from commands.polls.selectors.quorum import count_quorum_exclusions
 from commands.polls.selectors.reach import find_roll_reach, list_groups_preventing_decision
 from storage.members import people
 from storage.objections import objections
-from storage.objections.objections import PollObjections
+from storage.objections.objections import ObjectionStatus, PollObjections
 from storage.polls import ballots, poll_items, polls, secret_ballots, ties
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus, VoteVisibility
@@ -80,7 +80,11 @@ def compute_result(
         len(objection_summary.open_short_ids),
         objection_summary.resolved_count,
         len(objection_summary.overruled_short_ids),
-        sum(bool(versions.find_change_since_resolution(tx, objection)) for objection in objection_summary.objections),
+        sum(
+            bool(versions.find_change_since_resolution(tx, objection))
+            for objection in objection_summary.objections
+            if objection.state == ObjectionStatus.RESOLVED
+        ),
     )
     exclusions = (
         count_quorum_exclusions(tx, poll, objection_summary)

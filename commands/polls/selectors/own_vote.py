@@ -123,7 +123,8 @@ def describe_edits_since_vote(ctx: Context, poll: Poll, voter: Voter | None) -> 
 def _describe_edits_to_secret_ballot(ctx: Context, poll: Poll, *, has_voted: bool) -> list[LazyText]:
     """Describe the edits to everyone, because it is not known who voted before them."""
     if not has_voted and poll.edited_at:
-        return describe_edits(ctx, poll, 0, is_counted=False)
+        edits = describe_edits(ctx, poll, 0, is_counted=False)
+        return [edit_notices.SECRET_VOTES_VOIDED_NOTICE, *edits] if edits else []
     if has_voted and poll.corrected_at and ctx.now - poll.corrected_at <= NEWS_PERIOD:
         changes = poll_changes.list_changes(ctx.tx, poll.id)
         corrections = [change for change in changes if change.kind == PollChangeKind.CORRECTED]

@@ -30,6 +30,10 @@ from storage.polls.voters import Voter
 from storage.session import UnitOfWork
 
 MAX_VERSIONS_LISTED = 20
+_AUDIT_KIND_BY_STATUS = {
+    ObjectionStatus.RESOLVED: ObjectionAudit.RESOLVED,
+    ObjectionStatus.WITHDRAWN: ObjectionAudit.WITHDRAWN,
+}
 
 
 def iter_versions(ctx: Context, poll: Poll) -> Iterator[Version]:
@@ -66,16 +70,18 @@ def find_amendment(ctx: Context, poll: Poll, voter: Voter | None) -> Amendment |
 
 
 def find_change_since_resolution(tx: UnitOfWork, objection: Objection) -> Amendment | None:
-    """Return how a text has changed since an objection to it was resolved, or None. An item includes its heading."""
-    if objection.state != ObjectionStatus.RESOLVED:
+    """Return how a text has changed since an objection was resolved or withdrawn. An item includes its heading."""
+    kind = _AUDIT_KIND_BY_STATUS.get(objection.state)
+    if kind is None:
         return None
     poll = objection.poll
     parts = [polls.get_parent_poll(tx, poll), poll] if poll.parent_id else [poll]
     edited_parts = [part for part in parts if part.version_number > 1]
     if not edited_parts:
         return None
-    resolution = audit.find_latest_of_kind(tx, poll.group_id, objection.short_id, ObjectionAudit.RESOLVED)
-    assert resolution is not None, "every resolution is logged"
+    resolution = audit.find_latest_of_kind(tx, poll.group_id, objection.short_id, kind)
+    if resolution is None:  # A coordinator has voided it.
+        return None
     passages: list[Passage] = []
     edits: list[PollChange] = []
     for part in edited_parts:

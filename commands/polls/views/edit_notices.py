@@ -16,7 +16,10 @@ from storage.polls.poll_changes import PollChange
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
 
-OPTION_NOT_HIDEABLE_ERROR: Final = Text(
+SECRET_VOTES_VOIDED_NOTICE = Text(
+    "The poll was edited, so earlier votes do not count. If you voted, please vote again."
+)
+OPTION_NOT_HIDEABLE_ERROR = Text(
     "An added option can be hidden once it has been removed from the poll, by its author or a facilitator."
 )
 _MAX_EDITS_SHOWN: Final = 5

@@ -333,7 +333,7 @@ def render_changed_text_notice(objection: Objection, amendment: Amendment) -> In
         difference = Text("Large parts of the text have changed.")
         details = versions.make_version_button(poll, poll.version_number)
     text = join_lines(
-        Text("The text has changed since your objection was resolved."),
+        Text("The text has changed since you resolved or withdrew your objection."),
         difference,
         Text("You can object again until {closes}.", closes=ShortDateTime(poll.closes_at)),
     )

@@ -25,6 +25,7 @@ from commands.polls.views.labels import make_repeat_poll_button
 from storage.objections import objections
 from storage.polls import poll_changes
 from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
 
 
 def review_edit(ctx: Context, command: EditPoll) -> EditConflict | EditTooLate | EditPreview | None:
@@ -41,22 +42,22 @@ def review_edit(ctx: Context, command: EditPoll) -> EditConflict | EditTooLate |
         parse_revision(ctx, command, {})  # A second click on Publish changes nothing, and is no conflict.
         missed = list_rewordings(poll, poll_changes.list_changes(ctx.tx, poll.id))[command.version - 1 :]
         return EditConflict(poll, compare_since(poll, missed), _save_input(ctx, command))
-    if command.spelling or is_api_client or not has_votes_or_signatures(ctx.tx, poll):
+    if command.spelling or is_api_client or poll.state != PollStatus.OPEN:
         return None
     revision = parse_revision(ctx, command, {})
     edited = revision.preview(poll)
     if revision.changes_only_options and can_keep_votes(ctx, poll, edited.options):
         return None
     deadlines.require_time_to_read_edit(ctx.tx, ctx.now, poll)
-    effect = compute_edit_effect(ctx, edited, keeps_votes=False)
-    until = deadlines.find_deadline_for_new_votes(ctx, poll, ctx.now) if effect.invalidated_vote_count else None
+    effect = compute_edit_effect(ctx, edited, keeps_votes=not revision.previous_values)
+    until = deadlines.find_deadline_for_new_votes(ctx, poll, ctx.now) if effect.needs_new_responses else None
     if until and (refusal := deadlines.find_extension_refusal(ctx.tx, poll)):
         return EditTooLate(
             reason=refusal,
             draft_key=_save_input(ctx, command),
             new_poll_draft_key=_save_as_new_poll(ctx, command, edited),
         )
-    if command.confirmed:
+    if command.confirmed or not has_votes_or_signatures(ctx.tx, poll):
         return None
     return EditPreview(
         poll=poll,

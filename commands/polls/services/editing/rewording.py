@@ -86,7 +86,7 @@ def _amend_question(ctx: Context, poll: Poll, revision: Revision, *, is_adopted_
         poll.edited_at = ctx.now
     effect = vote_invalidation.compute_edit_effect(ctx, edited, keeps_votes=not revision.previous_values)
     parent = polls.get_parent_poll(ctx.tx, poll)
-    until = deadlines.find_deadline_for_new_votes(ctx, poll, ctx.now) if effect.invalidated_vote_count else None
+    until = deadlines.find_deadline_for_new_votes(ctx, poll, ctx.now) if effect.needs_new_responses else None
     uses_extension = until is not None and not is_adopted_by_vote
     if uses_extension and (refusal := deadlines.find_extension_refusal(ctx.tx, poll)):
         advice = Text("You can propose the text in a new poll.")
