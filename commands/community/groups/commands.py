@@ -201,7 +201,7 @@ class StartChecklist(Command):
     hidden = True
     example = "/group checklist"
     stakeholder: Annotated[
-        StakeholderGroup | None, EntityParam("stakeholder", description=Text("your own stakeholder group"))
+        StakeholderGroup | None, EntityParam("stakeholder", description=Text("your own stakeholder group"), bare=True)
     ] = None
 
 

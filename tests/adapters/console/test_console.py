@@ -133,8 +133,8 @@ async def test_new_message_is_printed_in_full_and_edit_shows_only_changes(termin
     await terminal.enter("/group create Tea", "/member join government")
     opened = await terminal.enter('/poll open "Green tea?" closes:"in 2 days"')
     assert "In #main:\n  P-1  Green tea?\n  Passes with" in opened
-    assert "  [17] Yes  [18] No  [19] Abstain" in opened
-    voted = await terminal.enter("17")
+    assert "  [18] Yes  [19] No  [20] Abstain" in opened
+    voted = await terminal.enter("18")
     assert "You voted yes." in voted
     assert "Updated in #main:\n  P-1  Green tea?\n  Turnout: 1 of 1" in voted
     assert "Abstain" not in voted, "it stands there already"

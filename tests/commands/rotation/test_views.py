@@ -88,7 +88,7 @@ async def test_rotation_forms_have_the_expected_fields(world: World) -> None:
     assert render_notation(world.last_response) == [
         "= Assign turn",
         "Who?*: <person>",
-        "Reason*: <text>",
+        "Reason*: <long_text>",
         "> Save",
     ]
 
