@@ -221,3 +221,23 @@ async def test_the_roll_names_non_voters_only_if_votes_are_visible(tea: ChatAndE
     await tea.send("ben", "/vote yes")
     roll = (await tea.send("ana", "/poll show P-1 section:voters")).text
     assert roll.partition("Not voted yet: ")[2] == ("ana, cleo and dan" if votes == "live" else "")
+
+
+async def test_a_nomination_is_not_repeated_when_its_author_is_erased(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/election open "Who?" facilitator until:2028-12-31 closes:"18 december"')
+    await tea.send("cleo", "/election nominate @ben")
+    await advance_to(tea, 1, 11)
+    await tea.send("cleo", "/privacy erase confirmed:yes")
+    await tea.send("ana", '/action add "Draft" who:@ben')  # This runs his planner.
+    await advance_to(tea, 3)
+    assert tea.list_times("ben", "nominated you") == ["Tue 1 10:02"]
+
+
+async def test_a_poll_that_is_reassigned_back_is_announced_again(tea: ChatAndEmailWorld) -> None:
+    for name in ("ben", "cleo"):
+        await tea.send("ana", f"/member role @{name} facilitator")
+    await tea.send("ana", '/poll "Tea?"')
+    for hour, name in enumerate(("ben", "cleo", "ben"), 11):
+        await tea.send("ana", f"/poll reassign P-1 @{name}")
+        await advance_to(tea, 1, hour)
+    assert tea.list_times("ben", "reassigned to you") == ["Tue 1 10:02", "Tue 1 12:02"]

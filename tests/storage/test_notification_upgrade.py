@@ -36,3 +36,19 @@ async def test_only_what_was_waiting_is_announced(empty_database_url: str, suffi
     assert waiting <= read_waiting(database)
     assert read_waiting(database) & told == waiting & told
     assert UNKNOWN_VERSION not in {row["version"] for row in read_rows(database)["notified_item"]}
+
+
+async def test_a_queued_item_is_planned_again_if_its_key_changes(empty_database_url: str) -> None:
+    """The queued message looks for the old key, and so leaves the item out."""
+    database = Database(empty_database_url)
+    now = load_dump(database, "0.1.0")
+    rename = "entity_key = entity_key || ' 0123456789abcdef' WHERE person_id = 2 AND entity_key = 'disclose capacity 1'"
+    with database.begin_schema_change() as connection:
+        assert connection.execute(sa.text(f"UPDATE notified_item SET {rename}")).rowcount
+        assert connection.execute(sa.text(f"UPDATE notification SET state = 'queued', {rename}")).rowcount
+
+    migrate_database(database, now)
+    async with open_site(empty_database_url, start=now) as site:
+        await site.world.advance(seconds=0)
+
+    assert (2, "disclose capacity 1") in read_waiting(database)

@@ -50,7 +50,7 @@ def _list_nominations(ctx: Context, election: Election) -> Iterator[InboxItem]:
                 nominator = audit.find_participant_name(tx, election.group_id, entry.actor_number) or ""
             reason = audit.find_personal_value(tx, election.group_id, seq, "reason") or ""
             other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, election.group_id)
-            item = views.render_nomination_inbox_item(poll, nominator, reason, other_group)
+            item = views.render_nomination_inbox_item(poll, seq, nominator, reason, other_group)
             yield replace(item, sender_number=entry.actor_number)
 
 

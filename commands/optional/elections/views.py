@@ -210,8 +210,8 @@ def render_invitation_to_stand_for_election(poll: Poll, other_group: str) -> Inb
     )
 
 
-def render_nomination_inbox_item(poll: Poll, nominator: str, reason: str, other_group: str) -> InboxItem:
-    """Render the inbox item that asks a nominee to accept."""
+def render_nomination_inbox_item(poll: Poll, seq: int, nominator: str, reason: str, other_group: str) -> InboxItem:
+    """Render the inbox item that asks a nominee to accept. `seq` identifies the nomination's audit entry."""
     text: LazyText = Text(
         "{name} has nominated you in “{question}”. Please accept or decline before nominations close {closes}.",
         name=format_name_or_placeholder(nominator),
@@ -223,7 +223,7 @@ def render_nomination_inbox_item(poll: Poll, nominator: str, reason: str, other_
         make_accept_and_decline_buttons(poll),
         key=f"{poll.key} nomination",
         group_id=poll.group_id,
-        version=make_version(nominator, reason, poll.closes_at),
+        version=make_version(seq, poll.closes_at),
         due_at=poll.closes_at,
         policy=policies.CANDIDACY,
         web_link_target=poll.short_id,

@@ -270,8 +270,8 @@ def list_reassigned_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         poll = polls.find_in_any_group(ctx.tx, key)
         if poll is None or poll.state != PollStatus.OPEN:
             continue
-        manager = interests.list_reassignments(ctx.tx, poll.id)[-1].to_number
-        if find_participant_person_id(ctx.tx, poll.group_id, manager) != ctx.person.id:
+        reassignments = interests.list_reassignments(ctx.tx, poll.id)
+        if find_participant_person_id(ctx.tx, poll.group_id, reassignments[-1].to_number) != ctx.person.id:
             continue
         text = Text("This poll has been reassigned to you: {question}", question=Bold(poll.question))
         other_group = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, poll.group_id)
@@ -280,7 +280,7 @@ def list_reassigned_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             (make_details_button(poll),),
             key=f"{poll.key} handover",
             group_id=poll.group_id,
-            version=ONLY_VERSION,
+            version=make_version(len(reassignments)),
             due_at=poll.closes_at,
             policy=policies.URGENT_REQUEST,
             sender_number=find_actor_number(ctx.tx, poll.group_id, poll.short_id, [PollAudit.REASSIGNED]),

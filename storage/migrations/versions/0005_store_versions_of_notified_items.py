@@ -39,9 +39,12 @@ def upgrade() -> None:
     connection = op.get_bind()
     held = "SELECT person_id, entity_key FROM notification WHERE state = 'held' AND kind IN ('new', 'result')"
     waiting = {(person_id, key) for person_id, key in connection.execute(sa.text(held))}
+    # A queued message finds its items by key, so one whose key changes has to be planned again.
+    queued = connection.execute(sa.text("SELECT person_id, entity_key FROM notification WHERE state = 'queued'"))
+    waiting |= {(person_id, key) for person_id, key in queued if _convert_key(key) != key}
     waiting_stems = {(person_id, _convert_key(key)) for person_id, key in waiting}
     rows = connection.execute(sa.select(_ITEMS)).all()
-    person_ids = set()
+    person_ids = {row.person_id for row in rows if (row.person_id, row.entity_key) in waiting}
     for index, (person_id, key, version, _) in enumerate(rows):
         stem = _convert_key(key)
         if stem != key and (person_id, stem) not in waiting_stems:

@@ -7,6 +7,7 @@ from functools import partial
 from syrupy.assertion import SnapshotAssertion
 
 from bot.ports.store import EmailQuota
+from storage.account import delivery_log
 from storage.session import UnitOfWork
 from tests.support.chat.notation import format_view
 from tests.support.scenarios.invitations import (
@@ -144,6 +145,18 @@ async def test_rejected_address_can_be_corrected(site: Site) -> None:
     page = await site.make_client().get(get_email_link(email))
     assert "You voted yes." in (await site.make_client().click("Yes", page)).visible_text
     assert "3 members" in (await ana.send("/member list")).text
+
+
+async def test_a_corrected_address_that_bounces_is_reported_again(site: Site) -> None:
+    ana = await create_web_group(site, is_public=False)
+    start = site.world.now
+    site.mail_server.rejected_addresses |= {KAJA, "kaja@home.example"}
+    await send_invitations(site, ana)
+    await collect_emails(site, days=4)
+    await ana.send('/member reinvite "Kaja Petersen" address:kaja@home.example')
+    await collect_emails(site, days=4)
+    entries = await site.world.read_db(lambda tx: delivery_log.list_log_entries(tx, start))
+    assert sum(entry.notification.entity_key.startswith("unreachable ") for entry in entries) == 2
 
 
 async def test_matching_an_invitees_name_grants_no_membership(site: Site) -> None:

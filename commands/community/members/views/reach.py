@@ -36,7 +36,7 @@ class ReachRow:
     label: LazyText
     detail: LazyText | None
     buttons: tuple[Button, ...]
-    bounced_address: str | None
+    has_bounced: bool
 
 
 def make_row(member: Member, reach: MemberReach, bounced_address: str | None) -> ReachRow:
@@ -57,7 +57,7 @@ def make_row(member: Member, reach: MemberReach, bounced_address: str | None) ->
             buttons.append(make_correct_address_button(member))
         elif member.is_yet_to_join:
             buttons.append(button_for(Text("Add address"), reinvite, member.group_id, open_form=True))
-    return ReachRow(member, reach.state, label, detail, tuple(buttons), bounced_address)
+    return ReachRow(member, reach.state, label, detail, tuple(buttons), bool(bounced_address))
 
 
 def make_correct_address_button(member: Member) -> Button:
@@ -126,7 +126,8 @@ def make_unreachable_member_item(row: ReachRow, other_group: str, now: datetime)
         row.buttons or (details,),
         key=f"unreachable {member.id}",
         group_id=member.group_id,
-        version=make_version(member.invitation_status, row.bounced_address),
+        # A corrected address gives the membership to another person.
+        version=make_version(member.person_id, member.invitation_status, row.has_bounced),
         policy=policies.PROBLEM,
         web_link_target=ListItem("", title, text, now, title_link_button=members),
     )

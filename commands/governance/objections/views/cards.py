@@ -222,7 +222,9 @@ def _make_inbox_item(
         buttons,
         key=objection.key,
         group_id=objection.group_id,
-        version=make_version(objection.state, objection.text_seq, objection.response_seq, objection.ruling_seq),
+        version=make_version(
+            objection.kind, objection.state, objection.text_seq, objection.response_seq, objection.ruling_seq
+        ),
         push_notification_text=Text(
             "{title} {text}", title=ensure_full_stop(objection.poll.question), text=split_lines(text)[0]
         ),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bot.errors import ErrorCode
+from storage.account import delivery_log
 from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import IETF
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, create_group
@@ -82,6 +83,17 @@ async def test_guest_comment_can_be_escalated_to_an_objection(world: World) -> N
         "open": ["O-1"],
         "settled": [],
     }
+
+
+async def test_escalating_an_answered_comment_notifies_its_author(world: World) -> None:
+    ana, *_, zoe = await open_last_call(world)
+    start = world.now
+    await zoe.send(COMMENT_COMMAND)
+    for line in ('/objection respond O-1 "See section 4." unchanged', "/comment escalate O-1"):
+        await ana.send(line)
+        await world.advance(days=1)
+    entries = await world.read_db(lambda tx: delivery_log.list_log_entries(tx, start))
+    assert [entry.notification.short_id for entry in entries if entry.person_name == "zoe"] == ["O-1", "O-1"]
 
 
 async def test_chair_can_cite_outside_support_for_rough_consensus(world: World) -> None:
