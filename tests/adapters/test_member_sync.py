@@ -40,7 +40,8 @@ async def set_up_group(driver: PlatformDriver, *, by_role: bool = False) -> None
     for name in ("ana", "ben", "eve"):
         driver.set_account(name, in_channel=True, has_role=by_role)
     await driver.run_command(
-        "ana", f"group create Tea stakeholders:{ROLE}" if by_role else "group create Tea rules:majority"
+        "ana",
+        f"group create Tea stakeholders:{ROLE}" if by_role else "group create Tea rules:majority stakeholders:none",
     )
     for name in ("ben", "eve"):
         await driver.run_command(name, "member join")

@@ -147,7 +147,10 @@ async def test_reminder_ends_when_its_author_becomes_an_observer(
     await ben.send(f'/remind "every day 12:00" "{INSULT}" to:{audience}')
     await ana.send("/member role @ben observer")
     later = await site.world.advance(days=2)
-    assert not [post for post in later.step.posts if INSULT in post.text and post.channel_name != "dm:ben"]
+    told = (
+        {"dm:ben", "dm:ana"} if audience == "group" else {"dm:ben"}
+    )  # A coordinator hears when a group's series ends.
+    assert {post.channel_name for post in later.step.posts if INSULT in post.text} <= told
     assert INSULT not in (await cleo.send("/reminder list")).text
     assert "observers" in (await ben.send("/inbox")).text
 

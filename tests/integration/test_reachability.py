@@ -31,6 +31,7 @@ SUBGROUP_COMMANDS = {"subgroup approve", "subgroup extend", "subgroup remove"}
 """Commands that need a second group. The tests of liaison requests click their buttons."""
 TESTED_ELSEWHERE = {
     "charter quorum",  # Not offered under presets that define their own quorum.
+    "group checklist",  # Offered only in the reply that creates a group.
     "group resend",
     *("digest pause", "digest resume"),  # Offered beside a schedule. See a-digest-takes-breaks.play.
     *("group resume", "meeting series", "poll series"),  # See test_series.py.

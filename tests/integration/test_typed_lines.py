@@ -77,7 +77,7 @@ async def test_recurrence_is_not_read_as_a_single_due_date(
     await ana.send(f"/action @ben {text} {when}", expect="refusal")
     await ana.click("Confirm")
     (added,) = await list_audit_facts(world, "action.added")
-    assert (added["text"], added.get("every"), str(added["due"])[:10]) == (text, rule and f"{rule};TZID=UTC", due)
+    assert (added["text"], added.get("every"), str(added["due"])[:10]) == (text, rule, due)
 
 
 @pytest.mark.parametrize(

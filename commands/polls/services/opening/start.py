@@ -37,6 +37,7 @@ from storage.polls.office_votes import OfficeRoll
 from storage.polls.poll_series import PollRecurrence
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus, VoteVisibility
+from storage.polls.text_versions import TextVersions
 
 
 @frozen(kw_only=True)
@@ -71,7 +72,8 @@ def start_voting(
         recurrence: The poll's recurrence, if it is part of a series.
     """
     tx = ctx.tx
-    versions = vote_invalidation.compute_text_versions(tx, poll, keeps_votes=False)
+    unversioned = copy_row(poll, text_versions=TextVersions())  # Nobody has voted on an earlier text.
+    versions = vote_invalidation.compute_text_versions(tx, unversioned, keeps_votes=False)
     as_proposed = copy_row(poll)
     poll.opens_at = ctx.now
     poll.text_versions = versions.pop(poll.id)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import discord
 import pytest
 
+from adapters.discord.limits import MAX_OPTION_VALUE_LENGTH
 from commands.polls.commands.params import MAX_OPTION_LENGTH, MAX_OPTIONS, MAX_QUESTION_LENGTH
 from tests.adapters.discord.simulation import Member, SimulatedResponse, Simulation
 from tests.adapters.discord.users import BotResponse, get_buttons, get_text
@@ -75,7 +76,8 @@ async def test_refused_preview_can_be_continued(ana: Member) -> None:
 
 
 async def test_largest_poll_is_previewed_with_every_method(ana: Member) -> None:
-    options = " | ".join(f"{number} @everyone ".ljust(MAX_OPTION_LENGTH, "*") for number in range(MAX_OPTIONS))
+    length = min(MAX_OPTION_LENGTH, MAX_OPTION_VALUE_LENGTH // MAX_OPTIONS - len(" | "))
+    options = " | ".join(f"{number} @everyone ".ljust(length, "*") for number in range(MAX_OPTIONS))
     preview = await ana.run_command("poll open", question="_" * MAX_QUESTION_LENGTH, options=options, preview=True)
     for option in (await ana.click("Rules", preview.data)).data["components"][0]["component"]["options"]:
         preview = await edit_part(ana, preview, "Rules", method=option["value"])
