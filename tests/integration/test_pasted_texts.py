@@ -232,5 +232,5 @@ async def test_page_shows_the_lines_of_a_note(site: Site) -> None:
 async def test_error_names_the_option_that_is_too_long(world: World) -> None:
     ana, *_ = await create_group(world)
     reply = await ana.send(f'/poll open "Which?" options:"{"a" * 300} | {"b" * 301}"', expect="refusal")
-    assert "bbb" in reply.text
-    assert "aaa" not in reply.text
+    assert "b" * 3 in reply.text
+    assert "a" * 3 not in reply.text

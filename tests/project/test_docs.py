@@ -302,7 +302,7 @@ def test_new_feature_tutorial_works(tmp_path: Path, tests: tuple[str, ...]) -> N
         shutil.copytree(ROOT / folder, tmp_path / folder, ignore=shutil.ignore_patterns("node_modules"))
     shutil.copy(ROOT / "pyproject.toml", tmp_path)
     files = dict(_TUTORIAL_FILE.findall((ROOT / "docs/development/new-feature.md").read_text(encoding="utf-8")))
-    assert len(files) == 9
+    assert len(files) == 10
     assert {name.partition("/")[0] for name in files} == {"commands", "storage", "tests"}
     for name, code in files.items():
         path = tmp_path / name

@@ -122,7 +122,7 @@ class JoinGroup(Command):
 
 class MoveMember(Command):
     path = "member move"
-    title = Text("Correct stakeholder group")
+    title = Text("Stakeholder group")
     description = Text("Propose another stakeholder group for a member")
     permission = Permission.COORDINATOR
     example = Text("/member move @ana civil society")

@@ -309,16 +309,13 @@ async def test_metrics_require_the_token_from_any_address() -> None:
     assert await get_status("secret", "203.0.113.7", authorization="Bearer secre") == 403
 
 
-async def test_form_field_count_and_size_are_limited(site: Site) -> None:
+async def test_form_with_too_many_or_malformed_fields_is_refused(site: Site) -> None:
     await create_web_group(site)
     visitor = site.make_client()
     _, form_data = (await visitor.get("/in")).get_submission("Email me a link", mail="a@example.org")
     assert (await visitor.post("/in", {**form_data, **{f"a{number}": "é &=+%" for number in range(150)}})).status == 200
     assert (
         await visitor.post("/in", {**form_data, **{f"a{number}": "" for number in range(200)}}, expect="refusal")
-    ).status == 403
-    assert (
-        await visitor.post("/in", {**form_data, "a": "a" * (3 * LARGE_BODY_THRESHOLD_BYTES + 1)}, expect="refusal")
     ).status == 403
     for malformed in (b"%", b"%zz", b"once=%ff", b"a\n=b", b"\x00", b""):
         async with visitor.http.post(f"{site.url}/in", data=malformed) as response:

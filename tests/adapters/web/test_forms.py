@@ -25,6 +25,7 @@ REACHED_OTHERWISE = {
     "poll open: like": "Repeat poll sets it.",
     "call: like": "The button for the next step after public comments sets it.",
     "action done: everyone": "Mark as done for everyone sets it.",
+    "action import: columns": "The question about an unknown column sets it.",
     "action remind: who": "Each assignee has a button that reminds them.",
     "digest resume: days": "Each break has a button that removes it.",
     "digest resume: to": "Each break has a button that removes it.",

@@ -177,7 +177,7 @@ def test_mistyped_command_gets_a_suggestion(text: str, nearest: str) -> None:
 @pytest.mark.parametrize(
     ("line", "verbs"),
     [
-        ("member frobnicate", "join, add, import"),
+        ("member frobnicate", "join, move, add"),
         ("poll P-1 frobnicate", "open, vote, show"),
         ("poll frobnicate P-1", "open, vote, show"),
         ("A-1 frobnicate", "list, show, edit"),
