@@ -79,7 +79,9 @@ async def test_largest_poll_is_previewed_with_every_method(ana: Member) -> None:
     length = min(MAX_OPTION_LENGTH, MAX_OPTION_VALUE_LENGTH // MAX_OPTIONS - len(" | "))
     options = " | ".join(f"{number} @everyone ".ljust(length, "*") for number in range(MAX_OPTIONS))
     preview = await ana.run_command("poll open", question="_" * MAX_QUESTION_LENGTH, options=options, preview=True)
-    for option in (await ana.click("Rules", preview.data)).data["components"][0]["component"]["options"]:
+    notice, method, *_ = (await ana.click("Rules", preview.data)).data["components"]
+    assert "has been kept" in notice["content"], "the options exceed an input"
+    for option in method["component"]["options"]:
         preview = await edit_part(ana, preview, "Rules", method=option["value"])
         assert "Post poll" in get_buttons(preview.data)
 
