@@ -131,7 +131,7 @@ async def execute_submission(
     if isinstance(response, Reply) and response.is_successful and not is_read_only(site, resolved.path):
         if claims.visitor_name:
             await _register_newcomer(site, claims, http_request, is_restricted=is_restricted)
-        session = _report_first_change(site, session, request, response)
+        session = _report_first_change(site, session, replace(request, id=resolved.id), response)
     elif claims.visitor_name:
         # A newcomer gets no session until their email address is stored.
         return await _render_sheet(site, response, resolved, claims, submission, is_restricted=is_restricted)

@@ -201,7 +201,7 @@ async def test_secret_poll_must_be_non_binding_if_small_stakeholder_groups_need_
     rejected = await ana.send('/poll "Adopt?" votes:secret closes:"in 3 days"', expect="refusal")
     assert "To keep the ballot secret, make the poll non-binding." in rejected.text
     response = await ana.click("Post as non-binding")
-    assert "in each stakeholder group that votes" not in response.get_post()
+    assert "The result is non-binding." in response.get_post()
     merged_notice = "a stakeholder group with fewer than 5 votes is counted together with others"
     assert merged_notice in " ".join((await ana.send("/poll show P-1")).text.split())
     for actor, choice in zip(people, ("yes", "yes", "yes", "no"), strict=True):

@@ -80,7 +80,7 @@ async def test_largest_poll_is_previewed_with_every_method(ana: Member) -> None:
     options = " | ".join(f"{number} @everyone ".ljust(length, "*") for number in range(MAX_OPTIONS))
     preview = await ana.run_command("poll open", question="_" * MAX_QUESTION_LENGTH, options=options, preview=True)
     notice, method, *_ = (await ana.click("Rules", preview.data)).data["components"]
-    assert "has been kept" in notice["content"], "the options exceed an input"
+    assert "is kept as it is" in notice["content"], "the options exceed an input"
     for option in method["component"]["options"]:
         preview = await edit_part(ana, preview, "Rules", method=option["value"])
         assert "Post poll" in get_buttons(preview.data)
