@@ -27,6 +27,8 @@ class InviteeTopic(StrEnum):
     ACTION_ITEM = "action_item"
     TURN = "turn"
     REMINDER = "reminder"
+    GROUP_NEWS = "group_news"
+    """A draft, time poll or meeting. It joins any email, but causes only the first without a binding poll."""
 
 
 @frozen

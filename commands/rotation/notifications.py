@@ -57,7 +57,7 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         item = _find_inbox_item(ctx, turn, member) if member else None
         if item is not None:
             group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, turn.group_id)
-            yield replace(item, text=with_group_name(group_name, item.text))
+            yield replace(item, title=with_group_name(group_name, item.text))
 
 
 def _find_inbox_item(ctx: Context, turn: Turn, member: MemberAccess) -> InboxItem | None:

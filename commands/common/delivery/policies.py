@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from bot.domain.delivery_log import Speed
 from bot.domain.invitations import InviteeTopic
-from bot.framework.inbox import NotificationPolicy, Rank
+from bot.framework.inbox import NotificationPolicy, Privacy, Rank
 
 REQUEST = NotificationPolicy()
 URGENT_REQUEST = NotificationPolicy(Speed.AT_ONCE)
@@ -16,31 +16,46 @@ URGENT_PROBLEM = PROBLEM.with_speed(Speed.AT_ONCE)
 INBOX_ONLY_PROBLEM = PROBLEM.with_speed(Speed.DIGEST)
 NOTICE = NotificationPolicy(rank=Rank.NOTICE)
 URGENT_NOTICE = NOTICE.with_speed(Speed.AT_ONCE)
+PUBLIC_REQUEST = NotificationPolicy(privacy=Privacy.PUBLIC)
+PUBLIC_NOTICE = replace(NOTICE, privacy=Privacy.PUBLIC)
 
 REPORT = replace(NOTICE, ignores_holiday=True)
 """A result, minutes or a digest, which would no longer be news after a holiday."""
-OWN_RESULT = REPORT.with_speed(Speed.AT_ONCE)
-UNAPPLIED_RESULT = replace(OWN_RESULT, rank=Rank.PROBLEM)
+RESULT = replace(REPORT, rank=Rank.RESULT, privacy=Privacy.PUBLIC)
+OWN_RESULT = RESULT.with_speed(Speed.AT_ONCE)
+UNAPPLIED_RESULT = replace(OWN_RESULT, rank=Rank.PROBLEM, privacy=Privacy.PRIVATE)
 URGENT_CHANGE = replace(URGENT_NOTICE, ignores_holiday=True)
 """These include recalls and rulings on appeals."""
 
+OBJECTION = replace(PUBLIC_REQUEST, speed=Speed.AT_ONCE, rank=Rank.OBJECTION)
 DISPUTE = replace(URGENT_REQUEST, ignores_holiday=True)
 CALL_TO_STAND = NotificationPolicy(ignores_holiday=True)
 CANDIDACY = NotificationPolicy(Speed.AT_ONCE, ignores_holiday=True, needs_deadline_reminder=True)
 """A nomination, or the offer of a vacant seat."""
 
-MEETING = NotificationPolicy(needs_deadline_reminder=True)
-CHOSEN_TIME = replace(MEETING, rank=Rank.NOTICE)
-ASSIGNMENT = NotificationPolicy(Speed.AT_ONCE, invitee_topic=InviteeTopic.ACTION_ITEM, needs_deadline_reminder=True)
-REMINDER = NotificationPolicy(Speed.AT_ONCE, invitee_topic=InviteeTopic.REMINDER)
+DRAFT = replace(PUBLIC_REQUEST, rank=Rank.DRAFT, is_mentioned=False, invitee_topic=InviteeTopic.GROUP_NEWS)
+TIME_POLL = replace(DRAFT, rank=Rank.TIME_POLL, is_mentioned=True)
+"""Like any poll that is not binding, it mentions people only after **Remind voters**."""
 
-TURN_OFFER = NotificationPolicy(invitee_topic=InviteeTopic.TURN, needs_deadline_reminder=True)
+MEETING = replace(DRAFT, rank=Rank.MEETING, needs_deadline_reminder=True)
+MOVED_MEETING = replace(MEETING, speed=Speed.AT_ONCE, rank=Rank.MOVED_MEETING, is_mentioned=True)
+CHOSEN_TIME = replace(MEETING, rank=Rank.NOTICE)
+ASSIGNMENT = replace(
+    PUBLIC_REQUEST,
+    speed=Speed.AT_ONCE,
+    rank=Rank.TASK,
+    invitee_topic=InviteeTopic.ACTION_ITEM,
+    needs_deadline_reminder=True,
+)
+REMINDER = NotificationPolicy(Speed.AT_ONCE, rank=Rank.TASK, invitee_topic=InviteeTopic.REMINDER)
+
+TURN_OFFER = replace(PUBLIC_REQUEST, rank=Rank.TURN, invitee_topic=InviteeTopic.TURN, needs_deadline_reminder=True)
 TURN_REMINDER = replace(TURN_OFFER, rank=Rank.NOTICE)
-TURN_NOTICE = replace(NOTICE, invitee_topic=InviteeTopic.TURN)
-COVER_REQUEST = NotificationPolicy(Speed.AT_ONCE, invitee_topic=InviteeTopic.TURN)
+TURN_NOTICE = replace(PUBLIC_NOTICE, invitee_topic=InviteeTopic.TURN)
+COVER_REQUEST = replace(TURN_OFFER, speed=Speed.AT_ONCE, needs_deadline_reminder=False)
 
 
 def make_vote_policy(*, is_binding: bool, has_record_date: bool) -> NotificationPolicy:
     """Build the policy of a request to vote, from the poll's attributes of the same names."""
     topic = InviteeTopic.BINDING_POLL if is_binding else None
-    return NotificationPolicy(invitee_topic=topic, ignores_holiday=has_record_date)
+    return replace(PUBLIC_REQUEST, rank=Rank.VOTE, invitee_topic=topic, ignores_holiday=has_record_date)

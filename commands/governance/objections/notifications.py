@@ -10,7 +10,7 @@ from bot.contracts.interactions import MessageContent
 from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
 from bot.framework.context import MessageContext
 from bot.framework.feature import passes_guard
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, Privacy
 from commands.common.context import Context
 from commands.governance.objections import permissions
 from commands.governance.objections.selectors.objections import find_author_participant_number
@@ -82,7 +82,7 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                 if objection.state == ObjectionStatus.ANSWERED
                 else cards.render_overruled_notice(objection)
             )
-            yield replace(item, policy=replace(item.policy, is_confidential=True))
+            yield replace(item, policy=replace(item.policy, privacy=Privacy.CONFIDENTIAL))
     yield from map(
         cards.render_overruled_notice,
         objections.list_by_author(tx, person_id, ObjectionStatus.OVERRULED, ctx.inbox_limit),

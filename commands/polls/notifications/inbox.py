@@ -14,7 +14,14 @@ from bot.domain.polls.poll_rules import LastCall
 from bot.framework import hooks
 from bot.framework.calls import button_for, unparsed
 from bot.framework.feature import passes_guard
-from bot.framework.inbox import ONLY_VERSION, UNNAMED_ITEM_LINE, InboxItem, get_channel_news_speed, make_version
+from bot.framework.inbox import (
+    ONLY_VERSION,
+    UNNAMED_ITEM_LINE,
+    InboxItem,
+    Privacy,
+    get_channel_news_speed,
+    make_version,
+)
 from bot.i18n import Bold, Text, verbatim_text
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import join_lines, join_sentences, with_group_name
@@ -151,7 +158,12 @@ def _list_items_for_mention(
         yield replace(
             item,
             key=f"{poll.key} entered",
-            policy=replace(item.policy, speed=Speed.AT_ONCE, is_confidential=is_secret, needs_deadline_reminder=False),
+            policy=replace(
+                item.policy,
+                speed=Speed.AT_ONCE,
+                privacy=Privacy.CONFIDENTIAL if is_secret else Privacy.PRIVATE,
+                needs_deadline_reminder=False,
+            ),
             public_line=UNNAMED_ITEM_LINE,
             sender_number=voter.entered_by_number,
         )

@@ -115,7 +115,7 @@ def _render_chat_message(
     if settings.is_first_message:
         group = find_only_group(tx, settings)
         footer = daily_message.render_first_message_footer(group.name if group else None)
-    blocks = fit_buttons(daily_message.render_chat_message(shown), footer)
+    blocks = fit_buttons(daily_message.render_chat_message(shown, context.now), footer)
     push_text = daily_message.format_push_notification_text([item for item in shown if isinstance(item, InboxItem)])
     return MessageContent(blocks, settings.locale, notification_text=push_text)
 

@@ -25,11 +25,11 @@ def is_vote(item: InboxItem) -> bool:
     return any(button.path == CastVote.path for button in item.buttons)
 
 
-def render_chat_message(items: Sequence[InboxItem | Paragraph]) -> tuple[Block, ...]:
+def render_chat_message(items: Sequence[InboxItem | Paragraph], now: datetime) -> tuple[Block, ...]:
     """Render the daily message for a chat. A paragraph stands for an item that has been dealt with."""
     match items:
         case [InboxItem() as item]:
-            return item.card or render_chat_item(item)
+            return item.render_alone(now)
         case [Paragraph() as line]:
             return (line,)
         case _:

@@ -144,7 +144,7 @@ def _format_group_line(group: GroupActivity) -> LazyText:
 def render_chat_item(item: InboxItem) -> tuple[Block, ...]:
     """Render a pending item. Each button carries the item's text as context for screen readers."""
     buttons = tuple(
-        replace(button, screen_reader_context=button.screen_reader_context or item.text) for button in item.buttons
+        replace(button, screen_reader_context=button.screen_reader_context or item.text) for button in item.row_buttons
     )
     return to_blocks([Paragraph(item.text), ButtonRow(buttons)])
 

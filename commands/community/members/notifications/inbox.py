@@ -109,7 +109,7 @@ def _make_reviewed_item(tx: UnitOfWork, group: GroupProfile, member: Member) -> 
         if entry.kind in (MemberAudit.MOVED, MemberAudit.MOVE_DECLINED) and entry.created_at == member.reviewed_at:
             destination = json.loads(entry.body)["facts"]["to"]
             text = move_views.format_decision(group.name, entry.kind, destination)
-            return replace(item, text=text, version=make_version(entry.seq))
+            return replace(item, title=text, version=make_version(entry.seq))
     return item
 
 
@@ -122,7 +122,7 @@ def list_correction_items(ctx: Context) -> Iterable[InboxItem]:
 
 def _append_guide(tx: UnitOfWork, member: Member, item: InboxItem) -> InboxItem:
     guide = format_newcomer_guide_hint(tx, member.group_id, member.participant_number)
-    return replace(item, text=Text("{notice} {sentence}", notice=item.text, sentence=guide)) if guide else item
+    return replace(item, title=Text("{notice} {sentence}", notice=item.text, sentence=guide)) if guide else item
 
 
 def _list_join_items(ctx: Context, group: JoinedGroup) -> Iterator[InboxItem]:

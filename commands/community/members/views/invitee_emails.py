@@ -46,6 +46,7 @@ _TOPIC_LABELS: Final = {
     InviteeTopic.ACTION_ITEM: Text("Assigned to you"),
     InviteeTopic.TURN: Text("Your turn"),
     InviteeTopic.REMINDER: Text("Reminder"),
+    InviteeTopic.GROUP_NEWS: Text("Open now"),
 }
 
 

@@ -10,7 +10,7 @@ from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Select, to
 from bot.contracts.interactions import Reply
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import SELECTED, button_for, select_for
-from bot.framework.inbox import InboxItem, make_version
+from bot.framework.inbox import InboxItem, Privacy, make_version
 from bot.i18n import Bold, Code, LazyText, Plural, ShortDateTime, StakeholderName, Text, join_and, verbatim_text
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import (
@@ -343,7 +343,9 @@ def render_changed_text_notice(objection: Objection, amendment: Amendment) -> In
     item = _make_inbox_item(objection, text, again, details, sender=latest.actor_number)
     return replace(
         item,
-        policy=replace(policies.URGENT_NOTICE, is_confidential=objection.is_anonymous),
+        policy=replace(
+            policies.URGENT_NOTICE, privacy=Privacy.CONFIDENTIAL if objection.is_anonymous else Privacy.PRIVATE
+        ),
         version=f"edit {latest.seq}",
     )
 
