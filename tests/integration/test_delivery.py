@@ -371,7 +371,7 @@ async def test_a_nominee_is_asked_at_once_and_reminded_until_they_answer(tea: Ch
     await tea.send("ana", '/election open "Who?" facilitator until:2028-12-31 closes:"11 december 12:00"')
     for name in ("cleo", "eve"):
         assert (
-            f"{name} will be notified within two minutes."
+            f"{name} will be notified by Tue 1 Dec, 09:02."
             in (await tea.send("ben", f"/election nominate @{name}")).text
         )
     await advance_to(tea, 7)

@@ -51,7 +51,7 @@ async def test_an_overdue_action_item_is_announced_three_times(tea: ChatAndEmail
 async def test_an_objection_and_its_response_arrive_at_once(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/call "Approve the budget" closes:"10 december"')
     await advance_to(tea, 2, 10)
-    assert "ana will be notified within two minutes." in (await tea.send("dan", '/object P-1 "Too dear"')).text
+    assert "ana will be notified by Tue 1 Dec, 09:02." in (await tea.send("dan", '/object P-1 "Too dear"')).text
     await advance_to(tea, 2, 23)
     response = await tea.send("ana", '/objection respond O-1 unchanged "It is cheap"')
     assert "dan will be notified by Thu 3 Dec, 09:00." in response.text

@@ -11,21 +11,24 @@ from datetime import datetime
 from functools import cache, partial
 from typing import Final
 
-from bot.blocks import Block, Paragraph
+from bot.blocks import Block, Button, ButtonRow, StatusLine, Tone, to_blocks
 from bot.contracts.interactions import Form, FormField
-from bot.domain.delivery_log import UNDO_DELAY, Speed
+from bot.domain.delivery_log import Speed
 from bot.domain.invitations import InviteeTopic
 from bot.domain.notifications import DAY
-from bot.framework.inbox import NotificationPolicy
+from bot.framework.calls import button_for, by_number
+from bot.framework.inbox import NotificationPolicy, make_version
 from bot.frozen import frozen
 from bot.i18n import LazyText, Plural, ShortDateTime, ShortDay, Text, TextArg
 from bot.ids import ParticipantNumber, PersonId
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
-from bot.rendering.phrases import join_lines, join_with_overflow_count, mark_essential
+from bot.rendering.phrases import join_lines, join_sentences, join_with_overflow_count
 from commands.common.context import Context
 from commands.common.delivery import invitees, mentions, policies, timing
+from commands.community.members.commands import ReinviteMember
 from storage.account import delivery_log, notifications, reach
 from storage.account.delivery_log import Notification
+from storage.account.notifications import NotifiedItem
 from storage.members import memberships
 
 MAX_RECIPIENTS: Final = delivery_log.NOTIFICATION_PLANNING_BATCH_SIZE
@@ -54,23 +57,52 @@ class Forecast:
     """The end of each absence that holds a notification back, by person id."""
     too_late: list[PersonId] = field(default_factory=list)
     """The ids of those whom an absence or the sender's limit keeps from hearing before the deadline."""
+    unmentioned: list[PersonId] = field(default_factory=list)
+    """The ids of those who get only mentions, if the item has its card instead."""
+    is_for_group: bool = False
+    """False if the sender named the recipients."""
+    remedy: Button | None = None
+    """What the sender can do about somebody who cannot be reached."""
+
+    @property
+    def misses_anybody(self) -> bool:
+        """Whether somebody will not be notified, or not in time."""
+        return bool(self.unreached or self.unaccepted or self.too_late)
+
+    def confirm(self, sentence: TextArg, buttons: Iterable[Button | None] = ()) -> tuple[Block, ...]:
+        """Render a confirmation: one line that ends with the promise, then any warning, and the buttons."""
+        line = join_sentences(sentence, self.format_promise())
+        return to_blocks((line, self.render_warnings(), ButtonRow((*buttons, self.remedy))))
 
     def render(self) -> tuple[Block, ...]:
-        """Render `format_lines` as one paragraph, or as nothing without recipients."""
-        lines = self.format_lines()
-        return (Paragraph(join_lines(*lines)),) if lines else ()
+        """Render the promise and any warning, or nothing without recipients."""
+        return to_blocks((self.format_promise(), self.render_warnings()))
 
     def render_warnings(self) -> tuple[Block, ...]:
-        """Render `format_warnings` as one paragraph, or as nothing if everybody will be notified."""
-        lines = self.format_warnings()
-        return (Paragraph(join_lines(*lines)),) if lines else ()
+        """Render `format_warnings` as one line, or as nothing if everybody will be notified."""
+        sentences = self.format_warnings()
+        if self.misses_anybody and not self.is_for_group:
+            sentences.append(Text("Please pass this on yourself."))
+        return (StatusLine(None, join_sentences(*sentences), Tone.WARNING),) if sentences else ()
 
     def format_lines(self) -> list[LazyText]:
         """Format the promise and the warnings for the sender."""
-        return [*map(mark_essential, self._format_promise()), *self.format_warnings()]
+        return [*filter(None, [self.format_promise()]), *self.format_warnings()]
 
     def format_warnings(self) -> list[LazyText]:
         """Name those who are away, will not be notified, or not in time."""
+        unaccepted = Plural(
+            "{names} will not be notified until they accept their invitation.",
+            "{names} will not be notified until they accept their invitations.",
+            n=len(self.unaccepted),
+            names=self._join_names(self.unaccepted),
+        )
+        if self.is_for_group:
+            unaccepted = Plural(
+                "{n} invitee will not be notified unless they accept. Please ask them yourself.",
+                "{n} invitees will not be notified unless they accept. Please ask them yourself.",
+                n=len(self.unaccepted),
+            )
         warnings = (
             Plural(
                 "{names} cannot be reached.",
@@ -78,11 +110,11 @@ class Forecast:
                 n=len(self.unreached),
                 names=self._join_names(self.unreached),
             ),
+            unaccepted,
             Plural(
-                "{names} will not be notified until they accept their invitation.",
-                "{names} will not be notified until they accept their invitations.",
-                n=len(self.unaccepted),
-                names=self._join_names(self.unaccepted),
+                "{n} person will not be notified, but can see the card.",
+                "{n} people will not be notified, but can see the card.",
+                n=len(self.unmentioned),
             ),
             Plural(
                 "{names} will not be notified in time.",
@@ -100,43 +132,33 @@ class Forecast:
             Text("{name} is away until {until}.", name=self.names[person_id], until=ShortDay(until))
             for person_id, until in sorted(self.away.items())[:MAX_LISTED_NAMES]
         ]
-        return [*map(mark_essential, absences), *(mark_essential(warning) for warning in warnings if warning.n)]
+        return [*absences, *(warning for warning in warnings if warning.n)]
 
-    def _format_promise(self) -> list[LazyText]:
+    def format_promise(self) -> LazyText | None:
+        """Say how many will be notified by when. It is None if nobody will, or if a warning counts the others."""
         if self.recipient_count > MAX_RECIPIENTS:
-            return [
-                Plural(
-                    "Up to {n} person will be notified, at their preferred time.",
-                    "Up to {n} people will be notified, each at their preferred time.",
-                    n=self.recipient_count,
-                )
-            ]
-        if not self.times:
-            return []
-        n = len(self.times)
-        last = max(self.times.values())
-        is_soon = last <= self.now + UNDO_DELAY
-        if n == 1:
-            name = self._join_names(list(self.times))
-            if is_soon:
-                return [Text("{name} will be notified within two minutes.", name=name)]
-            return [Text("{name} will be notified by {time}.", name=name, time=ShortDateTime(last))]
-        if is_soon:
-            return [
-                Plural(
-                    "{n} person will be notified within two minutes.",
-                    "{n} people will be notified within two minutes.",
-                    n=n,
-                )
-            ]
-        return [
-            Plural(
-                "{n} person will be notified by {time}.",
-                "{n} people will be notified by {time}.",
-                n=n,
-                time=ShortDateTime(last),
+            return Plural(
+                "Up to {n} person will be notified, at their preferred time.",
+                "Up to {n} people will be notified, each at their preferred time.",
+                n=self.recipient_count,
             )
-        ]
+        if not self.times or (self.is_for_group and (self.unaccepted or self.unmentioned)):
+            return None
+        n = self.recipient_count
+        time = ShortDateTime(max(self.times.values()))
+        if n == 1:
+            return Text("{name} will be notified by {time}.", name=self._join_names(list(self.times)), time=time)
+        if len(self.times) < n:
+            return Plural(
+                "{count} of {n} person will be notified by {time}.",
+                "{count} of {n} people will be notified by {time}.",
+                n=n,
+                count=len(self.times),
+                time=time,
+            )
+        return Plural(
+            "{n} person will be notified by {time}.", "{n} people will be notified by {time}.", n=n, time=time
+        )
 
     def _join_names(self, person_ids: Sequence[PersonId]) -> TextArg:
         return join_with_overflow_count([self.names[person_id] for person_id in sorted(person_ids)], MAX_LISTED_NAMES)
@@ -211,6 +233,32 @@ def make_forecast(
         elif away_until is None or len(ids) == 1:  # One absence must not set the time for all.
             forecast.times[person_id] = send_at
     return replace(forecast, times={}, away={}) if is_large else forecast
+
+
+def address_to_group(ctx: Context, planned: Forecast) -> Forecast:
+    """Adapt a forecast to the confirmation of something for the whole group, and record whom it warns of.
+
+    The sender is warned again only when other people are missed. Until then, "14 of 15" says it.
+    """
+    planned = replace(planned, is_for_group=True)
+    missed = sorted({*planned.unreached, *planned.away, *planned.too_late})
+    if not missed:
+        return planned
+    key = f"unreached in {ctx.group.id}"
+    version = make_version(*missed)
+    known = {item.entity_key: item.version for item in notifications.list_notified_items(ctx.tx, ctx.person_id)}
+    if known.get(key) == version and planned.times and planned.format_promise():
+        return replace(planned, unreached=[], away={}, too_late=[])
+    warning = NotifiedItem(
+        person_id=ctx.person_id, entity_key=key, version=version, notified_at=ctx.now, is_delivered=True
+    )
+    notifications.save_notified_item(ctx.tx, warning)
+    for person_id in sorted(planned.unreached)[:MAX_LISTED_NAMES]:
+        member = memberships.find_latest_for_person(ctx.tx, ctx.group.id, person_id) if ctx.is_coordinator else None
+        if member and member.invitation_status:
+            reinvite = partial(ReinviteMember, who=by_number(member.participant_number))
+            return replace(planned, remedy=button_for(Text("Correct address"), reinvite, ctx.group.id, open_form=True))
+    return planned
 
 
 def make_participant_forecast(

@@ -82,7 +82,7 @@ async def test_member_who_chose_no_emails_is_neither_counted_nor_emailed(site: S
 
 async def test_member_can_be_emailed_at_once_except_on_quiet_days(site: Site) -> None:
     ana = await prepare_group(site, day=4, frequency="immediately")
-    assert "Amina Diallo will be notified within two minutes." in (await ana.send(OPEN_POLL)).text
+    assert "Amina Diallo will be notified by Tue 1 Dec, 09:02." in (await ana.send(OPEN_POLL)).text
     assert await count_emails(site, minutes=2) == 1
     await ana.send('/poll open "Cake?" closes:"in 3 hours"')
     assert await count_emails(site, minutes=2) == 1

@@ -209,7 +209,7 @@ async def test_small_group_gets_no_quorum_notice(world: World) -> None:
     assert (
         response.text == "Posted: Pizza tonight?\nThis is a proposal. The result is binding.\n"
         "Passes with a majority, if at least 3 members vote.\n"
-        "6 people can vote until Tue 1 Dec, 11:00.\n[1] Undo  [2] Edit\n5 people will be notified within two minutes."
+        "6 people can vote until Tue 1 Dec, 11:00.\n[1] Undo  [2] Edit\n5 people will be notified by Tue 1 Dec, 09:02."
     )
 
 

@@ -59,7 +59,7 @@ async def test_next_holder_is_asked_and_can_accept_or_decline(world: World) -> N
         f"Thank you for responding. {replacement} has been asked instead.",
         "**Rotation turn declined:** Facilitator from Tue 8 Dec.",
         "[Undo]",
-        f"{replacement} will be notified within two minutes.",
+        f"{replacement} will be notified by Tue 1 Dec, 09:02.",
     ]
     await world.advance(days=7, hours=-6)
     await world.advance(hours=-1 + 6, seconds=timedelta(minutes=1).total_seconds())

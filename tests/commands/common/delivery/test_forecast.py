@@ -8,7 +8,6 @@ from random import Random  # noqa: TID251 - with a seed
 
 import pytest
 
-from bot.domain.delivery_log import UNDO_DELAY
 from commands.common.delivery import forecast
 from tests.support.harness import START, World
 from tests.support.scenarios.adopted_report import run_query
@@ -17,7 +16,7 @@ from tests.support.scenarios.groups import create_group
 
 
 @pytest.mark.parametrize(
-    ("limit", "promise", "form_warns"), [(3, "2 people will be notified by", True), (2, "Up to 3 people", False)]
+    ("limit", "promise", "form_warns"), [(3, "2 of 3 people will be notified by", True), (2, "Up to 3 people", False)]
 )
 async def test_forecast_is_exact_up_to_its_limit(
     world: World, monkeypatch: pytest.MonkeyPatch, limit: int, promise: str, form_warns: bool
@@ -36,8 +35,8 @@ async def test_forecast_is_exact_up_to_its_limit(
     ("who", "promise"),
     [
         ("@ben", "ben will be notified by Wed 9 Dec, 09:00"),
-        ("@ben @cleo", "cleo will be notified within two minutes."),
-        ("@ben @cleo @dan", "2 people will be notified within two minutes."),
+        ("@ben @cleo", "1 of 2 people will be notified by Tue 1 Dec, 09:02."),
+        ("@ben @cleo @dan", "2 of 3 people will be notified by Tue 1 Dec, 09:02."),
     ],
 )
 async def test_absence_sets_the_time_only_for_a_sole_recipient(world: World, who: str, promise: str) -> None:
@@ -56,12 +55,11 @@ async def test_settings_name_the_route(world: World) -> None:
         assert label in shown
 
 
-def parse_promise(reply: str, now: datetime) -> datetime:
-    if match := re.search(r"notified by \w+ (\d+) Dec, (\d+):(\d+)", reply):
-        day, hour, minute = map(int, match.groups())
-        return datetime(2026, 12, day, hour, minute, tzinfo=UTC)
-    assert "within two minutes" in reply
-    return now + UNDO_DELAY
+def parse_promise(reply: str) -> datetime:
+    match = re.search(r"notified by \w+ (\d+) Dec, (\d+):(\d+)", reply)
+    assert match
+    day, hour, minute = map(int, match.groups())
+    return datetime(2026, 12, day, hour, minute, tzinfo=UTC)
 
 
 @pytest.mark.seeds(4, fuzz=10)
@@ -79,7 +77,7 @@ async def test_promised_time_is_the_time_of_sending(pooled_database_url: str, se
             await world.advance(minutes=random.choice((1, 7, 7, 7, 400, 1900)))
             due_at = world.now + timedelta(hours=random.choice((60, 100, 300)))
             reply = await ana.send(f'/action add "Chapter {number}" who:@ben due:"{due_at:%Y-%m-%d %H:%M} UTC"')
-            promises[f"Chapter {number}"] = parse_promise(reply.text, world.now)
+            promises[f"Chapter {number}"] = parse_promise(reply.text)
         await world.advance(days=8)
 
         for title, promised_at in promises.items():

@@ -141,7 +141,7 @@ async def test_stakeholder_group_change_takes_effect_only_after_approval(world: 
         response = await ben.send("/join civil society")
         assert response.text.endswith(
             "ana has been asked to approve the change that you requested. It will take effect once approved.\n"
-            "ana will be notified within two minutes."
+            "ana will be notified by Tue 1 Dec, 09:02."
         )
         assert (await read_memberships(world))["ben"].stakeholder == "government"
         await ben.send("/member show")  # Still a member.

@@ -225,7 +225,7 @@ async def test_ietf_appeal_goes_through_every_stage(world: World) -> None:
     response = await dan.send('/decision challenge D-1 "Page 4 names no money"')
     assert response.text == (
         "Your challenge has been submitted. ana has been asked to respond by Tue 5 Jan 2027, 09:00.\n"
-        "ana will be notified within two minutes."
+        "ana will be notified by Tue 1 Dec, 09:02."
     )
     assert (
         "ana is responsible for responding to this challenge."
@@ -265,7 +265,7 @@ async def test_response_to_a_challenge_can_change_the_outcome(world: World) -> N
     new_outcome = "Adopted (Strong support but significant opposition)"
     assert response.text == (
         f"Outcome changed: {new_outcome}. dan can now accept your response or appeal."
-        "\ndan will be notified within two minutes."
+        "\ndan will be notified by Tue 1 Dec, 09:02."
     )
     assert f"{new_outcome}. The outcome was changed after a challenge." in read_poll_card(world)
     assert "Right" in (await world.get_actor("eve").send("/poll P-1")).text

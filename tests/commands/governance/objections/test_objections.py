@@ -106,7 +106,7 @@ async def test_object_vote_raises_an_objection_and_another_vote_withdraws_it(wor
     response = await cleo.send('/vote P-1 object reason:"Islands!"')
     assert response.text == (
         "Objection posted: “Islands!”\nana has been asked to respond.\n"
-        "ana will be notified within two minutes.\n[1] Withdraw\nAdopt?"
+        "ana will be notified by Tue 1 Dec, 09:02.\n[1] Withdraw\nAdopt?"
     )
     assert "Your objection has been withdrawn." in (await cleo.send("/vote P-1 agree")).text
     assert "Blocked" not in read_poll_card(world)

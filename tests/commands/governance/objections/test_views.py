@@ -73,7 +73,7 @@ async def test_each_objection_command_has_the_expected_reply(world: World) -> No
     response = await ben.send('/object O-1 overrule "Page 4 has the prices."')
     assert response.text == (
         "The objection has been overruled. chloé can read your ruling and reasons.\n"
-        "chloé will be notified within two minutes.\n"
+        "chloé will be notified by Tue 1 Dec, 09:02.\n"
         f"Objection: {REASON}\nReason: Page 4 has the prices.\n[1] Undo"
     )
     assert "Blocked" not in response.get_post()
