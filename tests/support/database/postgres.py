@@ -194,7 +194,7 @@ class DatabasePool:
 
     def __init__(self, folder: Path) -> None:
         """Connect to the session's server, or raise `NoServerError`."""
-        self._server, self._folder = get_server(folder), folder
+        self._server, self.folder = get_server(folder), folder
         self.admin = _connect_to_server(self._server.url)
         self._created_count = 0
         self._to_drop: list[str] = []
@@ -214,7 +214,7 @@ class DatabasePool:
             self._discard_reusable()
         if self._reusable is None:
             self._reusable = self._create(self._server.template)
-        for sidecar in self._folder.glob(f"{self._reusable}.db*"):
+        for sidecar in self.folder.glob(f"{self._reusable}.db*"):
             sidecar.unlink()
         return _with_database(self._server.url, self._reusable)
 
