@@ -16,7 +16,7 @@ from bot.addresses import ChannelRef, format_platform_name
 from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
 from bot.contracts.interactions import CapabilityRegistry, Reply
 from bot.delivery_failures import RECOVERABLE_DELIVERY_FAILURES, DeliveryFailure, parse_failure_reason
-from bot.framework.messages import MIN_CARD_EDIT_INTERVAL
+from bot.framework.messages import MAX_CARD_EDIT_INTERVAL
 from bot.framework.signature import UNDO_FLAG
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, replace_text_args
@@ -152,7 +152,7 @@ class _DeliveryTracker:
 
 def _is_throttled(edit: PendingDelivery, now: datetime) -> bool:
     """Return whether an edit only waits for the interval between edits, which is not worth waiting for."""
-    return edit.may_be_throttled and edit.retry_at is not None and now < edit.retry_at <= now + MIN_CARD_EDIT_INTERVAL
+    return edit.may_be_throttled and edit.retry_at is not None and now < edit.retry_at <= now + MAX_CARD_EDIT_INTERVAL
 
 
 def _reword_as_saved(text: LazyText) -> LazyText:

@@ -19,7 +19,7 @@ from bot.blocks import Footnote
 from bot.contracts.interactions import MessageContent
 from bot.delivery_failures import RECOVERABLE_DELIVERY_FAILURES, DeliveryFailure
 from bot.errors import DeliveryOutcome, GatewayError
-from bot.framework.messages import MIN_CARD_EDIT_INTERVAL, render_message
+from bot.framework.messages import MAX_CARD_EDIT_INTERVAL, MIN_CARD_EDIT_INTERVAL, render_message
 from bot.framework.registry import Registry
 from bot.i18n import Text
 from bot.ports.clock import Clock
@@ -51,6 +51,9 @@ _MAX_BLOCKED_ATTEMPTS: Final = (
 MIN_LIMITED_CHANNELS_FOR_PLATFORM_PAUSE: Final = BATCH_SIZE // 2
 """If this many private conversations of one batch are rate limited, the limit applies to the whole platform."""
 MAX_RATE_LIMIT_PAUSE: Final = timedelta(minutes=1)
+INTERVALS_PER_SUSTAINED_EDIT: Final = 1.5
+"""A workspace's cards share 40 edits a minute. Slack allows 50 (tier 3), which leaves room for a burst."""
+INTERVALS_PER_EDIT_BURST: Final = 5
 
 _EDIT_FAILURES: Final = (None, DeliveryFailure.DELETED, DeliveryFailure.INVALID_MESSAGE)
 """Failures that prevent an edit, but not a new message."""
@@ -79,6 +82,8 @@ class OutboxDispatcher(Generic[T]):
         """Called when a new message has arrived, with the time since it was first due, for metrics."""
         self._clock = clock
         self._card_edit_interval = card_edit_interval
+        self._edits_spent_until: dict[tuple[str, str], datetime] = {}
+        """By platform and workspace, when the recent edits would have ended at the sustained rate."""
         self._timeout_seconds = send_timeout.total_seconds()
         self._rate_limited: dict[ChannelRef, datetime] = {}
         """When each rate-limited channel is free again."""
@@ -300,7 +305,7 @@ class OutboxDispatcher(Generic[T]):
                 message, message_ref = await self._post_or_edit(message, content)
             was_sent = True
             now = self._clock.now()
-            next_edit_at = now + self._card_edit_interval if message.is_card else now
+            next_edit_at = self._reserve_next_edit(message, now) if message.is_card else now
             await self._jobs.mark_sent(message, message_ref, content, now, next_edit_at)
             span.outcome = "posted" if message.message_ref is None else "edited"
             if message.message_ref is None:
@@ -320,6 +325,17 @@ class OutboxDispatcher(Generic[T]):
             outcome = DeliveryOutcome.UNKNOWN if was_sent else DeliveryOutcome.NOT_SENT
             bug = GatewayError("an internal error; see the log", outcome=outcome)
             return await self._handle_failure(message, bug, started_at)
+
+    def _reserve_next_edit(self, card: OutboxMessage, now: datetime) -> datetime:
+        """Return when a card that was just sent may be edited, using a leaky bucket for each workspace."""
+        interval = self._card_edit_interval
+        if card.message_ref is None:
+            return now + interval
+        workspace = card.address.platform, card.address.workspace
+        burst = interval * INTERVALS_PER_EDIT_BURST
+        spent_until = max(self._edits_spent_until.get(workspace, now), now) + interval * INTERVALS_PER_SUSTAINED_EDIT
+        self._edits_spent_until[workspace] = min(spent_until, now + burst + MAX_CARD_EDIT_INTERVAL)
+        return max(now + interval, self._edits_spent_until[workspace] - burst)
 
     async def _post_or_edit(self, message: OutboxMessage, content: MessageContent) -> tuple[OutboxMessage, MessageRef]:
         """Edit the posted message or post a new one, searching first if an earlier attempt may have arrived.

@@ -9,13 +9,14 @@ from datetime import timedelta
 import pytest
 
 from bot.addresses import ChannelRef
+from bot.framework.messages import MIN_CARD_EDIT_INTERVAL
 from bot.i18n import Text
 from bot.jobs import outbox_dispatcher
 from bot.jobs.outbox_dispatcher import BATCH_SIZE, MAX_SEND_ATTEMPTS, OutboxDispatcher
 from bot.ports.queues import QueuePriority
 from bot.ports.store import UnavailableError
 from bot.rendering.plain_text import render_plain_text
-from storage.groups import dead_letters
+from storage.groups import dead_letters, groups
 from storage.session import UnitOfWork
 from tests.support.chat.flaky_gateway import (
     FlakyGateway,
@@ -512,6 +513,20 @@ async def test_card_edits_are_throttled(outbox: OutboxHarness) -> None:
     assert outbox.gateway.edits == ["Cups on the shelf: 4", "Cups on the shelf: 7"]
     await outbox.advance(60)
     assert len(outbox.gateway.edits) == 2
+
+
+@pytest.mark.parametrize("card_count", [1, 5])
+async def test_busy_cards_share_the_limit_of_their_workspace(outbox: OutboxHarness, card_count: int) -> None:
+    outbox.card_edit_interval = MIN_CARD_EDIT_INTERVAL
+    await outbox.restart()
+    await outbox.app.store.write(
+        lambda tx: [groups.create_group(tx, name, name, "UTC", "en", START) for name in "abcd"]
+    )
+    for _ in range(60):
+        for group in range(1, card_count + 1):
+            await outbox.update_card(group)
+        await outbox.advance(1)
+    assert 40 <= len(outbox.gateway.edits) <= 50
 
 
 async def test_failed_edit_is_retried_with_current_content(outbox: OutboxHarness) -> None:
