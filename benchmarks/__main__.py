@@ -10,6 +10,7 @@ from pathlib import Path
 
 from benchmarks import (
     ballots,
+    clicks,
     closing,
     digests,
     discord,
@@ -41,6 +42,7 @@ BENCHES = {
     "timers": timers.run_benchmark,
     "outbox": outbox.run_benchmark,
     "starting": starting.run_benchmark,
+    "clicks": clicks.run_benchmark,
     "slack": slack.run_benchmark,
     "discord": discord.run_benchmark,
     "web": web.run_benchmark,

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import asyncio
+import json
 import time
+from collections.abc import Mapping
 from itertools import count
 from typing import Self
 from urllib.parse import urlencode
@@ -18,6 +20,9 @@ class SlackLoad:
     """The Web API and the sender of slash commands of the workspace T1."""
 
     def __init__(self) -> None:
+        self.call_seconds = 0.0
+        """How long each call to Slack takes."""
+        self.call_count = 0
         self._numbers = count(1)
         self._replies: dict[str, asyncio.Future[str]] = {}
 
@@ -59,7 +64,8 @@ class SlackLoad:
 
     async def send_command(self, bot_url: str, line: str, user: str, channel: str, trigger: str = "") -> str:
         """Send a command, and return its acknowledgement, which is either empty or the reply."""
-        body = urlencode(
+        return await self._send_form(
+            bot_url,
             {
                 "command": "/wg",
                 "text": line,
@@ -69,8 +75,29 @@ class SlackLoad:
                 "channel_id": channel,
                 "response_url": f"{self.url}/respond/{trigger}",
                 "trigger_id": trigger,
-            }
-        ).encode()
+            },
+        )
+
+    async def click_button(self, bot_url: str, value: str, user: str, channel: str) -> tuple[str, float]:
+        """Click a button on a card, and return the reply as JSON and the seconds until it was acknowledged."""
+        trigger = str(next(self._numbers))
+        reply = self._replies[trigger] = asyncio.get_running_loop().create_future()
+        payload = {
+            "type": "block_actions",
+            "team": {"id": "T1"},
+            "user": {"id": user, "team_id": "T1"},
+            "container": {"channel_id": channel, "message_ts": "1.0"},
+            "actions": [{"type": "button", "action_id": "button", "action_ts": trigger, "value": value}],
+            "response_url": f"{self.url}/respond/{trigger}",
+            "trigger_id": trigger,
+        }
+        start = time.perf_counter()
+        await self._send_form(bot_url, {"payload": json.dumps(payload)})
+        latency = time.perf_counter() - start
+        return await reply, latency
+
+    async def _send_form(self, bot_url: str, fields: Mapping[str, str]) -> str:
+        body = urlencode(fields).encode()
         headers = {
             "Content-Type": "application/x-www-form-urlencoded",
             **make_signature_headers(body, secret=SECRET),
@@ -80,6 +107,8 @@ class SlackLoad:
             return await response.text()
 
     async def _handle_api_call(self, request: web.Request) -> web.Response:
+        self.call_count += 1
+        await asyncio.sleep(self.call_seconds)
         as_json = request.content_type == "application/json"
         params = {**request.query, **(await request.json() if as_json else await request.post())}
         user = params.get("user", "")
@@ -89,13 +118,15 @@ class SlackLoad:
                 "team_id": "T1",
                 "user_id": "UBOT",
                 "bot_id": "B1",
-                "user": {"id": user, "team_id": "T1", "name": user, "profile": {"display_name": user}},
+                "user": {"id": user, "team_id": "T1", "name": user, "profile": {"display_name": user.lower()}},
                 "channel": params.get("channel"),
                 "ts": params.get("ts", f"{next(self._numbers)}.0"),
             }
         )
 
     async def _handle_response(self, request: web.Request) -> web.Response:
+        self.call_count += 1
+        await asyncio.sleep(self.call_seconds)
         text = await request.text()
         if (reply := self._replies.get(request.match_info["trigger"])) and not reply.done():
             reply.set_result(text)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections.abc import Awaitable, Callable, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import Any, Final, Generic
@@ -15,6 +16,7 @@ from discord import app_commands
 from adapters.discord import messages, previews, responses
 from adapters.discord.command_mentions import CommandMentions
 from adapters.discord.directory import DiscordDirectory
+from adapters.discord.errors import REQUEST_ERRORS
 from adapters.discord.interaction import InteractionInfo, parse_interaction
 from adapters.discord.limits import SECOND_SELECT_MENU_ID_PREFIX
 from adapters.discord.manifest import PREVIEW_PARAM, ContextMenuSpec, Option, SlashCommandSpec
@@ -138,6 +140,9 @@ class InteractionDispatcher(Generic[T]):
     async def _run_mentioned_command(self, interaction: discord.Interaction, click: Request) -> None:
         if request := await messages.fetch_clicked_request(self._engine, interaction, click):
             await self._execute_and_respond(interaction, request, self._engine.handle)
+            if interaction.message is not None:
+                with suppress(*REQUEST_ERRORS):  # A second click finds it gone.
+                    await interaction.message.delete()
         else:
             notice = Paragraph(messages.UNREADABLE_MESSAGE_NOTICE)
             await responses.send_error_notice(interaction, notice, self._command_mentions)

@@ -30,7 +30,7 @@ log = logging.getLogger(__name__)
 UNKNOWN_USER_ERROR_CODES = ("user_not_found", "user_not_visible")
 PROFILE_CACHE_SECONDS = 3600.0
 _SHORT_CACHE_SECONDS = 60.0
-"""The cache lifetime of a failed lookup or of a deactivated user's profile."""
+"""The cache lifetime of a hidden or deactivated user's profile."""
 _LOOKUP_TIMEOUT_SECONDS = 1.0
 """How long an interaction waits for a profile."""
 _MAX_CACHED_PROFILES = 10_000
@@ -181,6 +181,11 @@ class UserDirectory:
         cached = self._cache.get((team, user))
         return cached[1] if cached is not None else UserProfile()
 
+    def has_current_profile(self, team: str, user: str) -> bool:
+        """Return whether `fetch_profile` can answer without calling Slack."""
+        cached = self._cache.get((team, user))
+        return cached is not None and cached[0] > time.monotonic()
+
     async def fetch_profile(self, team: str, user: str) -> UserProfile:
         """Return a user's profile from the cache, or else from Slack.
 
@@ -188,9 +193,8 @@ class UserDirectory:
         cache entry or an empty profile is returned.
         """
         key = (team, user)
-        cached = self._cache.get(key)
-        if cached is not None and cached[0] > time.monotonic():
-            return cached[1]
+        if self.has_current_profile(team, user):
+            return self.get_cached_profile(team, user)
         task = self._pending.get(key)
         if task is None:
             task = asyncio.create_task(self._load_profile(team, user))
@@ -202,7 +206,7 @@ class UserDirectory:
         return self.get_cached_profile(team, user)
 
     async def _load_profile(self, team: str, user: str, *, retry: bool = False) -> UserProfile:
-        """Call `users.info` and cache the result. With `retry`, try once more after a rate limit."""
+        """Call `users.info` and cache its answer, if any. With `retry`, try once more after a rate limit."""
         profile = UserProfile()
         cache_seconds = _SHORT_CACHE_SECONDS
         try:
@@ -216,13 +220,15 @@ class UserDirectory:
                 # A deactivated user may be reactivated soon.
                 cache_seconds = _SHORT_CACHE_SECONDS if profile.is_deactivated else PROFILE_CACHE_SECONDS
         except (NotInstalledError, UnavailableError, *API_EXCEPTION_TYPES) as error:
-            # Slack hides a partner who shares no channel with the workspace any more.
-            profile = UserProfile(is_external=get_error_code(error) in UNKNOWN_USER_ERROR_CODES)
             log.info(
                 "profile lookup failed: %s",
                 get_error_code(error) or type(error).__name__,
                 extra={"action": "profile_lookup_failed"},
             )
+            if get_error_code(error) not in UNKNOWN_USER_ERROR_CODES:
+                return profile
+            # Slack hides a partner who shares no channel with the workspace any more.
+            profile = UserProfile(is_external=True)
         self._cache[team, user] = (time.monotonic() + cache_seconds, profile)
         self._cache.move_to_end((team, user))
         while len(self._cache) > _MAX_CACHED_PROFILES:

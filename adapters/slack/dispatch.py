@@ -9,8 +9,9 @@ from collections.abc import Coroutine, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from adapters.common.command_paths import VOTE_PATH
 from adapters.common.errors import log_error_with_reference, render_error_notice
-from adapters.slack.directory import UserDirectory
+from adapters.slack.directory import UserDirectory, UserProfile
 from adapters.slack.interaction import Payload, SlackInteraction, get_nested_object, normalize_user_input
 from adapters.slack.markup import PLATFORM, convert_slack_links_to_text, strip_formatting, unescape_entities
 from adapters.slack.member_sync import PRIVATE_CHANNELS_OAUTH_SCOPE
@@ -46,12 +47,13 @@ from bot.contracts.interactions import Form, PlatformInfo, Reply, Request, Reque
 from bot.engine.adapter_support import find_picked_channel, list_mentioned_user_groups, save_paged_request
 from bot.engine.addressed_messages import read_addressed_message
 from bot.engine.dispatcher import Engine
-from bot.errors import ErrorCode, FieldError
+from bot.errors import CommandError, ErrorCode, FieldError
 from bot.framework.pagination import get_requested_page
 from bot.framework.payloads import decode_payload, decode_selection
 from bot.frozen import frozen
 from bot.i18n import Code, Text, verbatim_text
 from bot.i18n.catalog import negotiate_language
+from bot.ports.store import UnavailableError
 from bot.rendering.plain_text import render_plain_text
 
 log = logging.getLogger(__name__)
@@ -100,7 +102,7 @@ class InteractionDispatcher:
         """Run a slash command, such as `/wg poll open …`, and show the response."""
         raw = f"{body.get('command')} {normalize_user_input(body.get('text'))}"
         line = unescape_entities(convert_slack_links_to_text(_MENTION_PATTERN.sub("@someone", raw)))
-        unresolved = await self._make_request(interaction, RequestSource.SLASH, line=line, platform_info=PlatformInfo())
+        unresolved = await self._make_request(interaction, RequestSource.SLASH, line=line)
         timing = choose_modal_timing(self._engine, unresolved)
         await self._execute_and_show(interaction, timing, self._execute_line(interaction, raw, RequestSource.SLASH))
 
@@ -130,12 +132,12 @@ class InteractionDispatcher:
             interaction.team_id, convert_slack_links_to_text(groups.text), groups.user_group_ids_by_handle
         )
         line = unescape_entities(resolved.text).strip()
-        info = resolved.add_mentions_to_platform_info(await self._fetch_platform_info(interaction))
+        request = await self._make_request(interaction, source, line=line)
+        info = resolved.add_mentions_to_platform_info(await self._fetch_platform_info(interaction, request))
         if interaction.thread_ts:
             parent = replace(interaction, message_ts=interaction.thread_ts)
             info = replace(info, permalink=await self._responder.fetch_permalink(parent))
-        request = await self._make_request(interaction, source, line=line, platform_info=info)
-        request = replace(request, needs_review=needs_review)
+        request = replace(request, platform_info=info, needs_review=needs_review)
         return await self._execute(
             interaction, await self._add_user_groups(interaction, request, groups.user_group_ids_by_handle)
         )
@@ -160,13 +162,11 @@ class InteractionDispatcher:
             locale = self._adapt_locale(interaction, _negotiate_locale(await self._fetch_platform_info(interaction)))
             await self._responder.send_reply(interaction, (notice,), locale)
             return
-        request = await self._make_request(
-            interaction, RequestSource.CLICK, path=path, arguments=arguments, platform_info=PlatformInfo()
-        )
+        request = await self._make_request(interaction, RequestSource.CLICK, path=path, arguments=arguments)
 
         async def execute() -> ExecutionResult:
             return await self._execute(
-                interaction, replace(request, platform_info=await self._fetch_platform_info(interaction))
+                interaction, replace(request, platform_info=await self._fetch_platform_info(interaction, request))
             )
 
         # The Home tab has no channel, so every response is shown in a modal.
@@ -299,11 +299,13 @@ class InteractionDispatcher:
         # A mismatch means that the input contains NUL, which the engine rejects.
         if len(values) == len(arguments):
             arguments = dict(zip(arguments, values, strict=True))
-        info = resolved.add_mentions_to_platform_info(await self._fetch_platform_info(interaction))
         request = await self._make_request(
-            interaction, RequestSource.FORM, path=origin.command_path, arguments=arguments, platform_info=info
+            interaction, RequestSource.FORM, path=origin.command_path, arguments=arguments
         )
-        request = await self._add_user_groups(interaction, request, texts.user_group_ids_by_handle)
+        info = resolved.add_mentions_to_platform_info(await self._fetch_platform_info(interaction, request))
+        request = await self._add_user_groups(
+            interaction, replace(request, platform_info=info), texts.user_group_ids_by_handle
+        )
         return replace(request, draft_key=origin.draft_key)
 
     async def _show_late_response(self, interaction: SlackInteraction, task: asyncio.Task[Response]) -> None:
@@ -407,8 +409,28 @@ class InteractionDispatcher:
             request, names, ids, interaction.team_id, interaction.workspace_id
         )
 
-    async def _fetch_platform_info(self, interaction: SlackInteraction) -> PlatformInfo:
-        profile = await self._directory.fetch_profile(interaction.team_id, interaction.user_id)
+    async def _find_stored_voter(self, interaction: SlackInteraction, request: Request) -> UserProfile | None:
+        """Return a profile that saves a known person's vote from waiting for Slack, or None to look it up.
+
+        It has no rights. The engine supplies the stored language and time zone.
+        """
+        account = request.actor
+        assert isinstance(account, AccountRef)
+        is_local = (interaction.user_team_id or interaction.workspace_id) == interaction.team_id
+        if not is_local or self._directory.has_current_profile(interaction.team_id, account.user):
+            return None
+        try:
+            path = request.path or (await self._engine.parse_request(request)).signature.path
+            if path != VOTE_PATH:
+                return None
+            caller = await self._engine.store.read(lambda tx: tx.load_caller_info(account, request.channel, None))
+        except (CommandError, UnavailableError):  # The engine reports these.
+            return None
+        return UserProfile(caller.person.name) if caller.person and caller.person.name != account.user else None
+
+    async def _fetch_platform_info(self, interaction: SlackInteraction, request: Request | None = None) -> PlatformInfo:
+        stored = await self._find_stored_voter(interaction, request) if request else None
+        profile = stored or await self._directory.fetch_profile(interaction.team_id, interaction.user_id)
         # Only public channels have a name.
         can_see_members = (
             interaction.channel_name
@@ -433,7 +455,7 @@ class InteractionDispatcher:
         interaction: SlackInteraction,
         source: RequestSource,
         *,
-        platform_info: PlatformInfo,
+        platform_info: PlatformInfo | None = None,
         line: str = "",
         path: str = "",
         arguments: Mapping[str, str] | None = None,
@@ -450,7 +472,7 @@ class InteractionDispatcher:
             line=line,
             path=path,
             arguments=arguments or {},
-            platform_info=platform_info,
+            platform_info=platform_info or PlatformInfo(),
         )
 
 

@@ -17,9 +17,10 @@ from slack_sdk.web.async_client import AsyncWebClient
 
 from adapters.common.pagination import EMPTIED_PAGE_NOTICE, MAX_MESSAGE_PAGES, mark_errors_as_partial_delivery
 from adapters.common.role_grants import RoleGrants
-from adapters.slack.directory import UNKNOWN_USER_ERROR_CODES, parse_profile
+from adapters.slack.directory import UNKNOWN_USER_ERROR_CODES, call_with_retry, parse_profile
 from adapters.slack.errors import API_EXCEPTION_TYPES, find_retry_after, get_error_code, to_gateway_error
 from adapters.slack.markup import PLATFORM
+from adapters.slack.member_sync import ENTERPRISE_ID_PREFIX
 from adapters.slack.page_ids import PageIds
 from adapters.slack.pagination import add_channel_alert, add_user_group_mentions, render_post_pages
 from adapters.slack.rate_limit import MESSAGE_INTERVAL_SECONDS, RateLimiter
@@ -138,7 +139,8 @@ class SlackGateway:
         granted = self._role_grants.get_user_ids(role, previous)
         try:
             with self._translate_errors(role, limit_key):
-                client = await self._workspaces.get_client(role.workspace)
+                workspace = await self._find_workspace_of_user_group(role.workspace, group_id)
+                client = await self._workspaces.get_client(role.workspace, workspace=workspace)
                 current = set((await client.usergroups_users_list(usergroup=group_id))["users"])
                 added = {user for user in wanted - current if await _can_join_user_groups(client, role.workspace, user)}
             members = ((current - (granted - wanted)) | added) or current
@@ -150,6 +152,20 @@ class SlackGateway:
                 error.failure = DeliveryFailure.NO_ACCESS
             raise
         return self._role_grants.finish_assignment(role, (granted | added) & members)
+
+    async def _find_workspace_of_user_group(self, team: str, group_id: str) -> str:
+        """Return the `team_id` for calls on a user group, which Slack requires with an organisation's token.
+
+        If no single workspace of an organisation has the user group, this is the organisation's own id.
+        """
+        if team.startswith(ENTERPRISE_ID_PREFIX):
+            client = await self._workspaces.get_client(team)
+            async for page in await client.auth_teams_list():
+                for workspace in page["teams"]:
+                    response = await call_with_retry(client.usergroups_list, team_id=workspace["id"])
+                    if any(group["id"] == group_id for group in response["usergroups"]):
+                        return str(workspace["id"])
+        return team
 
     async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
         """Update a posted message and its continuation pages, or a user group's members.

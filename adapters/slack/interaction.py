@@ -36,6 +36,8 @@ class SlackInteraction:
     channel_name: str = ""
     """Empty for private channels."""
     thread_ts: str = ""
+    is_from_broadcast: bool = False
+    """Whether the source message is both in a thread and in the channel, so that the user may be in either."""
     user_name: str = ""
     response_url: str = ""
     trigger_id: str = ""
@@ -175,6 +177,10 @@ def _make_interaction(team: str, body: Payload, kind: str, slack_id: str) -> Sla
     event = get_nested_object(body, "event")
     view = get_nested_object(body, "view")
     channel_name = _first_string(channel.get("name"), body.get("channel_name"))
+    message = get_nested_object(body, "message")
+    thread_ts = _first_string(container.get("thread_ts"), message.get("thread_ts"), event.get("thread_ts"))
+    # A card in the channel names a thread too, once it has replies. An answer there would go unseen.
+    is_thread_parent = bool(container) and thread_ts == message.get("ts")
     return SlackInteraction(
         idempotency_key=f"{PLATFORM} {team} {kind} {slack_id or generate_key()}",
         team_id=team,
@@ -186,12 +192,8 @@ def _make_interaction(team: str, body: Payload, kind: str, slack_id: str) -> Sla
         ),
         # Slack sends only a placeholder name for private channels.
         channel_name="" if channel_name in (_PRIVATE_CHANNEL_NAME, _DIRECT_MESSAGE_NAME) else channel_name,
-        # Replies stay in the thread.
-        thread_ts=_first_string(
-            container.get("thread_ts"),
-            get_nested_object(body, "message").get("thread_ts"),
-            event.get("thread_ts"),
-        ),
+        thread_ts="" if is_thread_parent else thread_ts,
+        is_from_broadcast=message.get("subtype") == "thread_broadcast",
         user_name=_first_string(user.get("name"), user.get("username"), body.get("user_name")),
         response_url=_first_string(body.get("response_url")),
         trigger_id=_first_string(body.get("trigger_id")),

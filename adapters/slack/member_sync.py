@@ -23,7 +23,7 @@ from bot.ports.store import UnavailableError
 PRIVATE_CHANNELS_OAUTH_SCOPE: Final = "groups:read"
 """The scope that is needed to list the members of private channels."""
 _PAGE_SIZE: Final = 999
-_ENTERPRISE_ID_PREFIX: Final = "E"
+ENTERPRISE_ID_PREFIX: Final = "E"
 
 
 class SlackMemberSource:
@@ -129,12 +129,12 @@ class SlackMemberSource:
         return dict(response["channel"])
 
     async def _fetch_workspace_id(self, request: MemberSyncRequest) -> str:
-        """Return the channel's workspace id under an org-wide installation, and otherwise "".
+        """Return the id of the channel's workspace.
 
         An organisation lists its users and user groups per workspace.
         """
-        if not request.channel.workspace.startswith(_ENTERPRISE_ID_PREFIX):
-            return ""
+        if not request.channel.workspace.startswith(ENTERPRISE_ID_PREFIX):
+            return request.channel.workspace
         return str((await self._fetch_channel(request)).get("context_team_id") or "")
 
     async def _call_api(

@@ -9,6 +9,7 @@ import asyncio
 import logging
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from slack_sdk.errors import SlackClientError
@@ -179,19 +180,22 @@ class PrivateResponder:
                 error = await _call_with_retries(call, **kwargs, text=fallback.fallback_text, blocks=fallback.blocks)
             return _log_failure(call.__name__, error) if error else None
 
-        if interaction.response_url:
-            options = {
-                "response_type": "ephemeral",
-                "replace_original": interaction.is_from_ephemeral_message,
-            }
-            if not await send(self._post_to_response_url, url=interaction.response_url, **options):
-                return None
-        if not interaction.channel_ref.is_private:
-            thread = {"thread_ts": interaction.thread_ts} if interaction.thread_ts else {}
-            recipient = {"channel": interaction.channel_id, "user": interaction.user_id}
-            if not await send(client.chat_postEphemeral, **recipient, **thread):
-                return None
-        return await send(client.chat_postMessage, channel=interaction.user_id)
+        attempts = []
+        replaces = interaction.is_from_ephemeral_message
+        if url := interaction.response_url:
+            attempts.append(
+                partial(send, self._post_to_response_url, url=url, response_type="ephemeral", replace_original=replaces)
+            )
+        if not interaction.channel_ref.is_private or (url and interaction.thread_ts and interaction.channel_id):
+            place = {"channel": interaction.channel_id, "thread_ts": interaction.thread_ts or None}
+            attempts.append(partial(send, client.chat_postEphemeral, user=interaction.user_id, **place))
+        if interaction.thread_ts and not replaces:  # A response URL can add only public messages to a thread.
+            attempts.reverse()
+        is_sent = False
+        for attempt in attempts:
+            if not is_sent or interaction.is_from_broadcast:
+                is_sent |= await attempt() is None
+        return None if is_sent else await send(client.chat_postMessage, channel=interaction.user_id)
 
     async def open_form(self, interaction: SlackInteraction, form: Form) -> None:
         """Open a form in a modal. If that fails or is not possible, send a button that opens it."""

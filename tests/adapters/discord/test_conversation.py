@@ -55,9 +55,12 @@ async def test_mentioned_command_runs_once_and_only_for_its_author(
     discord_bot: DiscordHarness, ana: DiscordUser
 ) -> None:
     reference = {"message_id": "77", "channel_id": ana.channel_id, "guild_id": ana.guild_id}
-    prompt = await say(ana, '@Convenor remind "Call Ben" tomorrow', message_reference=reference)
+    await say(ana, '@Convenor remind "Call Ben" tomorrow', message_reference=reference)
+    prompt = next(message for message in ana.server.messages.values() if "when you continue" in str(message))
     assert "belongs to someone else" in (await discord_bot.add_user("ben").click("Continue", prompt)).text
+    assert prompt["id"] in ana.server.messages
     await ana.click("Continue", prompt)
+    await ana.server.wait_until(lambda: prompt["id"] not in ana.server.messages)
     reply = await ana.click("Continue", prompt)
     assert reply.data["flags"] & discord.MessageFlags.ephemeral.flag
     assert f"/{ana.channel_id}/77>" in reply.text

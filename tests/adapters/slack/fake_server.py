@@ -351,6 +351,9 @@ class FakeSlack:
         new = {old: self.migrated_ids[old] for old in params["users"].split(",") if old in self.migrated_ids}
         return {"team_id": TEAM, "enterprise_id": "E0ALL", "user_id_map": new, "invalid_user_ids": []}
 
+    def _auth_teams_list(self, params: Json) -> Json:
+        return {"teams": [{"id": TEAM, "name": "Loop"}]}
+
     def _usergroups_list(self, params: Json) -> Json:
         groups = [
             group for group in self.user_groups.values() if params.get("include_disabled") or not group["date_delete"]

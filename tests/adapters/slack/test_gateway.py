@@ -21,6 +21,7 @@ from bot.ports.gateways import MessageSearchUnsupportedError
 from tests.adapters.slack import contract
 from tests.adapters.slack.conftest import get_free_port
 from tests.adapters.slack.fake_server import BOT_TOKEN, TEAM, FakeSlack, InjectedFault
+from tests.adapters.slack.users import set_user_group
 
 AT = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
 TEA = ChannelRef("slack", TEAM, "C0TEA")
@@ -252,3 +253,22 @@ async def test_user_groups_are_updated_and_mentioned(slack: FakeSlack, gateway: 
     assert "<!subteam^S1>" in message.block_text
     await gateway.edit(card, make_content())
     assert "<!subteam^S1>" not in message.block_text
+
+
+@pytest.mark.parametrize("installed_for", [TEAM, "E0ALL"])
+async def test_calls_on_a_user_group_name_its_workspace(slack: FakeSlack, installed_for: str) -> None:
+    async def find_installation(team: str) -> Installation:
+        return replace(installation, team_id=team)
+
+    slack.granted_scopes |= {"usergroups:write"}
+    slack.users["U0ANA"] = {"id": "U0ANA"}
+    set_user_group(slack, "chairs")
+    workspaces = WorkspaceRegistry(f"{slack.address}/api", BOT_TOKEN)
+    await workspaces.open()
+    installation = await workspaces.verify_bot_token(BOT_TOKEN)
+    workspaces.installation_finder = find_installation
+    role = ChannelRef("slack", installed_for, "&S0CHAIRS")
+    await SlackGateway(workspaces, RateLimiter(0.0)).post(role, replace(make_content(), accounts_to_hold_role=(ANA,)))
+    await workspaces.close()
+    assert slack.user_groups["S0CHAIRS"]["users"] == ["U0ANA"]
+    assert {params.get("team_id") for method, params in slack.calls if method.startswith("usergroups")} == {TEAM}

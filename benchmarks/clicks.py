@@ -1,0 +1,60 @@
+"""Two hundred members vote on Slack within ten seconds, after a restart. Each call to Slack takes 100 ms."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+from collections.abc import Iterator
+from pathlib import Path
+from statistics import median
+
+from benchmarks.group_builder import temporary_folder
+from benchmarks.measure import Measurement, compare_to_limit
+from benchmarks.slack_load import SlackLoad, create_voters
+from tests.support.processes.instance import run_instance
+
+VOTERS = 200
+SECONDS_BETWEEN_VOTES = 0.05
+CALL_SECONDS = 0.1
+QUIET_SECONDS = 3.0
+"""Longer than any pause between the edits of a card."""
+MAX_CALLS_PER_VOTE = 1.1
+CHANNEL = "C1"
+
+
+def run_benchmark() -> Iterator[Measurement]:
+    with temporary_folder() as folder:
+        yield from asyncio.run(_measure_clicks(folder))
+
+
+async def _measure_clicks(folder: Path) -> list[Measurement]:
+    async def vote(number: int) -> float:
+        await asyncio.sleep(number * SECONDS_BETWEEN_VOTES)
+        reply, seconds = await slack.click_button(bot.url, button, voters[number].user, CHANNEL)
+        assert "You voted" in reply, reply
+        return seconds
+
+    async with SlackLoad() as slack:
+        async with run_instance(folder, slack.settings) as bot:
+            # One member does not vote, so that the poll stays open.
+            voters = await create_voters(slack, bot.url, CHANNEL, VOTERS + 1)
+            card = json.loads(await voters[0].run_command(bot.url, "poll show P-1"))
+            button = next(block for block in card["blocks"] if block["type"] == "actions")["elements"][0]["value"]
+            await _wait_for_last_call(slack)
+        async with run_instance(folder, slack.settings) as bot:
+            await _wait_for_last_call(slack)
+            slack.call_seconds = CALL_SECONDS
+            slack.call_count = 0
+            latencies = await asyncio.gather(*map(vote, range(VOTERS)))
+            await _wait_for_last_call(slack)
+    return [
+        compare_to_limit("clicks.calls_per_vote", slack.call_count / VOTERS, "calls", MAX_CALLS_PER_VOTE),
+        compare_to_limit("clicks.ack.p50", median(latencies) * 1000, "ms", CALL_SECONDS * 1000 / 2),
+    ]
+
+
+async def _wait_for_last_call(slack: SlackLoad) -> None:
+    counted = None
+    while counted != slack.call_count:
+        counted = slack.call_count
+        await asyncio.sleep(QUIET_SECONDS)

@@ -1,0 +1,71 @@
+"""Tests of what a vote asks Slack for, and of where it is answered."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator
+
+import pytest
+
+from tests.adapters.slack.fake_server import FakeMessage, InjectedFault
+from tests.adapters.slack.harness import SlackRig, attach_rig
+from tests.adapters.slack.users import SlackUser, add_slack_user, get_button
+
+
+@pytest.fixture
+async def ana(rig: SlackRig) -> AsyncIterator[SlackUser]:
+    """A member with an open poll, after a restart has emptied the cache of profiles."""
+    ana = add_slack_user(rig.slack, rig.deliver, "ana")
+    await ana.run_command("group create Board rules:majority stakeholders:none")
+    await add_slack_user(rig.slack, rig.deliver, "ben").run_command("join")
+    await ana.run_command('poll open "Tea?"')
+    await rig.run_pending()
+    async with attach_rig(rig.slack, rig.workspaces, rig.app) as restarted:
+        rig.slack.calls.clear()
+        yield add_slack_user(rig.slack, restarted.deliver, "ana")
+
+
+@pytest.fixture
+def card(rig: SlackRig, ana: SlackUser) -> FakeMessage:
+    return next(message for message in rig.list_messages("Tea?") if "Abstain" in str(message.buttons))
+
+
+async def test_known_member_votes_without_a_lookup(rig: SlackRig, ana: SlackUser, card: FakeMessage) -> None:
+    await ana.click_button("Yes", card)
+    await ana.run_command("vote P-1 no")
+    assert not rig.slack.list_calls("users.info")
+    assert "Ana" in (await ana.run_command("member list")).block_text
+    assert len(rig.slack.list_calls("users.info")) == 1, "other commands may depend on an administrator's rights"
+
+
+async def test_newcomers_and_partners_are_looked_up(rig: SlackRig, ana: SlackUser, card: FakeMessage) -> None:
+    for user, team in ((add_slack_user(rig.slack, ana.deliver, "cho"), {}), (ana, {"team_id": "T0PARTNER"})):
+        click = user.make_click_payload(card, get_button(card.buttons, "Yes"))
+        click["user"] |= team
+        await user.send_payload("interactive", click)
+    assert [call["user"] for call in rig.slack.list_calls("users.info")] == ["U0CHO", "U0ANA"]
+
+
+async def test_refused_lookup_is_repeated(rig: SlackRig, ana: SlackUser) -> None:
+    rig.slack.faults["users.info"].append(InjectedFault(429, "ratelimited", {"Retry-After": "1"}))
+    for _ in range(3):
+        await ana.run_command("inbox")
+    assert len(rig.slack.list_calls("users.info")) == 2
+
+
+@pytest.mark.parametrize(
+    ("message", "threads"),
+    [
+        pytest.param({"thread_ts": "1.1"}, ["1.1"], id="in a thread"),
+        pytest.param({"thread_ts": "1.1", "subtype": "thread_broadcast"}, ["1.1", ""], id="also in the channel"),
+        pytest.param({"thread_ts": "1.1", "ts": "1.1"}, [""], id="with replies"),
+    ],
+)
+async def test_click_is_answered_where_its_card_is(
+    rig: SlackRig, ana: SlackUser, card: FakeMessage, message: dict[str, str], threads: list[str]
+) -> None:
+    before = len(ana.list_private_messages())
+    click = ana.make_click_payload(card, get_button(card.buttons, "Yes"))
+    click["message"] |= message
+    await ana.send_payload("interactive", click)
+    await rig.slack.wait_until(lambda: len(ana.list_private_messages()) >= before + len(threads), "the answers")
+    assert [reply.thread for reply in ana.list_private_messages()[before:]] == threads
