@@ -27,7 +27,7 @@ from adapters.web.routing import PageError
 from adapters.web.services.pages import CALENDAR_TOKEN_PARAM, PageSession
 from adapters.web.services.requests import make_page_claims
 from adapters.web.services.site import WebSite
-from adapters.web.services.submissions import render_stored_toast
+from adapters.web.services.submissions import load_toast
 from bot.i18n import Text
 
 RefusalRenderer = Callable[[WebSite, fastapi.Request, SessionClaims | None, Exception], Awaitable[fastapi.Response]]
@@ -76,7 +76,7 @@ async def find_reader(http_request: fastapi.Request, session: SessionDep) -> Pag
         return None
     page = make_page_claims(session, group_slug)
     form_token = site.links.make_form_token(page)
-    toast = await render_stored_toast(site, http_request, session, page, form_token)
+    toast = await load_toast(site, http_request, session)
     calendar_token = site.links.sign(CalendarClaims(session.user_key, group_slug))
     return PageSession(session.account, form_token, session.auth_level, calendar_token, toast)
 

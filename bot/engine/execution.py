@@ -68,6 +68,7 @@ def execute_idempotently(
     if is_first_change_in_group(ctx, command) and not _is_anonymous(ctx, prepared):
         greetings = ctx.emit_event(FirstCommandUsed(command.path))
         ctx = make_context()
+    tx.appended_audit_kinds.clear()
     reply = execute_prepared_command(ctx, prepared) if last_step is None else run_step(ctx, prepared, last_step)
     messages = tx.queued_messages[first_message:]
     if greetings and tx.capabilities.get(prepared.request.channel).renders_web_pages:
@@ -219,6 +220,7 @@ def _add_context(ctx: CommandContext[T], command: type[Command], reply: Reply) -
         summary_line=reply.summary_line,
         is_user_erased=reply.is_user_erased,
         draft_key_to_open=reply.draft_key_to_open,
+        audit_kind=next(iter(ctx.tx.appended_audit_kinds), ""),
     )
 
 

@@ -300,6 +300,10 @@ class QueueOperations(Protocol):
         """Delete a scheduled job that has run or was skipped."""
 
     @property
+    def appended_audit_kinds(self) -> list[str]:
+        """The kinds of the audit entries that have been appended since the engine last cleared this list."""
+
+    @property
     def queued_messages(self) -> Sequence[QueuedMessage]:
         """The messages that have been added to the outbox in this transaction."""
 

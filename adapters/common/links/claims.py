@@ -154,11 +154,11 @@ class FlashClaims(Claims):
     """A stored reply, which the page after a redirect shows as a toast to the session that caused it."""
 
     purpose = "flash"
-    lifetime = timedelta(days=7)
+    lifetime = timedelta(minutes=10)
 
     request_id: str
     session_id: str
-    group_slug: str = ""
+    audit_kind: str = ""
     row_id: str = ""
     """The id of the element that has changed."""
 

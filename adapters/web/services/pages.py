@@ -41,6 +41,7 @@ from adapters.web.views.layout import (
     make_site_links_absolute,
 )
 from adapters.web.views.link_buttons import ButtonUrlResolver
+from adapters.web.views.toasts import Toast
 from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, AccountRef, ChannelRef
 from bot.blocks import Button
 from bot.contracts.auth import AuthLevel
@@ -74,6 +75,8 @@ _EXPORTED_LISTS: Final[tuple[tuple[str, Mapping[str, str]], ...]] = (
     *(("requests", {"closed": closed}) for closed in ("no", "yes")),
 )
 """The queries and filters that make up a group's export."""
+FLASH_PARAM: Final = "flash"
+"""The query parameter that identifies a page's toast. The cookie of this name keeps a reload from repeating it."""
 CARD_PARAM: Final = "card"
 """The query parameter that selects one of a page's `live_cards` instead of the whole page."""
 CALENDAR_TOKEN_PARAM: Final = "for"  # noqa: S105
@@ -89,7 +92,7 @@ class PageSession:
     auth_level: AuthLevel = AuthLevel.LINK
     calendar_token: str = ""
     """The token for the user's calendar subscription."""
-    toast: Html = EMPTY_HTML
+    toast: Toast | None = None
     """The reply to the submission that led to this page."""
 
 
@@ -150,6 +153,13 @@ class PublicPages(Generic[T]):
         if session is not None or self._layout.demo:  # The demo's clock can jump, so nothing is cached.
             personal = await self._render(http_request, session, render)
             personal.headers["Cache-Control"] = "no-store"
+            if session and session.toast:
+                personal.set_cookie(
+                    FLASH_PARAM,
+                    get_query(http_request)[FLASH_PARAM],
+                    httponly=True,
+                    secure=self.url.startswith("https://"),
+                )
             return make_conditional(http_request, personal)
         if http_request.path_params.get("group", "").startswith(GROUP_ID_LINK_PREFIX):
             # Only members are sent such links, so ask them to sign in.

@@ -21,7 +21,7 @@ from adapters.common.links.claims import PageClaims
 from adapters.common.links.signing import LinkSigner
 from adapters.common.templating import get_macro
 from adapters.web.views.command_labels import CommandLabelResolver, is_join_command
-from adapters.web.views.endings import get_subject_destination, render_toast
+from adapters.web.views.endings import get_subject_destination
 from adapters.web.views.form_controls import SubmittedInputs
 from adapters.web.views.forms import NO_INPUTS, render_html_form
 from adapters.web.views.layout import TEMPLATES, PageContext, PageLayout
@@ -299,17 +299,6 @@ class ResponseRenderer(Generic[T]):
                 _, models = await run_queries(self.engine, page_request, [*queries.values()])
                 return {**context, "models": {name: models[path] for name, path in queries.items()}}
         return {**context, "models": {}}
-
-    def render_toast(self, reply: Reply, form_token: str, group_address: str, row_id: str) -> Html:
-        """Render a reply for the page that follows a change. `row_id` names the element that has changed."""
-        renderer = HtmlRenderer(
-            locale=reply.locale,
-            group_url_path=f"/{group_address}" if group_address else "",
-            hidden_inputs=render_hidden_inputs(once=form_token),
-            resolve_command=CommandLabelResolver(self.engine).resolve,
-            get_button_url=ButtonUrlResolver(self.engine).get_command_url,
-        )
-        return render_toast(reply, renderer, row_id)
 
 
 def _add_identity_fields(form: Form, signature: CommandSignature) -> Form:

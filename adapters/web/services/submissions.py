@@ -11,7 +11,7 @@ from typing import Final
 import fastapi
 
 from adapters.common.command_paths import ACCEPT_INVITATION_PATH, CHANGE_EMAIL_PATH, VOTE_PATH
-from adapters.common.html.renderer import EMPTY_HTML, Html, get_title_from_blocks
+from adapters.common.html.renderer import EMPTY_HTML, get_title_from_blocks
 from adapters.common.http import get_client_ip, get_client_network, get_query
 from adapters.common.links.claims import FlashClaims, LinkClaims, PageClaims, SessionClaims
 from adapters.common.links.sessions import FormSubmission, add_opened_link
@@ -22,7 +22,8 @@ from adapters.web.routing import (
     with_retry_after,
     with_status,
 )
-from adapters.web.services.requests import make_page_claims, make_request
+from adapters.web.services.pages import FLASH_PARAM
+from adapters.web.services.requests import make_page_claims
 from adapters.web.services.responses import IDENTITY_FIELDS, MAX_VISITOR_NAME_LENGTH, SIGN_IN_REDIRECT_FIELD_NAME
 from adapters.web.services.sign_in import CONTRIBUTION_EMAIL_TEXTS, JOIN_EMAIL_TEXTS
 from adapters.web.services.site import WebSite
@@ -31,6 +32,7 @@ from adapters.web.views.endings import find_created_destination, get_subject_des
 from adapters.web.views.form_controls import REFRESH_INPUT, SubmittedInputs
 from adapters.web.views.forms import add_form_errors, parse_submission, render_submitted_text_for_copying
 from adapters.web.views.layout import PageContext
+from adapters.web.views.toasts import Toast, make_toast
 from bot.addresses import WEB_PLATFORM, ChannelRef, to_canonical_mailbox
 from bot.contracts.auth import AuthLevel
 from bot.contracts.interactions import Form, FormField, Reply, Request, RequestSource, Response, fields_to_arguments
@@ -47,8 +49,6 @@ from bot.system import generate_key
 
 _MAX_LINK_ARGUMENTS_LENGTH: Final = 4000
 """The characters of text that a link can carry. Longer links would not open."""
-_FLASH_PARAM: Final = "flash"
-"""The query parameter that identifies the reply that a page shows as a toast."""
 _NEXT_FIELD_NAME: Final = "next"
 """The form field with the page to return to after a change."""
 
@@ -205,25 +205,21 @@ async def _redirect_with_toast(
     if origin and (place or created is None) and not subject.is_outsider:
         path = origin
     row_id = reply.list_item.short_id if reply.list_item else subject.short_id
-    flash = FlashClaims(request.id, session.token_id, subject.group_address, row_id)
+    flash = FlashClaims(request.id, session.token_id, reply.audit_kind, row_id)
     separator = "&" if "?" in path else "?"
     fragment = "" if path.endswith(row_id) else f"#{place or row_id}"
-    return make_redirect(f"{path}{separator}{_FLASH_PARAM}={site.links.sign(flash)}{fragment}")
+    return make_redirect(f"{path}{separator}{FLASH_PARAM}={site.links.sign(flash)}{fragment}")
 
 
-async def render_stored_toast(
-    site: WebSite, http_request: fastapi.Request, session: SessionClaims, page: PageClaims, form_token: str
-) -> Html:
-    """Render the reply that the request's flash token identifies, if it is this session's."""
-    claims = site.links.find_claims(FlashClaims, get_query(http_request).get(_FLASH_PARAM, ""))
-    if claims is None or claims.session_id != session.token_id:
-        return EMPTY_HTML
+async def load_toast(site: WebSite, http_request: fastapi.Request, session: SessionClaims) -> Toast | None:
+    """Load the toast that the request's flash token identifies, if it is this session's and has not been shown."""
+    token = get_query(http_request).get(FLASH_PARAM, "")
+    claims = site.links.find_claims(FlashClaims, token)
+    if claims is None or claims.session_id != session.token_id or token == http_request.cookies.get(FLASH_PARAM):
+        return None
     stored = await site.engine.store.read(lambda tx: tx.find_stored_reply(claims.request_id))
-    if not stored:
-        return EMPTY_HTML
-    ctx = await site.responses.load_context(make_request(page, http_request))
-    reply = replace(deserialize_reply(stored), locale=ctx.locale)
-    return site.responses.render_toast(reply, form_token, claims.group_slug, claims.row_id)
+    description = site.engine.registry.audit.descriptions.get(claims.audit_kind)
+    return make_toast(deserialize_reply(stored), description, claims.row_id) if stored else None
 
 
 async def _render_page_with_toast(
@@ -241,7 +237,7 @@ async def _render_page_with_toast(
         if is_restricted and not destination.arguments:
             return None
         row_id = reply.list_item.short_id if reply.list_item else subject.short_id
-        toast = site.responses.render_toast(reply, page.form_token, "" if is_restricted else address, row_id)
+        toast = make_toast(reply, site.engine.registry.audit.descriptions.get(reply.audit_kind), row_id)
         page = replace(page, toast=toast, path="" if is_restricted else destination.path)
         return await site.pages.render_page_elsewhere(destination.page, page_request, page)
 

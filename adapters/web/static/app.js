@@ -185,6 +185,7 @@ function showPage(page, response) {
     row.classList.add("changed");
     row.scrollIntoView({ block: "nearest" });
   }
+  document.getElementById("warnings")?.scrollIntoView({ block: "center" });
   const error = document.querySelector("[aria-invalid]") ?? document.querySelector(".error");
   const hasFocus = document.activeElement !== document.body && document.activeElement.checkVisibility();
   if (error || !hasFocus) focus(error ?? toast ?? document.querySelector("h1"));

@@ -4,23 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import field
-from itertools import dropwhile
 
-from adapters.common.html.renderer import Html, HtmlRenderer
-from adapters.common.templating import get_macro, use_locale
 from adapters.web.pages import GROUP, Page, find_entity_page, list_pages
 from adapters.web.pages.account import INBOX_PAGE
-from adapters.web.views.layout import TEMPLATES
 from bot.addresses import GROUP_ID_LINK_PREFIX
-from bot.blocks import Block, ButtonRow, ButtonStyle, FieldList, Heading, Paragraph, Select, StatusLine
+from bot.blocks import Block, Paragraph
 from bot.contracts.interactions import Reply
 from bot.engine.dispatcher import DRAFT_BUTTON_PATHS
 from bot.engine.queries import Subject
-from bot.framework.buttons import remove_buttons
-from bot.framework.drafts import find_undo_button
 from bot.frozen import frozen
-from bot.i18n import LazyText, Text
-from bot.rendering.phrases import is_essential, split_lines
+from bot.i18n import Text
 from bot.rendering.plain_text import list_numbered_buttons
 
 
@@ -77,50 +70,10 @@ def needs_sheet(reply: Reply) -> bool:
     A secret ballot is not stored either, but it has a summary and its poll's page shows it.
     """
     has_secret = bool(reply.blocks_for_repeated_request) and reply.summary_line is None
-    is_question = any(button.path in DRAFT_BUTTON_PATHS for button in list_numbered_buttons(reply.blocks))
-    return has_secret or is_question or reply.is_user_erased
+    has_draft = any(button.path in DRAFT_BUTTON_PATHS for button in list_numbered_buttons(reply.blocks))
+    return has_secret or has_draft or any(map(is_question, reply.blocks)) or reply.is_user_erased
 
 
-def render_toast(reply: Reply, renderer: HtmlRenderer, row_id: str) -> Html:
-    """Render a reply as a title, one line and at most one button. Further text is folded away unless essential.
-
-    Args:
-        reply: The reply to a change.
-        renderer: The renderer of the page that shows the toast.
-        row_id: The id of the element that has changed, or "".
-    """
-    rest = [part for block in reply.blocks for part in _split_block(block)]
-    lines: list[LazyText] = []
-    while rest and len(lines) < 2 and isinstance(rest[0], Paragraph):
-        lines.append(rest[0].text)
-        del rest[0]
-    essential = [block for block in rest if isinstance(block, Paragraph) and is_essential(block.text)]
-    lines += (block.text for block in essential)
-    rest = [block for block in rest if block not in essential]
-    # The page itself offers the other buttons and menus, unless they answer a question or follow a folded text.
-    is_question = any(isinstance(line, Text) and line.source.endswith("?") for line in lines)
-    if not is_question:
-        rest = list(dropwhile(lambda block: isinstance(block, ButtonRow | Select), rest))
-    buttons = list_numbered_buttons(reply.blocks)
-    prominent = (button for button in buttons if button.style is ButtonStyle.PRIMARY or len(buttons) == 1)
-    button = find_undo_button(reply.blocks) or next(prominent, None)
-    details = remove_buttons(tuple(rest), lambda other: other == button)
-    with use_locale(renderer.locale, renderer.markup):
-        render = get_macro(TEMPLATES, "macros/toast.html", "toast")
-        return Html(render(renderer, lines or [Text("Done")], button, details, row_id, is_open=is_question))
-
-
-def _split_block(block: Block) -> list[Block]:
-    """Turn a block of text into a paragraph for each of its lines."""
-    match block:
-        case StatusLine(label=Text() as label) if label.source.endswith(":"):  # Such a label means nothing alone.
-            first, *others = split_lines(block.text)
-            return [Paragraph(text) for text in (Text("{word} {text}", word=label, text=first), *others)]
-        case StatusLine():
-            return [Paragraph(text) for text in (block.label, *split_lines(block.text)) if text]
-        case Heading() | Paragraph():
-            return [Paragraph(line) for line in split_lines(block.text)]
-        case FieldList():
-            return [Paragraph(Text("{label}: {value}", label=label, value=value)) for label, value in block.rows]
-        case _:
-            return [block]
+def is_question(block: Block) -> bool:
+    """Return whether a block is a question of Convenor's own, as opposed to one that it quotes."""
+    return isinstance(block, Paragraph) and isinstance(block.text, Text) and block.text.source.endswith("?")

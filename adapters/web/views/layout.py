@@ -12,9 +12,10 @@ from urllib.parse import urlencode
 
 from fastapi.responses import HTMLResponse
 
-from adapters.common.html.renderer import EMPTY_HTML, Html
+from adapters.common.html.renderer import Html
 from adapters.common.templating import create_environment, use_locale
 from adapters.web.pages import has_group_page, list_plugin_packages
+from adapters.web.views.toasts import Toast
 from bot.contracts.arguments import split_list
 from bot.contracts.interactions import UserLocale
 from bot.domain.schemas import Viewer
@@ -75,7 +76,7 @@ class PageContext:
     """Authenticates the viewer's calendar client."""
     link_user_name: str = ""
     """On a page that a personal link opened: whose link it is."""
-    toast: Html = EMPTY_HTML
+    toast: Toast | None = None
     """The reply to the submission that led here."""
     is_opened_by_link: bool = False
     """Whether a personal link opened it, so that the browser may have no session."""

@@ -1,0 +1,59 @@
+"""Toasts, which say in a few words what a command has done. They are derived from its reply."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from bot.blocks import Button, Paragraph, StatusLine, Tone
+from bot.contracts.interactions import Reply, UserLocale
+from bot.framework.drafts import find_undo_button
+from bot.frozen import frozen
+from bot.i18n import Bold, LazyText, Text, TextArg
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.phrases import is_essential, split_lines
+
+MAX_TOAST_WORDS: Final = 5
+_SENTENCE_END: Final = re.compile(r"\s?[.:](?:\s|$)|[。\N{FULLWIDTH COLON}]")
+_ONLY_PLACEHOLDERS: Final = re.compile(r"\{(\w+)\}(?:\s\{\w+\})*")
+
+
+@frozen
+class Toast:
+    """What the page that follows a change says about it."""
+
+    text: LazyText
+    """A message, of which only the first sentence is shown."""
+    undo_button: Button | None
+    warnings: tuple[LazyText, ...]
+    """They are shown above the page's content."""
+    row_id: str
+    """The id of the element that has changed, or ""."""
+
+    def format_text(self, locale: UserLocale) -> str:
+        """Translate the first sentence, without its full stop."""
+        return _SENTENCE_END.split(format_text(self.text, locale, PlainMarkup()))[0]
+
+
+def make_toast(reply: Reply, audit_description: Text | None, row_id: str) -> Toast:
+    """Make a toast of a reply's first sentence, or else of the description of its audit entry, whichever is short."""
+    blocks = [block for block in reply.blocks if isinstance(block, Paragraph | StatusLine)]
+    texts = [block.full_text if isinstance(block, StatusLine) else block.text for block in blocks]
+    candidates = map(_find_short_opening, (*texts[:1], audit_description))
+    warnings = [block.full_text for block in blocks if isinstance(block, StatusLine) and block.tone is Tone.WARNING]
+    essential = [line for block in blocks for line in split_lines(block.text) if is_essential(line)]
+    return Toast(
+        next(filter(None, candidates), Text("Saved")), find_undo_button(reply.blocks), (*warnings, *essential), row_id
+    )
+
+
+def _find_short_opening(text: TextArg | None) -> Text | None:
+    """Return the message with which a text begins, if its first sentence is short and has no arguments."""
+    if isinstance(text, Bold):
+        return _find_short_opening(text.content)
+    if not isinstance(text, Text):
+        return None
+    if joined := _ONLY_PLACEHOLDERS.fullmatch(text.source):
+        return _find_short_opening(text.args[joined[1]])
+    sentence = _SENTENCE_END.split(text.source)[0]
+    return text if "{" not in sentence and len(sentence.split()) <= MAX_TOAST_WORDS else None
