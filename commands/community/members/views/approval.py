@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
+from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.domain.members import Role
 from bot.errors import ErrorCode
@@ -14,7 +14,7 @@ from bot.framework.buttons import make_cancel_button
 from bot.framework.calls import button_for, by_number, unparsed
 from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, TextArg, join_and
-from bot.rendering.phrases import format_overflow_count, join_lines, with_group_name
+from bot.rendering.phrases import format_overflow_count, join_lines, join_sentences, with_group_name
 from bot.rendering.role_labels import capitalize_first, format_role
 from commands.community.members.commands import ApproveMember, ListMembers
 from commands.community.members.domain import BULK_APPROVAL_HOURS
@@ -39,9 +39,10 @@ def render_awaiting_approval(
         n=max(len(coordinators), 1),
         names=format_coordinator_names(coordinators),
     )
-    if deferred_note is not None:
-        return Reply.from_text(Text("{confirmation} {notice}", confirmation=asked, notice=deferred_note))
-    return Reply.from_text(Text("{notice} Until then, you have read-only access.", notice=asked) if can_read else asked)
+    text = Text("{notice} Until then, you have read-only access.", notice=asked) if can_read else asked
+    return Reply.from_parts(
+        StatusLine(None, join_sentences(asked, deferred_note) if deferred_note else text, Tone.WARNING)
+    )
 
 
 # For coordinators
