@@ -12,7 +12,7 @@ from adapters.discord.terminology import PLAIN_MARKUP, apply_discord_terminology
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.contracts.interactions import UserLocale
 from bot.i18n import DueDate, LazyText, ShortDateArg, ShortDateTime, ShortDay
-from bot.rendering.formatter import format_badge_label, format_block_quote, format_date_with_city
+from bot.rendering.formatter import EmojiMarkup, format_badge_label, format_block_quote, format_date_with_city
 
 PLATFORM: Final = "discord"
 
@@ -24,7 +24,7 @@ _URL = re.compile(r"https?://[^\s<>\[\]`*|\\]+[^\s<>\[\]`*|\\.,:;\"']")
 _LIST_NUMBER = re.compile(r"^(\s*[0-9]+)\.", re.MULTILINE)
 
 
-class DiscordMarkup:
+class DiscordMarkup(EmojiMarkup):
     """The Markdown formatter for one message. With `is_compact`, each date is either absolute or relative."""
 
     def __init__(self, command_mentions: CommandMentions = NO_COMMAND_MENTIONS, *, is_compact: bool = False) -> None:

@@ -182,7 +182,7 @@ def _join_previous_block(previous: Json, part: Json, source: ChatBlock) -> bool:
     match source:
         case ButtonRow() if _fits_beside_menu(previous.get("elements", []), part["elements"]):
             previous["elements"] += part["elements"]
-        case ButtonRow(buttons=(button,)) if button.label == Text("Details") and _is_text_section(previous):
+        case ButtonRow(is_beside_text=True) if _is_text_section(previous):
             (previous["accessory"],) = part["elements"]
         case Chart() if _can_merge_sections(previous, part):
             previous["text"]["text"] += f"\n{get_block_text(part)}"

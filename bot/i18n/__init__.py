@@ -54,6 +54,14 @@ class Badge:
 
 
 @frozen
+class Symbol:
+    """A sign beside words that say the same. Chats show the emoji."""
+
+    plain: str
+    emoji: str
+
+
+@frozen
 class Link:
     """A link to a message, such as a poll's card, or to one of Convenor's URLs, where the platform supports it."""
 
@@ -233,6 +241,7 @@ TextArg = (
     | Changed
     | Quoted
     | Badge
+    | Symbol
     | Link
     | Text
     | Plural

@@ -38,6 +38,7 @@ from bot.i18n import (
     ShortDateTime,
     ShortDay,
     StakeholderName,
+    Symbol,
     Text,
     TextArg,
     TextList,
@@ -134,6 +135,10 @@ class AuthorshipMarkup(Protocol):
     def render_quotation(self, rendered: str) -> str:
         """Set already rendered lines of user text apart as a quotation."""
         ...
+
+
+class EmojiMarkup:
+    """The base class of the markups that show a `Symbol` as its emoji."""
 
 
 @frozen
@@ -280,6 +285,8 @@ def _render_argument(arg: TextArg, locale: UserLocale, markup: Markup) -> str:
             if isinstance(markup, AuthorshipMarkup):
                 return markup.render_badge(arg.content, locale)
             return f"⟦{format_text(arg.content, locale, markup)}⟧"
+        case Symbol():
+            return markup.render_trusted_text(arg.emoji if isinstance(markup, EmojiMarkup) else arg.plain, locale)
         case Link():
             content = _render_argument(arg.content, locale, markup)
             link = markup.render_link(content, arg.target)

@@ -67,6 +67,7 @@ _TYPES_BY_TAG: Final[Mapping[str, type]] = {
     "zone": i18n.InTimezone,
     "stakeholder": i18n.StakeholderName,
     "quoted": i18n.Quoted,
+    "symbol": i18n.Symbol,
     "badge": i18n.Badge,
     "a": AccountRef,
     "in": ChannelRef,
@@ -97,6 +98,9 @@ _DECODERS: Final[Mapping[type, Callable[..., Any]]] = {
     Plural: lambda singular, plural, args: Plural(singular, plural, **args),
     blocks.Quote: lambda text, author=None, is_copyable=False, is_markdown=False: blocks.Quote(
         text, author, is_copyable=is_copyable, is_markdown=is_markdown
+    ),
+    blocks.ButtonRow: lambda buttons, overflow=(), is_beside=False: blocks.ButtonRow(
+        buttons, overflow, is_beside_text=is_beside
     ),
     blocks.Table: lambda header, rows, stacks=False: blocks.Table(header, rows, stacks_on_narrow_screens=stacks),
     datetime: datetime.fromisoformat,
