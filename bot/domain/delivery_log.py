@@ -55,7 +55,7 @@ class NotificationKind(StrEnum):
     """Sent before a deadline."""
     OVERDUE = "overdue"
     RESULT = "result"
-    """A result or minutes, for members by email."""
+    """A result or minutes."""
     REQUESTED = "requested"
     """A reminder that somebody set with `/remind`."""
     DIGEST = "digest"
@@ -157,9 +157,14 @@ def is_too_short_to_wait(schedule: NotificationSchedule, start: datetime, deadli
 
 
 def find_reminder_time(
-    schedule: NotificationSchedule, after: datetime, deadline: datetime, notified_at: datetime | None
+    schedule: NotificationSchedule,
+    after: datetime,
+    deadline: datetime,
+    notified_at: datetime | None,
+    *,
+    has_changed: bool = False,
 ) -> SendTimeWithReason | None:
-    """Return when a person is reminded of a deadline, or None if they heard of it on that day or later.
+    """Return when a person is reminded of a deadline, or None if they heard of it the day before or later.
 
     That is the last working day before the deadline, or a weekly reader's message if it is near enough.
     A reminder whose time has passed is sent like a new daily item.
@@ -169,6 +174,7 @@ def find_reminder_time(
         after: The earliest acceptable time.
         deadline: When the item is due.
         notified_at: When they last heard of the item, if ever.
+        has_changed: Whether it has changed since. A notification on the day before then does not count.
     """
     day_before = _get_last_day(schedule, deadline) - DAY
     working_days = schedule.as_daily()
@@ -176,7 +182,9 @@ def find_reminder_time(
     regular = schedule.get_last_send_time_on_or_before(day_before)
     if regular > deadline - MAX_REMINDER_LEAD_TIME:
         times.insert(0, regular)
-    if notified_at is not None and schedule.get_local_date(notified_at) >= schedule.get_local_date(times[0]):
+    reminder_day = schedule.get_local_date(times[0])
+    recent_since = reminder_day if has_changed else reminder_day - DAY
+    if notified_at is not None and schedule.get_local_date(notified_at) >= recent_since:
         return None
     for time in times:
         if time > after:

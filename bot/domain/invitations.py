@@ -29,6 +29,8 @@ class InviteeTopic(StrEnum):
     REMINDER = "reminder"
     GROUP_NEWS = "group_news"
     """A draft, time poll or meeting. It joins any email, but causes only the first without a binding poll."""
+    RESULT = "result"
+    """A binding result. It joins any email, and causes none."""
 
 
 @frozen
@@ -47,3 +49,13 @@ class EmailAllowance:
             has_new_poll: Whether it announces a binding poll for the first time.
         """
         return self.total > 0 and (has_new_poll or self.without_new_poll > 0)
+
+    def can_cause_email(self, topic: InviteeTopic | None) -> bool:
+        """Return whether an item is reason enough for an email, if `can_send` allows one.
+
+        Args:
+            topic: The item's topic, or None if invitees never get it.
+        """
+        if topic is InviteeTopic.GROUP_NEWS:
+            return self.without_new_poll == MAX_EMAILS_WITHOUT_NEW_POLL
+        return topic not in (None, InviteeTopic.RESULT)

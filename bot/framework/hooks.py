@@ -20,7 +20,6 @@ from bot.contracts.calendar_event import CalendarEvent
 from bot.domain.members import GroupProfile
 from bot.domain.schemas import OverviewSection
 from bot.framework.context import CommandContext
-from bot.framework.email_updates import EmailUpdate
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import (
     CountsByStakeholderGroup,
@@ -118,9 +117,6 @@ group_page_section_hook: Final = ExtensionPoint[Callable[[CommandContext[Any]], 
 
 group_overview_hook: Final = ExtensionPoint[Callable[[CommandContext[Any], GroupProfile], Iterable[Block]]]()
 """`(ctx, group)`: the group at a glance, for a caller who is an active member of it."""
-
-email_updates_hook: Final = ExtensionPoint[Callable[[SummaryContext[Any]], Iterable[EmailUpdate]]]()
-"""What the channel was told after `since`, for members who take part by email."""
 
 permission_grant_hook: Final = ExtensionPoint[Callable[[CommandContext[Any], str], bool]]()
 """`(ctx, path)`: whether the group's own rules let the caller use a command that needs a higher role."""

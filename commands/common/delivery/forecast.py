@@ -209,7 +209,7 @@ def make_forecast(
     recipients = [settings for settings, _ in rows]
     mention_routes = mentions.get_usable_routes(ctx, recipients)
     forecast = replace(forecast, has_mentions=bool(mention_routes))
-    invited = invitees.get_prospects(ctx, recipients, has_new_poll=has_new_poll)
+    invited = invitees.get_prospects(ctx, recipients, policy.invitee_topic, has_new_poll=has_new_poll)
     for settings, absences in rows:
         person_id = settings.person_id
         invitee = invited.get(person_id)
@@ -217,7 +217,10 @@ def make_forecast(
         is_reached = (
             invitee.can_be_emailed if invitee else settings.is_reachable(ctx.now) or person_id in mention_routes
         )
-        if invitee and policy.invitee_topic is None:
+        if person_id in mention_routes and not policy.is_mentioned:
+            forecast.unmentioned.append(person_id)
+            continue
+        if invitee and not invitee.accepts_topic:
             forecast.unaccepted.append(person_id)
             continue
         if not is_reached:
@@ -225,7 +228,10 @@ def make_forecast(
             continue
         schedule = timing.get_schedule(settings, mention_routes.get(person_id), ctx.group.holidays, policy)
         recipient = timing.Recipient(schedule, absences, partial(list_immediate, person_id))
-        send_at, away_until = _predict_time(recipient, invitee, policy.speed, start, deadline)
+        speed = invitees.limit_speed(policy.speed) if invitee else policy.speed
+        send_at, away_until = timing.predict_announcement_time(
+            recipient, speed, start, deadline, invitee.last_email_at if invitee else None
+        )
         if away_until is not None:
             forecast.away[person_id] = away_until
         if deadline is not None and start < deadline <= send_at:
@@ -274,20 +280,6 @@ def render_warnings(
 ) -> tuple[Block, ...]:
     """Name those who will miss an item, in a reply that promises no time. See `make_forecast`."""
     return make_forecast(ctx, person_ids, policy).render_warnings()
-
-
-def _predict_time(
-    recipient: timing.Recipient,
-    invitee: invitees.EmailProspect | None,
-    speed: Speed,
-    start: datetime,
-    deadline: datetime | None,
-) -> tuple[datetime, datetime | None]:
-    if invitee is None:
-        return timing.predict_announcement_time(recipient, speed, start, deadline, None)
-    return timing.predict_announcement_time(
-        recipient, invitees.limit_speed(speed), start, deadline, invitee.last_email_at
-    )
 
 
 def warn_of_unreached_members(ctx: Context, form: Form, field_name: str, policy: NotificationPolicy) -> Form:

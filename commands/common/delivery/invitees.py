@@ -14,7 +14,7 @@ from typing import Final
 
 from bot.addresses import ChannelRef, to_canonical_mailbox
 from bot.domain.delivery_log import DeliveryReason, NotificationKind, Speed
-from bot.domain.invitations import MIN_ACCEPTANCES_FOR_TRUST
+from bot.domain.invitations import MIN_ACCEPTANCES_FOR_TRUST, InviteeTopic
 from bot.domain.members import InvitationStatus
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
@@ -109,7 +109,12 @@ class Invitee:
             return False
         schedule = self.settings.schedule
         is_due_today = schedule.get_local_date(notification.send_at) <= schedule.get_local_date(now)
-        return is_due_today or notification.kind is NotificationKind.NEW
+        return is_due_today or notification.kind in (NotificationKind.NEW, NotificationKind.RESULT)
+
+    def can_cause_email(self, item: InboxItem) -> bool:
+        """Return whether one of `select_items` is sent by itself, instead of waiting for another email."""
+        assert item.group_id is not None
+        return invitations.get_allowance(self.emails, item.group_id).can_cause_email(item.policy.invitee_topic)
 
 
 def load_invitee(ctx: Context, settings: NotificationSettings) -> Invitee:
@@ -185,12 +190,13 @@ class EmailProspect:
 
     name: str
     """The name under which they were invited. Their own would tell the group whose address it is."""
+    accepts_topic: bool
     can_be_emailed: bool
     last_email_at: datetime | None
 
 
 def get_prospects(
-    ctx: Context, recipients: Sequence[NotificationSettings], *, has_new_poll: bool
+    ctx: Context, recipients: Sequence[NotificationSettings], topic: InviteeTopic | None, *, has_new_poll: bool
 ) -> dict[PersonId, EmailProspect]:
     """Return whether the current group can send another email to the invitees among some people, by person id."""
     group_id = ctx.group.id
@@ -200,7 +206,8 @@ def get_prospects(
     states = reach.get_member_states(ctx.tx, group_id, ctx.now, candidates)
     prospects = {}
     for person_id, (name, emails) in invitations.get_names_and_emails(ctx.tx, group_id, candidates).items():
-        has_room = invitations.get_allowance(emails, group_id).can_send(has_new_poll=has_new_poll)
+        allowance = invitations.get_allowance(emails, group_id)
+        can_be_emailed = allowance.can_send(has_new_poll=has_new_poll) and states[person_id].is_notified
         last_email_at = emails[-1].queued_at if emails else None
-        prospects[person_id] = EmailProspect(name, has_room and states[person_id].is_notified, last_email_at)
+        prospects[person_id] = EmailProspect(name, allowance.can_cause_email(topic), can_be_emailed, last_email_at)
     return prospects

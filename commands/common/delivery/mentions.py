@@ -37,7 +37,8 @@ POST_MENTIONS_JOB: Final = JobType[GroupProfile](
 )
 MAX_MENTIONS: Final = 70
 """The people and roles that one post mentions. More would not fit into Discord's 2,000 characters."""
-MAX_ITEMS_PER_POST: Final = 15
+MAX_ITEMS_PER_POST: Final = 8
+"""Each takes up to four of the 40 components that Discord allows."""
 MAX_MENTIONS_IN_LINES: Final = 120
 """The mentions in all lines of a post, including repeated ones, which keeps the post short enough to be shown."""
 MAX_GAP_BETWEEN_MENTIONS: Final = timedelta(seconds=10)

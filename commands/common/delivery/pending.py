@@ -8,9 +8,11 @@ from datetime import datetime
 from types import MappingProxyType
 
 from bot.addresses import AccountRef
+from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD
 from bot.domain.members import GroupProfile, PersonProfile
-from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem
+from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem, Privacy
 from bot.framework.registry import Registry
+from commands.common.context import Context
 from commands.common.delivery import planner
 from storage.account.notifications import NotificationSettings
 from storage.account.reach import MentionRoute
@@ -49,7 +51,9 @@ def collect_pending_inbox_items(
     pending = planner.index_pending_items_by_key(items)
     for key, item in pending.items():
         if mention_routes and item.group_id is None:  # Any channel will do, but must not learn what it is.
-            pending[key] = replace(item, group_id=min(mention_routes), public_line=UNNAMED_ITEM_LINE)
+            privacy = Privacy.CONFIDENTIAL if item.policy.is_confidential else Privacy.PRIVATE
+            policy = replace(item.policy, privacy=privacy, label=UNNAMED_ITEM_LINE)
+            pending[key] = replace(item, group_id=min(mention_routes), policy=policy, public_line=UNNAMED_ITEM_LINE)
     return pending
 
 
@@ -57,3 +61,17 @@ def find_only_group(tx: UnitOfWork, settings: NotificationSettings) -> GroupProf
     """Return the person's group if they have only one. Items then need not name it."""
     own_groups = groups.list_joined_groups(tx, settings.person_id)
     return people.get_group(tx, own_groups[0].group_id) if len(own_groups) == 1 else None
+
+
+def get_channel_news_starts(ctx: Context) -> dict[int, datetime]:
+    """Return since when a caller without a chat is notified of what each group's channel was told, by group id.
+
+    It is empty for anybody else, and in the inbox. Its precheck is `people.EMAIL_ONLY_INBOX_QUERY`.
+    """
+    if not ctx.is_planning_notifications:
+        return {}
+    return {
+        # An invitee's news waits for another email.
+        group_id: max(joined_at, ctx.now - (NEW_ITEM_NOTIFICATION_WINDOW if is_invited else NEWS_PERIOD))
+        for group_id, joined_at, is_invited in people.list_email_only_memberships(ctx.tx, ctx.person_id)
+    }

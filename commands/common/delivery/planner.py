@@ -29,16 +29,16 @@ from bot.domain.delivery_log import (
     Speed,
 )
 from bot.domain.invitations import InviteeTopic
+from bot.domain.members import GroupProfile
 from bot.domain.notifications import DAY, NotificationSchedule
-from bot.framework.email_updates import EmailUpdate
-from bot.framework.inbox import DueDigest, InboxItem
+from bot.framework.inbox import DueDigest, InboxItem, NotificationPolicy, Rank
 from bot.frozen import frozen
 from bot.ids import PersonId
 from bot.ports.queues import QueuePriority
 from commands.common.context import Context
 from commands.common.delivery import invitees, mentions, timing
 from commands.common.delivery.invitees import Invitee
-from storage.account import delivery_log, notifications
+from storage.account import delivery_log, notifications, reach
 from storage.account.delivery_log import Notification
 from storage.account.notifications import NotificationSettings, NotifiedItem
 from storage.account.reach import MentionRoute
@@ -76,7 +76,6 @@ def plan_notifications(
     ctx: Context,
     settings: NotificationSettings,
     pending: Mapping[str, InboxItem],
-    updates: Sequence[EmailUpdate],
     mention_routes: Mapping[int, MentionRoute],
     *,
     after_refusal: bool,
@@ -87,13 +86,12 @@ def plan_notifications(
         ctx: The job's context.
         settings: The person's notification settings.
         pending: Their pending items, from `index_pending_items_by_key`.
-        updates: Recent results and minutes, if they are a member by email.
         mention_routes: Where they are mentioned if no private message reaches them, by group id.
         after_refusal: Whether a message has just been refused, so that its notifications are due again.
     """
     planner = _Planner(ctx, settings, mention_routes)
     if planner.unversioned:
-        _adopt_current_versions(ctx, planner.unversioned, pending, updates)
+        _adopt_current_versions(ctx, planner.unversioned, pending)
         planner = _Planner(ctx, settings, mention_routes)
     if settings.has_open_invitation:
         invitee = invitees.load_invitee(ctx, settings)
@@ -105,28 +103,81 @@ def plan_notifications(
             for key, item in pending.items()
             if item.group_id not in invitee.members or (item.policy.is_confidential and key not in items)
         }
-        updates = [update for update in updates if update.group_id not in invitee.members]
     unreachable_reason = settings.find_unreachable_reason(ctx.now)
-    plans = planner.plan(pending, updates)
+    plans = planner.plan(pending)
     due = [plan for plan in plans if plan.notification.send_at <= ctx.now]
     if after_refusal and (mention_routes or not unreachable_reason):
-        due = [*{plan.notification.entity_key: plan for plan in due + planner.plan_failed(pending, updates)}.values()]
+        due = [*{plan.notification.entity_key: plan for plan in due + planner.plan_failed(pending)}.values()]
     if due:
         if unreachable_reason:
             planner.notified |= _mention_or_drop(ctx, due, planner.held, mention_routes, unreachable_reason)
         else:
+            due += planner.list_joining(plans, due, pending)
             planner.notified |= _queue_messages(ctx, settings, due, planner.held)
         # An item that was just announced may need a reminder, and an overdue one its next notice.
-        plans = planner.plan(pending, updates)
+        plans = planner.plan(pending)
     _hold_until_due(ctx, settings, [plan.notification for plan in plans], planner.held)
 
 
-def _adopt_current_versions(
-    ctx: Context, items: Sequence[NotifiedItem], pending: Mapping[str, InboxItem], updates: Sequence[EmailUpdate]
+def hold_announcements(
+    ctx: Context,
+    group: GroupProfile,
+    person_ids: Sequence[PersonId],
+    policy: NotificationPolicy,
+    *,
+    key: str,
+    short_id: str,
+    deadline: datetime | None,
 ) -> None:
+    """Log a daily item as held for one batch of people, and wake each planner only when it is due.
+
+    This reads nobody's inbox. The planner runs now for those whose time depends on more than their schedule.
+    An item that joins the next message is held for a week, and only for those who get private messages.
+    """
+    tx = ctx.tx
+    rows = notifications.list_settings_with_absences(tx, group.id, person_ids, ctx.now)
+    routes = reach.get_mention_routes(
+        tx, group.id, [own.person_id for own, _ in rows if reach.needs_mention(own, ctx.now)]
+    )
+    held_deadlines = delivery_log.get_held_deadlines(tx, person_ids, key)
+    informed_ids = notifications.get_informed_person_ids(tx, person_ids, key)
+    entries = []
+    woken_ids = []
+    for settings, absences in rows:
+        person_id = settings.person_id
+        if (person_id, deadline) in held_deadlines.items():
+            continue
+        schedule = timing.get_schedule(settings, routes.get(person_id), group.holidays, policy)
+        send_at, reason = rules.get_send_time(schedule, Speed.DAILY, ctx.now, deadline)
+        is_new = person_id not in informed_ids and person_id not in held_deadlines
+        has_own_rules = bool(absences) or settings.is_email_only or settings.has_open_invitation
+        if policy.joins_next_message:
+            if not settings.is_reachable(ctx.now):
+                continue
+            send_at = schedule.get_next_send_time(ctx.now + rules.WEEK)
+            reason = DeliveryReason.NEXT_MESSAGE
+        elif has_own_rules or not is_new or reason in IMMEDIATE_REASONS:
+            woken_ids.append(person_id)
+            continue
+        entries.append(
+            Notification(
+                person_id=person_id,
+                group_id=group.id,
+                kind=policy.announcement_kind,
+                entity_key=key,
+                short_id=short_id,
+                send_at=send_at,
+                deadline=deadline,
+                reason=reason,
+            )
+        )
+    delivery_log.hold_notifications(tx, entries, ctx.now)
+    delivery_log.schedule_bulk_notification_planning(tx, woken_ids, ctx.now)
+
+
+def _adopt_current_versions(ctx: Context, items: Sequence[NotifiedItem], pending: Mapping[str, InboxItem]) -> None:
     """Record that what release 0.1.0 told a person is still current. An item that returns later is news."""
-    versions = {update.deduplication_key: update.version for update in updates}
-    versions |= {key: item.version for key, item in pending.items()}
+    versions = {key: item.version for key, item in pending.items()}
     taken = {item.entity_key for item in notifications.list_notified_items(ctx.tx, items[0].person_id)}
     for item in items:
         key = item.entity_key
@@ -161,8 +212,8 @@ class _Planner:
         self.owed = {key for key, entry in self.held.items() if entry.kind is NotificationKind.NEW}
         self.owed |= {item.entity_key for item in items if item.kind == NotificationKind.NEW and not item.is_delivered}
 
-    def plan(self, pending: Mapping[str, InboxItem], updates: Sequence[EmailUpdate]) -> list[_Plan]:
-        """Return a plan for each item and update that the person still has to be told or reminded of."""
+    def plan(self, pending: Mapping[str, InboxItem]) -> list[_Plan]:
+        """Return a plan for each item that the person still has to be told or reminded of."""
         # A job always fires slightly late. Planning from just before its time keeps that daily message available.
         starts = [
             entry.send_at - datetime.resolution
@@ -171,16 +222,16 @@ class _Planner:
         ]
         after = min([self.now, *starts])
         plans = [self._plan_item(key, item, after) for key, item in pending.items()]
-        plans += [self._plan_update(update, after) for update in updates]
         return self._advance_to_digest([plan for plan in plans if plan is not None])
 
-    def plan_failed(self, pending: Mapping[str, InboxItem], updates: Sequence[EmailUpdate]) -> list[_Plan]:
+    def plan_failed(self, pending: Mapping[str, InboxItem]) -> list[_Plan]:
         """Return a plan that is due now for each notification whose message has failed."""
-        subjects = {update.deduplication_key: update for update in updates} | dict(pending)
         plans = []
         for failed in self.failed:
-            subject = subjects.get(failed.entity_key)
+            subject = pending.get(failed.entity_key)
             if subject is None or failed.kind is None:
+                continue
+            if subject.policy.joins_next_message and not self.settings.is_reachable(self.now):
                 continue
             notification = Notification(
                 person_id=self.settings.person_id,
@@ -191,18 +242,40 @@ class _Planner:
                 send_at=self.now,
                 deadline=failed.deadline,
                 reason=DeliveryReason.FALLBACK,
+                is_confidential=subject.policy.is_confidential,
             )
-            if isinstance(subject, EmailUpdate):
-                plans.append(_Plan(notification, failed.version))
-            elif subject.policy.needs_deadline_reminder or notification.kind is not NotificationKind.REMINDER:
-                notification = replace(notification, is_confidential=subject.policy.is_confidential)
+            if subject.policy.needs_deadline_reminder or notification.kind is not NotificationKind.REMINDER:
                 plans.append(_Plan(notification, subject.version))
         return plans
+
+    def list_joining(
+        self, plans: Sequence[_Plan], due: Sequence[_Plan], pending: Mapping[str, InboxItem]
+    ) -> list[_Plan]:
+        """Return the later plans that go with those that are due.
+
+        None joins a confidential message, whose refusal would then change the person's state.
+        """
+        if all(plan.notification.is_confidential for plan in due):
+            return []
+        return [
+            replace(plan, notification=replace(plan.notification, send_at=self.now))
+            for plan in plans
+            if pending[plan.notification.entity_key].policy.joins_next_message
+            and plan.notification.send_at > self.now
+            and self._find_absence_end(plan.notification.group_id) is None
+        ]
 
     def _plan_item(self, key: str, item: InboxItem, after: datetime) -> _Plan | None:
         """Plan the announcement, reminder or overdue notice that a pending item needs next."""
         if item.digest is not None:
             return self._plan_digest(key, item, item.digest, after)
+        is_mention = item.group_id in self.mention_routes
+        if is_mention and not item.policy.is_mentioned:
+            return None
+        if item.policy.joins_next_message:
+            if key not in self.held:
+                return None
+            after = max(after, self.held[key].send_at - datetime.resolution)
         previous = self.notified.get(key)
         requester_id = previous.requester_id if previous else None
         recipient = self._make_recipient(key, item, requester_id)
@@ -212,13 +285,16 @@ class _Planner:
         speed = self._get_speed(key, item)
         time: SendTimeWithReason | None
         if speed is not Speed.DIGEST:
-            kind = NotificationKind.NEW
+            kind = item.policy.announcement_kind
             # Nobody should turn up at a meeting's former time.
             former = previous.deadline if previous and item.calendar_event else None
             time = self._get_announcement_time(item, recipient, speed, after, self._find_earliest(deadline, former))
+        elif is_mention and item.policy.rank is Rank.MOVED_MEETING:  # Only the move alerts the whole channel.
+            return None
         elif deadline is not None and item.policy.needs_deadline_reminder:
             kind = NotificationKind.REMINDER
-            time = rules.find_reminder_time(schedule, after, deadline, notified_at)
+            has_changed = previous is not None and previous.version != item.version
+            time = rules.find_reminder_time(schedule, after, deadline, notified_at, has_changed=has_changed)
         elif deadline is None and item.due_at is not None and item.expires_at is None:
             kind = NotificationKind.OVERDUE
             time = rules.find_overdue_notice_time(schedule, after, item.due_at, notified_at)
@@ -228,7 +304,7 @@ class _Planner:
             return None
         if kind is NotificationKind.REMINDER and time[1] in IMMEDIATE_REASONS and self._is_own(item):
             return None  # They have only just set the deadline.
-        send_at, reason = time if kind is NotificationKind.NEW else timing.apply_delays(recipient, time)
+        send_at, reason = timing.apply_delays(recipient, time) if speed is Speed.DIGEST else time
         notification = Notification(
             person_id=self.settings.person_id,
             sender_id=requester_id,
@@ -277,27 +353,9 @@ class _Planner:
 
         return [advance(plan) for plan in plans]
 
-    def _plan_update(self, update: EmailUpdate, after: datetime) -> _Plan | None:
-        """Plan a result or minutes."""
-        recipient = self._make_recipient(update.deduplication_key, update)
-        speed = self._get_speed(update.deduplication_key, update)
-        if speed is Speed.DIGEST:
-            return None
-        send_at, reason = self._get_announcement_time(update, recipient, speed, after, deadline=None)
-        notification = Notification(
-            person_id=self.settings.person_id,
-            group_id=update.group_id,
-            kind=NotificationKind.RESULT,
-            entity_key=update.deduplication_key,
-            short_id=update.poll_short_id or update.short_id,
-            send_at=send_at,
-            reason=reason,
-        )
-        return _Plan(self._reconcile_with_held(notification, update, recipient.schedule), update.version)
-
     def _get_announcement_time(
         self,
-        item: InboxItem | EmailUpdate,
+        item: InboxItem,
         recipient: timing.Recipient,
         speed: Speed,
         after: datetime,
@@ -308,7 +366,7 @@ class _Planner:
             return timing.apply_delays(recipient, (self.now, DeliveryReason.DEADLINE_NEAR))
         return timing.get_announcement_time(recipient, speed, after, deadline)
 
-    def _get_speed(self, key: str, item: InboxItem | EmailUpdate) -> Speed:
+    def _get_speed(self, key: str, item: InboxItem) -> Speed:
         """Return how soon an item must be announced. `DIGEST` means that it need not be."""
         previous = self.notified.get(key)
         if previous is not None and previous.is_repeat_requested:
@@ -317,9 +375,7 @@ class _Planner:
             return Speed.DIGEST
         return Speed.DAILY if item.policy.speed is Speed.DIGEST and key in self.owed else item.policy.speed
 
-    def _make_recipient(
-        self, key: str, item: InboxItem | EmailUpdate, requester_id: PersonId | None = None
-    ) -> timing.Recipient:
+    def _make_recipient(self, key: str, item: InboxItem, requester_id: PersonId | None = None) -> timing.Recipient:
         def list_immediate() -> list[Notification]:
             others = (entry for entry in self._immediate if entry != self.held.get(key))
             return timing.select_by_sender(others, requester_id or self._find_sender_id(item), item.policy)
@@ -332,13 +388,13 @@ class _Planner:
         absences = [(datetime.min.replace(tzinfo=UTC), back_at)] if back_at else []
         return timing.Recipient(schedule, absences, list_immediate)
 
-    def _find_sender_id(self, item: InboxItem | EmailUpdate) -> PersonId | None:
+    def _find_sender_id(self, item: InboxItem) -> PersonId | None:
         if item.group_id is None or item.sender_number is None:
             return None
         return self.find_person_id(item.group_id, item.sender_number)
 
     def _reconcile_with_held(
-        self, notification: Notification, item: InboxItem | EmailUpdate, schedule: NotificationSchedule
+        self, notification: Notification, item: InboxItem, schedule: NotificationSchedule
     ) -> Notification:
         """Adjust a notification for what an earlier run planned, and name the sender of an urgent one."""
         if notification.reason is DeliveryReason.AWAY:
@@ -361,7 +417,7 @@ class _Planner:
     def _immediate(self) -> list[Notification]:
         return delivery_log.list_immediate_notifications(self.tx, [self.settings.person_id], self.now - DAY)
 
-    def _is_own(self, item: InboxItem | EmailUpdate) -> bool:
+    def _is_own(self, item: InboxItem) -> bool:
         return item.group_id in self.groups and self.groups[item.group_id].participant_number == item.sender_number
 
     def _was_missed(self, entry: Notification) -> bool:
@@ -427,16 +483,22 @@ def _plan_invitee_email(
         for item in notifications.list_notified_items(ctx.tx, settings.person_id)
         if item.is_delivered or item.entity_key in blocked
     }
-    plans = planner.plan(items, ())
+    plans = planner.plan(items)
     send_at = invitee.get_send_time(ctx.now)
-    if send_at <= ctx.now and (invitee.queued_group_ids or any(plan.notification.send_at <= ctx.now for plan in plans)):
+    is_due = any(entry.send_at <= ctx.now for entry in _select_causes(invitee, plans, items))
+    if send_at <= ctx.now and (invitee.queued_group_ids or is_due):
         carried = [plan for plan in plans if invitee.can_join_email(plan.notification, ctx.now)]
         _queue_invitee_email(ctx, invitee, planner, carried, items)
         invitee = replace(invitee, last_email_at=ctx.now)
-        plans = planner.plan(items, ())
+        plans = planner.plan(items)
     elif invitee.queued_group_ids:
         delivery_log.schedule_notification_planning(ctx.tx, settings.person_id, send_at)
-    _hold_until_due(ctx, settings, [invitee.postpone(plan.notification) for plan in plans], held)
+    _hold_until_due(ctx, settings, [invitee.postpone(entry) for entry in _select_causes(invitee, plans, items)], held)
+
+
+def _select_causes(invitee: Invitee, plans: Sequence[_Plan], items: Mapping[str, InboxItem]) -> list[Notification]:
+    """Select the notifications for which an invitee gets an email. The others can only join one."""
+    return [plan.notification for plan in plans if invitee.can_cause_email(items[plan.notification.entity_key])]
 
 
 def _queue_invitee_email(
@@ -450,7 +512,7 @@ def _queue_invitee_email(
     for group_id in invitee.members:
         of_group = [plan for plan in plans if plan.notification.group_id == group_id]
         own = {plan.notification.entity_key: plan for plan in of_group[:MAX_ITEMS_PER_MESSAGE]}
-        if not own and group_id not in invitee.queued_group_ids:
+        if not _select_causes(invitee, of_group, items) and group_id not in invitee.queued_group_ids:
             continue
         has_new_poll = any(
             items[key].policy.invitee_topic is InviteeTopic.BINDING_POLL for key in own.keys() - announced

@@ -10,7 +10,6 @@ from commands.common.context import Context
 from commands.common.delivery import planner
 from commands.common.delivery.pending import collect_pending_inbox_items
 from commands.community.account.notifications import daily_message
-from commands.community.account.selectors import delivery
 from storage.account import delivery_log, notifications, reach
 from storage.account.delivery_log import NotificationPlanningBatch
 from storage.account.notifications import NotificationSettings, NotifiedItem
@@ -29,8 +28,7 @@ def run_notification_planning(ctx: Context, settings: NotificationSettings, *, a
     now = ctx.now
     routes = reach.get_own_mention_routes(tx, settings, now)
     pending = collect_pending_inbox_items(ctx.registry, tx, now, settings, routes)
-    updates = delivery.list_updates_for_email_member(ctx.registry, tx, settings, now)
-    planner.plan_notifications(ctx, settings, pending, updates, routes, after_refusal=after_refusal)
+    planner.plan_notifications(ctx, settings, pending, routes, after_refusal=after_refusal)
     if settings.is_reachable_by_email(now) and memberships.get_availability_by_group(tx, settings.person_id, now):
         # The weekly digest is due at the recipient's own hour, which no group's job knows.
         delivery_log.schedule_notification_planning(

@@ -11,6 +11,7 @@ from bot.framework.permissions import make_button_filter
 from bot.framework.resources import Mutation, Query, make_action
 from bot.i18n import Text, TimezoneCity
 from bot.i18n.catalog import negotiate_language
+from bot.rendering.phrases import with_group_name
 from bot.rendering.role_labels import format_deactivation_notice
 from commands.common.context import Context
 from commands.community.account import commands, schemas
@@ -84,12 +85,12 @@ def get_account(ctx: Context, command: commands.ShowInbox) -> schemas.Account:
 def _to_schema(ctx: Context, item: InboxItem, addresses: Mapping[int | None, str]) -> schemas.InboxItem:
     entry = item.to_list_item(ctx.now)
     return schemas.InboxItem(
-        title=ctx.localize(entry.title),
+        title=ctx.localize(with_group_name(item.group_name, item.title)),
         details=ctx.localize(entry.text).splitlines(),
         subject_id=entry.short_id or None,
         group_address=addresses.get(item.group_id),
         due_at=item.due_at,
-        is_overdue=item.expires_at is None and item.due_at is not None and item.due_at < ctx.now,
+        is_overdue=item.is_overdue(ctx.now),
         is_problem=item.policy.rank is Rank.PROBLEM,
         view=make_action(entry.title_link_button, ctx.localize) if entry.title_link_button else None,
         actions=[make_action(button, ctx.localize) for button in entry.buttons if not button.link_target],

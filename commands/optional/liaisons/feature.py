@@ -22,6 +22,7 @@ from commands.optional.liaisons import (
 )
 from commands.optional.liaisons.services import transitions
 from commands.optional.subgroups.commands import ApplyToParentGroup
+from storage.members import people
 from storage.optional import liaisons, subgroups
 from storage.optional.audit_kinds import LiaisonAudit
 from storage.session import UnitOfWork
@@ -73,7 +74,7 @@ feature = Feature[UnitOfWork](
         hooks.make_inbox_hook(notifications.list_liaison_inbox_items, precheck=(liaisons.LIAISON_REQUEST_INBOX_QUERY,)),
         hooks.summary_items_hook({SummarySection.ASSIGNMENTS: summaries.summarize_pending_requests}),
         hooks.group_page_section_hook(summaries.list_overview_sections),
-        hooks.email_updates_hook(notifications.list_response_email_updates),
+        hooks.make_inbox_hook(notifications.list_response_items, precheck=(people.EMAIL_ONLY_INBOX_QUERY,)),
     ),
     # None of these is public, because they quote other groups.
     audit_kinds={

@@ -8,17 +8,16 @@ from datetime import timedelta
 from functools import cache
 from itertools import islice
 
-from bot.blocks import Button, Paragraph
+from bot.blocks import Button, Footnote, Paragraph
 from bot.contracts.interactions import MessageContent, UserLocale
 from bot.domain.delivery_log import MAX_ITEMS_FOR_NOTIFICATION_PLANNING, NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD
 from bot.framework.context import MessageContext
-from bot.framework.email_updates import EmailUpdate
 from bot.framework.inbox import ONLY_VERSION, UNNAMED_ITEM_LINE, InboxItem, make_version
-from bot.framework.summaries import SummaryContext
-from bot.i18n import verbatim_text
+from bot.i18n import Text, verbatim_text
 from bot.rendering.phrases import join_lines, with_group_name
 from commands.common.context import Context
 from commands.common.delivery import policies
+from commands.common.delivery.pending import get_channel_news_starts
 from commands.optional.liaisons import domain, permissions, selectors, views
 from commands.optional.liaisons.views import LiaisonRequestView
 from storage.groups import groups
@@ -154,40 +153,34 @@ def _make_request_version(view: LiaisonRequestView) -> str:
     return make_version(side.request.due_at, side.is_overdue(view.now), *event_ids)
 
 
-def list_response_email_updates(context: SummaryContext[UnitOfWork]) -> Iterable[EmailUpdate]:
-    """Yield an email update for each new response to the group's requests.
+def list_response_items(ctx: Context) -> Iterable[InboxItem]:
+    """Yield each new response to a group's requests, to notify a member without a chat.
 
-    These replace the channel's card for members without a chat. Facilitators get an inbox item instead.
+    Facilitators get the request's own item instead.
     """
-    tx = context.tx
-    group_id = context.group.id
-    changed = liaisons.list_sent_since(tx, group_id, context.since)
-    if not changed or any(
-        member.person_id == context.person_id for member in memberships.list_facilitators(tx, group_id)
-    ):
-        return
-    for side in changed:
-        view = selectors.make_liaison_view(tx, side, context.now, with_events=True)
-        for event_view in view.events:
-            if (
-                event_view.event.kind == LiaisonEventKind.RESPONDED
-                and event_view.event.created_at > context.since
-                and event_view.event.group_id != group_id
-            ):
-                title = verbatim_text(view.excerpt)
-                line = views.format_event(view, event_view)
-                yield EmailUpdate(
-                    deduplication_key=f"{side.key}/{event_view.event.id}",
-                    occurred_at=event_view.event.created_at,
-                    title=title,
-                    subject=title,
-                    version=ONLY_VERSION,
-                    policy=policies.REPORT,
-                    blocks=(Paragraph(line),),
-                    show_entity_button=views.make_details_button(side),
-                    group_id=group_id,
-                    short_id=side.short_id,
-                )
+    tx = ctx.tx
+    for group_id, since in get_channel_news_starts(ctx).items():
+        changed = liaisons.list_sent_since(tx, group_id, since)
+        if not changed or any(
+            member.person_id == ctx.person_id for member in memberships.list_facilitators(tx, group_id)
+        ):
+            continue
+        for side in changed:
+            view = selectors.make_liaison_view(tx, side, ctx.now, with_events=True)
+            for event_view in view.events:
+                event = event_view.event
+                if event.kind == LiaisonEventKind.RESPONDED and event.created_at > since and event.group_id != group_id:
+                    yield InboxItem(
+                        verbatim_text(view.excerpt),
+                        (views.make_details_button(side),),
+                        lead=Text("New response"),
+                        note=Footnote(views.format_event(view, event_view)),
+                        short_id=side.short_id,
+                        key=f"{side.key}/{event.id}",
+                        group_id=group_id,
+                        version=ONLY_VERSION,
+                        policy=policies.RESULT,
+                    )
 
 
 def _find_channel_view(context: MessageContext[UnitOfWork], key: str) -> tuple[LiaisonRequestView, UserLocale] | None:

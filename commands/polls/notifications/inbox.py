@@ -8,8 +8,7 @@ from datetime import timedelta
 from functools import partial
 from typing import Final
 
-from bot.blocks import ListItem
-from bot.domain.delivery_log import NEWS_PERIOD, Speed
+from bot.domain.delivery_log import Speed
 from bot.domain.polls.poll_rules import LastCall
 from bot.framework import hooks
 from bot.framework.calls import button_for, unparsed
@@ -22,25 +21,22 @@ from bot.framework.inbox import (
     get_channel_news_speed,
     make_version,
 )
-from bot.i18n import Bold, Text, verbatim_text
+from bot.i18n import Bold, Text
 from bot.ids import ParticipantNumber
-from bot.rendering.phrases import join_lines, join_sentences, with_group_name
+from bot.rendering.phrases import join_sentences, with_group_name
 from commands.common.context import Context
 from commands.common.delivery import policies
 from commands.polls.commands.viewing import ShowPoll
-from commands.polls.domain.outbox_kinds import RESULT_EMAIL_KEY_PREFIX
 from commands.polls.domain.periods import MIN_POLL_DURATION_FOR_REMINDER
+from commands.polls.notifications.result_items import list_result_items
 from commands.polls.permissions import is_candidate_or_subject
 from commands.polls.selectors import own_vote
 from commands.polls.selectors.agreed_times import find_time_chooser, get_event_speed
 from commands.polls.selectors.closing_time import require_can_close_early
 from commands.polls.selectors.finding import list_awaiting_and_proposed_polls, needs_call_to_vote
 from commands.polls.selectors.outcome import (
-    get_result_sender_numbers,
-    list_outcomes,
     load_execution_failure,
     load_visible_result,
-    make_outcome_version,
 )
 from commands.polls.selectors.versions import find_amendment
 from commands.polls.selectors.working_days import is_about_office_or_rules
@@ -50,6 +46,7 @@ from commands.polls.views.disclosure import format_inference_warning
 from commands.polls.views.drafts import make_reader_buttons
 from commands.polls.views.edit_notices import format_restore_notice
 from commands.polls.views.labels import make_details_button
+from storage.account import delivery_log
 from storage.account.notifications import find_participant_person_id
 from storage.audit import find_actor_number
 from storage.audit_kinds import PollAudit
@@ -215,37 +212,6 @@ def _get_participant_name(ctx: Context, poll: Poll, number: ParticipantNumber | 
     return membership.name if membership else ""
 
 
-def list_result_items(ctx: Context) -> Iterable[InboxItem]:
-    """Yield the recent results of the caller's polls, to notify them. Members without a chat get an `EmailUpdate`."""
-    tx = ctx.tx
-    if not ctx.is_planning_notifications or people.is_email_only(tx, ctx.person_id):
-        return
-    recent = closed.list_recent_outcomes_for_proposer(tx, ctx.person_id, ctx.now - NEWS_PERIOD)
-    senders = get_result_sender_numbers(tx, recent)
-    outcomes = list_outcomes(tx, recent, public=False)
-    for ended in recent:
-        poll = ended.poll
-        if poll.state != PollStatus.CLOSED or not poll.posting.result_message_subject or poll.has_event:
-            continue
-        outcome = outcomes[poll.id]
-        other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, poll.group_id)
-        summary = with_group_name(other_group, outcome.label_with_explanation)
-        headline = outcome.format_headline(poll.question)
-        yield InboxItem(
-            with_group_name(other_group, join_lines(headline, outcome.full_explanation)),
-            (button_for(Text("View result"), partial(ShowPoll, poll=unparsed(poll.key)), poll.group_id),),
-            key=RESULT_EMAIL_KEY_PREFIX + poll.key,
-            group_id=poll.group_id,
-            version=make_outcome_version(ended, outcome),
-            policy=policies.OWN_RESULT,
-            push_notification_text=headline,
-            sender_number=senders.get(poll.id),
-            voting_period=(poll.opens_at, poll.closes_at),
-            public_line=Text("The result of your poll “{question}” is ready.", question=poll.question),
-            web_link_target=ListItem(poll.short_id, verbatim_text(poll.question), summary, poll.closes_at),
-        )
-
-
 def list_chosen_time_items(ctx: Context) -> Iterable[InboxItem]:
     """Yield the upcoming times that polls have chosen, to notify and remind the caller. They replace the result."""
     if not ctx.is_planning_notifications:
@@ -339,7 +305,14 @@ INBOX_HOOKS: Final = (
     ),
     hooks.make_inbox_hook(list_draft_inbox_items, precheck=(polls.DRAFT_INBOX_QUERY,)),
     hooks.make_inbox_hook(list_reassigned_inbox_items, precheck=(interests.REASSIGNED_POLL_INBOX_QUERY,)),
-    hooks.make_inbox_hook(list_result_items, precheck=closed.OWN_RESULT_INBOX_QUERIES),
+    hooks.make_inbox_hook(
+        list_result_items,
+        precheck=(
+            *closed.OWN_RESULT_INBOX_QUERIES,
+            *delivery_log.CURRENT_RESULT_INBOX_QUERIES,
+            people.EMAIL_ONLY_INBOX_QUERY,
+        ),
+    ),
     hooks.make_inbox_hook(list_chosen_time_items, precheck=(chosen_times.UPCOMING_EVENT_INBOX_QUERY,)),
     hooks.make_inbox_hook(list_tie_inbox_items, precheck=(ties.UNBROKEN_TIE_INBOX_QUERY,)),
     hooks.make_inbox_hook(

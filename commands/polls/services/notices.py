@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+import json
+from collections.abc import Iterable
+from datetime import datetime
+
 from bot.domain.delivery_log import Speed
 from bot.ids import PersonId
+from bot.ports.queues import QueuePriority
 from commands.common.context import Context
 from commands.common.delivery import policies
 from commands.common.delivery.forecast import Forecast, make_forecast
-from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
+from commands.polls.domain.outbox_kinds import HOLD_NOTIFICATIONS_JOB, POLL_CARD_KIND
 from commands.polls.selectors.forecasts import forecast_for_roll
 from commands.polls.services.audit_log import log_poll_event
 from storage.account import change_notices, delivery_log, notifications
@@ -37,6 +42,16 @@ def remind_voters(ctx: Context, poll: Poll) -> Forecast:
     delivery_log.schedule_bulk_notification_planning(ctx.tx, sorted(person_ids), ctx.now, repeat=poll.key)
     log_poll_event(ctx, poll, PollAudit.REMINDER_SENT, ctx.membership.participant_number)
     return forecast_for_roll(ctx, poll, Speed.DAILY)
+
+
+def notify_voters(tx: UnitOfWork, poll: Poll, person_ids: Iterable[PersonId], now: datetime) -> None:
+    """Schedule the jobs that hold a binding poll, or its result, for some voters. The proposer is planned now."""
+    proposer_ids = list_proposer_ids(tx, poll)
+    delivery_log.schedule_bulk_notification_planning(tx, proposer_ids, now)
+    ids = sorted(set(person_ids).difference(proposer_ids))
+    size = delivery_log.NOTIFICATION_PLANNING_BATCH_SIZE
+    for start in range(0, len(ids), size):
+        HOLD_NOTIFICATIONS_JOB.schedule(tx, json.dumps([poll.key, ids[start : start + size]]), now, QueuePriority.LOW)
 
 
 def refresh_poll_card(tx: UnitOfWork, poll: Poll) -> None:

@@ -6,7 +6,7 @@ from typing import Final
 
 from bot.framework import hooks
 from bot.framework.summaries import SummarySection
-from commands.polls.summaries import calendars, digests, email_updates, minutes, overview, participation
+from commands.polls.summaries import calendars, digests, minutes, overview, participation
 from storage.audit_kinds import PollAudit
 
 SUMMARY_HOOKS: Final = (
@@ -31,5 +31,4 @@ SUMMARY_HOOKS: Final = (
     ),
     hooks.calendar_events_hook(calendars.list_deadline_events),
     hooks.calendar_events_hook(calendars.list_chosen_time_events),
-    hooks.email_updates_hook(email_updates.list_result_updates),
 )

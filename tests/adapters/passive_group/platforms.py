@@ -41,10 +41,10 @@ class Message:
     is_in_channel: bool = False
 
     def notifies(self, name: str, words: str) -> bool:
-        """Return whether it alerts a person to an item. In a channel, the item's own line must mention them."""
+        """Return whether it alerts a person to an item. In a channel, their name must follow the item."""
         lines = [self.text]
-        if self.is_in_channel:  # Each of several lines begins like "@Ana, @Ben and @Cleo: ".
-            lines = re.split(r"(?<!,)(?<! and) (?=(?:@\w+(?:, | and ))*@\w+: )", self.text)
+        if self.is_in_channel:  # The names follow the items that they share.
+            lines = re.findall(r"[^@]+(?:@\w+(?:, | and | )?)+", self.text)
             lines = [line for line in lines if f"@{name}" in line]
         return name in self.alerted and any(words in line for line in lines)
 

@@ -7,7 +7,7 @@ from typing import Any
 
 from bot.blocks import Button
 from bot.framework.inbox import ONLY_VERSION, InboxItem
-from bot.i18n import Bold, DueDate, RelativeTime, ShortDay, Text
+from bot.i18n import DueDate, ShortDateTime, ShortDay, Text, verbatim_text
 from tests.support.harness import START
 
 GROUP = "WSIS Follow-up"
@@ -32,29 +32,33 @@ def make_buttons(path: str, key: str, *labels: str) -> tuple[Button, ...]:
 
 
 POLL = InboxItem(
-    Text("{question} Closes {soon}.", question=Bold(VALUES["question"]), soon=RelativeTime(SOON)),
+    verbatim_text(VALUES["question"]),
     make_buttons("poll vote", "p", "Yes", "No", "Abstain"),
+    lead=Text("Vote by {closes}", closes=ShortDateTime(SOON)),
+    row_button=make_buttons("poll show", "p", "Read and vote")[0],
     key="p",
     group_id=1,
     version=ONLY_VERSION,
     due_at=SOON,
-    web_link_target="P-1",
+    short_id="P-1",
 )
 ACTION = InboxItem(
-    Text("“{action}” was due {overdue}.", action=VALUES["text2"], overdue=DueDate(OVERDUE_AT)),
+    verbatim_text(VALUES["text2"]),
     make_buttons("action done", "a", "Mark as done", "Extend due date"),
+    lead=Text("Due {due}", due=DueDate(OVERDUE_AT)),
+    row_button=make_buttons("action done", "a", "Mark as done")[0],
     key="a",
     group_id=1,
     version=ONLY_VERSION,
     due_at=OVERDUE_AT,
-    web_link_target="A-1",
+    short_id="A-1",
 )
 TURN = InboxItem(
-    Text("{text}", text=Bold(Text("Can you serve as facilitator from {day}?", day=ShortDay(MONDAY)))),
+    Text("Can you facilitate from {day}?", day=ShortDay(MONDAY)),
     make_buttons("rotation accept", "t", "Accept", "Decline"),
     key="t",
     group_id=1,
     version=ONLY_VERSION,
     due_at=MONDAY,
-    web_link_target="T-1",
+    short_id="T-1",
 )

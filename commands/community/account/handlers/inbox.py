@@ -52,8 +52,9 @@ def show_inbox(ctx: Context, command: ShowInbox) -> Reply:
             for render in ctx.registry.get_hooks(hooks.group_overview_hook)
         }
         return inbox.render_home(items, own_groups, overviews, join_button, footer_buttons)
-    page_time = ctx.now if capabilities.renders_web_pages else None
-    return inbox.render_inbox(items, command.page, own_groups, join_button, footer_buttons, page_time)
+    return inbox.render_inbox(
+        items, command.page, own_groups, join_button, footer_buttons, ctx.now, is_page=capabilities.renders_web_pages
+    )
 
 
 def _find_join_button(ctx: Context, *, has_groups: bool) -> Button | None:

@@ -1,19 +1,22 @@
-"""The channel post that mentions members whom no private message reaches. It shows only public lines."""
+"""The channel post that mentions members whom no private message reaches."""
 
 from __future__ import annotations
 
+import math
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from dataclasses import field, replace
 
 from bot.addresses import AccountRef
-from bot.blocks import ButtonRow, Paragraph
+from bot.blocks import Button, ButtonRow, ButtonStyle, Divider, Paragraph, Part, to_blocks
 from bot.contracts.interactions import MessageContent
 from bot.domain.delivery_log import DeliveryReason
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
-from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem
-from bot.i18n import LazyText, Text, join_and
-from bot.rendering.phrases import join_lines, remove_group_name
+from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem, Privacy
+from bot.frozen import frozen
+from bot.i18n import Bold, LazyText, Text, join_and, to_text
+from bot.rendering.phrases import join_lines
 from bot.rendering.reply_json import serialize_text
 from commands.common.delivery import mentions
 from commands.common.delivery.pending import collect_pending_inbox_items
@@ -26,6 +29,16 @@ from storage.session import UnitOfWork
 
 _ROLE_HOLDER_SAMPLE_SIZE = 10
 """The inboxes that are read to word a line for roles, which can have thousands of holders."""
+
+
+@frozen
+class _Row:
+    """What the channel sees of an item."""
+
+    text: LazyText
+    button: Button | None = None
+    sort_key: tuple[float, ...] = field(default=(math.inf,), compare=False)
+    """Labels come last, because their place must not tell what they stand for."""
 
 
 def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -44,8 +57,7 @@ def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent |
         )
         for settings in notifications.list_settings(tx, read_ids)
     }
-    lines: dict[str, LazyText] = {}
-    accounts: dict[str, set[AccountRef]] = defaultdict(set)
+    accounts: dict[_Row, set[AccountRef]] = {}
     keys = set()
     for entry in entries:
         if entry.person_id not in inboxes:
@@ -53,38 +65,48 @@ def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent |
         item = inboxes[entry.person_id].get(entry.entity_key)
         if item is None or item.policy.is_confidential:
             continue
-        line = _format_line(tx, entry, item)
-        line_key = serialize_text(remove_group_name(line))
-        lines[line_key] = line
         keys.add(entry.entity_key)
+        named = accounts.setdefault(_make_row(tx, entry, item), set())
         if routes[entry.person_id] in audience.named:
-            accounts[line_key].add(routes[entry.person_id].account)
-    if not lines:
+            named.add(routes[entry.person_id].account)
+    if not accounts:
         return None
-    # Accounts are sorted, because the order in which they were planned can depend on who has voted.
-    paragraphs = [_render_line(line, sorted(accounts[line_key])) for line_key, line in lines.items()]
-    buttons = ButtonRow((button_for(Text("My inbox"), ShowInbox, group.id), mentions.OPT_IN_BUTTON))
+    # Rows and accounts are sorted, because the order in which they were planned can depend on who has voted.
+    sections: dict[tuple[AccountRef, ...], list[_Row]] = defaultdict(list)
+    for row in sorted(accounts, key=lambda row: (row.sort_key, serialize_text(row.text))):
+        sections[tuple(sorted(accounts[row]))].append(row)
+    blocks = to_blocks(_render_section(rows, names) for names, rows in sections.items())
+    # Discord alerts with this text alone, so it must name every item. It appends the names that are missing.
+    lines = [block.text for block in blocks if isinstance(block, Paragraph)]
     return MessageContent(
-        (*paragraphs, buttons),
+        (*blocks, ButtonRow((button_for(Text("My inbox"), ShowInbox, group.id), mentions.OPT_IN_BUTTON))),
         group.locale,
-        # Discord alerts with this text alone, so it must name every item.
-        notification_text=join_lines(*(paragraph.text for paragraph in paragraphs))
-        if len(lines) > 1
-        else next(iter(lines.values())),
+        notification_text=join_lines(*lines) if len(lines) > 1 else next(iter(accounts)).text,
         notified_role_ids=audience.role_ids,
         mentioned_notification_keys=frozenset(keys),
     )
 
 
-def _format_line(tx: UnitOfWork, entry: Notification, item: InboxItem) -> LazyText:
+def _make_row(tx: UnitOfWork, entry: Notification, item: InboxItem) -> _Row:
     # A voter's first notice must name the poll, because their silence can count from then on.
     is_singled_out = entry.reason is DeliveryReason.FALLBACK and item.policy.depends_on_vote
     if is_singled_out and not notified_voters.is_first_notice(tx, entry):
-        return UNNAMED_ITEM_LINE
-    return item.format_public_line()
+        return _Row(to_text(Bold(UNNAMED_ITEM_LINE)))
+    if item.web_link_target != "":
+        return _Row(item.format_public_line())
+    if item.policy.privacy is not Privacy.PUBLIC:
+        return _Row(to_text(Bold(item.policy.label)))
+    button = (
+        replace(item.open_button, style=ButtonStyle.PLAIN, screen_reader_context=item.title)
+        if item.open_button
+        else None
+    )
+    return _Row(join_lines(Bold(item.title), item.summary), button, item.sort_key)
 
 
-def _render_line(line: LazyText, accounts: Sequence[AccountRef]) -> Paragraph:
-    if not accounts:
-        return Paragraph(line)
-    return Paragraph(Text("{people}: {notice}", people=join_and(*accounts), notice=line))
+def _render_section(rows: Sequence[_Row], accounts: Sequence[AccountRef]) -> Iterator[Part]:
+    """Render the rows for the same people, whose names follow the last."""
+    for row in rows:
+        yield join_lines(row.text, join_and(*accounts) if accounts and row is rows[-1] else None)
+        yield ButtonRow((row.button,), is_beside_text=True)
+    yield Divider()

@@ -1,18 +1,13 @@
-"""Reading a person's notification settings, delivery log and updates by email."""
+"""Reading a person's notification settings and delivery log."""
 
 from __future__ import annotations
 
-from datetime import datetime
 from typing import Final
 
-from bot.domain.delivery_log import NEWS_PERIOD, DeliveryReason, DeliveryState, NotificationKind
-from bot.domain.members import GroupProfile, GroupStatus
+from bot.domain.delivery_log import DeliveryReason, DeliveryState, NotificationKind
+from bot.domain.members import GroupProfile
 from bot.domain.notifications import MemberState, NotificationSchedule
 from bot.errors import not_found_error
-from bot.framework import hooks
-from bot.framework.email_updates import EmailUpdate
-from bot.framework.registry import Registry
-from bot.framework.summaries import SummaryContext
 from bot.i18n import LazyText, Text
 from bot.ids import PersonId
 from bot.rendering.delivery_log import REASON_LABELS
@@ -24,8 +19,7 @@ from commands.community.account.views.settings import format_delivery
 from storage.account import delivery_log, notifications, reach
 from storage.account.notifications import NotificationSettings
 from storage.groups import groups
-from storage.members import memberships, people
-from storage.session import UnitOfWork
+from storage.members import people
 
 MAX_ENTRIES_SHOWN: Final = 10
 _PENDING_ITEM_KINDS: Final = (NotificationKind.NEW, NotificationKind.REMINDER, NotificationKind.OVERDUE)
@@ -103,33 +97,3 @@ def describe_recent_deliveries(ctx: Context) -> list[LazyText]:
         group_name = group_names.get(entry.group_id, "") if entry.group_id else ""
         texts.append(with_group_name(group_name, format_delivery(entry)))
     return texts
-
-
-def list_updates_for_email_member(
-    registry: Registry[UnitOfWork], tx: UnitOfWork, settings: NotificationSettings, now: datetime
-) -> list[EmailUpdate]:
-    """List recent updates from a person's groups since they joined, oldest first.
-
-    The list is empty for people who have a chat account.
-
-    Closed groups, and groups in which the person is not active, are left out.
-    """
-    if not settings.is_email_only or not people.is_email_only(tx, settings.person_id):
-        return []
-    updates: list[EmailUpdate] = []
-    for group in groups.list_joined_groups(tx, settings.person_id):
-        membership = memberships.find_latest_for_person(tx, group.group_id, settings.person_id)
-        if membership is None or not group.is_active or group.group_status is GroupStatus.CLOSED:
-            continue
-        context = SummaryContext(
-            registry=registry,
-            tx=tx,
-            now=now,
-            group=people.get_group(tx, group.group_id),
-            person_id=settings.person_id,
-            since=max(now - NEWS_PERIOD, membership.joined_at),
-            until=now,
-            is_for_coordinator=membership.is_coordinator,
-        )
-        updates += (update for source in registry.get_hooks(hooks.email_updates_hook) for update in source(context))
-    return sorted(updates, key=lambda update: update.occurred_at)

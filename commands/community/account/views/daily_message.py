@@ -6,15 +6,13 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from bot.blocks import Block, ButtonRow, Footnote, Heading, Paragraph, to_blocks
+from bot.blocks import Block, ButtonRow, Divider, Footnote, Heading, Paragraph, to_blocks
 from bot.framework.calls import button_for
 from bot.framework.email_updates import link_title_to_entity_page
-from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, LazyText, Text, verbatim_text
-from bot.rendering.phrases import format_inbox_title, split_lines
+from bot.framework.inbox import InboxItem, Rank
+from bot.i18n import Bold, Text, verbatim_text
+from bot.rendering.phrases import format_inbox_title
 from commands.community.account.commands import UpdatePersonalSettings
-from commands.community.account.views.inbox import render_chat_item
-from commands.polls.commands.voting import CastVote
 
 _NOTICES_TITLE = Text("For your information")
 _NOTICES_LABEL = Footnote(Text("{label}", label=Bold(_NOTICES_TITLE)))
@@ -22,38 +20,35 @@ _NOTICES_LABEL = Footnote(Text("{label}", label=Bold(_NOTICES_TITLE)))
 
 def is_vote(item: InboxItem) -> bool:
     """Return whether an item asks for a vote."""
-    return any(button.path == CastVote.path for button in item.buttons)
+    return item.policy.rank in (Rank.AMENDMENT, Rank.LAST_CALL, Rank.VOTE, Rank.TIME_POLL)
 
 
 def render_chat_message(items: Sequence[InboxItem | Paragraph], now: datetime) -> tuple[Block, ...]:
     """Render the daily message for a chat. A paragraph stands for an item that has been dealt with."""
-    match items:
-        case [InboxItem() as item]:
-            return item.render_alone(now)
-        case [Paragraph() as line]:
-            return (line,)
-        case _:
-            pass
     notices = [item for item in items if isinstance(item, InboxItem) and item.is_informational]
     tasks = [item for item in items if item not in notices]
-    if notices and not tasks:
-        return Heading(_NOTICES_TITLE), *_render_chat_items(notices)
-    count = sum(isinstance(item, InboxItem) for item in tasks)
-    # The inbox may have other items than those of this message.
-    title = format_inbox_title(count) if count else Text("Nothing left to do here")
-    return Heading(title), *_render_chat_items(tasks), *render_chat_notices(notices)
+    match tasks:
+        case [InboxItem() as task]:
+            blocks = task.render_alone(now)
+        case [Paragraph() as line]:
+            blocks = (line,)
+        case [] if notices:
+            return notices[0].render_alone(now) if len(notices) == 1 else _render_rows(notices, now)
+        case _:
+            count = sum(isinstance(item, InboxItem) for item in tasks)
+            # The inbox may have other items than those of this message.
+            title = format_inbox_title(count) if count else Text("Nothing left to do here")
+            blocks = (Heading(title), *_render_rows(tasks, now))
+    return *blocks, *render_chat_notices(notices, now)
 
 
-def render_chat_notices(notices: Sequence[InboxItem]) -> tuple[Block, ...]:
+def render_chat_notices(notices: Sequence[InboxItem], now: datetime) -> tuple[Block, ...]:
     """Render the section of the items that ask nothing, if there are any."""
-    return (_NOTICES_LABEL, *_render_chat_items(notices)) if notices else ()
+    return (Divider(), *_render_rows(notices, now)) if notices else ()
 
 
-def _render_chat_items(items: Sequence[InboxItem | Paragraph]) -> list[Block]:
-    blocks: list[Block] = []
-    for item in items:
-        blocks += render_chat_item(item) if isinstance(item, InboxItem) else (item,)
-    return blocks
+def _render_rows(items: Sequence[InboxItem | Paragraph], now: datetime) -> tuple[Block, ...]:
+    return to_blocks(item.render_row(now) if isinstance(item, InboxItem) else item for item in items)
 
 
 def render_first_message_footer(group_name: str | None) -> tuple[Block, ...]:
@@ -95,18 +90,3 @@ def _render_email_notice(notice: InboxItem, now: datetime) -> Block:
         link = link_title_to_entity_page(Text("View"), notice.group_id, row.short_id)
         return replace(row, title=Text("{link}", link=title), aside=Text("{link}", link=link))
     return row
-
-
-def format_email_subject(item: InboxItem) -> LazyText:
-    """Format the subject of an email that begins with an item."""
-    return item.push_notification_text or split_lines(item.text)[0]
-
-
-def format_push_notification_text(items: Sequence[InboxItem]) -> LazyText | None:
-    """Return the text of a chat message's push notification, or None if no item is left."""
-    if not items:
-        return None
-    count = sum(not item.is_informational for item in items)
-    if count < 2:
-        return items[0].push_notification_text or items[0].text
-    return Text("{title}, including: {first}", title=format_inbox_title(count), first=items[0].text)

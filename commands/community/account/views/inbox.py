@@ -7,13 +7,13 @@ from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Heading, Paragraph, to_blocks
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Heading, Paragraph, Quote, to_blocks
 from bot.contracts.interactions import Reply
 from bot.domain.delivery_log import Speed
 from bot.domain.notifications import NotificationFrequency
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import button_for
-from bot.framework.inbox import ONLY_VERSION, InboxItem, make_version
+from bot.framework.inbox import ONLY_VERSION, InboxItem, Privacy, make_version
 from bot.i18n import Bold, Code, LazyText, Plural, Text, verbatim_text
 from bot.rendering.phrases import (
     append_facilitators,
@@ -23,8 +23,7 @@ from bot.rendering.phrases import (
     format_overflow_count,
     format_text_or_erased_placeholder,
     join_lines,
-    with_group_name,
-    with_label,
+    join_sentences,
 )
 from bot.rendering.plain_text import list_numbered_buttons
 from bot.rendering.reply_json import deserialize_reply
@@ -38,7 +37,7 @@ from commands.polls.commands.opening import OpenPoll
 from commands.polls.commands.viewing import ListPolls
 from commands.reminders.commands import AddReminder
 from storage.account.change_notices import ChangeNotice
-from storage.audit_kinds import ActionItemAudit, PollAudit
+from storage.audit_kinds import MemberAudit, PollAudit
 from storage.services.activity import GroupActivity
 
 _INTRODUCTION = Text("Convenor helps working groups run polls, reach consensus and keep a record of their decisions.")
@@ -52,7 +51,9 @@ def render_inbox(
     groups: Sequence[GroupActivity],
     join_button: Button | None,
     footer_buttons: Sequence[Button],
-    page_time: datetime | None = None,
+    now: datetime,
+    *,
+    is_page: bool = False,
 ) -> Reply:
     """Render one page of a person's pending items, followed by their groups.
 
@@ -62,7 +63,8 @@ def render_inbox(
         groups: The person's groups.
         join_button: A button to join or create a group here, if that is possible.
         footer_buttons: The buttons at the bottom.
-        page_time: The current time for a web page, or None for a chat.
+        now: The current time.
+        is_page: Whether it is for a web page.
     """
     offset = (page - 1) * PAGE_SIZE
     blocks: list[Block] = [Heading(format_inbox_title(len(items)))]
@@ -70,14 +72,12 @@ def render_inbox(
         blocks = [Heading(Text("Convenor")), Paragraph(_INTRODUCTION)]
     addresses: dict[int | None, str] = {group.group_id: group.address for group in groups}
     for item in items[offset : offset + PAGE_SIZE]:
-        blocks += (
-            (item.to_list_item(page_time, addresses.get(item.group_id, "")),) if page_time else render_chat_item(item)
-        )
+        blocks += (item.to_list_item(now, addresses.get(item.group_id, "")),) if is_page else item.render_row(now)
     blocks += _render_next_page(len(items), page)
     blocks.append(Divider())
     if not groups:
         text = Text("You are not a member of any group yet.")
-        if join_button is None and page_time is None:
+        if join_button is None and not is_page:
             text = Text(
                 "You are not a member of any group yet. To create one, enter {line} in the channel you want to use.",
                 line=Code("/manage"),
@@ -191,7 +191,7 @@ def make_unreachable_warning_item() -> InboxItem:
         group_id=None,
         version=ONLY_VERSION,
         policy=policies.INBOX_ONLY_PROBLEM,
-        web_link_target=help_button,
+        open_button=help_button,
     )
 
 
@@ -212,52 +212,42 @@ def render_how_to_allow_direct_messages(advice: LazyText | None) -> Reply:
     )
 
 
-def make_change_notice_item(notice: ChangeNotice, event_label: Text, group_name: str, page: str | Button) -> InboxItem:
-    """Return the inbox item for a change notice.
-
-    `event_label` is the audit log's wording of the change. `group_name` is empty for the current group.
-    """
-    text: LazyText = with_label(Text("{event}:", event=event_label), format_text_or_erased_placeholder(notice.title))
-    # The channel already sees action items. Other notices can be about something private.
-    public_line = text if notice.entry.kind.startswith("action.") and not notice.is_undone else None
+def make_change_notice_item(notice: ChangeNotice, event_label: Text, *, has_page: bool) -> InboxItem:
+    """Return the inbox item for a change notice. `event_label` is the audit log's wording of the change."""
+    kind = notice.entry.kind
+    actor = format_name_or_placeholder(notice.actor_name)
+    lines: list[LazyText] = []
     if notice.headline:
         (paragraph,) = deserialize_reply(notice.headline).blocks
         assert isinstance(paragraph, Paragraph)
-        text = paragraph.text
-    is_completion = notice.entry.kind == ActionItemAudit.COMPLETED and bool(notice.actor_name)
-    if is_completion:
-        done = Text("{name} marked this as done.", name=format_name_or_placeholder(notice.actor_name))
-        text = join_lines(verbatim_text(notice.title), done)
+        lines.append(paragraph.text)
     if notice.is_undone:
-        text = Text(
-            "{name} has undone this change. {change}",
-            name=format_name_or_placeholder(notice.actor_name),
-            change=text,
-        )
-    elif notice.reason:
-        text = join_lines(
-            text,
-            Text(
-                "{name}: {text}",
-                name=format_name_or_placeholder(notice.actor_name),
-                text=format_text_or_erased_placeholder(notice.reason),
-            ),
-        )
-    elif notice.actor_name and not is_completion:
-        text = join_lines(text, Text("Changed by {name}.", name=format_name_or_placeholder(notice.actor_name)))
-    buttons = tuple(list_numbered_buttons(deserialize_reply(notice.buttons).blocks)) if notice.buttons else ()
-    policy = policies.URGENT_CHANGE if notice.speed is Speed.AT_ONCE else policies.NOTICE.with_speed(notice.speed)
+        lines.append(Text("{name} has undone this change.", name=actor))
+    elif notice.actor_name:
+        lines.append(Text("By {name}.", name=actor))
+    # The channel has seen these changes. Of those to a meeting, only a restored time has a headline.
+    is_restored_meeting = kind.startswith("meeting.") and bool(notice.headline)
+    is_public = kind.startswith("action.") or kind == PollAudit.CANCELLED or is_restored_meeting
+    policy = replace(
+        policies.URGENT_CHANGE if notice.speed is Speed.AT_ONCE else policies.NOTICE.with_speed(notice.speed),
+        privacy=Privacy.PUBLIC if is_public else Privacy.PRIVATE,
+        is_mentioned=kind != MemberAudit.MOVE_ANNOUNCED,
+        depends_on_vote=kind == PollAudit.CANCELLED,
+    )
     return InboxItem(
-        with_group_name(group_name, text),
-        buttons,
+        format_text_or_erased_placeholder(notice.title),
+        list_numbered_buttons(deserialize_reply(notice.buttons).blocks) if notice.buttons else (),
+        lead=Text("{event} (undone)", event=event_label) if notice.is_undone else event_label,
+        news=join_sentences(*lines) if lines else None,
+        note=Quote(notice.reason) if notice.reason and not notice.is_undone else None,
+        short_id=notice.entry.subject if has_page else "",
+        open_button=None if has_page else button_for(Text("View group"), ShowGroup, notice.group_id),
         key=notice.entity_key,
         group_id=notice.group_id,
         version=make_version(notice.is_undone),
-        policy=replace(policy, depends_on_vote=notice.entry.kind == PollAudit.CANCELLED),
-        public_line=public_line,
+        policy=policy,
         expires_at=notice.deadline,
         sender_number=notice.entry.actor_number,
-        web_link_target=page,
     )
 
 

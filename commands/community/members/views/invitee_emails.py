@@ -1,6 +1,6 @@
 """Rendering of the invitation email, and of the emails that follow until it is answered.
 
-The reader may not know the sender, so these show only titles, and none of the authors' links.
+The reader may not know the sender, so these show no detail, and none of the authors' links.
 """
 
 from __future__ import annotations
@@ -17,16 +17,14 @@ from bot.contracts.interactions import MessageContent, UserLocale
 from bot.domain.invitations import EmailAllowance, InviteeTopic
 from bot.domain.members import GroupProfile, Role
 from bot.framework.calls import button_for
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, format_subject
 from bot.frozen import frozen
-from bot.i18n import DueDate, LazyText, Plural, ShortDateTime, ShortDay, Text, verbatim_text
+from bot.i18n import LazyText, Plural, ShortDateTime, ShortDay, Text, map_text_args, verbatim_text
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import (
     format_participation_policy,
     join_commas,
-    join_lines,
     prevent_url_autolinking,
-    remove_group_name,
 )
 from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder
 from bot.rendering.truncation import truncate_text
@@ -41,13 +39,6 @@ from storage.polls.polls import Poll
 MAX_TITLE_LENGTH: Final = 300
 _URL: Final = re.compile(r"(?i)(?:[a-z]{0,16}://|www\.)[^\s”]*")
 _DOT_IN_DOMAIN: Final = re.compile(r"(?<=\w)\.(?=[^\W\d_]{2})")
-_TOPIC_LABELS: Final = {
-    InviteeTopic.BINDING_POLL: Text("Open now"),
-    InviteeTopic.ACTION_ITEM: Text("Assigned to you"),
-    InviteeTopic.TURN: Text("Your turn"),
-    InviteeTopic.REMINDER: Text("Reminder"),
-    InviteeTopic.GROUP_NEWS: Text("Open now"),
-}
 
 
 @frozen(kw_only=True)
@@ -86,21 +77,22 @@ def render_email(parts: Sequence[EmailPart], locale: UserLocale, now: datetime) 
 
     blocks: list[Block] = [Heading(_format_heading(first)), *_render_introduction(first)]
     if first.is_invitation:
-        blocks += (*action, _render_facts(first, locale, now))
+        blocks += (*action, *_render_facts(first, locale, now))
     else:
-        blocks += (_render_facts(first, locale, now), *action)
+        blocks += (*_render_facts(first, locale, now), *action)
     blocks += _render_terms(first)
     for part in others:
-        blocks += (Heading(_format_heading(part)), *_render_introduction(part), _render_facts(part, locale, now))
+        blocks += (Heading(_format_heading(part)), *_render_introduction(part), *_render_facts(part, locale, now))
         name = verbatim_text(remove_links(part.group.name))
         blocks.append(ListItem("", name, Text("This is a separate invitation."), now, _make_buttons(part)))
         blocks += _render_terms(part)
 
-    is_only_question = len(first.items) == 1 and not others and poll is not None and _is_shown_in_full(poll)
+    requests = [item for item in first.items if item.policy.invitee_topic is not InviteeTopic.RESULT]
+    is_only_question = len(requests) == 1 and not others and poll is not None and _is_shown_in_full(poll)
     return MessageContent(
         tuple(blocks),
         locale,
-        notification_text=_format_subject(first),
+        notification_text=_format_subject(first, locale, now),
         inviter_name=remove_links(first.inviter_name),
         group_ids=(first.group.id,) if first.is_trusted and not others else (),
         has_multiple_questions=not is_only_question,
@@ -124,7 +116,7 @@ def _make_buttons(part: EmailPart) -> tuple[Button, Button]:
     return show, button_for(Text("Decline invitation"), DeclineInvitation, group_id)
 
 
-def _format_subject(part: EmailPart) -> LazyText:
+def _format_subject(part: EmailPart, locale: UserLocale, now: datetime) -> LazyText:
     group = remove_links(part.group.name)
     poll = part.first_poll
     if part.is_invitation:
@@ -134,12 +126,11 @@ def _format_subject(part: EmailPart) -> LazyText:
         if poll is None:
             return subject
         return Text("{invitation}: please vote by {day}", invitation=subject, day=ShortDay(poll.closes_at))
+    if part.is_trusted:
+        return format_subject([_remove_detail(item, locale) for item in part.items], now)
     if poll is None:
         return _format_heading(part)
-    closes = ShortDateTime(poll.closes_at)
-    if part.is_trusted:
-        return Text("Vote by {closes}: {question}", closes=closes, question=remove_links(poll.question))
-    return Text("Vote by {closes} in “{group}”", closes=closes, group=group)
+    return Text("Vote by {closes} in “{group}”", closes=ShortDateTime(poll.closes_at), group=group)
 
 
 def _format_heading(part: EmailPart) -> LazyText:
@@ -148,7 +139,7 @@ def _format_heading(part: EmailPart) -> LazyText:
         return Text("Join {group}", group=group)
     if part.first_poll is not None:
         return Text("{group} asks for your vote", group=group)
-    return Text("Your tasks in “{group}”", group=group)
+    return Text("News from “{group}”", group=group)
 
 
 def _render_introduction(part: EmailPart) -> Iterator[Block]:
@@ -162,22 +153,30 @@ def _render_introduction(part: EmailPart) -> Iterator[Block]:
         yield Paragraph(Text("{name} has invited you to this group.", name=inviter))
 
 
-def _render_facts(part: EmailPart, locale: UserLocale, now: datetime) -> FieldList:
-    rows: list[tuple[LazyText, LazyText]] = []
+def _render_facts(part: EmailPart, locale: UserLocale, now: datetime) -> Iterator[Block]:
     if part.is_invitation:
-        rows.append((Text("Your role"), _format_role(part.member)))
+        yield FieldList([(Text("Your role"), _format_role(part.member))])
     for item in part.items:
-        assert item.policy.invitee_topic is not None, "the planner sends invitees nothing else"
-        title = format_plain_text(remove_group_name(item.to_list_item(now).title), locale)
-        lines: list[LazyText] = [verbatim_text(truncate_text(remove_links(title), MAX_TITLE_LENGTH))]
-        if item.due_at and item.policy.invitee_topic is InviteeTopic.BINDING_POLL:
-            deadline = Text("Vote by {closes}", closes=item.due_at)
-            lines.append(Text("Last call: {text}", text=deadline) if item.policy.is_last_call else deadline)
-        elif item.due_at and item.policy.invitee_topic is InviteeTopic.ACTION_ITEM:
-            due = DueDate(item.due_at)
-            lines.append(Text("Due {due}.", due=due) if now < item.due_at else Text("It was due {due}.", due=due))
-        rows.append((_TOPIC_LABELS[item.policy.invitee_topic], join_lines(*lines)))
-    return FieldList(tuple(rows))
+        yield from _remove_detail(item, locale).render_row(now)
+
+
+def _remove_detail(item: InboxItem, locale: UserLocale) -> InboxItem:
+    """Reduce an item to its title, lead and news, without links. The email's one button opens it."""
+
+    def clean(text: LazyText) -> LazyText:
+        return map_text_args(text, lambda value: remove_links(value) if isinstance(value, str) else value)
+
+    title = truncate_text(remove_links(format_plain_text(item.title, locale)), MAX_TITLE_LENGTH)
+    return replace(
+        item,
+        title=verbatim_text(title),
+        lead=clean(item.lead) if item.lead else None,
+        news=verbatim_text(remove_links(format_plain_text(item.news, locale))) if item.news else None,
+        note=None,
+        buttons=(),
+        row_button=None,
+        group_name="",
+    )
 
 
 def _format_role(member: Member) -> LazyText:
@@ -191,8 +190,8 @@ def _render_terms(part: EmailPart) -> Iterator[Block]:
     """Say what will follow and, in an invitation, which terms apply to members."""
     if part.allowance.can_send(has_new_poll=False):
         outlook = Plural(
-            "If you do nothing, you will still receive up to {n} email about binding polls and your own tasks.",
-            "If you do nothing, you will still receive up to {n} emails about binding polls and your own tasks,"
+            "If you do nothing, you will still receive up to {n} email about polls, drafts, meetings and your tasks.",
+            "If you do nothing, you will still receive up to {n} emails about polls, drafts, meetings and your tasks,"
             " at most one a day.",
             n=part.allowance.total,
         )

@@ -11,10 +11,12 @@ from commands.common.context import Context
 from commands.polls.domain.events import scheduled_meeting_hook
 from commands.polls.domain.outbox_kinds import POLL_CARD_KIND, RESULT_MESSAGE_KIND
 from commands.polls.domain.time_slots import parse_time_slot_option
+from commands.polls.services.notices import notify_voters
 from storage.account import delivery_log
 from storage.engine import outbox
 from storage.groups import groups
-from storage.polls import polls
+from storage.members import people
+from storage.polls import participation, polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
@@ -34,13 +36,19 @@ def announce_result(tx: UnitOfWork, poll: Poll, now: datetime) -> None:
     last_deadline = polls.find_latest_deadline(tx, poll.group_id, now + RESULT_BATCH_PERIOD)
     send_at = max(now, last_deadline or now)
     delivery_log.schedule_email_only_notification_planning(tx, poll.group_id, send_at)
-    delivery_log.schedule_participant_notification_planning(tx, poll.group_id, [poll.proposer_number], now)
+    _notify_proposer_and_roll(tx, poll, now)
 
     shared_subject = _find_message_to_share(tx, poll, channels, now)
     poll.posting.result_message_subject = shared_subject or poll.key
     if shared_subject is None:
         for channel in channels:
             outbox.enqueue_message(tx, RESULT_MESSAGE_KIND, poll.key, channel, send_at)
+
+
+def _notify_proposer_and_roll(tx: UnitOfWork, poll: Poll, now: datetime) -> None:
+    """Notify the proposer of a result and, if it is binding, the voters who have a chat."""
+    person_ids = set(participation.list_roll_person_ids(tx, poll.id) if poll.is_binding else ())
+    notify_voters(tx, poll, person_ids.difference(people.list_email_only_person_ids(tx, poll.group_id)), now)
 
 
 def _find_message_to_share(tx: UnitOfWork, poll: Poll, channels: Sequence[ChannelRef], now: datetime) -> str | None:
@@ -63,7 +71,7 @@ def get_card_thread(tx: UnitOfWork, key: str, channel: ChannelRef) -> str:
 def announce_changed_outcome(ctx: Context, poll: Poll) -> None:
     """Queue a separate result message for an outcome that was determined, changed, set aside or superseded.
 
-    The proposer and the members without a chat are notified. An earlier message that is still
+    The proposer, the roll and the members without a chat are notified. An earlier message that is still
     pending leaves the poll out, so nothing is announced twice.
 
     Args:
@@ -73,7 +81,7 @@ def announce_changed_outcome(ctx: Context, poll: Poll) -> None:
     subject = ctx.generate_key()
     poll.posting.result_message_subject = subject
     delivery_log.schedule_email_only_notification_planning(ctx.tx, poll.group_id, ctx.now)
-    delivery_log.schedule_participant_notification_planning(ctx.tx, poll.group_id, [poll.proposer_number], ctx.now)
+    _notify_proposer_and_roll(ctx.tx, poll, ctx.now)
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
         outbox.enqueue_message(ctx.tx, RESULT_MESSAGE_KIND, subject, channel, ctx.now)
 

@@ -12,7 +12,7 @@ from bot.i18n import verbatim_text
 from commands.community.account.views import inbox as views
 from storage.services.activity import GroupActivity
 from tests.support.chat.notation import format_view, render_notation
-from tests.support.harness import World
+from tests.support.harness import START, World
 from tests.support.samples.sample_inbox_items import ACTION, GROUP, POLL, TURN
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 
@@ -34,21 +34,21 @@ SHORTCUT_BUTTONS = [
 
 
 def test_inbox_matches_approved_view(snapshot: SnapshotAssertion) -> None:
-    shown = views.render_inbox([POLL, ACTION, TURN], 1, [WSIS], None, SHORTCUT_BUTTONS)
+    shown = views.render_inbox([POLL, ACTION, TURN], 1, [WSIS], None, SHORTCUT_BUTTONS, START)
     assert format_view(shown.blocks) == snapshot
 
 
 def test_more_than_five_items_are_paginated() -> None:
-    first = render_notation(views.render_inbox([POLL] * 7, 1, [WSIS], None, SHORTCUT_BUTTONS))
+    first = render_notation(views.render_inbox([POLL] * 7, 1, [WSIS], None, SHORTCUT_BUTTONS, START))
     assert first[11:13] == ["And 2 more.", "[Next]"]
-    second = render_notation(views.render_inbox([POLL] * 7, 2, [WSIS], None, SHORTCUT_BUTTONS))
+    second = render_notation(views.render_inbox([POLL] * 7, 2, [WSIS], None, SHORTCUT_BUTTONS, START))
     assert second.index("---") == 5
 
 
 def test_more_than_five_groups_move_to_a_menu() -> None:
     groups = [replace(WSIS, group_id=number, group_name=f"Group {number}") for number in range(1, 8)]
     assert "[[Other groups|Group 6; Group 7]]" in render_notation(
-        views.render_inbox([], 1, groups, None, SHORTCUT_BUTTONS)
+        views.render_inbox([], 1, groups, None, SHORTCUT_BUTTONS, START)
     )
 
 

@@ -1,0 +1,149 @@
+"""The notifications of results: for proposers, for members without a chat, and for the roll of a binding poll."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Final
+
+from bot.blocks import Block, Footnote, Part, to_blocks
+from bot.domain.delivery_log import NEWS_PERIOD
+from bot.domain.disclosures import DisclosureChoice
+from bot.framework import visibility
+from bot.framework.calls import button_for, unparsed
+from bot.framework.inbox import InboxItem
+from bot.i18n import Bold, LazyText, ShortDay, Text, verbatim_text
+from bot.rendering.disclosure_labels import format_ai_notices
+from bot.rendering.phrases import ensure_full_stop, join_lines, with_label
+from commands.common.context import Context
+from commands.common.delivery import policies
+from commands.common.delivery.pending import get_channel_news_starts
+from commands.polls.commands.viewing import ShowPoll
+from commands.polls.domain.outbox_kinds import RESULT_EMAIL_KEY_PREFIX
+from commands.polls.domain.outcome import PollOutcome
+from commands.polls.selectors.outcome import get_outcome, get_result_sender_numbers, list_outcomes, make_outcome_version
+from commands.polls.views.charts import make_stakeholder_breakdown
+from storage import action_items, disclosures
+from storage.account import delivery_log
+from storage.action_items import ActionItem
+from storage.members import memberships, people
+from storage.polls import closed
+from storage.polls.closed import EndedPoll
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
+
+MAX_FOLLOW_UP_ACTION_ITEMS: Final = 3
+"""The number of action items that are listed below a result."""
+
+
+def list_result_items(ctx: Context) -> Iterator[InboxItem]:
+    """Yield the results of which the caller is notified. The inbox shows none."""
+    if not ctx.is_planning_notifications:
+        return
+    tx = ctx.tx
+    news_starts = get_channel_news_starts(ctx)
+    keys = [
+        key.removeprefix(RESULT_EMAIL_KEY_PREFIX) for key in delivery_log.list_current_result_keys(tx, ctx.person_id)
+    ]
+    found = (
+        *closed.list_by_keys(tx, keys),
+        *closed.list_recent_outcomes_for_proposer(tx, ctx.person_id, ctx.now - NEWS_PERIOD),
+        *(row for group_id, since in news_starts.items() for row in closed.list_recent_outcomes(tx, group_id, since)),
+    )
+    by_id = {row.poll.id: row for row in found if _is_announced(row)}
+    groups = memberships.get_availability_by_group(tx, ctx.person_id, ctx.now) if by_id else {}
+    for group_id, own in groups.items():
+        rows = [row for _, row in sorted(by_id.items()) if row.poll.group_id == group_id]
+        has_chat = group_id not in news_starts
+        senders = get_result_sender_numbers(
+            tx, [row for row in rows if row.poll.proposer_number == own.participant_number]
+        )
+        items = _make_chat_items(tx, rows) if has_chat else _make_email_items(ctx, group_id, rows)
+        for (poll, *_), item in zip(rows, items, strict=True):
+            if poll.proposer_number == own.participant_number:
+                yield replace(item, policy=policies.OWN_RESULT, sender_number=senders.get(poll.id))
+            else:
+                yield replace(item, policy=policies.ROLL_RESULT, voting_period=None) if has_chat else item
+
+
+def _is_announced(row: EndedPoll) -> bool:
+    poll = row.poll
+    is_final = poll.state == PollStatus.CLOSED and row.declaration_due_at is None
+    return is_final and bool(poll.posting.result_message_subject) and not poll.has_event  # That has its own item.
+
+
+def _make_chat_items(tx: UnitOfWork, rows: Sequence[EndedPoll]) -> Iterator[InboxItem]:
+    outcomes = list_outcomes(tx, rows, public=False)
+    return (_make_item(row, outcomes[row.poll.id]) for row in rows)
+
+
+def _make_email_items(ctx: Context, group_id: int, rows: Sequence[EndedPoll]) -> Iterator[InboxItem]:
+    """Add what the poll's card shows. A public result is given as the public sees it, because people forward it."""
+    tx = ctx.tx
+    group = people.get_group(tx, group_id)
+    disclosed = disclosures.summarize_polls(tx, [row.poll.id for row in rows])
+    open_items = action_items.list_open_for_polls(tx, group_id, [row.poll.id for row in rows])
+    for row in rows:
+        poll = row.poll
+        is_public = visibility.has_public_page(ctx.registry, group, "poll", poll, ctx.now)
+        outcome = get_outcome(tx, row, public=is_public)
+        follow_ups = [item for item in open_items if item.poll_id == poll.id][:MAX_FOLLOW_UP_ACTION_ITEMS]
+        yield replace(
+            _make_item(row, outcome),
+            detail=_render_result(poll, outcome, disclosed[poll.id].ai_use, follow_ups),
+            public_page_path=f"/{group.slug}/{outcome.decision_short_id or poll.short_id}" if is_public else "",
+        )
+
+
+def _make_item(row: EndedPoll, outcome: PollOutcome) -> InboxItem:
+    poll = row.poll
+    lead, news = outcome.standalone_label, outcome.full_explanation
+    button = button_for(Text("View result"), partial(ShowPoll, poll=unparsed(poll.key)), poll.group_id)
+    return InboxItem(
+        verbatim_text(poll.question),
+        (button,),
+        lead=lead,
+        news=news,
+        tone=outcome.tone,
+        open_button=button,
+        short_id=poll.short_id,
+        key=RESULT_EMAIL_KEY_PREFIX + poll.key,
+        group_id=poll.group_id,
+        version=make_outcome_version(row, outcome),
+        policy=policies.BINDING_RESULT if poll.is_binding else policies.RESULT,
+        sender_number=poll.proposer_number,
+        voting_period=(poll.opens_at, poll.closes_at),
+    )
+
+
+def _render_result(
+    poll: Poll, outcome: PollOutcome, ai_use: DisclosureChoice | None, follow_ups: Sequence[ActionItem]
+) -> tuple[Block, ...]:
+    breakdown = make_stakeholder_breakdown(poll, outcome.result)
+    parts: list[Part] = [outcome.rationale, breakdown]
+    if breakdown and outcome.result and outcome.is_adopted is not None:  # Other outcomes explain the turnout.
+        overall = outcome.result.overall_row
+        turnout = Text("{voted} of {seats} members voted.", voted=overall.voted_count, seats=overall.eligible_count)
+        parts.append(Footnote(turnout))
+    parts += format_ai_notices(ai_use)
+    if outcome.is_adopted and follow_ups:
+        parts.append(with_label(Text("Next steps:"), join_lines(*map(_format_action_item, follow_ups))))
+    return to_blocks(parts)
+
+
+def _format_action_item(action_item: ActionItem) -> LazyText:
+    if action_item.due_at is None:
+        return Text(
+            "{text} Assigned to {assignees}.",
+            text=Bold(ensure_full_stop(action_item.text)),
+            assignees=action_item.assignee_names or Text("no one"),
+        )
+    day = ShortDay(action_item.due_at)
+    return Text(
+        "{text} Assigned to {assignees}, due {day}.",
+        text=Bold(ensure_full_stop(action_item.text)),
+        assignees=action_item.assignee_names or Text("no one"),
+        day=day,
+    )
