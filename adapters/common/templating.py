@@ -100,7 +100,7 @@ def _render_badges(text: str) -> Markup:
 
 
 def _make_date_filter(wrap: Callable[..., TextArg]) -> Callable[..., Text]:
-    def format_date(instant: datetime, *args: str) -> Text:
+    def format_date(instant: datetime, *args: str | datetime) -> Text:
         return Text("{date}", date=wrap(instant, *args))
 
     return format_date
@@ -163,7 +163,6 @@ def create_environment(*packages: str) -> Environment:
         due=_make_date_filter(i18n.DueDate),
         long_date=_make_date_filter(i18n.LongDate),
         datetime=_make_date_filter(i18n.ShortDateTime),
-        relative=_make_date_filter(i18n.RelativeTime),
         in_timezone=lambda instant, name: instant.astimezone(get_timezone(name)),
         class_name=lambda value: type(value).__name__,
     )

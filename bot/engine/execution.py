@@ -71,9 +71,7 @@ def execute_idempotently(
     tx.appended_audit_kinds.clear()
     reply = execute_prepared_command(ctx, prepared) if last_step is None else run_step(ctx, prepared, last_step)
     messages = tx.queued_messages[first_message:]
-    if greetings and tx.capabilities.get(prepared.request.channel).renders_web_pages:
-        reply = replace(reply, blocks=(*reply.blocks, *map(Paragraph, greetings)))  # A toast begins with the outcome.
-    elif greetings:
+    if greetings and not tx.capabilities.get(prepared.request.channel).renders_web_pages:
         reply = replace(reply, blocks=(*map(Paragraph, greetings), *reply.blocks))
     if tx.has_written or last_step is not None:
         drafts.record_reply(ctx, reply)

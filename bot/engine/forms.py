@@ -53,6 +53,8 @@ from bot.ports.store import T
 from bot.rendering.truncation import truncate_text
 
 _MAX_QUOTED_LENGTH: Final = 100
+_MAX_LINE_LENGTH: Final = 300
+"""On a page, a text that cannot be longer has a field of one line."""
 _MAX_PEOPLE_IN_WEB_MENU: Final = 2000
 
 
@@ -341,7 +343,11 @@ class _FormBuilder(Generic[T]):
         if isinstance(param.type, IntParam):
             return replace(field, field_type=FieldType.NUMBER)
         if isinstance(param.type, ListParam) and field.field_type is FieldType.LONG_TEXT:
-            return replace(field, field_type=FieldType.LIST if param.type.max_items > 1 else FieldType.TEXT)
+            # The parameter's own hint explains how to separate the entries of a text box.
+            hint = None if param.type.hint == field.hint else field.hint
+            return replace(field, field_type=FieldType.LIST if param.type.max_items > 1 else FieldType.TEXT, hint=hint)
+        if isinstance(param.type, LongTextParam) and field.max_length <= _MAX_LINE_LENGTH and "\n" not in field.value:
+            return replace(field, field_type=FieldType.TEXT)
         if param.syntax is ValueSyntax.RECURRENCE:
             return self._make_repeat_field(field, param, FieldType.RECURRENCE)
         if param.syntax is ValueSyntax.SCHEDULE or (isinstance(param.type, DateTimeParam) and param.type.duration):

@@ -340,6 +340,16 @@ def format_short_month(day: date, language: str) -> str:
     return _format_date(day, "MMM", language)
 
 
+def format_medium_date(day: date, language: str) -> str:
+    """Format a date with its year but without its weekday: "17 Dec 2026"."""
+    return _format_date(day, "yMMMd", language)
+
+
+def format_weekday(day: date, language: str) -> str:
+    """Format the name of a day's weekday: "Tuesday"."""
+    return _format_date(day, "E", language, expand_names=True)
+
+
 def format_short_weekday(day: date, language: str) -> str:
     """Format the abbreviated name of a day's weekday: "Tue"."""
     return _format_date(day, "E", language)

@@ -378,8 +378,12 @@ def _append_timezone(formatted: str, instant: datetime, locale: UserLocale) -> s
     if timezone.startswith("UTC"):
         return f"{formatted} {timezone}"
     text = format_text(Text("{time} in {city}", time=formatted, city=TimezoneCity(timezone)), locale, _PLAIN)
-    is_repeated = local.utcoffset() != local.replace(fold=1 - local.fold).utcoffset()
-    return f"{text} (UTC{local.isoformat()[-6:]})" if is_repeated else text
+    return f"{text} (UTC{local.isoformat()[-6:]})" if is_repeated_time(local) else text
+
+
+def is_repeated_time(local: datetime) -> bool:
+    """Return whether a local time occurs twice, because daylight saving ends."""
+    return local.utcoffset() != local.replace(fold=1 - local.fold).utcoffset()
 
 
 def format_short_date(date: ShortDateArg, locale: UserLocale) -> str:

@@ -17,6 +17,7 @@ from bot.i18n import (
     Quoted,
     Text,
     TextArg,
+    TimezoneCity,
     join_and,
     make_text_from_trusted_source,
     replace_text_args,
@@ -178,6 +179,12 @@ def mark_essential(line: LazyText) -> LazyText:
 def is_essential(text: TextArg) -> bool:
     """Return whether a text contains a result of `mark_essential`."""
     return isinstance(text, Text) and ("essential" in text.args or any(map(is_essential, text.args.values())))
+
+
+def format_timezone_label(timezone: str) -> Text:
+    """Name the time zone of a page or a field: "Zurich time", or an offset from UTC if it has no city."""
+    city = TimezoneCity(timezone)
+    return Text("{city} time", city=city) if "/" in timezone else Text("{city}", city=city)
 
 
 def format_inbox_title(count: int) -> LazyText:

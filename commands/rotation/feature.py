@@ -38,6 +38,7 @@ feature = Feature[UnitOfWork](
             entities.get_rotation,
             entities.suggest_rotations,
             short_id_prefix="R",
+            get_title=lambda ctx, rotation: rotation.role,
             which_entity_question=Text("Which rotation do you mean?"),
         ),
         EntityLookup(
@@ -45,6 +46,7 @@ feature = Feature[UnitOfWork](
             entities.get_turn,
             entities.suggest_turns,
             short_id_prefix="T",
+            get_title=lambda ctx, turn: turn.rotation.role,
             which_entity_question=Text("Which rotation turn do you mean?"),
             needs_label_if_implied=True,
         ),

@@ -16,13 +16,14 @@ from jinja2 import Environment, PackageLoader, StrictUndefined
 from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.contracts.interactions import UserLocale
 from bot.frozen import frozen
-from bot.i18n import DueDate, LazyText, ShortDateArg, ShortDay
+from bot.i18n import DueDate, LazyText, ShortDateArg, ShortDateTime, ShortDay
+from bot.i18n.catalog import format_medium_date
 from bot.rendering.formatter import (
     PlainMarkup,
-    append_relative_date,
     format_badge_label,
     format_date_with_city,
     format_short_date,
+    is_repeated_time,
     localize_date_argument,
     localize_datetime,
 )
@@ -150,11 +151,34 @@ class HtmlMarkup:
         return _render_time(instant, _PLAIN.render_long_date(instant, locale), localize_datetime(instant, locale)[0])
 
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
-        """Render a short date as a `<time>` element, such as "Tue 15 Dec, 18:00 in Accra (in 7 days)"."""
+        """Render a short date as a `<time>` element, such as "Tue 15 Dec, 18:00 in Accra"."""
         text = format_date_with_city(date, locale)
         if isinstance(date, DueDate | ShortDay):
             return _render_time(date.instant, text, localize_date_argument(date, locale))
-        return _render_time(date.instant, append_relative_date(text, date, locale))
+        return _render_time(date.instant, text)
+
+
+class PageMarkup(HtmlMarkup):
+    """Inline markup for a web page. Its footer names the time zone, so its dates do not."""
+
+    def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
+        """Render a date and time in their short form."""
+        return self.render_short_date(ShortDateTime(instant), locale)
+
+    def render_long_date(self, instant: datetime, locale: UserLocale) -> str:
+        """Render a day in its short form."""
+        return self.render_short_date(ShortDay(instant), locale)
+
+    def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
+        """Render a date such as "Fri 15 Jan, 19:00". The hour that daylight saving repeats keeps its offset."""
+        if isinstance(date, DueDate | ShortDay):
+            day = localize_date_argument(date, locale)
+            is_this_year = locale.now is not None and localize_datetime(locale.now, locale)[0].year == day.year
+            text = format_short_date(date, locale) if is_this_year else format_medium_date(day, locale.language)
+            return _render_time(date.instant, text, day)
+        if is_repeated_time(localize_datetime(date.instant, locale)[0]):
+            return super().render_short_date(date, locale)
+        return _render_time(date.instant, format_short_date(date, locale))
 
 
 class EmailMarkup(PlainMarkup):

@@ -9,7 +9,7 @@ import re
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 
-from adapters.common.html.markup import HtmlMarkup, render_code_element
+from adapters.common.html.markup import PageMarkup, render_code_element
 from adapters.common.templating import ENVIRONMENT, get_macro, render_text, use_locale
 from bot.blocks import (
     Block,
@@ -76,9 +76,9 @@ class HtmlRenderer:
     """Returns the button or label that replaces text to be typed in a chat, or None to show it as code."""
 
     @property
-    def markup(self) -> HtmlMarkup:
+    def markup(self) -> PageMarkup:
         """The inline markup of its texts."""
-        return HtmlMarkup(self.group_url_path, self.current_short_id, self._render_command)
+        return PageMarkup(self.group_url_path, self.current_short_id, self._render_command)
 
     def render_text(self, text: LazyText) -> Html:
         """Translate a text and render it as inline HTML."""

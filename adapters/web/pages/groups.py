@@ -40,7 +40,14 @@ PAGES = (
     Page(GROUP + "/{rotation:R}", "rotation/detail.html", {"rotation": "rotations/{rotation}"}),
     Page(GROUP + "/{rotation:T}", "rotation/detail.html", {"rotation": "rotations/{rotation}"}),
     Page(GROUP + "/rules", "group/rules.html", {"rules": "rules"}, command="charter show"),
-    Page(GROUP + "/settings", "settings/general.html", _SETTINGS, command="manage"),
+    Page(
+        GROUP + "/settings",
+        "settings/list.html",
+        {**_SETTINGS, "rules": "rules", "modules": "modules"},
+        {"schedules": "digest/schedules"},
+        former_path=GROUP + "/settings/more",
+        command="manage",
+    ),
     Page(
         GROUP + "/settings/rules",
         "settings/rules.html",
@@ -61,5 +68,5 @@ PAGES = (
         command="webhook list",
     ),
     Page(GROUP + "/settings/public", "settings/public.html", _SETTINGS),
-    Page(GROUP + "/settings/more", "settings/more.html", _SETTINGS),
+    Page(GROUP + "/settings/joining", "settings/joining.html", _SETTINGS),
 )

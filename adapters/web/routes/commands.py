@@ -14,8 +14,9 @@ from adapters.common.http import get_query
 from adapters.common.links.claims import PageClaims, SessionClaims
 from adapters.common.links.sessions import FormSubmission, parse_form_fields
 from adapters.common.links.signing import BadSignatureError, LinkExpiredError
+from adapters.common.templating import get_macro, use_locale
 from adapters.web.dependencies import QUEUE_VISITORS, MemberDep, ReaderDep, SessionDep, SiteDep, make_csrf_check
-from adapters.web.routing import create_page_router, make_redirect, negotiate_locale
+from adapters.web.routing import LOCAL_PATH, create_page_router, make_redirect, negotiate_locale
 from adapters.web.services.request_ids import make_request_id
 from adapters.web.services.requests import make_page_claims, make_request
 from adapters.web.services.responses import SIGN_IN_REDIRECT_FIELD_NAME
@@ -32,6 +33,7 @@ from adapters.web.views.command_labels import is_command_open_to_visitors
 from adapters.web.views.endings import get_subject_destination
 from adapters.web.views.form_controls import REFRESH_INPUT
 from adapters.web.views.forms import parse_submission, render_submitted_text_for_copying
+from adapters.web.views.layout import TEMPLATES
 from bot.blocks import Button, Heading, Paragraph
 from bot.contracts.interactions import Form, Reply, RequestSource
 from bot.domain.members import Role
@@ -168,13 +170,20 @@ async def _render_expired_page(
     if session is None or session.user_key != page.user_key:
         return site.sign_in.render_page(http_request, title, status=403, footer=_render_submitted_text(http_request))
     request = make_request(claims, http_request, session=session)
-    advice = Paragraph(Text("Nothing was changed. Go back, reload the page and try again."))
+    advice = Paragraph(Text("Nothing was saved."))
     reply = Reply(
         (Heading(title), advice),
         ErrorCode.NOT_ALLOWED,
         locale=(await site.responses.load_context(request)).locale,
     )
-    return await site.responses.render_page(claims, reply, request, footer=_render_submitted_text(http_request))
+    path = dict(parse_form_fields(http_request)).get("next", "").partition("#")[0]
+    with use_locale(reply.locale):
+        button = get_macro(TEMPLATES, "macros/forms.html", "reload_button")(
+            path if LOCAL_PATH.fullmatch(path) else "/inbox"
+        )
+    return await site.responses.render_page(
+        claims, reply, request, footer=Html(_render_submitted_text(http_request) + button)
+    )
 
 
 def _render_submitted_text(http_request: fastapi.Request) -> Html:

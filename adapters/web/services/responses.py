@@ -6,6 +6,7 @@ import re
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
+from html import unescape
 from typing import Final, Generic
 
 import fastapi
@@ -27,7 +28,7 @@ from adapters.web.views.forms import NO_INPUTS, render_html_form
 from adapters.web.views.layout import TEMPLATES, PageContext, PageLayout
 from adapters.web.views.link_buttons import ButtonUrlResolver
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef
-from bot.blocks import Heading
+from bot.blocks import Heading, Paragraph
 from bot.contracts.interactions import (
     DEFAULT_SUBMIT_LABEL,
     FieldType,
@@ -46,7 +47,7 @@ from bot.errors import CommandError, ErrorCode
 from bot.framework.context import CommandContext
 from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
-from bot.i18n import Text
+from bot.i18n import LazyText, Text, get_source_text
 from bot.ports.store import T
 
 SIGN_IN_REDIRECT_FIELD_NAME: Final = "go"
@@ -77,6 +78,8 @@ IDENTITY_FIELDS: Final = (
 _MAX_RADIO_CHOICES_WITH_DEFAULT: Final = 5
 _MAX_RADIO_CHOICES: Final = 12
 """Fields with more choices remain drop-down menus."""
+_TITLE_SENTENCE: Final = re.compile(r"([^<{.]{1,50}?(?:[?؟\N{FULLWIDTH QUESTION MARK}。]|\.(?= )))\s*(.*)", re.DOTALL)
+"""Matches a short question, or a short statement that others follow. Neither has arguments or tags."""
 _SESSION_LINK: Final = re.compile(
     r'<a(?: class="([a-z ]+)")? href="(/(?!in["/?]|convenor|help)[^"]+)"(?! data-close)[^>]*>(.*?)</a>'
 )
@@ -138,7 +141,10 @@ class ResponseRenderer(Generic[T]):
         hidden = render_hidden_inputs(once=form_token, next=next_path, fixed=" ".join(sorted(fixed)), **hidden_values)
         resolve_command = CommandLabelResolver(self.engine, form.path).resolve
         renderer = HtmlRenderer(locale=form.locale, hidden_inputs=hidden, resolve_command=resolve_command)
-        return render_html_form(form, renderer, level=int(has_title), inputs=inputs, cancel_path=cancel_path)
+        confirm = command.confirm
+        is_confirmation = confirm.question or (confirm.ends_entity and form.submit_label == command.title)
+        cancel_link = (cancel_path, confirm.cancel_label) if cancel_path and is_confirmation else None
+        return render_html_form(form, renderer, level=int(has_title), inputs=inputs, cancel_link=cancel_link)
 
     def _list_fixed_names(self, form: Form, arguments: Mapping[str, str] | None, inputs: SubmittedInputs) -> set[str]:
         # What a button or a link has chosen does not become a field when the form is shown again.
@@ -225,7 +231,9 @@ class ResponseRenderer(Generic[T]):
         if rendered is None:
             form = response if isinstance(response, Form) else refused_form
             is_page = form is not None and form.preview is not None  # A dialog is too narrow for a preview.
-            context = self._make_sheet_context(response, request, renderer)
+            context = self._make_sheet_context(form or response, request, renderer)
+            if refused_form and isinstance(response, Reply):
+                context["body"] = renderer.render_blocks(response.blocks)
             context |= {"banner": banner, "footer": footer, "has_changed": has_changed, "form": EMPTY_HTML}
             if form is not None:
                 context["form"] = self.render_form(
@@ -269,9 +277,11 @@ class ResponseRenderer(Generic[T]):
         )
 
     def _make_sheet_context(self, response: Response, request: Request, renderer: HtmlRenderer) -> dict[str, object]:
-        """Return a sheet's title, the sentence below it and its blocks. The title names the command."""
+        """Return a sheet's title, the sentence below it and its blocks."""
         if isinstance(response, Form):
             command = self.engine.signatures[response.path].command
+            if command.confirm.when and (parts := _split_title(response.subtitle, renderer)):
+                return {"title": parts[0], "lead": parts[1], "body": EMPTY_HTML}
             if command.title is None:
                 return {"title": response.subtitle or response.title, "lead": None, "body": EMPTY_HTML}
             return {"title": response.title, "lead": response.subtitle, "body": EMPTY_HTML}
@@ -279,6 +289,8 @@ class ResponseRenderer(Generic[T]):
         blocks = response.blocks
         if blocks and isinstance(blocks[0], Heading):
             return {"title": blocks[0].text, "lead": None, "body": renderer.render_blocks(blocks[1:])}
+        if blocks and isinstance(blocks[0], Paragraph) and (parts := _split_title(blocks[0].text, renderer)):
+            return {"title": parts[0], "lead": parts[1], "body": renderer.render_blocks(blocks[1:])}
         title = (signature.command.title or signature.command.description) if signature else Text("Convenor")
         return {"title": title, "lead": None, "body": renderer.render_blocks(blocks)}
 
@@ -286,7 +298,11 @@ class ResponseRenderer(Generic[T]):
         """Load what a sheet shows of the entity that a request acts on, and the target of its link back."""
         subject = await load_subject(self.engine, request)
         destination = get_subject_destination(subject)
-        context = {"subject": subject, "back_path": next_path or destination.path}
+        context = {
+            "subject": subject,
+            "back_path": next_path or destination.path,
+            "is_above_subject": bool(destination.arguments) and next_path == destination.path,
+        }
         queries = destination.page.queries
         arguments = destination.arguments
         if row_query := destination.page.row_query:
@@ -299,6 +315,14 @@ class ResponseRenderer(Generic[T]):
                 _, models = await run_queries(self.engine, page_request, [*queries.values()])
                 return {**context, "models": {name: models[path] for name, path in queries.items()}}
         return {**context, "models": {}}
+
+
+def _split_title(text: LazyText | None, renderer: HtmlRenderer) -> tuple[str, Html] | None:
+    """Split a confirmation or a refusal into its opening sentence and the rest, if that is short enough for a title."""
+    if text is None or not _TITLE_SENTENCE.match(get_source_text(text)):
+        return None
+    match = _TITLE_SENTENCE.match(renderer.render_text(text))
+    return (unescape(match[1]).rstrip(".。"), Html(match[2])) if match else None
 
 
 def _add_identity_fields(form: Form, signature: CommandSignature) -> Form:

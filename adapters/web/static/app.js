@@ -194,7 +194,7 @@ function showPage(page, response) {
 function focus(element) {
   if (element?.tabIndex < 0) element.setAttribute("tabindex", "-1");
   element?.focus();
-  if (element?.ariaInvalid) element.scrollIntoView({ block: "center" }); // Its error is above it.
+  if (element?.ariaInvalid) element.scrollIntoView({ block: "center" }); // Its error is below it.
 }
 
 listen("submit", (event) => {

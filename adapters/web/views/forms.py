@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -24,16 +25,19 @@ from bot.contracts.interactions import (
     fields_to_arguments,
     list_param_names_of_field,
 )
-from bot.dates.timezones import get_timezone, local_to_utc
+from bot.dates.timezones import get_timezone
 from bot.errors import FieldError
 from bot.framework.payloads import decode_payload, decode_selection
+from bot.framework.signature import PREFILLED_ARGUMENT
 from bot.frozen import frozen
-from bot.i18n import Code, LazyText, RelativeTime, Text, TimezoneCity, verbatim_text
-from bot.i18n.catalog import format_full_date
-from bot.rendering.phrases import join_lines
+from bot.i18n import Code, LazyText, Text
+from bot.i18n.catalog import format_weekday
+from bot.rendering.phrases import format_timezone_label, join_commas, join_lines
 
 _MIN_RECOVERED_LENGTH = 12
 """Shorter values are not worth showing again after a failed submission."""
+_IDENTIFIER = re.compile(r"[^ ]?[\w:.+-]+", re.ASCII)
+"""A key, a hash or a date. The page supplied it, so it is not the user's text."""
 NO_INPUTS = SubmittedInputs()
 _CHANGING_FIELD_TYPES = frozenset(
     (FieldType.DATETIME, FieldType.DAY, FieldType.LIST, FieldType.PEOPLE, FieldType.SCHEDULE)
@@ -73,7 +77,8 @@ class FormView:
     renderer: HtmlRenderer
     inputs: SubmittedInputs = NO_INPUTS
     """What the browser has just submitted, if the form is shown again."""
-    cancel_path: str = ""
+    cancel_link: tuple[str, LazyText] | None = None
+    """The URL and the label of the second button, which only a confirmation has."""
 
     @property
     def follows_values(self) -> bool:
@@ -102,15 +107,10 @@ class FormView:
         return field.initial_datetime.astimezone(get_timezone(self.form.locale.timezone)).replace(tzinfo=None)
 
     def describe_time(self, local: datetime | None, *, has_time: bool) -> LazyText | str:
-        """Repeat a date in words, because a browser's own format is ambiguous and names no time zone."""
+        """Name a date's weekday and a time's zone, which the browser's own control leaves out."""
         locale = self.form.locale
-        if not has_time:
-            return format_full_date(local, locale.language) if local else ""
-        if local is None and locale.timezone == "UTC":
-            return Text("Times are in UTC")
-        if local is None:
-            return Text("All times are local to {city}.", city=TimezoneCity(locale.timezone))
-        return Text("{date}", date=RelativeTime(local_to_utc(local, locale.timezone)))
+        weekday = format_weekday(local, locale.language) if local else ""
+        return join_commas(filter(None, (weekday, format_timezone_label(locale.timezone)))) if has_time else weekday
 
     def list_rows(self, field: FormField) -> list[str]:
         """List the rows of a list field."""
@@ -132,11 +132,11 @@ def render_html_form(
     action: str = "/do",
     *,
     inputs: SubmittedInputs = NO_INPUTS,
-    cancel_path: str = "",
+    cancel_link: tuple[str, LazyText] | None = None,
 ) -> Html:
     """Render a form with its values, its errors and its preview. `level` is that of the heading, or 0 for none."""
     form = form.map_fields(lambda field: _adapt_field(field, inputs))
-    view = FormView(form, renderer, inputs, cancel_path)
+    view = FormView(form, renderer, inputs, cancel_link)
     with use_locale(renderer.locale, renderer.markup):
         return Html(
             get_macro(TEMPLATES, "macros/forms.html", "command_form")(view, renderer.hidden_inputs, level, action)
@@ -151,9 +151,15 @@ def convert_arguments_to_form_fields(arguments: Mapping[str, str]) -> tuple[tupl
 def render_submitted_text_for_copying(submitted: Iterable[tuple[str, str]], locale: UserLocale) -> Html:
     """Render the longer values of a form that cannot be shown again, so that the user can copy them."""
     texts = (
-        value.strip() for name, value in submitted if name.startswith(FIELD_PREFIX) and name != f"{FIELD_PREFIX}read"
+        value.strip()
+        for name, value in submitted
+        if name.startswith(FIELD_PREFIX) and name != FIELD_PREFIX + PREFILLED_ARGUMENT
     )
-    quotes = [Quote(verbatim_text(text), is_copyable=True) for text in texts if len(text) >= _MIN_RECOVERED_LENGTH]
+    quotes = [
+        Quote(text, is_copyable=True)
+        for text in texts
+        if len(text) >= _MIN_RECOVERED_LENGTH and not _IDENTIFIER.fullmatch(text)
+    ]
     return HtmlRenderer(locale=locale).render_blocks((Heading(Text("Your text")), *quotes)) if quotes else EMPTY_HTML
 
 

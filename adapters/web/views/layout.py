@@ -12,6 +12,7 @@ from urllib.parse import urlencode
 
 from fastapi.responses import HTMLResponse
 
+from adapters.common.html.markup import PageMarkup
 from adapters.common.html.renderer import Html
 from adapters.common.templating import create_environment, use_locale
 from adapters.web.pages import has_group_page, list_plugin_packages
@@ -20,7 +21,7 @@ from bot.contracts.arguments import split_list
 from bot.contracts.interactions import UserLocale
 from bot.domain.schemas import Viewer
 from bot.frozen import frozen
-from bot.i18n import LazyText, TimezoneCity
+from bot.i18n import LazyText
 from bot.i18n.catalog import (
     format_month_day,
     format_short_month_day,
@@ -28,7 +29,12 @@ from bot.i18n.catalog import (
     get_native_language_name,
     list_languages,
 )
-from bot.rendering.phrases import format_inbox_title, format_open_item_counts, format_participation_policy
+from bot.rendering.phrases import (
+    format_inbox_title,
+    format_open_item_counts,
+    format_participation_policy,
+    format_timezone_label,
+)
 
 STATIC_DIR = Path(__file__).parents[1] / "static"
 ICON_SVG = (STATIC_DIR / "icon.svg").read_bytes()
@@ -49,7 +55,7 @@ _GLOBALS: Final[dict[str, Any]] = {
     "format_inbox_title": format_inbox_title,
     "format_open_item_counts": format_open_item_counts,
     "has_group_page": has_group_page,
-    "timezone_city": TimezoneCity,
+    "format_timezone_label": format_timezone_label,
     "list_languages": list_languages,
     "format_month_day": format_month_day,
     "format_short_month_day": format_short_month_day,
@@ -115,7 +121,7 @@ class PageLayout:
         headers: Mapping[str, str] | None = None,
     ) -> HTMLResponse:
         """Render a template as a response that is not cached, unless `headers` say otherwise."""
-        with use_locale(page.locale):
+        with use_locale(page.locale, PageMarkup()):
             html = TEMPLATES.get_template(template).render(context or {}, page=page, layout=self)
         return HTMLResponse(html, status, {"Cache-Control": "no-store", **(headers or {})})
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from bot.blocks import Button, Paragraph, StatusLine, Tone
+from bot.blocks import Button, Heading, Paragraph, StatusLine, Tone
 from bot.contracts.interactions import Reply, UserLocale
 from bot.framework.drafts import find_undo_button
 from bot.frozen import frozen
@@ -37,9 +37,9 @@ class Toast:
 
 def make_toast(reply: Reply, audit_description: Text | None, row_id: str) -> Toast:
     """Make a toast of a reply's first sentence, or else of the description of its audit entry, whichever is short."""
-    blocks = [block for block in reply.blocks if isinstance(block, Paragraph | StatusLine)]
-    texts = [block.full_text if isinstance(block, StatusLine) else block.text for block in blocks]
-    candidates = map(_find_short_opening, (*texts[:1], audit_description))
+    blocks = [block for block in reply.blocks if isinstance(block, Heading | Paragraph | StatusLine)]
+    openings = [block.label or block.text if isinstance(block, StatusLine) else block.text for block in blocks[:1]]
+    candidates = map(_find_short_opening, (*openings, audit_description))
     warnings = [block.full_text for block in blocks if isinstance(block, StatusLine) and block.tone is Tone.WARNING]
     essential = [line for block in blocks for line in split_lines(block.text) if is_essential(line)]
     return Toast(

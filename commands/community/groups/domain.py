@@ -189,6 +189,8 @@ class GroupChannel:
         if self.channel_ref.is_mailing_list:
             return verbatim_text(self.channel_ref.channel)
         name = verbatim_text(f"#{self.name}") if self.name else Text("{channel}", channel=self.channel_ref)
+        if self.channel_ref.platform == "console":  # The demo's chat is no product that a reader would know.
+            return name
         return Text("{channel} ({platform})", channel=name, platform=self.channel_ref.platform.capitalize())
 
 

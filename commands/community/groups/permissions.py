@@ -7,7 +7,7 @@ from bot.domain.members import GroupProfile, GroupStatus, Role
 from bot.domain.notifications import DAY
 from bot.errors import CommandError, permission_denied_error
 from bot.framework.calls import button_for
-from bot.i18n import Code, Text, join_and
+from bot.i18n import Code, Text
 from commands.common.context import Context
 from commands.common.offices import office_guards, office_holders, procedures
 from commands.community.groups import commands, domain
@@ -17,8 +17,6 @@ from storage.members import memberships, people, sync_state
 from storage.polls import polls
 from storage.polls.states import PollStatus
 
-MAX_UNFINISHED_POLLS_LISTED = 5
-"""Open polls, and scheduled polls, that the error about unfinished polls names."""
 MAX_GROUPS_CREATED_PER_DAY = 3
 """Groups that one person can create in 24 hours."""
 MAX_UNJOINED_GROUPS_PER_CREATOR = 3
@@ -123,18 +121,9 @@ def require_can_close_group(ctx: Context) -> None:
             elected coordinator and the caller is not one.
     """
     group = ctx.group
-    unfinished = [
-        poll
-        for status in (PollStatus.OPEN, PollStatus.SCHEDULED)
-        for poll in polls.list_polls(ctx.tx, group.id, status, MAX_UNFINISHED_POLLS_LISTED)
-    ]
-    if unfinished:
-        names = join_and(*(Code(poll.short_id) for poll in unfinished))
+    if any(polls.list_polls(ctx.tx, group.id, status, 1) for status in (PollStatus.OPEN, PollStatus.SCHEDULED)):
         raise CommandError(
-            Text(
-                "These polls are still open or scheduled: {polls}. Close or cancel them before closing the group.",
-                polls=names,
-            ),
+            Text("This group cannot be closed yet. Close or cancel its open and scheduled polls first."),
             buttons=(button_for(Text("View polls"), ListPolls, group.id),),
         )
     office_guards.require_no_pending_vote(ctx)

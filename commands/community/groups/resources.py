@@ -17,6 +17,7 @@ from commands.common.context import Context
 from commands.community.groups import commands, domain, schemas, selectors
 from commands.community.groups.views import configuration
 from storage.groups import groups
+from storage.integrations.recipients import list_recipients
 from storage.members.references import get_stakeholder_group_refs
 from storage.polls import voter_rolls
 from storage.services import activity
@@ -29,7 +30,11 @@ _COMMANDS_WITH_OWN_PAGE = frozenset(
         "group channel",
         "group modules",
         "charter show",
+        "digest show",
+        "election open",
         "member list",
+        "policy set",
+        "policy show",
         "rotation show",
         "token list",
         "webhook list",
@@ -183,6 +188,7 @@ def _get_coordinator_settings(ctx: Context) -> schemas.CoordinatorSettings:
         join_policy=ctx.group.join_policy,
         seat_limits=ctx.localize(seat_limits) if seat_limits else None,
         channels=channels,
+        recipient_count=len(list_recipients(ctx.tx, ctx.group.id)),
     )
 
 

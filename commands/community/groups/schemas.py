@@ -102,6 +102,8 @@ class CoordinatorSettings(Schema):
     join_policy: JoinPolicy
     seat_limits: str | None
     channels: list[Channel]
+    recipient_count: int
+    """The mailing lists and webhooks that receive the group's data."""
 
 
 class GroupModule(Schema):

@@ -7,18 +7,32 @@ from typing import Final
 
 from bot.domain import audit_export
 from bot.domain.audit_chain import ValidChain
+from bot.domain.polls.methods import VotingMethod
 from bot.domain.schemas import PAGE_SIZE, CursorPage
+from bot.errors import CommandError
+from bot.framework.feature import EntityLookup
 from bot.framework.resources import Query
+from bot.framework.visibility import is_entity_visible
+from bot.i18n import Text
 from commands.common.context import Context
 from commands.governance.audit import schemas, selectors, views
 from commands.governance.audit.commands import ShowAuditLog, VerifyAuditLog
 from commands.governance.audit.schemas import AuditEntry, HashStatus
 from commands.governance.audit.selectors import MAX_UNCACHED_ENTRIES_FOR_PAGES
 from storage import audit
+from storage.audit_kinds import PollAudit
+from storage.polls.polls import Poll
+from storage.session import UnitOfWork
 
 MAX_PUBLIC_ENTRIES: Final = 10
 MAX_SCANNED_ENTRIES: Final = 200
 """The number of entries that are searched for those that the public may see."""
+_LETTER_LABELS: Final[dict[str, Text]] = {
+    PollAudit.OPENED: Text("Letter opened"),
+    PollAudit.CLOSED: Text("Letter closed"),
+    PollAudit.CANCELLED: Text("Letter cancelled"),
+}
+"""A sign-on letter is logged as a poll."""
 
 
 def list_entries(ctx: Context, command: ShowAuditLog, filters: schemas.AuditFilters) -> CursorPage[AuditEntry]:
@@ -77,13 +91,27 @@ def _list_page_prefixes(ctx: Context) -> tuple[str, ...]:
     return tuple(path for path in paths if path.endswith("-"))
 
 
+def _find_visible_entity(ctx: Context, lookup: EntityLookup[UnitOfWork], short_id: str) -> object | None:
+    try:
+        entity: object = lookup.get(ctx, short_id, is_key=False)
+    except CommandError:
+        return None
+    return entity if is_entity_visible(ctx, lookup.kind, entity) else None
+
+
 def _to_schemas(ctx: Context, rows: Sequence[audit.AuditEntry]) -> list[AuditEntry]:
     names = audit.get_participant_names(ctx.tx, ctx.group.id)
     prefixes = _list_page_prefixes(ctx)
+    lookups = {lookup.short_id_prefix: lookup for lookup in ctx.registry.entities.values()}
+    short_ids = {row.subject for row in rows if row.subject.startswith(prefixes) and row.subject[0] in lookups}
+    entities = {short_id: _find_visible_entity(ctx, lookups[short_id[0]], short_id) for short_id in short_ids}
 
     def convert(row: audit.AuditEntry) -> AuditEntry:
         actor, action = selectors.describe_entry(ctx, row, names)
         subject = views.format_subject(row.subject, names)
+        entity = entities.get(row.subject)
+        if isinstance(entity, Poll) and entity.method == VotingMethod.SIGNATURES:
+            action = _LETTER_LABELS.get(row.kind, action)
         return AuditEntry(
             id=row.seq,
             created_at=row.created_at,
@@ -92,6 +120,8 @@ def _to_schemas(ctx: Context, rows: Sequence[audit.AuditEntry]) -> list[AuditEnt
             actor_label=ctx.localize(actor),
             subject_id=row.subject if row.subject.startswith(prefixes) else None,
             subject_label=ctx.localize(subject) if subject else None,
+            subject_title=ctx.localize_optional(lookups[row.subject[0]].get_title(ctx, entity)) if entity else None,
+            is_anonymous=row.kind in ctx.registry.audit.anonymous_kinds,
         )
 
     return [convert(row) for row in rows]

@@ -23,6 +23,10 @@ class AuditEntry(Schema):
     subject_id: str | None
     """The id of the entity that it concerns, if that has a page."""
     subject_label: str | None
+    subject_title: str | None
+    """The title of that entity, if the viewer may see it."""
+    is_anonymous: bool
+    """Whether the log withholds who acted."""
 
 
 class AuditFilters(Filters):

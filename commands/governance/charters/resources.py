@@ -19,6 +19,7 @@ from commands.governance.charters.domain import ORGANIZATION_NEUTRAL_PRESET_NAME
 from commands.governance.charters.schemas import PresetCategory
 from commands.governance.charters.views import labels, overview
 from commands.polls.selectors import group_rules
+from commands.polls.selectors.group_rules import summarize_quorum
 from storage.charters import charters
 
 _CATEGORIES_BY_PREFIX = {
@@ -54,6 +55,7 @@ def get_rules(ctx: Context, command: commands.ShowCharter, filters: schemas.Rule
         version=version,
         is_in_force=is_in_force,
         source_document=None if charter.preset in ORGANIZATION_NEUTRAL_PRESET_NAMES else charter.source_document,
+        quorum_summary=ctx.localize(summarize_quorum(ctx.tx, ctx.group.id, charter.default_poll_policy, ctx.now)),
         quorum_label=ctx.localize(selectors.describe_quorum(ctx, charter)),
         visibility_label=ctx.localize(overview.describe_visibility(charter)),
         settings=_list_settings(ctx, charter, charter.default_poll_policy),

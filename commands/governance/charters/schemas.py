@@ -65,6 +65,8 @@ class Rules(Preset):
     """Null for a preset."""
     is_in_force: bool
     source_document: str | None
+    quorum_summary: str
+    """Only the figures, such as "4 of 16"."""
     quorum_label: str
     """The quorum for the group's current size."""
     visibility_label: str

@@ -60,6 +60,7 @@ feature = Feature[UnitOfWork](
             entities.get_decision,
             entities.suggest_decisions,
             short_id_prefix="D",
+            get_title=lambda ctx, decision: decision.poll.question,
             related_details={"poll": outcomes.render_decision_details_for_poll},
             get_start_time=lambda decision: decision.poll.began_at,
         ),

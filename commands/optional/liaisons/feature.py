@@ -49,6 +49,7 @@ feature = Feature[UnitOfWork](
             selectors.get_request,
             selectors.suggest_requests,
             short_id_prefix="Q",
+            get_title=lambda ctx, side: selectors.make_liaison_view_for_caller(ctx, side).request_text,
             which_entity_question=Text("Which liaison request do you mean?"),
             get_start_time=selectors.get_time_for_public_visibility_check,
         ),

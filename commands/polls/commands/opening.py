@@ -50,7 +50,7 @@ _SHARE_HINT = Text(
 )
 _THRESHOLD_HINT = Text(
     "Enter the threshold for passing, such as {examples}.",
-    examples=join_or(Code("2/3"), Code("60%"), Code(">1/2"), Code(">=2/3 of roll")),
+    examples=join_or(Code("2/3"), Code("60%"), Code("unanimity")),
 )
 
 

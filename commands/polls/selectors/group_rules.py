@@ -10,6 +10,7 @@ from bot.domain.charter_values import (
     DEFAULT_APPEAL_STAGE,
     DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT,
     QuorumRule,
+    format_duration,
 )
 from bot.domain.charters import PollPolicy, PollRuleValues
 from bot.domain.polls.methods import SecrecyPolicy, VotingMethod
@@ -126,6 +127,28 @@ def explain_rules(policy: PollPolicy) -> LazyText:
 def describe_group_quorum(tx: UnitOfWork, group_id: int, policy: PollPolicy, now: datetime) -> LazyText:
     """Describe a policy's quorum, with the figures for a poll that the group opens now."""
     return describe_quorum_for_size(policy, *_count_voters(tx, group_id, policy, now))
+
+
+def summarize_quorum(tx: UnitOfWork, group_id: int, policy: PollPolicy, now: datetime) -> LazyText:
+    """State how many votes a poll usually needs if the group opens it now, and how many a short one needs."""
+    roll, quorum_base = _count_voters(tx, group_id, policy, now)
+    rules = _make_default_rules(policy, quorum_base)
+    turnout = _find_turnout_rule(policy)
+    quorum = count_quorum(rules, roll, rules.decision_quorum)
+    reduced = count_quorum(rules, roll, rules.lowest_decision_quorum)
+    if turnout and turnout.time_until_reduced_quorum and reduced < quorum:
+        return Text(
+            "{count} of {total}; {quorum} for polls under {time}, not counting weekends",
+            count=reduced,
+            total=roll.eligible_count,
+            quorum=quorum,
+            time=format_duration(turnout.time_until_reduced_quorum),
+        )
+    return (
+        Text("{count} of {total}", count=quorum, total=roll.eligible_count)
+        if quorum
+        else describe_quorum_for_size(policy, roll, quorum_base)
+    )
 
 
 def describe_quorum_for_size(policy: PollPolicy, roll: RollSize, quorum_base: int) -> LazyText:

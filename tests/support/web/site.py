@@ -139,6 +139,12 @@ class WebPage:
         return " ".join(unescape(re.sub(r"<[^>]+>", " ", body)).split())
 
     @property
+    def toast(self) -> str:
+        """The text of the page's toast, or "" if it has none."""
+        match = re.search(r'id="toast".*?<b class="grow">(.*?)</b>', self.text)
+        return unescape(match[1]) if match else ""
+
+    @property
     def html_without_icons(self) -> str:
         """The page's HTML, in which each link and button contains only its label."""
         html = re.sub(
