@@ -14,7 +14,6 @@ from adapters.common.templating import ENVIRONMENT, get_macro, render_text, use_
 from bot.blocks import (
     Block,
     Button,
-    FieldList,
     Heading,
     Paragraph,
     Quote,
@@ -89,17 +88,9 @@ class HtmlRenderer:
         return self._call_macro("block_list", list(blocks), level)
 
     def render_page(self, blocks: Sequence[Block]) -> Html:
-        """Render blocks as the main content of a page, with the first as its title and a field list beside it."""
-        rest = list(blocks)
-        title = None
-        lead = None
-        if rest and isinstance(first := rest[0], Heading | Paragraph | StatusLine):
-            title = first.full_text if isinstance(first, StatusLine) else first.text
-            del rest[0]
-        if rest and isinstance(rest[0], StatusLine | Paragraph):
-            lead = rest.pop(0)
-        summary = _pop_sidebar_blocks(rest)
-        return self._call_macro("page", title=title, lead=lead, blocks=rest, summary=summary)
+        """Render blocks as the main content of a page, with the first as its title."""
+        has_title = bool(blocks) and isinstance(blocks[0], Heading | Paragraph | StatusLine)
+        return self._call_macro("page", get_title_from_blocks(blocks) if has_title else None, blocks[has_title:])
 
     def _call_macro(self, name: str, *args: object, **kwargs: object) -> Html:
         with use_locale(self.locale, self.markup):
@@ -134,17 +125,6 @@ class HtmlRenderer:
             return []
         decoded = ((option.label, *decode_payload(option.value)) for option in select.options)
         return [Button(label, path, tuple(values.items())) for label, path, values in decoded]
-
-
-def _pop_sidebar_blocks(blocks: list[Block]) -> list[Block]:
-    """Remove the first field list and its heading from `blocks`, and return them."""
-    index = next((index for index, block in enumerate(blocks) if isinstance(block, FieldList)), None)
-    if index is None:
-        return []
-    start = index - 1 if index and isinstance(blocks[index - 1], Heading) else index
-    sidebar = blocks[start : index + 1]
-    blocks[start : index + 1] = []
-    return sidebar
 
 
 def get_title_from_blocks(blocks: Iterable[Block]) -> LazyText:

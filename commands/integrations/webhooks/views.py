@@ -40,7 +40,9 @@ def format_added_notice(webhook: Webhook) -> Text:
 def render_delivery_queued_reply(webhook: Webhook) -> Reply:
     """Render the reply that a delivery is queued, with a button to check whether it arrived."""
     list_button = button_for(Text("Check delivery"), ListWebhooks, webhook.group_id)
-    return Reply.from_text(Text("The message is being sent to {channel}.", channel=Code(webhook.host)), list_button)
+    return Reply.from_text(
+        Text("Message queued. It is being sent to {channel}.", channel=Code(webhook.host)), list_button
+    )
 
 
 def make_recipient_list_button(webhook: Webhook) -> Button:

@@ -33,7 +33,6 @@ def list_ids(page: WebPage) -> list[str]:
 async def test_list_shows_overdue_items_first(amina: WebClient) -> None:
     page = await amina.get("/harmattan/actions")
     assert list_ids(page) == ["A-2", "A-1", "A-3"]
-    assert "Open: 3 · Overdue: 1" in page.visible_text
     assert "3 days overdue" in page.visible_text
     assert "<b>budget" not in page.text
 
@@ -80,6 +79,21 @@ async def test_flash_message_is_shown_only_to_its_session(site: Site, amina: Web
     page = await amina.click("Mark as done", await amina.get("/harmattan/A-2"))
     assert "Undo" in page.visible_text
     assert "Undo" not in (await site.make_client().get(page.url)).visible_text
+
+
+async def test_reloading_does_not_repeat_a_toast(amina: WebClient) -> None:
+    page = await amina.click("Mark as done", await amina.get("/harmattan/A-2"))
+    assert page.toast
+    assert not (await amina.get(page.url)).toast
+
+
+async def test_warning_is_shown_once_above_the_page(site: Site, amina: WebClient) -> None:
+    await site.world.get_actor("ana").send('/member import "Zawadi Mushi, civil society"')
+    form = await amina.get("/harmattan/ask/action.add")
+    page = await amina.click("Add action item", form, **{"f-text": "Print the handouts", "f-who": "Zawadi Mushi"})
+    assert re.search(r'id="warnings".*Zawadi Mushi', page.text)
+    assert "Zawadi" not in page.toast
+    assert 'id="warnings"' not in (await amina.get(page.url)).text
 
 
 async def test_next_field_cannot_redirect_to_another_site(amina: WebClient) -> None:
