@@ -9,6 +9,7 @@ import pytest
 from sqlmodel import col, select
 
 from bot.delivery_failures import DeliveryFailure
+from bot.domain.delivery_log import DeliveryState
 from bot.domain.notifications import MemberState
 from bot.errors import GatewayError
 from bot.ids import PersonId
@@ -18,6 +19,7 @@ from storage.groups.tables import Account, Membership
 from storage.polls.voter_rolls import RollEntry
 from storage.session import UnitOfWork
 from tests.support.chat.flaky_gateway import make_outage_error
+from tests.support.database.statements import record_statements
 from tests.support.harness import START
 from tests.support.scenarios.chat_and_email import ChatAndEmailWorld, ReceivedMessage, open_chat_and_email_world
 from tests.support.scenarios.groups import create_group
@@ -41,12 +43,12 @@ def list_posts(tea: ChatAndEmailWorld) -> list[ReceivedMessage]:
 
 
 def list_lines(tea: ChatAndEmailWorld, text: str) -> list[str]:
-    """List when a line with this text was posted, and whom it mentioned."""
+    """List when an item with this text was posted, and the names that followed it."""
     return [
-        f"{post.received_at:%a %H:%M} {line.partition(':')[0]}"
+        f"{post.received_at:%a %H:%M} {section[1]}"
         for post in list_posts(tea)
-        for line in post.text.splitlines()
-        if text in line
+        for section in re.finditer(r"[^@]+(@.*)", post.text)
+        if text in section[0]
     ]
 
 
@@ -114,7 +116,7 @@ async def test_reminders_keep_their_text_private_and_cannot_pester(tea: ChatAndE
         await tea.world.advance(minutes=10)
     await tea.world.advance(days=1)
     times = ("Tue 09:03", "Tue 09:13", "Tue 09:23", "Wed 09:00")
-    assert list_lines(tea, "You have a reminder from ana.") == [f"{time} @ben" for time in times]
+    assert list_lines(tea, "Reminder from ana") == [f"{time} @ben" for time in times]
     assert tea.list_messages("#main", "Doctor") == []
     assert "Doctor 4" in (await tea.send("ben", "/inbox")).text
 
@@ -203,7 +205,8 @@ async def test_mention_after_a_refusal_does_not_show_who_has_voted(
         await tea.send(name, line)
     tea.chat.queue_failures(REFUSAL, channel="@dev")
     await tea.world.advance(days=5)
-    assert "@dev: You have a new item in your inbox." in tea.list_messages("#main", "@dev:")[0].text
+    assert list_lines(tea, "@dev")[0] in list_lines(tea, "You have a new item in your inbox")
+    assert "Adopt?" not in tea.list_messages("#main", "@dev")[0].text
 
 
 async def test_email_to_a_wrong_address_has_notified_nobody(tea: ChatAndEmailWorld) -> None:
@@ -236,7 +239,7 @@ async def test_item_without_a_group_is_mentioned_but_not_named(tea: ChatAndEmail
     await tea.send("ben", "/join government", "#coffee")
     await tea.send("zoe", '/member remove @ben "Rude"', "#coffee")
     await tea.world.advance(days=2)
-    assert list_lines(tea, "You have a new item in your inbox.") == ["Wed 09:00 @ben"]
+    assert list_lines(tea, "You have a new item in your inbox") == ["Wed 09:00 @ben"]
     assert tea.list_messages("#main", "Coffee") == []
 
 
@@ -247,3 +250,151 @@ async def test_bounced_invitation_can_be_corrected_during_a_secret_ballot(tea: C
     await tea.world.advance(days=1, hours=1)
     await tea.send("ana", "/member reinvite fay address:fay@example.net")
     assert "fay" in await read_notified(tea)
+
+
+@pytest.mark.parametrize("options", ["votes:secret", ""])
+async def test_amendment_mentions_voters_and_others_alike_without_its_detail(
+    tea: ChatAndEmailWorld, options: str
+) -> None:
+    await tea.send("ana", f'{POLL} text:"Publish in February." {options}')
+    await tea.world.advance(days=1, hours=1)
+    for name in ("ben", "dev"):
+        await tea.send(name, "/vote P-1 yes")
+    await tea.send("ana", '/poll edit P-1 text:"Publish in March." reason:"Translators" confirmed:yes')
+    await tea.world.advance(hours=1)
+    assert list_lines(tea, "Adopt?") == ["Wed 09:00 @ben and @cleo", "Wed 10:02 @ben and @cleo"]
+    assert not re.search("February|March|Translators|Keep my vote", repr(list_posts(tea)))
+    voter, other = (tea.list_messages(name)[-1] for name in ("dev", "eli"))
+    assert "March" in voter.text
+    if options:
+        assert (voter.received_at, voter.subject, voter.text) == (other.received_at, other.subject, other.text)
+
+    await tea.send("ana", "/poll remind P-1")
+    await tea.world.advance(days=1)
+    assert list_lines(tea, "Adopt?")[2:] == ["Thu 09:00 @ben and @cleo"]
+
+
+async def test_only_private_routes_show_lateness_and_notes(tea: ChatAndEmailWorld) -> None:
+    await tea.send("cleo", '/action add "Book the room" who:"@ben, @dev" due:today')
+    await tea.send("dev", '/action note A-1 "In hospital"')
+    await tea.world.advance(days=1, hours=1)
+    assert {"Wed 09:00 @ben", "Wed 09:00 @cleo"} <= set(list_lines(tea, "Book the room"))
+    assert not re.search("(?i)overdue|hospital", repr(list_posts(tea)))
+    assert tea.list_messages("dev")[-1].subject == "Overdue: Book the room"
+    assert "In hospital" in (await tea.send("cleo", "/inbox")).text
+
+
+@pytest.mark.parametrize("proposer", ["ana", "ben", "fay"])
+async def test_no_route_names_an_anonymous_objector(tea: ChatAndEmailWorld, proposer: str) -> None:
+    await tea.publish_page("ana", "tea")
+    await tea.invite("ana", "fay")
+    await tea.send(proposer, f"{POLL} method:consent")
+    tea.received.clear()
+    await tea.send("dev", '/objection raise P-1 "Too costly" attribution:member')
+    await tea.world.advance(hours=1)
+    messages = list_posts(tea) if proposer == "ben" else tea.list_messages(proposer)
+    assert messages
+    assert "dev" not in repr(messages) + (await tea.send(proposer, "/inbox")).text
+    assert "Too costly" not in repr(list_posts(tea))
+
+
+async def test_meeting_mentions_the_group_only_when_it_moves(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll draft "Adopt?"')
+    await tea.send("ana", '/meet "4 december 15:00"')
+    await tea.world.advance(days=2, hours=1)
+    assert tea.list_times("dev", "Adopt?") == ["Wed 2 09:00"]
+    assert list_posts(tea) == []
+    await tea.send("ana", '/meeting edit M-1 when:"9 december 15:00"')
+    await tea.world.advance(days=6)
+    assert list_lines(tea, "@") == list_lines(tea, "9 Dec") == ["Thu 10:02 @ben and @cleo"]
+
+
+@pytest.mark.parametrize(("day", "reminders"), [(4, []), (5, ["Fri 4 09:00"])])
+async def test_yesterdays_notification_serves_as_the_reminder(
+    tea: ChatAndEmailWorld, day: int, reminders: list[str]
+) -> None:
+    await tea.send("ana", f'/poll open "Adopt?" closes:"{day} december 12:00"')
+    await tea.world.advance(days=4)
+    assert tea.list_times("dev", "Adopt?") == ["Wed 2 09:00", *reminders]
+
+
+async def test_opening_a_poll_logs_it_as_held_without_running_the_voters_planners(tea: ChatAndEmailWorld) -> None:
+    with record_statements() as statements:
+        await tea.send("ana", POLL)
+    assert sum("notified_item.replacement_text" in statement for statement in statements) == 1, "only the proposer's"
+    for name in ("ben", "dev"):
+        (entry,) = await tea.read_log(name, "P-1")
+        assert (entry.state, entry.send_at) == (DeliveryState.HELD, START.replace(day=2))
+
+
+async def decide_poll(tea: ChatAndEmailWorld) -> None:
+    """Have a poll pass on Wednesday at 12:00 without Eli's vote, and forget the messages so far."""
+    await tea.send("ana", '/poll open "Publish?" closes:"2 december 12:00"')
+    for name in ("ana", "ben", "cleo", "dev"):
+        await tea.send(name, "/vote P-1 yes")
+    await tea.world.advance(days=1, hours=4)
+    tea.received.clear()
+
+
+@pytest.mark.postgres
+async def test_result_joins_the_next_message_or_goes_alone_after_a_week(tea: ChatAndEmailWorld) -> None:
+    await decide_poll(tea)
+    await tea.send("ana", '/action add "Book the room" who:"@ben, @dev"')
+    await tea.world.advance(days=16)
+    assert tea.list_times("dev", "Publish?") == ["Wed 2 13:02"]
+    assert tea.list_times("eli", "Publish?") == ["Thu 10 09:00"]
+    assert list_lines(tea, "Publish?") == []
+
+
+async def test_result_waits_for_the_end_of_an_absence(tea: ChatAndEmailWorld) -> None:
+    await decide_poll(tea)
+    await tea.send("eli", '/away until:"21 december"')
+    await tea.world.advance(days=22)
+    assert tea.list_times("eli", "Publish?") == ["Tue 22 09:00"]
+
+
+async def test_result_does_not_join_a_confidential_message(tea: ChatAndEmailWorld) -> None:
+    await decide_poll(tea)
+    await tea.send("ana", f"{POLL} method:consent")
+    await tea.send("eli", '/objection raise P-2 "Too costly" attribution:member')
+    await tea.send("ana", '/objection respond O-1 "There is a budget." unchanged')
+    await tea.world.advance(hours=1)
+    (message,) = tea.list_messages("eli", "There is a budget.")
+    assert "Publish?" not in message.text
+
+
+async def test_result_joins_an_invitees_email_but_causes_none(tea: ChatAndEmailWorld) -> None:
+    await tea.invite("ana", "fay", accepts=False)
+    await decide_poll(tea)
+    await tea.world.advance(days=12)
+    assert tea.list_messages("fay") == []
+    await tea.send("ana", '/poll open "Adopt?"')
+    await tea.world.advance(days=1)
+    assert tea.list_times("fay", "Publish?") == ["Tue 15 09:00"]
+
+
+async def test_drafts_cause_one_email_to_an_invitee_and_then_only_join_others(tea: ChatAndEmailWorld) -> None:
+    await tea.invite("ana", "fay", accepts=False)
+    first = await tea.send("ana", '/poll draft "First?" text:"See https://evil.example"')
+    await tea.world.advance(days=1, hours=1)
+    second = await tea.send("ana", '/poll draft "Second?"')
+    await tea.world.advance(days=1)
+    await tea.send("ana", POLL)
+    await tea.world.advance(days=1)
+    assert ["fay" in reply.text for reply in (first, second)] == [False, True]
+    assert tea.list_times("fay", "First?") == ["Wed 2 09:00"]
+    assert tea.list_times("fay", "Second?") == tea.list_times("fay", "Adopt?") == ["Fri 4 09:00"]
+    assert tea.list_messages("fay", "evil") == []
+
+
+async def test_results_by_email_need_no_statement_each(tea: ChatAndEmailWorld) -> None:
+    await tea.publish_page("ana", "tea")
+    await tea.invite("ana", "fay")
+    counts = []
+    for question in ("Milk?", "Tea?"):
+        await tea.send("ana", f'/poll open "{question}" closes:"in 1 hour"')
+        await tea.world.advance(hours=2)
+        with record_statements() as statements:
+            await tea.send("fay", "/settings")  # It compares the delivery log with the pending items.
+        counts.append(len(statements))
+    assert counts[1] <= counts[0]

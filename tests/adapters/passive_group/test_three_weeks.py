@@ -92,7 +92,7 @@ async def play_first_week(story: Story) -> None:
     mention = story.platform.mention
     await story.wait_until(7, 11)
     await story.act("Ana", "poll open", question=SPECTRUM, closes="2026-12-11 17:00")
-    story.expect_daily(list_others("Ana"), SPECTRUM, day=8)
+    expect_new_poll(story, "Ana", SPECTRUM, day=8)
     story.expect_daily(PASSIVE, SPECTRUM, day=10)
     await story.act("Ana", "action add", text="Draft the survey", who=mention("Ben"), due="2026-12-11")
     story.expect_at_once("Ben", "Draft the survey")
@@ -110,13 +110,14 @@ async def play_first_week(story: Story) -> None:
     await story.wait_until(11, 17)
     story.expect_at_once("Ana", SPECTRUM)
     expect_without_chat(story, ACTIVE[1:], SPECTRUM, day=14)
+    expect_result(story, SPECTRUM, by_day=15)
 
 
 async def play_second_week(story: Story) -> None:
     """An objection is raised and answered, and a task is assigned at night."""
     await story.wait_until(14, 11)
     await story.act("Ben", "poll open", question=BUDGET, method="consent", closes="2026-12-18 17:00")
-    story.expect_daily(list_others("Ben"), BUDGET, day=15)
+    expect_new_poll(story, "Ben", BUDGET, day=15)
     story.expect_daily(PASSIVE, BUDGET, day=17)
     await story.wait_until(15, 10)
     for name in ("Ana", "Ben", "Cleo"):
@@ -136,14 +137,14 @@ async def play_second_week(story: Story) -> None:
     await story.wait_until(18, 17)
     story.expect_at_once("Ben", BUDGET)
     expect_without_chat(story, ("Ana", "Cleo", "Dan"), BUDGET, day=21)
+    expect_result(story, BUDGET, by_day=22)
 
 
 async def play_third_week(story: Story, turn_holder: str) -> None:
     """The coordinator reminds the voters and one member. A task is declined."""
     await story.wait_until(21, 11)
     await story.act("Ana", "poll open", question=PLAN, closes="2026-12-25 17:00")
-    story.expect_daily(list_others("Ana"), PLAN, day=22)
-    story.expect_daily(PASSIVE, PLAN, day=24)
+    expect_new_poll(story, "Ana", PLAN, day=22)
     await story.act("Cleo", "action decline", action="A-3")
     story.expect_daily(["Ana"], "Find a room", day=22)
     await story.act("Cleo", "poll open", question=LUNCH, binding="no", closes="2026-12-30 17:00")
@@ -153,7 +154,7 @@ async def play_third_week(story: Story, turn_holder: str) -> None:
     for name in ACTIVE:
         await story.act(name, "poll vote", poll="P-3", choice="yes")
     reply = await story.act("Ana", "poll remind", poll="P-3")
-    story.expect_daily(PASSIVE, PLAN, day=23)
+    story.expect_daily(PASSIVE, PLAN, day=23)  # This also serves as the next day's reminder.
     if isinstance(story.platform, EmailPlatform):
         # An invitee gets at most four emails without a new poll. Eve's task and the turn have used them up.
         assert "Eve cannot be reached." in reply
@@ -163,10 +164,26 @@ async def play_third_week(story: Story, turn_holder: str) -> None:
     await story.act("Ana", "reminder add", text="Send your figures", to=hana, when="2026-12-23 14:00")
     await story.wait_until(23, 14)
     is_public = isinstance(story.platform, DiscordPlatform)
-    expect_request(story, "Hana", "reminder from Ana" if is_public else "Send your figures", invitee_day=24)
+    expect_request(story, "Hana", "Reminder from Ana" if is_public else "Send your figures", invitee_day=24)
     await story.wait_until(25, 17)
     story.expect_at_once("Ana", PLAN)
     expect_without_chat(story, ACTIVE[1:], PLAN, day=28)
+
+
+def expect_new_poll(story: Story, proposer: str, question: str, *, day: int) -> None:
+    """Expect a binding poll in the daily message. Those who have accepted an invitation by email hear at once."""
+    for name in list_others(proposer):
+        if isinstance(story.platform, EmailPlatform) and name in ACTIVE:
+            story.expect_at_once(name, question)
+        else:
+            story.expect_daily([name], question, day=day)
+
+
+def expect_result(story: Story, question: str, *, by_day: int) -> None:
+    """Expect a result in each passive member's next private message. On Discord they get none."""
+    if not isinstance(story.platform, DiscordPlatform):
+        now = story.platform.clock.now()
+        story.expected += (Expectation(name, question, now, december(by_day) + SENDING_TIME) for name in PASSIVE)
 
 
 def expect_request(story: Story, name: str, words: str, *, invitee_day: int) -> None:
