@@ -9,7 +9,7 @@ import pytest
 from sqlmodel import col, select
 
 from bot.delivery_failures import DeliveryFailure
-from bot.domain.delivery_log import DeliveryState
+from bot.domain.delivery_log import DeliveryReason, DeliveryState
 from bot.domain.notifications import MemberState
 from bot.errors import GatewayError
 from bot.ids import PersonId
@@ -65,7 +65,8 @@ async def read_states(tea: ChatAndEmailWorld) -> dict[PersonId, MemberState]:
 async def test_daily_items_share_one_post_at_the_groups_hour(tea: ChatAndEmailWorld) -> None:
     await tea.send("eli", "/settings messages:off")
     reply = await tea.send("ana", POLL)
-    assert "3 people will be notified by Wed 2 Dec, 09:00.\neli cannot be reached." in reply.text
+    assert "3 of 4 people will be notified by Wed 2 Dec, 09:00." in " ".join(reply.text.split())
+    assert "eli cannot be reached." in reply.text
     await tea.send("ana", '/poll open "Publish?" closes:"8 december 12:00"')
     assert await read_notified(tea) == {"ana"}
     await tea.world.advance(days=1)
@@ -160,8 +161,9 @@ async def test_response_does_not_identify_an_anonymous_objector(tea: ChatAndEmai
     assert len(tea.list_messages(objector, "There is a budget.")) == int(objector == "eli")
     assert "There is a budget." in (await tea.send(objector, "/inbox")).text
     for number in range(3):  # The response has not used up any of Ana's immediate messages.
-        assert "within two minutes" in (await tea.send("ana", f'/action add "Task {number}" who:@{objector}')).text
+        await tea.send("ana", f'/action add "Task {number}" who:@{objector}')
         await tea.world.advance(minutes=5)
+    assert DeliveryReason.SENDER_LIMIT not in {entry.reason for entry in await tea.read_log(objector)}
 
 
 async def test_cancellation_does_not_mention_only_those_who_have_voted(tea: ChatAndEmailWorld) -> None:

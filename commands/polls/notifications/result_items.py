@@ -22,7 +22,7 @@ from commands.common.delivery.pending import get_channel_news_starts
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.outbox_kinds import RESULT_EMAIL_KEY_PREFIX
 from commands.polls.domain.outcome import PollOutcome
-from commands.polls.selectors.outcome import get_outcome, get_result_sender_numbers, list_outcomes, make_outcome_version
+from commands.polls.selectors.outcome import get_result_sender_numbers, list_outcomes, make_outcome_version
 from commands.polls.views.charts import make_stakeholder_breakdown
 from storage import action_items, disclosures
 from storage.account import delivery_log
@@ -85,15 +85,17 @@ def _make_email_items(ctx: Context, group_id: int, rows: Sequence[EndedPoll]) ->
     group = people.get_group(tx, group_id)
     disclosed = disclosures.summarize_polls(tx, [row.poll.id for row in rows])
     open_items = action_items.list_open_for_polls(tx, group_id, [row.poll.id for row in rows])
+    public = [row for row in rows if visibility.has_public_page(ctx.registry, group, "poll", row.poll, ctx.now)]
+    outcomes = list_outcomes(tx, [row for row in rows if row not in public], public=False)
+    outcomes |= list_outcomes(tx, public, public=True)
     for row in rows:
         poll = row.poll
-        is_public = visibility.has_public_page(ctx.registry, group, "poll", poll, ctx.now)
-        outcome = get_outcome(tx, row, public=is_public)
+        outcome = outcomes[poll.id]
         follow_ups = [item for item in open_items if item.poll_id == poll.id][:MAX_FOLLOW_UP_ACTION_ITEMS]
         yield replace(
             _make_item(row, outcome),
             detail=_render_result(poll, outcome, disclosed[poll.id].ai_use, follow_ups),
-            public_page_path=f"/{group.slug}/{outcome.decision_short_id or poll.short_id}" if is_public else "",
+            public_page_path=f"/{group.slug}/{outcome.decision_short_id or poll.short_id}" if row in public else "",
         )
 
 

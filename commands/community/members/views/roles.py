@@ -100,7 +100,7 @@ def make_role_changed_item(group: GroupProfile, member: Member, role: Role) -> I
     description = Text("Your role in {group} is {role}.", group=group.name, role=label)
     return replace(
         make_membership_reviewed_item(group, member),
-        text=Text("{text}", text=Bold(description)),
+        title=Text("{text}", text=Bold(description)),
         public_line=description,
         version=str(member.role_changed_at),
     )
