@@ -36,7 +36,7 @@ PEOPLE = dict(enumerate(("host", "ana", "ben", "cleo", "dan", "hal", "zoe"), 1))
 """Names by participant number."""
 _PARTICIPANT_FACTS = ("participant", "participants", "assignees", "holders", "backup", "from", "to")
 """Audit facts whose values are participant numbers."""
-_FOLLOW_UP_BUTTON = re.compile(r"\[1\] (?!Edit|Open help)")
+_FOLLOW_UP_BUTTON = re.compile(r"\[1\] (?!Edit|Help)")
 """A first button that offers a way to continue."""
 
 

@@ -39,6 +39,7 @@ from bot.framework.context import CommandContext
 from bot.framework.error_replies import UnlinkedChannelError
 from bot.framework.modules import SWITCH_MODULES_PATH, ModuleOffError, get_unlisted_paths
 from bot.framework.pagination import SHOW_MORE_PATH
+from bot.framework.permissions import drop_refused_buttons
 from bot.framework.registry import Registry
 from bot.framework.signature import GROUP_PARAM, NEXT_DRAFT_ARGUMENT
 from bot.framework.steps import StepsRequired
@@ -369,23 +370,16 @@ class Engine(Generic[T]):
     # Errors
 
     async def _suggest_commands(self, request: Request, unknown: UnknownNameError) -> CommandError:
-        """Make the error for a line that names no command, with a button for each similar line that would work."""
-        unlisted_paths = await self.load_unlisted_paths(request)
-        similar = await asyncio.to_thread(self.parser.parse_similar_lines, request, unknown.tokens, unlisted_paths)
-        # A mistyped vote must not be stored in the draft of another command.
-        similar = [prepared for prepared in similar if drafts.has_secret_params(prepared.signature)] or similar
-        listed = [prepared for prepared in similar if prepared.signature.path not in unlisted_paths]
-        usable = await self.store.read(lambda tx: prompts.select_usable(partial(self._make_prompt_context, tx), listed))
-        error = self.parser.finder.make_error(
-            unknown.tokens, usable[0].request.line if usable else None, unlisted_paths
-        )
-        if usable:
-            buttons = await self.store.write(
-                lambda tx: [prompts.offer_line(self._make_prompt_context(tx, each), each) for each in usable],
-                lane=get_lane(usable[0]),
-            )
-            error.buttons = (*buttons, *error.buttons)
-        return error
+        """Make the error for a line that names no command, with its correction if that would work."""
+        if unknown.correction:
+            with suppress(CommandError):
+                prepared = await asyncio.to_thread(self.parser.parse, replace(request, line=unknown.correction))
+                if button := await self.store.write(
+                    lambda tx: prompts.offer_corrected_line(self._make_prompt_context(tx, prepared), prepared),
+                    lane=get_lane(prepared),
+                ):
+                    return CommandError(unknown.text, unknown.code, buttons=(button,))
+        return await self.store.read(lambda tx: prompts.offer_features(self.make_context(tx, request, {}), unknown))
 
     async def _explain_error(self, prepared: PreparedCommand[T], error: CommandError) -> Response:
         """Explain an error, and offer a way forward: to join, to supply what is missing, or to edit the input."""
@@ -403,6 +397,11 @@ class Engine(Generic[T]):
             )
         reply = error_replies.render_command_error(error, await self.get_locale(request))
         try:
+            if error.buttons:
+                usable = await self.store.read(
+                    lambda tx: drop_refused_buttons(self.make_context(tx, request, arguments), reply.blocks)
+                )
+                reply = replace(reply, blocks=usable)
             if request.source is RequestSource.CLICK and is_missing_arguments_error(
                 prepared.signature, arguments, error
             ):

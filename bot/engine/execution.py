@@ -7,20 +7,20 @@ from dataclasses import replace
 from typing import Final, Generic, TypeVar
 
 from bot.addresses import AccountRef
-from bot.blocks import Paragraph
+from bot.blocks import Button, Paragraph
 from bot.contracts.interactions import UNSET_LOCALE, Reply, Request, RequestSource
 from bot.domain.members import RoleSyncMode
 from bot.engine.forms import is_missing_arguments_error
 from bot.errors import CommandError, ErrorCode, NothingChanged
 from bot.framework import drafts
-from bot.framework.buttons import ButtonValues, prefix_reply_with_undone
+from bot.framework.buttons import ButtonValues, find_group_id, prefix_reply_with_undone, remove_buttons
 from bot.framework.commands import Command, Modal
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import render_command_error, summarize_field_errors
 from bot.framework.events import FirstCommandUsed
 from bot.framework.joining import is_first_change_in_group
 from bot.framework.member_events import MemberStatusReported
-from bot.framework.permissions import drop_refused_buttons, require_permission
+from bot.framework.permissions import drop_refused_buttons, has_role_for, make_button_filter, require_permission
 from bot.framework.signature import GROUP_PARAM
 from bot.framework.steps import StepsRequired
 from bot.frozen import frozen
@@ -70,6 +70,8 @@ def execute_idempotently(
         ctx = make_context()
     tx.appended_audit_kinds.clear()
     reply = execute_prepared_command(ctx, prepared) if last_step is None else run_step(ctx, prepared, last_step)
+    if not command.read_only and ctx.membership_or_none is not None:
+        reply = _drop_buttons_above_role(ctx, make_context, reply)
     messages = tx.queued_messages[first_message:]
     if greetings and not tx.capabilities.get(prepared.request.channel).renders_web_pages:
         reply = replace(reply, blocks=(*map(Paragraph, greetings), *reply.blocks))
@@ -195,6 +197,22 @@ def _is_anonymous(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> bool:
         return False
     require_permission(ctx, prepared.signature, prepared.raw_arguments)
     return prepared.handler.is_caller_anonymous(ctx, make_command(ctx, prepared))
+
+
+def _drop_buttons_above_role(ctx: CommandContext[T], make_context: ContextFactory[T], reply: Reply) -> Reply:
+    """Remove the buttons that need a higher role than the caller's from the reply to a change.
+
+    Other groups' buttons stay, because testing them would lock those groups.
+    """
+
+    def is_refused(button: Button) -> bool:
+        handler = ctx.registry.commands.get(button.path)
+        if handler is None or has_role_for(ctx, handler.command) or find_group_id(button) != ctx.group.id:
+            return False
+        return not make_button_filter(make_context())(button)  # The command may have given them the role.
+
+    blocks = remove_buttons(reply.blocks, is_refused)
+    return reply if blocks == reply.blocks else replace(reply, blocks=blocks)
 
 
 def _add_context(ctx: CommandContext[T], command: type[Command], reply: Reply) -> Reply:

@@ -5,11 +5,9 @@ The arguments wait in a draft, so every function here needs a writing transactio
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
-from contextlib import suppress
+from collections.abc import Mapping
 from dataclasses import replace
 from datetime import UTC
-from typing import Final
 
 from bot.addresses import AccountRef
 from bot.blocks import Button, ButtonRow, Paragraph
@@ -26,12 +24,14 @@ from bot.framework.buttons import (
     render_confirmation,
     render_entity_menu,
 )
+from bot.framework.calls import button_for
+from bot.framework.commands import Menu
 from bot.framework.context import CommandContext
-from bot.framework.error_replies import no_group_error, render_command_error
-from bot.framework.modules import ModuleOffError
+from bot.framework.error_replies import make_remedy_buttons, no_group_error, render_command_error, unknown_command_error
+from bot.framework.modules import ModuleOffError, get_unlisted_paths
 from bot.framework.params import EntityParam
 from bot.framework.payloads import ENTITY_KEY_PREFIX
-from bot.framework.permissions import drop_refused_buttons, require_permission
+from bot.framework.permissions import drop_refused_buttons, list_menu_buttons, make_button_filter, require_permission
 from bot.framework.signature import (
     GROUP_PARAM,
     NEEDS_REVIEW_FLAG,
@@ -42,13 +42,13 @@ from bot.framework.signature import (
     CommandSignature,
 )
 from bot.i18n import Code, Text, TextArg, join_and, verbatim_text
-from bot.parse.parser import PreparedCommand, expand_batch
+from bot.parse.command_finder import UnknownNameError
+from bot.parse.parser import PreparedCommand
 from bot.parse.resolver import validate_arguments
 from bot.parse.usage import MAX_SUGGESTION_LABEL_LENGTH, add_unbound_words_to_text_argument, render_usage
 from bot.ports.store import T
+from bot.rendering.phrases import join_sentences
 from bot.rendering.truncation import truncate_text
-
-_MAX_SUGGESTED_LINES: Final = 6
 
 
 def may_show_overview(prepared: PreparedCommand[T]) -> bool:
@@ -255,30 +255,38 @@ def offer_corrections(ctx: CommandContext[T], reply: Reply, prepared: PreparedCo
     return reply.followed_by(usage, ButtonRow(buttons))
 
 
-def select_usable(
-    make_context: Callable[[PreparedCommand[T]], CommandContext[T]], candidates: Iterable[PreparedCommand[T]]
-) -> list[PreparedCommand[T]]:
-    """Return the first few different commands that the caller may run with their arguments. It only reads."""
-    usable: dict[str, PreparedCommand[T]] = {}
-    for prepared in candidates:
-        handler = prepared.handler
-        with suppress(CommandError):
-            ctx = make_context(prepared)
-            require_permission(ctx, prepared.signature, prepared.raw_arguments)
-            if handler.precondition is not None:
-                handler.precondition(ctx)
-            resolved = validate_arguments(ctx, prepared.signature, expand_batch(prepared).converted_values)
-            if all(handler.is_applicable_to_entity(ctx, name, value) for name, value in resolved.items()):
-                usable.setdefault(prepared.signature.path, prepared)
-    return [*usable.values()][:_MAX_SUGGESTED_LINES]
+def offer_corrected_line(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Button | None:
+    """Save a corrected line in a draft, and return the button that runs it, or None if it does not apply.
 
-
-def offer_line(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Button:
-    """Save a suggested line in a draft, and return the button that continues with it."""
+    Raises:
+        CommandError: The caller may not run it with these arguments.
+    """
+    handler = prepared.handler
+    require_permission(ctx, prepared.signature, prepared.raw_arguments)
+    if handler.precondition is not None:
+        handler.precondition(ctx)
+    resolved = validate_arguments(ctx, prepared.signature, prepared.converted_values)
+    is_applicable = all(handler.is_applicable_to_entity(ctx, name, value) for name, value in resolved.items())
+    if prepared.errors or not is_applicable or prepared.signature.path in get_unlisted_paths(ctx):
+        return None
     if prepared.signature.command.confirm.question:  # As after any other click, the user sees the warning.
         prepared = replace(prepared, is_unambiguous=False)
     label = truncate_text(" ".join(prepared.request.line.split()), MAX_SUGGESTION_LABEL_LENGTH)
     return Button(verbatim_text(label), CONTINUE_DRAFT_PATH, _save_draft(ctx, prepared))
+
+
+def offer_features(ctx: CommandContext[T], unknown: UnknownNameError) -> CommandError:
+    """Make the error that offers the list and the empty form of the noun in a line, or else the main features."""
+    error = unknown_command_error(unknown.line)
+    buttons = []
+    for path in unknown.noun_paths:
+        command = ctx.registry.commands[path].command
+        if path not in get_unlisted_paths(ctx):
+            buttons.append(button_for(command.title or command.description, command, open_form=not command.read_only))
+    if not buttons and (features := list_menu_buttons(ctx, Menu.FEATURES)):
+        return CommandError(join_sentences(error.text, Text("What is it about?")), error.code, buttons=features)
+    error.buttons = (*filter(make_button_filter(ctx), buttons), *make_remedy_buttons(ctx, Text("Help"), "help"))
+    return error
 
 
 def offer_to_switch_on(ctx: CommandContext[T], prepared: PreparedCommand[T], error: ModuleOffError) -> Reply:

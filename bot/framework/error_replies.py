@@ -14,40 +14,25 @@ from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import GROUP_PARAM
 from bot.i18n import Code, LazyText, Text, join_and, verbatim_text
 from bot.ports.store import UnavailableError
-from bot.rendering.phrases import join_lines
+from bot.rendering.truncation import truncate_text
 
 _MAX_NAME_LENGTH = 300
 """The characters of an unknown command that are quoted."""
-_MAX_SUGGESTION_LENGTH = 200
-"""The length of the longest line that is suggested instead."""
 _MAX_NAMES = 4
 """The number of names that one sentence may list."""
 _MAX_GROUP_BUTTONS = 10
 """The number of groups that are offered as buttons."""
 
 
-def unknown_command_error(
-    name: str, suggestion: str | None = None, options: LazyText | None = None, help_topic: str | None = None
-) -> CommandError:
-    """Make the error for an unknown command.
-
-    Args:
-        name: What was typed, without the slash.
-        suggestion: The line that may be meant.
-        options: A sentence that lists what can be typed instead.
-        help_topic: The topic of an **Open help** button, "" for the main page, or None for no button.
-    """
-    shown = Code(f"/{name if len(name) <= _MAX_NAME_LENGTH else name[: _MAX_NAME_LENGTH - 1] + '…'}")
-    text: LazyText = Text("Convenor does not recognise {input}.", input=shown)
-    if suggestion and len(suggestion) <= _MAX_SUGGESTION_LENGTH:
-        line = Code(f"/{suggestion.rstrip(' ?')}")
-        text = Text("Convenor does not recognise {input}. Did you mean {line}?", input=shown, line=line)
-    if options:
-        text = join_lines(text, options)
-    if help_topic is None:
-        return CommandError(text, ErrorCode.UNKNOWN_COMMAND)
-    payload = (("topic", help_topic),) if help_topic else ()
-    return CommandError(text, ErrorCode.UNKNOWN_COMMAND, buttons=(Button(Text("Open help"), "help", payload),))
+def unknown_command_error(line: str, correction: str | None = None) -> CommandError:
+    """Make the error for an unknown command. Neither what was typed nor its correction has a slash."""
+    shown = truncate_text(line, _MAX_NAME_LENGTH)
+    text = Text("Convenor does not recognise “{input}”.", input=shown)
+    if correction and len(correction) <= _MAX_NAME_LENGTH:
+        text = Text(
+            "Convenor does not recognise “{input}”. Did you mean {line}?", input=shown, line=Code(f"/{correction}")
+        )
+    return CommandError(text, ErrorCode.UNKNOWN_COMMAND)
 
 
 def render_database_unavailable(locale: UserLocale, error: UnavailableError) -> Reply:

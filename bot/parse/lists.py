@@ -27,6 +27,8 @@ def parse_list(text: str) -> tuple[str, ...]:
     separate items: see `list_possible_splits`.
     """
     text = text.strip().replace("\t", "\n")  # Spreadsheets separate pasted cells with tabs.
+    if re.fullmatch(r"(?::[a-z0-9_+-]+: *)+", text):  # Emoji need no separator: `:pizza: :sushi:`.
+        return tuple(text.split())
     if "|" in text or "\n" in text or text.startswith(('"', "“", "«")):
         return _strip_markers(split_list(text))
     text = text.translate(_ASCII_PUNCTUATION).rstrip(",; ")

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final, Generic
 
@@ -37,7 +36,6 @@ from bot.parse.languages import InputLanguageCache
 from bot.parse.tokenizer import (
     MAX_LINE_LENGTH,
     SHORT_ID_PATTERN,
-    Token,
     UnclosedQuoteError,
     join_tokens_as_typed,
     parse_short_id_with_item,
@@ -169,18 +167,6 @@ class CommandParser(Generic[T]):
                 start=error.excerpt,
             )
             raise CommandError(text, ErrorCode.MALFORMED) from error
-
-    def parse_similar_lines(
-        self, request: Request, tokens: Sequence[Token], unlisted_paths: Collection[str]
-    ) -> list[PreparedCommand[T]]:
-        """Parse the lines that tokens without a command may mean, and return those without errors, nearest first."""
-        parsed = []
-        for line in self.finder.suggest_lines(tokens, unlisted_paths):
-            with suppress(CommandError):
-                prepared = self._parse_line(replace(request, line=line.rstrip()))
-                if not (prepared.errors or prepared.signature.command.hidden):
-                    parsed.append(prepared)
-        return parsed
 
     def _parse_line(self, request: Request) -> PreparedCommand[T]:
         match = self.find_command(request.line)

@@ -117,6 +117,7 @@ class ShowDigest(Command):
         "digest send",
         "digest this week",
         "digest last week",
+        "weekly report",
     )
     title = Text("Digest")
     description = Text("View a summary of recent activity")
@@ -124,7 +125,7 @@ class ShowDigest(Command):
     read_only = True
     long_running = True
     example = "/digest show"
-    entry_points = (MenuItem(Menu.MORE), MenuItem(Menu.MANAGE), Modal())
+    entry_points = (MenuItem(Menu.FEATURES), MenuItem(Menu.MORE), MenuItem(Menu.MANAGE), Modal())
 
     page: Annotated[
         int, IntParam(description=Text("the page number, to show more decisions and polls"), max_value=1000)

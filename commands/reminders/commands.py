@@ -142,7 +142,7 @@ class ListReminders(Command):
     scope = GroupScope.GROUP_OR_ALL_OWN_GROUPS
     read_only = True
     example = "/reminder list"
-    entry_points = (MenuItem(Menu.MORE), Modal())
+    entry_points = (MenuItem(Menu.FEATURES, Text("Reminders")), MenuItem(Menu.MORE), Modal())
 
 
 class ReminderCommand(Command):

@@ -300,7 +300,7 @@ class ShowRotation(Command):
     permission = Permission.ANYONE
     read_only = True
     example = "/rotation show"
-    entry_points = (MenuItem(Menu.MANAGE), Page("rotation"), Page("R-"), Page("T-"), Modal())
+    entry_points = (MenuItem(Menu.FEATURES), MenuItem(Menu.MANAGE), Page("rotation"), Page("R-"), Page("T-"), Modal())
 
     rotation: Annotated[
         Rotation | Turn | None,

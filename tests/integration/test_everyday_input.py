@@ -95,7 +95,7 @@ async def test_a_line_that_would_be_refused_is_not_suggested(world: World) -> No
     for line, refused in (("/vot P-9 yes", "vote P-9"), ("/digest schedul daily", "digest schedule")):
         rejected = await ben.send(line, expect="refusal")
         assert rejected.error_code is ErrorCode.UNKNOWN_COMMAND
-        assert line in rejected.text
+        assert line[1:] in rejected.text
         assert refused not in rejected.text
 
 

@@ -340,6 +340,7 @@ class OpenPoll(NewPollCommand):
             syntax=ValueSyntax.FLAG,
             flags=(
                 ("secret", VoteVisibilityChoice.SECRET),
+                ("anon", VoteVisibilityChoice.SECRET),
                 ("anonymous", VoteVisibilityChoice.SECRET),
                 ("live", VoteVisibilityChoice.OPEN),
             ),

@@ -3,7 +3,7 @@
 from enum import StrEnum
 from typing import Annotated
 
-from bot.framework.commands import Command, Modal, Page, Permission
+from bot.framework.commands import Command, Menu, MenuItem, Modal, Page, Permission
 from bot.framework.params import ChoiceParam, PickerOption, TextParam
 from bot.i18n import Text
 from commands.polls.commands.params import PageNumberParam, PollCommand
@@ -79,11 +79,12 @@ class ListPolls(Command):
         "polls",
         "election list",
     )
+    title = Text("Polls")
     description = Text("View the group’s polls")
     permission = Permission.ANYONE
     read_only = True
     example = "/poll list open"
-    entry_points = (Page("polls"), Modal())
+    entry_points = (MenuItem(Menu.FEATURES), Page("polls"), Modal())
 
     state: Annotated[
         PollStatusChoice | None,

@@ -137,8 +137,8 @@ async def test_unknown_payloads_are_acknowledged_and_ignored(slack: FakeSlack, b
         ana.make_event_payload(type="app_mention", text=PRIVATE_TEXT, channel="C1", ts="1", bot_id="B1"),
     )
     reply = await ana.run_command("opne poll")
-    assert reply.block_text.startswith("Convenor does not recognise `/wg opne poll`.\nThe main commands are")
-    assert "Convenor does not recognise `/wg member ad " in (await ana.run_command("member ad @ben")).block_text
+    assert reply.block_text.startswith("Convenor does not recognise “opne poll”.")
+    assert "Convenor does not recognise “member ad " in (await ana.run_command("member ad @ben")).block_text
     assert "You are not a member of any group yet." in (await ana.run_command("/inbox")).text
     assert PRIVATE_TEXT not in bot.read_log()
 

@@ -16,6 +16,7 @@ from bot.framework.feature import EntityLookup, Feature
 from bot.framework.params import EntityParam
 from bot.framework.registry import Registry
 from bot.i18n import Text
+from bot.parse.command_finder import UnknownNameError
 from bot.parse.tokenizer import join_tokens_as_typed
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.system import SystemClock, generate_key
@@ -157,13 +158,13 @@ def test_quoted_word_is_not_a_verb() -> None:
     ("text", "nearest"),
     [
         ("poll shwo P-1", "/poll show"),
-        ("poll P-1 colse", "/poll close"),
-        ("P-1 shwo", "/poll show"),
+        ("poll P-1 colse", "/poll P-1 close"),
+        ("P-1 shwo", "/P-1 show"),
         ("poll cnacel P-1", "/poll cancel"),
         ("action lsit", "/action list"),
         ("vot P-1 yes", "/vote P-1 yes"),
-        ("shwo P-1", "/poll show P-1"),
-        ("cnacel P-1", "/poll cancel P-1"),
+        ("shwo P-1", "/show P-1"),
+        ("cnacel P-1", "/cancel P-1"),
         ("memebr list", "/member list"),
     ],
 )
@@ -175,26 +176,24 @@ def test_mistyped_command_gets_a_suggestion(text: str, nearest: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("line", "verbs"),
+    ("line", "paths"),
     [
-        ("member frobnicate", "join, move, add"),
-        ("poll P-1 frobnicate", "open, vote, show"),
-        ("poll frobnicate P-1", "open, vote, show"),
-        ("A-1 frobnicate", "list, show, edit"),
-        ("meeting I can't make it", "schedule, show"),
-        ("rotation when is mine", "create, edit, pause, skip, show"),
-        ("token frobnicate", "add and revoke"),
+        ("member frobnicate", ["member list", "member add"]),
+        ("poll P-1 frobnicate", ["poll list", "poll open"]),
+        ("close the budget poll", ["poll list", "poll open"]),
+        ("A-1 frobnicate", ["action list", "action add"]),
+        ("where are my tasks?", ["action list", "action add"]),
+        ("meeting I can't make it", ["meeting list", "meeting schedule"]),
+        ("rotation when is mine", ["rotation show", "rotation create"]),
+        ('ask "Is it fair?"', []),
+        ("pool our ideas for the launch", []),
     ],
 )
-def test_an_unknown_verb_lists_the_verbs_of_its_noun(line: str, verbs: str) -> None:
-    assert verbs in _describe_parse(line)
-
-
-def test_an_unknown_noun_lists_the_closest_name_and_the_main_commands() -> None:
-    suggestion, commands = _describe_parse("memebr list").splitlines()
-    assert suggestion == "Convenor does not recognise /memebr list. Did you mean /member list?"
-    assert commands.startswith("The main commands are /action, /apologies, /away, /call, /help,")
-    assert _describe_parse("xyzzy").splitlines() == ["Convenor does not recognise /xyzzy.", commands]
+def test_a_sentence_leads_to_its_noun_and_is_not_corrected(line: str, paths: list[str]) -> None:
+    with pytest.raises(UnknownNameError) as raised:
+        ENGINE.parser.find_command(line)
+    assert raised.value.noun_paths == paths
+    assert raised.value.correction is None
 
 
 def iter_transpositions(word: str) -> Iterator[str]:
@@ -218,7 +217,7 @@ def test_a_mistyped_verb_never_runs_and_its_suggestion_works(path: str) -> None:
             assert ENGINE.parser.find_command(suggested).signature.path.startswith(noun), outcome
         else:  # The typo is too different, or it is the first word of an unquoted text or a search.
             assert (
-                "The subcommands of" in outcome
+                "does not recognise" in outcome
                 or "'search'" in outcome
                 or " False " in outcome
                 or not outcome.endswith(" 0")
