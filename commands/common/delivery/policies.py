@@ -7,6 +7,7 @@ from dataclasses import replace
 from bot.domain.delivery_log import Speed
 from bot.domain.invitations import InviteeTopic
 from bot.framework.inbox import NotificationPolicy, Privacy, Rank
+from bot.i18n import Text
 
 REQUEST = NotificationPolicy()
 URGENT_REQUEST = NotificationPolicy(Speed.AT_ONCE)
@@ -31,9 +32,16 @@ URGENT_CHANGE = replace(URGENT_NOTICE, ignores_holiday=True)
 """These include recalls and rulings on appeals."""
 
 OBJECTION = replace(PUBLIC_REQUEST, speed=Speed.AT_ONCE, rank=Rank.OBJECTION)
-DISPUTE = replace(URGENT_REQUEST, ignores_holiday=True)
-CALL_TO_STAND = NotificationPolicy(ignores_holiday=True)
-CANDIDACY = NotificationPolicy(Speed.AT_ONCE, ignores_holiday=True, needs_deadline_reminder=True)
+PRIVATE_OBJECTION = replace(
+    OBJECTION, privacy=Privacy.PRIVATE, label=Text("There is news about an objection or comment")
+)
+DETERMINATION = PUBLIC_REQUEST.with_speed(Speed.AT_ONCE)
+DISPUTE = replace(PRIVATE_OBJECTION, ignores_holiday=True, label=Text("There is news about a challenge or appeal"))
+MEMBERSHIP_REQUEST = replace(URGENT_REQUEST, label=Text("A request about membership needs your answer"))
+CALL_TO_STAND = replace(PUBLIC_REQUEST, ignores_holiday=True)
+CANDIDACY = replace(
+    URGENT_REQUEST, label=Text("An election needs your answer"), ignores_holiday=True, needs_deadline_reminder=True
+)
 """A nomination, or the offer of a vacant seat."""
 
 DRAFT = replace(PUBLIC_REQUEST, rank=Rank.DRAFT, is_mentioned=False, invitee_topic=InviteeTopic.GROUP_NEWS)

@@ -157,15 +157,15 @@ def list_delivery_failure_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                 *((resend_button,) if can_resend else ()),
             )
             key = f"group resend {group.group_id}" if can_resend else "delivery failure"
-            text = explain_delivery_failure(failure, channel, ctx.tx.capabilities, is_dead_letter=is_dead_letter)
             yield InboxItem(
-                text,
+                Text("Messages have not been delivered"),
                 buttons,
+                news=explain_delivery_failure(failure, channel, ctx.tx.capabilities, is_dead_letter=is_dead_letter),
                 key="remove" if is_removable else key,
                 group_id=group.group_id,
                 version=make_version(str(channel), failure, is_dead_letter),
                 policy=policies.PROBLEM,
-                web_link_target=button_for(Text("Manage group"), ShowManageMenu, group.group_id),
+                open_button=button_for(Text("Manage group"), ShowManageMenu, group.group_id),
             )
 
 
@@ -186,27 +186,25 @@ def list_missing_permission_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         and ctx.tx.is_group_channel(group.id, ctx.request.channel.without_thread)
     ):
         yield InboxItem(
-            configuration.format_missing_permissions(missing),
+            Text("Missing permissions"),
+            news=configuration.format_missing_permissions(missing),
             key="missing permissions",
             group_id=None,
             version=ONLY_VERSION,
             policy=policies.INBOX_ONLY,
-            web_link_target=None,
         )
 
 
 def list_platform_outage_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     """Yield an inbox item for each platform that is down and is used by a group that the caller coordinates."""
     for outage in outages.list_for_coordinator(ctx.tx, ctx.person_id):
-        problem = Bold(Text("{platform} is not responding.", platform=outage.platform_display_name))
-        text = Text("{problem} Messages to that platform will be delayed.", problem=problem)
         yield InboxItem(
-            text,
+            Text("{platform} is not responding", platform=outage.platform_display_name),
+            news=Text("Messages to that platform will be delayed."),
             key=f"outage {outage.platform_display_name}",
             group_id=None,
             version=ONLY_VERSION,
             policy=policies.INBOX_ONLY_PROBLEM,
-            web_link_target=None,
         )
 
 

@@ -7,8 +7,7 @@ from functools import partial
 
 from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import ONLY_VERSION, InboxItem, make_version
-from bot.i18n import Bold, LazyText, Plural, Text
-from bot.rendering import phrases
+from bot.i18n import Plural, Text
 from bot.rendering.phrases import join_with_overflow_count
 from commands.common.context import Context
 from commands.community.groups.commands import ShowManageMenu
@@ -27,87 +26,70 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
 
     An acting coordinator gets them too, with a notice that the group has no other coordinator.
     """
-    group_names = {
-        group.group_id: group.group_name
-        for group in groups.list_joined_groups(ctx.tx, ctx.person_id)
-        if group.is_coordinator
-    }
+    group_ids = {group.group_id for group in groups.list_joined_groups(ctx.tx, ctx.person_id) if group.is_coordinator}
     for group_id, name in sync_state.list_acting_coordinator_groups(ctx.tx, ctx.person_id):
         manage = button_for(Text("Manage group"), ShowManageMenu, group_id)
         yield InboxItem(
-            Text(
-                "{group} currently has no coordinator. You can act as coordinator in the meantime.",
-                group=name,
-            ),
+            Text("{group} currently has no coordinator", group=name),
             (manage,),
+            news=Text("You can act as coordinator in the meantime."),
             key=f"manage {group_id}",
             group_id=group_id,
             version=ONLY_VERSION,
-            web_link_target=manage,
+            open_button=manage,
         )
-        group_names[group_id] = name
-    current_group = ctx.group_or_none
-    for group_id, name in group_names.items():
-        other_group_name = "" if current_group and current_group.id == group_id else name
-        yield from _list_deactivated_items(ctx.tx, group_id, other_group_name)
-        yield from _list_deleted_role_items(ctx.tx, group_id, other_group_name)
+        group_ids.add(group_id)
+    for group_id in sorted(group_ids):
+        yield from _list_deactivated_items(ctx.tx, group_id)
+        yield from _list_deleted_role_items(ctx.tx, group_id)
 
 
-def _list_deactivated_items(tx: UnitOfWork, group_id: int, other_group_name: str) -> Iterator[InboxItem]:
+def _list_deactivated_items(tx: UnitOfWork, group_id: int) -> Iterator[InboxItem]:
     """Yield one item for all who left the channel, and one for all who lost their platform role."""
     deactivated = sync_state.list_deactivated(tx, group_id)
     for lost_role in (False, True):
         members = [member for member in deactivated if member.has_lost_platform_role is lost_role]
         if not members:
             continue
-        headline = Plural("{n} member has left the channel:", "{n} members have left the channel:", n=len(members))
+        headline = Plural("{n} member has left the channel", "{n} members have left the channel", n=len(members))
         if lost_role:
             headline = Plural(
-                "{n} member has lost the Slack or Discord role required for this group:",
-                "{n} members have lost the Slack or Discord role required for this group:",
+                "{n} member has lost the Slack or Discord role required for this group",
+                "{n} members have lost the Slack or Discord role required for this group",
                 n=len(members),
             )
-        text = phrases.join_lines(
-            Text(
-                "{label} {names}.",
-                label=Bold(headline),
-                names=join_with_overflow_count([member.name for member in members], MAX_NAMES_LISTED),
-            ),
-            Text("They cannot read the group’s content or vote until their access is restored."),
-        )
+        names = join_with_overflow_count([member.name for member in members], MAX_NAMES_LISTED)
         participants = "|".join(f"#{member.participant_number}" for member in members)
         show = button_for(Text("View members"), ListMembers, group_id)
         remove = button_for(Text("Remove from group"), partial(RemoveMembers, who=unparsed(participants)), group_id)
         key = f"{'roleless' if lost_role else 'gone'} {group_id}"
         yield InboxItem(
-            phrases.with_group_name(other_group_name, text),
+            headline,
             (show, remove),
+            news=Text("{names} cannot read the group’s content or vote until their access is restored.", names=names),
             key=key,
             group_id=group_id,
             version=make_version(participants),
-            web_link_target=show,
+            open_button=show,
         )
 
 
-def _list_deleted_role_items(tx: UnitOfWork, group_id: int, other_group_name: str) -> Iterator[InboxItem]:
+def _list_deleted_role_items(tx: UnitOfWork, group_id: int) -> Iterator[InboxItem]:
     for role in role_mappings.list_deleted_roles(tx, group_id):
-        headline = Text("The role {role} has been deleted.", role=role.name)
         members = Plural(
             "The {n} member who had this role can still vote.",
             "The {n} members who had this role can still vote.",
             n=role.member_count,
         )
-        text: LazyText = (
-            Text("{headline} {members}", headline=Bold(headline), members=members) if role.member_count else headline
-        )
         choose = button_for(
             Text("Replace deleted role"), partial(ReplaceDeletedRole, old=unparsed(role.platform_role_id)), group_id
         )
         yield InboxItem(
-            phrases.with_group_name(other_group_name, text),
+            Text("The role {role} has been deleted", role=role.name),
             (choose,),
+            news=members if role.member_count else None,
             key=f"role {role.platform_role_id}",
             group_id=group_id,
             version=make_version(group_id, role.member_count),
-            web_link_target=button_for(Text("Members"), ListMembers, group_id),
+            open_button=button_for(Text("Members"), ListMembers, group_id),
         )

@@ -55,13 +55,12 @@ def list_unwarned_erasure_notices(ctx: Context) -> Iterable[InboxItem]:
         )
         key = f"erasure {group_id} {started_at.isoformat()}"
         yield InboxItem(
-            join_lines(text, Text("{options}.", options=names), consequence),
+            Text("Former members’ names will be erased"),
+            news=join_lines(text, Text("{options}.", options=names), consequence),
             key=key,
             group_id=group_id,
             version=key,
             policy=policies.NOTICE,
-            push_notification_text=Text("Former members’ names will be erased"),
-            web_link_target=None,
         )
 
 
@@ -111,11 +110,12 @@ def list_erasure_warnings(ctx: Context) -> Iterable[InboxItem]:
         and retention.is_person_inactive_since(ctx.tx, countdown.person_id, ctx.now - retention_period)
     ):
         yield InboxItem(
-            _format_warning(max(ERASURE_NOTICE_DAYS - countdown.elapsed_days, 1)),
+            Text("Your data will be erased"),
             (_KEEP_BUTTON,),
+            news=_format_warning(max(ERASURE_NOTICE_DAYS - countdown.elapsed_days, 1)),
             key="privacy keep",
             group_id=None,
             version=ONLY_VERSION,
             policy=policies.INBOX_ONLY,  # The warning has a message of its own, whose delivery starts the countdown.
-            web_link_target=button_for(Text("Details"), ShowPrivacySummary),
+            open_button=button_for(Text("Details"), ShowPrivacySummary),
         )

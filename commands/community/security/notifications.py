@@ -12,7 +12,7 @@ from bot.contracts.interactions import EmailWithoutAccount, MessageContent, User
 from bot.domain.members import resolve_locale
 from bot.framework.calls import button_for, unparsed
 from bot.framework.context import MessageContext
-from bot.i18n import RelativeTime, Text
+from bot.i18n import ShortDateTime, Text
 from bot.ids import PersonId
 from commands.community.account.commands import ShowInbox
 from commands.community.members.commands import UnlinkAccount
@@ -51,7 +51,7 @@ def render_email_changed(context: MessageContext[UnitOfWork]) -> MessageContent 
     advice = Text(
         "If you did not make this change, please reverse it. This will also sign everyone out of your"
         " account. The link expires {when}.",
-        when=RelativeTime(change.expires_at),
+        when=ShortDateTime(change.expires_at),
     )
     return MessageContent(
         (Paragraph(changed), Paragraph(advice)),

@@ -9,19 +9,17 @@ from datetime import timedelta
 from functools import partial
 from typing import Final
 
-from bot.blocks import Button
+from bot.blocks import Button, Quote
 from bot.domain.disclosures import DisclosureChoice, DisclosureQuestion
 from bot.framework.calls import button_for
 from bot.framework.inbox import ONLY_VERSION, InboxItem, make_version
-from bot.i18n import Bold, LazyText, Text, verbatim_text
-from bot.rendering.phrases import with_group_name, with_label
+from bot.i18n import LazyText, Text, verbatim_text
 from commands.common.context import Context
 from commands.community.members.commands import ShowMember
 from commands.governance.disclosures.commands import Disclose, make_disclose_button
 from commands.governance.disclosures.views import PROMPTS
 from storage import disclosures
 from storage.charters import policies
-from storage.groups import groups
 
 STATEMENT_CONFIRMATION_PERIOD: Final = timedelta(days=60)
 """How long the yearly request stays in the inbox. Daily notifications would repeat it after 90 days."""
@@ -44,28 +42,24 @@ def list_statement_items(ctx: Context) -> Iterable[InboxItem]:
     for group_id, statement, requested_at in disclosures.list_statement_requests(ctx.tx, ctx.person_id):
         policy = policies.get_policy(ctx.tx, group_id)
         button = make_disclose_button(question, group_id)
-        own_question = verbatim_text(policy.member_question) if policy.member_question else None
+        title = verbatim_text(policy.member_question) if policy.member_question else PROMPTS[question]
         version = make_version(policy.member_question)
         if not statement and policy.asks(question):
-            text = with_label(
-                Text("Please answer the question that the group asks every member:"),
-                own_question or PROMPTS[question],
+            item = _make_item(
+                group_id, f"disclose interest {group_id}", version, title, replace(button, label=Text("Respond"))
             )
-            respond = replace(button, label=Text("Respond"))
-            yield _make_item(ctx, group_id, f"disclose interest {group_id}", version, text, respond)
+            yield replace(item, news=Text("Please answer the question that the group asks every member."))
         elif statement and ctx.now < requested_at + STATEMENT_CONFIRMATION_PERIOD:
-            text = Text(
-                "{label} “{statement}” {question}",
-                label=own_question or Text("Your statement of interest:"),
-                statement=textwrap.shorten(statement, _MAX_QUOTE_LENGTH, placeholder="…"),
-                question=Bold(Text("Is this statement still accurate?")),
-            )
             confirm = partial(Disclose, question=question, answer=DisclosureChoice.UNCHANGED)
             buttons = (
                 button_for(Text("Confirm statement"), confirm, group_id),
                 replace(button, label=Text("Change")),
             )
-            yield _make_item(ctx, group_id, get_confirmation_key(group_id), version, text, *buttons)
+            yield replace(
+                _make_item(group_id, get_confirmation_key(group_id), version, title, *buttons),
+                news=Text("Is this statement still accurate?"),
+                note=Quote(textwrap.shorten(statement, _MAX_QUOTE_LENGTH, placeholder="…")),
+            )
 
 
 def list_capacity_items(ctx: Context) -> Iterable[InboxItem]:
@@ -73,15 +67,15 @@ def list_capacity_items(ctx: Context) -> Iterable[InboxItem]:
     question = DisclosureQuestion.CAPACITY
     for group_id in disclosures.list_groups_awaiting_capacity(ctx.tx, ctx.person_id):
         button = make_disclose_button(question, group_id)
-        yield _make_item(ctx, group_id, f"disclose capacity {group_id}", ONLY_VERSION, PROMPTS[question], button)
+        yield _make_item(group_id, f"disclose capacity {group_id}", ONLY_VERSION, PROMPTS[question], button)
 
 
-def _make_item(ctx: Context, group_id: int, key: str, version: str, text: LazyText, *buttons: Button) -> InboxItem:
+def _make_item(group_id: int, key: str, version: str, title: LazyText, *buttons: Button) -> InboxItem:
     return InboxItem(
-        with_group_name(groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, group_id), text),
+        title,
         buttons,
         key=key,
         group_id=group_id,
         version=version,
-        web_link_target=button_for(Text("Details"), ShowMember, group_id),
+        open_button=button_for(Text("Details"), ShowMember, group_id),
     )

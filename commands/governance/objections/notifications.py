@@ -70,15 +70,12 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     tx = ctx.tx
     person_id = ctx.person_id
     for objection in objections.list_by_author(tx, person_id, ObjectionStatus.ANSWERED, ctx.inbox_limit):
-        yield (
-            public_comments.render_resolve_or_maintain_prompt(objection)
-            if objection.is_public_comment
-            else cards.render_resolve_or_maintain_prompt(objection)
-        )
+        item = cards.render_resolve_or_maintain_prompt(objection, is_edited=_is_edited_since(tx, objection))
+        yield public_comments.adapt_response_notice(item, objection) if objection.is_public_comment else item
     for objection in objections.list_anonymous_answered(tx, person_id, ctx.inbox_limit):
         if _is_author(ctx, objection):
             item = (
-                cards.render_resolve_or_maintain_prompt(objection)
+                cards.render_resolve_or_maintain_prompt(objection, is_edited=_is_edited_since(tx, objection))
                 if objection.state == ObjectionStatus.ANSWERED
                 else cards.render_overruled_notice(objection)
             )
@@ -91,9 +88,7 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         if _is_author(ctx, objection) and (amendment := versions.find_change_since_resolution(tx, objection)):
             yield cards.render_changed_text_notice(objection, amendment)
     for objection in objections.list_resolved_by(tx, person_id, ResponseDisposition.CHANGES, ctx.inbox_limit):
-        assert objection.response_seq is not None, "the caller has responded"
-        edited = audit.find_latest_of_kind(tx, objection.group_id, objection.poll.short_id, PollAudit.EDITED)
-        if edited is None or edited.seq < objection.response_seq:
+        if not _is_edited_since(tx, objection):
             yield cards.render_promised_edit_reminder(objection)
     yield from map(
         cards.render_objection_ended_notice_for_supporter,
@@ -104,6 +99,12 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
 def _is_author(ctx: Context, objection: Objection) -> bool:
     membership = memberships.find_latest_for_person(ctx.tx, objection.group_id, ctx.person_id)
     return membership is not None and find_author_participant_number(ctx, objection) == membership.participant_number
+
+
+def _is_edited_since(tx: UnitOfWork, objection: Objection) -> bool:
+    """Return whether the poll has been edited since the objection was raised."""
+    edited = audit.find_latest_of_kind(tx, objection.group_id, objection.poll.short_id, PollAudit.EDITED)
+    return edited is not None and edited.seq > objection.text_seq
 
 
 def list_discussion_inbox_items(ctx: Context) -> Iterable[InboxItem]:

@@ -11,7 +11,7 @@ from bot.framework.calls import button_for
 from bot.framework.hooks import ButtonSlot
 from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Plural, Text
-from bot.rendering.phrases import with_group_name
+from bot.rendering.phrases import join_sentences
 from bot.rendering.role_labels import format_ended_term_count
 from commands.common.context import Context
 from commands.common.offices import seat_limits, terms_of_office
@@ -44,19 +44,16 @@ def list_expired_term_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                 *((button_for(Text("End expired terms"), EndExpiredTerms, group.group_id),) if can_expire else ()),
                 *ctx.registry.list_slot_buttons(ButtonSlot.OFFICE_TO_FILL, tx, group.group_id),
             )
-            text = Text(
-                "{notice} {sentence}",
-                notice=format_ended_term_count(member.term_ends_at for member in expired),
-                sentence=format_member_names(expired),
-            )
-            other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, group.group_id)
             yield InboxItem(
-                with_group_name(other_group, text),
+                Text("Expired terms of office"),
                 buttons,
+                news=join_sentences(
+                    format_ended_term_count(member.term_ends_at for member in expired), format_member_names(expired)
+                ),
                 key=f"terms {group.group_id}",
                 group_id=group.group_id,
                 version=make_version(*(fact for member in expired for fact in (member.id, member.term_ends_at))),
-                web_link_target=button_for(Text("Members"), ListMembers, group.group_id),
+                open_button=button_for(Text("Members"), ListMembers, group.group_id),
             )
 
 
@@ -73,17 +70,17 @@ def list_exceeded_seat_limit_items(ctx: Context) -> Iterator[InboxItem]:
                 name=seat_limits.format_name(excess),
                 limit=excess.max_seats,
             )
-            other_group = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, group.group_id)
             button = button_for(Text("Members"), ListMembers, group.group_id)
             # The delivery log keeps this key, so it must not contain a member's employer.
             digest = sha256(f"{excess.kind} {excess.name} {excess.max_seats}".encode()).hexdigest()[:16]
             yield InboxItem(
-                with_group_name(other_group, text),
+                Text("A seat limit is exceeded"),
                 (button,),
+                news=text,
                 key=f"seats {group.group_id} {digest}",
                 group_id=group.group_id,
                 version=make_version(excess.wanted_seats),
-                web_link_target=button,
+                open_button=button,
             )
 
 

@@ -9,7 +9,6 @@ from bot.blocks import Button
 from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import LazyText, Text
-from bot.rendering.phrases import with_group_name
 from commands.common.context import Context
 from commands.common.delivery import policies
 from commands.community.groups.commands import ManageChannels
@@ -63,17 +62,14 @@ def list_inbox_items(ctx: Context) -> Iterator[InboxItem]:
             continue
         group = people.get_group(tx, membership.group_id)
         for recipient in recipients.list_paused(tx, group, ctx.now):
-            text = with_group_name(
-                groups.get_name_unless_current_group(tx, ctx.group_or_none, group.id),
-                explain_why_recipient_is_paused(tx, group.id, recipient),
-            )
             details = button_for(Text("Details"), ListRecipients, group.id)
             yield InboxItem(
-                text,
+                Text("Delivery is paused"),
                 make_resume_and_remove_buttons(group.id, recipient),
+                news=explain_why_recipient_is_paused(tx, group.id, recipient),
                 key=selectors.make_recipient_button_id(recipient),
                 group_id=group.id,
                 version=make_version(group.id, recipient.owner_number),
                 policy=policies.URGENT_PROBLEM,
-                web_link_target=details,
+                open_button=details,
             )

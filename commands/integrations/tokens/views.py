@@ -9,7 +9,7 @@ from functools import partial
 from bot.blocks import Block, ButtonRow, FieldList, Heading, Paragraph, Quote
 from bot.contracts.interactions import Reply
 from bot.framework.calls import SELECTED, button_for, select_for
-from bot.i18n import Code, LongDate, RelativeTime, Text, verbatim_text
+from bot.i18n import Code, LongDate, ShortDateTime, Text, verbatim_text
 from commands.integrations.tokens.commands import SCOPE_LABELS, AddToken, RevokeToken
 from storage.integrations.tokens import ApiToken, TokenScope
 
@@ -57,6 +57,6 @@ def _describe_token(token: ApiToken, now: datetime) -> Text:
     day = LongDate(token.expires_at)
     expiry = Text("Expires on {day}.", day=day) if now < token.expires_at else Text("Expired on {day}.", day=day)
     last_use = (
-        Text("Last used {when}.", when=RelativeTime(token.last_used_at)) if token.last_used_at else Text("Never used.")
+        Text("Last used {when}.", when=ShortDateTime(token.last_used_at)) if token.last_used_at else Text("Never used.")
     )
     return Text("{scope}. {expiry} {usage}", scope=SCOPE_LABELS[token.scope], expiry=expiry, usage=last_use)

@@ -26,7 +26,6 @@ from bot.framework.registry import Registry
 from bot.framework.summaries import DecisionSummary
 from bot.i18n import Text
 from bot.rendering.formatter import format_plain_text
-from bot.rendering.phrases import with_group_name, with_label
 from bot.system import generate_key
 from commands.common.context import Context
 from commands.common.delivery import policies
@@ -171,16 +170,14 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             if backlog.is_failing and not recipients.is_paused(
                 ctx.tx, people.get_group(ctx.tx, group.group_id), webhook.key, ctx.now
             ):
-                problem = Text("Deliveries to the webhook at {host} keep failing.", host=webhook.host)
-                other_group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, group.group_id)
-                text = with_group_name(other_group_name, with_label(problem, views.format_delivery_backlog(backlog)))
                 details = button_for(Text("Details"), ListWebhooks, group.group_id)
                 yield InboxItem(
-                    text,
+                    Text("Deliveries to the webhook at {host} keep failing", host=webhook.host),
                     views.make_webhook_buttons(webhook, ResendEvents, RemoveWebhook),
+                    news=views.format_delivery_backlog(backlog),
                     key=webhook.key,
                     group_id=group.group_id,
                     version=make_version(backlog.undelivered_count, backlog.failure),
                     policy=policies.URGENT_PROBLEM,
-                    web_link_target=details,
+                    open_button=details,
                 )

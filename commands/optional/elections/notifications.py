@@ -17,7 +17,6 @@ from commands.community.groups.commands import SwitchModules
 from commands.optional.elections import selectors, views
 from commands.optional.elections.commands import ElectedRole, OpenElection
 from storage import audit
-from storage.groups import groups
 from storage.members import memberships
 from storage.offices import elections
 from storage.offices.elections import CandidateStatus, Election
@@ -49,8 +48,7 @@ def _list_nominations(ctx: Context, election: Election) -> Iterator[InboxItem]:
             if entry.actor_number is not None:
                 nominator = audit.find_participant_name(tx, election.group_id, entry.actor_number) or ""
             reason = audit.find_personal_value(tx, election.group_id, seq, "reason") or ""
-            other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, election.group_id)
-            item = views.render_nomination_inbox_item(poll, seq, nominator, reason, other_group)
+            item = views.render_nomination_inbox_item(poll, seq, nominator, reason)
             yield replace(item, sender_number=entry.actor_number)
 
 
@@ -67,9 +65,7 @@ def _list_calls_to_stand(ctx: Context, election: Election) -> Iterable[InboxItem
     if own_candidate is None or (
         own_candidate.status == CandidateStatus.NOT_STANDING and not own_candidate.has_unanswered_nomination
     ):
-        yield views.render_invitation_to_stand_for_election(
-            poll, groups.get_name_unless_current_group(tx, ctx.group_or_none, election.group_id)
-        )
+        yield views.render_invitation_to_stand_for_election(poll)
 
 
 def _list_vacancy_items(ctx: Context, election: Election) -> Iterator[InboxItem]:
@@ -81,13 +77,12 @@ def _list_vacancy_items(ctx: Context, election: Election) -> Iterator[InboxItem]
     if member is None or not member.is_active:
         return
     poll = get_latest_election_poll(tx, election.id)
-    other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, election.group_id)
     for leaver, successor in zip(
         selectors.list_winners_who_vacated_seat(tx, election, candidates), offered, strict=False
     ):
         deadline = min((successor.offered_at or ctx.now) + SEAT_OFFER_ACCEPTANCE_PERIOD, election.term_ends_at)
         if successor.participant_number == member.participant_number:
-            yield views.render_seat_offer(poll, election, deadline, other_group)
+            yield views.render_seat_offer(poll, election, deadline)
         elif member.is_coordinator:
             later = candidates[candidates.index(successor) + 1 :]
             tied = [
@@ -95,7 +90,7 @@ def _list_vacancy_items(ctx: Context, election: Election) -> Iterator[InboxItem]
                 for candidate in later
                 if candidate.rank == successor.rank and candidate.status == CandidateStatus.STANDING
             ]
-            yield views.render_vacancy_notice(poll, leaver, successor, tied, other_group)
+            yield views.render_vacancy_notice(poll, leaver, successor, tied)
 
 
 def list_new_election_buttons(tx: UnitOfWork, group_id: int) -> list[Button]:

@@ -7,18 +7,16 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, StatusLine
+from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Quote, StatusLine
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem, make_version
-from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, TextArg, join_and, verbatim_text
+from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text, TextArg, join_and, verbatim_text
 from bot.rendering.phrases import (
-    ensure_full_stop,
     format_name_or_placeholder,
     format_text_or_erased_placeholder,
     join_commas,
     join_lines,
-    with_group_name,
 )
 from bot.rendering.role_labels import format_role, format_term_end, format_term_number, with_term_end
 from commands.common.delivery import policies
@@ -179,60 +177,43 @@ def render_candidacy_withdrawn(poll: Poll, undo_buttons: Sequence[Button]) -> Re
     )
 
 
-def render_invitation_to_stand_for_election(poll: Poll, other_group: str) -> InboxItem:
+def render_invitation_to_stand_for_election(poll: Poll) -> InboxItem:
     """Render the inbox item that invites a member to stand for election."""
-    closes = RelativeTime(poll.closes_at)
-    text = Text(
-        "{question} Nominations close {closes}.",
-        question=Bold(ensure_full_stop(poll.question)),
-        closes=closes,
-    )
-    deadline = with_group_name(other_group, Text("Nominations close {closes}.", closes=ShortDateTime(poll.closes_at)))
-    list_item = ListItem(
-        poll.short_id,
-        verbatim_text(poll.question),
-        deadline,
-        poll.closes_at,
-        buttons=(make_stand_for_election_button(poll),),
-    )
-    buttons = make_stand_for_election_button(poll), make_details_button(poll)
+    stand = make_stand_for_election_button(poll)
     return InboxItem(
-        with_group_name(other_group, text),
-        buttons,
+        verbatim_text(poll.question),
+        (stand, make_details_button(poll)),
+        lead=Text("Nominations close {closes}", closes=ShortDateTime(poll.closes_at)),
+        row_button=stand,
+        open_button=make_details_button(poll),
         key=poll.key,
         group_id=poll.group_id,
         version=make_version("stand", poll.closes_at),
         due_at=poll.closes_at,
-        public_line=text,
         sender_number=poll.proposer_number,
         policy=policies.CALL_TO_STAND,
-        web_link_target=list_item,
+        short_id=poll.short_id,
     )
 
 
-def render_nomination_inbox_item(poll: Poll, seq: int, nominator: str, reason: str, other_group: str) -> InboxItem:
+def render_nomination_inbox_item(poll: Poll, seq: int, nominator: str, reason: str) -> InboxItem:
     """Render the inbox item that asks a nominee to accept. `seq` identifies the nomination's audit entry."""
-    text: LazyText = Text(
-        "{name} has nominated you in “{question}”. Please accept or decline before nominations close {closes}.",
-        name=format_name_or_placeholder(nominator),
-        question=poll.question,
-        closes=RelativeTime(poll.closes_at),
-    )
     return InboxItem(
-        with_group_name(other_group, join_lines(text, format_text_or_erased_placeholder(reason)) if reason else text),
+        verbatim_text(poll.question),
         make_accept_and_decline_buttons(poll),
+        lead=Text("Accept or decline by {closes}", closes=ShortDateTime(poll.closes_at)),
+        news=Text("{name} has nominated you.", name=format_name_or_placeholder(nominator)),
+        note=Quote(reason) if reason else None,
         key=f"{poll.key} nomination",
         group_id=poll.group_id,
         version=make_version(seq, poll.closes_at),
         due_at=poll.closes_at,
         policy=policies.CANDIDACY,
-        web_link_target=poll.short_id,
+        short_id=poll.short_id,
     )
 
 
-def render_vacancy_notice(
-    poll: Poll, leaver: Candidate, successor: Candidate, tied: Sequence[str], other_group: str
-) -> InboxItem:
+def render_vacancy_notice(poll: Poll, leaver: Candidate, successor: Candidate, tied: Sequence[str]) -> InboxItem:
     """Render the inbox item that informs coordinators of a vacancy. `tied` names others of the successor's rank."""
     text: LazyText = Text(
         "{member} has vacated a seat. It has been offered to the runner-up, {name}.",
@@ -246,31 +227,33 @@ def render_vacancy_notice(
             names=join_and(*tied),
         )
         text = join_lines(text, tie)
-    key = f"{poll.key} {successor.participant_number}"
     return InboxItem(
-        with_group_name(other_group, text),
+        verbatim_text(poll.question),
         (make_details_button(poll),),
-        key=key,
+        lead=Text("A seat is vacant"),
+        news=text,
+        policy=policies.NOTICE,
+        key=f"{poll.key} {successor.participant_number}",
         group_id=poll.group_id,
         version=make_version(leaver.participant_number),
-        web_link_target=poll.short_id,
+        short_id=poll.short_id,
     )
 
 
-def render_seat_offer(poll: Poll, election: Election, deadline: datetime, other_group: str) -> InboxItem:
+def render_seat_offer(poll: Poll, election: Election, deadline: datetime) -> InboxItem:
     """Render the inbox item that offers a vacant seat."""
-    text = Text(
-        "As the runner-up, you have been offered a vacant seat: {seat}. The offer expires {deadline}.",
-        seat=Bold(format_elected_role_and_term_end(election)),
-        deadline=RelativeTime(deadline),
-    )
     return InboxItem(
-        with_group_name(other_group, text),
+        verbatim_text(poll.question),
         make_accept_and_decline_buttons(poll),
+        lead=Text("Accept or decline by {closes}", closes=ShortDateTime(deadline)),
+        news=Text(
+            "As the runner-up, you have been offered a vacant seat: {seat}.",
+            seat=format_elected_role_and_term_end(election),
+        ),
         key=f"{poll.key} offer",
         group_id=poll.group_id,
         version=make_version(deadline),
         due_at=deadline,
         policy=policies.CANDIDACY,
-        web_link_target=poll.short_id,
+        short_id=poll.short_id,
     )

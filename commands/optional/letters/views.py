@@ -9,8 +9,8 @@ from bot.blocks import Block, Button, ButtonRow, Paragraph
 from bot.errors import CommandError, ErrorCode
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem, make_version
-from bot.i18n import Bold, LazyText, Text
-from bot.rendering.phrases import join_lines, join_sentences
+from bot.i18n import Bold, LazyText, Text, verbatim_text
+from bot.rendering.phrases import join_sentences
 from commands.common.delivery import policies
 from commands.optional.letters.commands import VerifySignature
 from commands.polls.commands.viewing import ShowPoll
@@ -88,7 +88,6 @@ def make_sign_again_inbox_item(
 
     They are not listed until they sign again, unless their signature counts for the new text.
     """
-    text = Text("{word} {question}", word=Bold(Text("The sign-on letter has changed:")), question=poll.question)
     prompt = Text("Do you want to sign the revised letter? You will not be listed as a signatory until you do.")
     if signature_counts:
         prompt = Text("Your signature is still valid.")
@@ -103,11 +102,16 @@ def make_sign_again_inbox_item(
         Text("Do not sign"), partial(SignLetter, poll=poll, capacity=SigningCapacityChoice.WITHDRAW), poll.group_id
     )
     return InboxItem(
-        join_lines(text, *edit_notices, prompt),
+        verbatim_text(poll.question),
         (sign, read_button, decline),
+        lead=Text("The sign-on letter has changed"),
+        news=prompt,
+        detail=tuple(map(Paragraph, edit_notices)),
+        row_button=read_button,
+        open_button=read_button,
         key=f"sign {poll.key}",
         group_id=poll.group_id,
         version=make_version(poll.current_text_digest, poll.edited_at, poll.corrected_at, signature_counts),
         policy=policies.REQUEST if signature_counts else policies.URGENT_REQUEST,
-        web_link_target=poll.short_id,
+        short_id=poll.short_id,
     )

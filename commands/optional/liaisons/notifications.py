@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 from functools import cache
 from itertools import islice
 
@@ -12,9 +12,8 @@ from bot.blocks import Button, Footnote, Paragraph
 from bot.contracts.interactions import MessageContent, UserLocale
 from bot.domain.delivery_log import MAX_ITEMS_FOR_NOTIFICATION_PLANNING, NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD
 from bot.framework.context import MessageContext
-from bot.framework.inbox import ONLY_VERSION, UNNAMED_ITEM_LINE, InboxItem, make_version
+from bot.framework.inbox import ONLY_VERSION, InboxItem
 from bot.i18n import Text, verbatim_text
-from bot.rendering.phrases import join_lines, with_group_name
 from commands.common.context import Context
 from commands.common.delivery import policies
 from commands.common.delivery.pending import get_channel_news_starts
@@ -45,112 +44,75 @@ def list_liaison_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         parties, events = load_details()
         return selectors.make_liaison_view(tx, side, ctx.now, loaded_sides=parties, loaded_events=events)
 
-    return islice(
-        filter(
-            None,
-            (
-                _make_inbox_item(ctx, side, make_view, is_responsible=is_responsible)
-                for side, is_responsible in requests
-            ),
-        ),
-        MAX_ITEMS_FOR_NOTIFICATION_PLANNING if ctx.is_planning_notifications else ctx.inbox_limit,
-    )
+    items = (_find_item(ctx, side, make_view, is_responsible=is_responsible) for side, is_responsible in requests)
+    limit = MAX_ITEMS_FOR_NOTIFICATION_PLANNING if ctx.is_planning_notifications else ctx.inbox_limit
+    return islice(filter(None, items), limit)
 
 
 def _get_new_window(ctx: Context) -> timedelta:
     return NEW_ITEM_NOTIFICATION_WINDOW if ctx.is_planning_notifications else domain.DUE_SOON_OR_RECENT_CHANGE_PERIOD
 
 
-def _make_inbox_item(
-    ctx: Context,
-    side: LiaisonSide,
-    make_view: Callable[[LiaisonSide], LiaisonRequestView],
-    *,
-    is_responsible: bool,
+def _find_item(
+    ctx: Context, side: LiaisonSide, make_view: Callable[[LiaisonSide], LiaisonRequestView], *, is_responsible: bool
 ) -> InboxItem | None:
+    """Return what a request asks of the caller or tells them, if anything. `make_view` reads its events."""
     request = side.request
-    tx = ctx.tx
-    now = ctx.now
-    state = request.state
-    group_id = side.group_id
-    is_recent = side.changed_at > now - _get_new_window(ctx)
-    is_sender = request.sender_group_id == group_id
-    # Members without a chat do not see the offer's card.
-    is_offered = state == LiaisonStatus.OFFERED and side.changed_at > now - NEWS_PERIOD
-    is_offered = is_offered and people.is_email_only(tx, ctx.person_id)
+    is_sender = request.sender_group_id == side.group_id
+    if side.last_visible_event_id:
+        return None
+    if _has_missed_offer(ctx, side) and not (is_sender and is_responsible and not request.helper_number):
+        return views.make_request_item(make_view(side), (views.make_claim_button(side),))
+    if not is_responsible:
+        return None
+    if _needs_response_soon(side, ctx.now):
+        item = views.make_request_item(make_view(side), _list_buttons(ctx, side)[:4])
+        # The deadline of an unsolicited request must not make anything urgent.
+        is_undated = side.is_unsolicited and ctx.is_planning_notifications
+        return replace(item, key=side.key, due_at=None if is_undated else request.due_at)
+    if is_sender and request.state == LiaisonStatus.ANSWERED:
+        return views.make_review_item(make_view(side), _list_buttons(ctx, side)[:2])
+    if side.changed_at > ctx.now - _get_new_window(ctx) and _is_latest_event_news(view := make_view(side)):
+        return views.make_event_item(view)
+    return views.make_overdue_item(make_view(side)) if is_sender and side.is_overdue(ctx.now) else None
+
+
+def _has_missed_offer(ctx: Context, side: LiaisonSide) -> bool:
+    """Return whether this is a new offer, whose card the caller cannot see because they have no chat."""
+    is_new = side.request.state == LiaisonStatus.OFFERED and side.changed_at > ctx.now - NEWS_PERIOD
+    return is_new and people.is_email_only(ctx.tx, ctx.person_id)
+
+
+def _needs_response_soon(side: LiaisonSide, now: datetime) -> bool:
+    request = side.request
     is_urgent = (
-        state in (LiaisonStatus.WAITING, LiaisonStatus.DISPUTED)
+        request.state in (LiaisonStatus.WAITING, LiaisonStatus.DISPUTED)
         or request.due_at <= now + domain.DUE_SOON_OR_RECENT_CHANGE_PERIOD
     )
-    must_respond = request.needs_response and request.assigned_group_id == group_id and is_urgent
-    must_review = is_sender and state == LiaisonStatus.ANSWERED
-    is_overdue = is_sender and side.is_overdue(now)
-    if side.last_visible_event_id or not (
-        is_offered or (is_responsible and (must_respond or must_review or is_overdue or is_recent))
-    ):
-        return None
-    view = make_view(side)
-    last = view.events[-1]
-    due = None
-    buttons: tuple[Button, ...] = (views.make_details_button(side),)
-    is_ended_here = (
-        last.event.kind in (LiaisonEventKind.WITHDRAWN, LiaisonEventKind.ACCEPTED)
-        and request.assigned_group_id == group_id
-    )
-    by_others = last.event.group_id != group_id or last.event.kind == LiaisonEventKind.LAPSED or is_ended_here
-    is_bystander = side.is_unsolicited or (request.is_offer and not is_sender and request.assigned_group_id is None)
-    if is_offered and not (is_sender and is_responsible and not request.helper_number):
-        text = views.format_response_needed_notice(view)
-        buttons = (views.make_claim_button(side),)
-        version = _make_request_version(view)
-    elif must_respond or must_review:
-        group_ctx = ctx.for_group(
-            tx.read_once(
-                (_make_inbox_item, ctx.account, group_id),
-                lambda: tx.load_caller_info(ctx.account, ctx.request.channel, group_id),
-            )
-        )
-        text = views.format_response_needed_notice(view) if must_respond else views.format_event_notice(view, last)
-        buttons = tuple(permissions.list_allowed_buttons(group_ctx, side)[: 4 if must_respond else 2])
-        due = request.due_at if must_respond else None
-        version = _make_request_version(view) if must_respond else make_version(last.event.id)
-    elif is_recent and by_others and not is_bystander:
-        text = views.format_event_notice(view, last)
-        version = make_version(last.event.id)
-    elif is_overdue:
-        text = views.format_overdue_notice(view)
-        version = make_version("overdue", state, request.due_at)
-        due = request.due_at
-    else:
-        return None
-    other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, group_id)
-    # The same person may facilitate in two of the request's groups.
-    key = side.key if must_respond or must_review else f"{side.key} {group_id}"
-    # A page shows the title above the item. Anyone who has to respond still needs the full text.
-    page_text = (
-        text if must_respond or is_offered else join_lines(views.format_event(view, last), views.format_status(view))
-    )
-    list_item = replace(views.render_list_item(view), text=with_group_name(other_group, page_text))
-    if side.is_unsolicited and ctx.is_planning_notifications:
-        due = None  # The deadline of an unsolicited request must not make anything urgent.
-    return InboxItem(
-        with_group_name(other_group, text),
-        buttons,
-        key=key,
-        group_id=group_id,
-        version=version,
-        due_at=due,
-        # Strangers must not get their words into the channel.
-        public_line=UNNAMED_ITEM_LINE if side.is_unsolicited else None,
-        web_link_target=list_item,
-    )
+    return request.needs_response and request.assigned_group_id == side.group_id and is_urgent
 
 
-def _make_request_version(view: LiaisonRequestView) -> str:
-    """Return the version of a request that awaits a response. What the reader's own group does is no news."""
+def _is_latest_event_news(view: LiaisonRequestView) -> bool:
     side = view.side
-    event_ids = (entry.event.id for entry in view.events if entry.event.group_id != side.group_id)
-    return make_version(side.request.due_at, side.is_overdue(view.now), *event_ids)
+    request = side.request
+    event = view.events[-1].event
+    is_bystander = request.is_offer and request.sender_group_id != side.group_id and request.assigned_group_id is None
+    if side.is_unsolicited or is_bystander:
+        return False
+    if (
+        event.kind in (LiaisonEventKind.WITHDRAWN, LiaisonEventKind.ACCEPTED)
+        and request.assigned_group_id == side.group_id
+    ):
+        return True
+    return event.group_id != side.group_id or event.kind == LiaisonEventKind.LAPSED
+
+
+def _list_buttons(ctx: Context, side: LiaisonSide) -> tuple[Button, ...]:
+    caller = ctx.tx.read_once(
+        (_list_buttons, ctx.account, side.group_id),
+        lambda: ctx.tx.load_caller_info(ctx.account, ctx.request.channel, side.group_id),
+    )
+    return tuple(permissions.list_allowed_buttons(ctx.for_group(caller), side))
 
 
 def list_response_items(ctx: Context) -> Iterable[InboxItem]:

@@ -7,15 +7,30 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from datetime import datetime
-from functools import partial, reduce
+from functools import partial
 from typing import Final
 
-from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, ListItem, Paragraph, StatusLine, Tone, to_blocks
+from bot.blocks import (
+    Block,
+    Button,
+    ButtonRow,
+    Footnote,
+    Heading,
+    ListItem,
+    Paragraph,
+    Quote,
+    StatusLine,
+    Tone,
+    to_blocks,
+)
 from bot.framework.calls import SELECTED, button_for, page_button_for, select_for
+from bot.framework.inbox import InboxItem, make_version
 from bot.frozen import frozen
 from bot.i18n import Bold, DueDate, LazyText, Plural, ShortDay, Text, verbatim_text
-from bot.rendering.phrases import ensure_full_stop, join_lines, with_label
+from bot.rendering.phrases import ensure_full_stop, join_lines, join_sentences, with_label
+from commands.common.delivery import policies
 from commands.optional.liaisons import commands
 from storage.optional.liaisons import LiaisonEvent, LiaisonEventKind, LiaisonSide, LiaisonStatus
 
@@ -139,8 +154,7 @@ def _render_status_line(view: LiaisonRequestView) -> StatusLine:
         tone = Tone.WARNING
     elif side.is_open and request.state != LiaisonStatus.ANSWERED:
         parts.append(Text("Response due by {day}.", day=due))
-    text = reduce(lambda earlier, sentence: Text("{notice} {sentence}", notice=earlier, sentence=sentence), parts)
-    return StatusLine(Text("{word}.", word=status_label), text, tone)
+    return StatusLine(Text("{word}.", word=status_label), join_sentences(*parts), tone)
 
 
 def format_status(view: LiaisonRequestView) -> LazyText:
@@ -293,30 +307,73 @@ def format_request_text(view: LiaisonRequestView) -> LazyText:
     )
 
 
-def format_response_needed_notice(view: LiaisonRequestView) -> LazyText:
-    """Format the inbox text that asks for a response, with the latest event if it adds anything."""
+def _make_item(view: LiaisonRequestView) -> InboxItem:
+    """Build an item whose news is the latest event."""
     side = view.side
     last = view.events[-1]
-    if side.request.helper_number:
-        return join_lines(format_request_text(view), _format_offer_terms(view))
-    due = DueDate(side.request.due_at)
-    when = (
-        Text("The response was due {due}.", due=due)
-        if side.is_overdue(view.now)
-        else Text("A response is due {due}.", due=due)
+    return InboxItem(
+        verbatim_text(view.excerpt),
+        (make_details_button(side),),
+        news=format_event(view, LiaisonEventView(last.event, None)),
+        note=Quote(last.text) if last.text else None,
+        open_button=make_details_button(side),
+        short_id=side.short_id,
+        key=f"{side.key} {side.group_id}",  # The same person may facilitate in two of the request's groups.
+        group_id=side.group_id,
+        version=make_version(last.event.id),
+        # Strangers must not get their words into the channel.
+        policy=policies.REQUEST if side.is_unsolicited else policies.PUBLIC_REQUEST,
     )
-    is_news = last.event.group_id != side.group_id and last.event.kind != LiaisonEventKind.SENT
-    return join_lines(format_request_text(view), *((format_event(view, last),) if is_news else ()), when)
+
+
+def make_request_item(view: LiaisonRequestView, buttons: tuple[Button, ...]) -> InboxItem:
+    """Build the item for a request or an offer that is open. What the reader's own group does is no news."""
+    side = view.side
+    request = side.request
+    event_ids = [entry.event.id for entry in view.events if entry.event.group_id != side.group_id]
+    item = replace(
+        _make_item(view),
+        buttons=buttons,
+        lead=Text("Respond by {closes}", closes=ShortDay(request.due_at)),
+        detail=() if view.excerpt == view.request_text else (Quote(view.request_text),),
+        row_button=replace(make_details_button(side), label=Text("Read and respond")) if buttons[1:] else None,
+        version=make_version(request.due_at, side.is_overdue(view.now), *event_ids),
+    )
+    if request.helper_number:
+        return replace(item, lead=Text("Help on offer"), news=_format_offer_terms(view), note=None)
+    origin = Text("Liaison request from {group}.", group=view.get_group_name(request.sender_group_id))
+    last = view.events[-1].event
+    if last.id in event_ids and last.kind != LiaisonEventKind.SENT:
+        return replace(item, news=join_sentences(origin, item.news))
+    return replace(item, news=origin, note=None)
+
+
+def make_review_item(view: LiaisonRequestView, buttons: tuple[Button, ...]) -> InboxItem:
+    """Build the item that asks the sender to accept or dispute a response."""
+    return replace(_make_item(view), buttons=buttons, lead=Text("Review the response"), key=view.side.key)
+
+
+def make_event_item(view: LiaisonRequestView) -> InboxItem:
+    """Build the notice of what another group has done with a solicited request."""
+    return replace(_make_item(view), lead=get_status_label(view.side)[0], policy=policies.PUBLIC_NOTICE)
+
+
+def make_overdue_item(view: LiaisonRequestView) -> InboxItem:
+    """Build the item that tells the sender that the response is overdue."""
+    request = view.side.request
+    return replace(
+        _make_item(view),
+        lead=Text("Response due by {day}", day=ShortDay(request.due_at)),
+        news=Text("{group} has not sent its final response.", group=view.get_group_name(request.assigned_group_id)),
+        note=Footnote(Text("The group has been closed.")) if view.is_assigned_group_closed else None,
+        version=make_version("overdue", request.state, request.due_at),
+        due_at=request.due_at,
+    )
 
 
 def format_event_notice(view: LiaisonRequestView, event_view: LiaisonEventView) -> LazyText:
     """Format a notification of an event, below an excerpt of the request."""
     return join_lines(Text("{text}", text=Bold(view.excerpt)), format_event(view, event_view))
-
-
-def format_overdue_notice(view: LiaisonRequestView) -> LazyText:
-    """Format the notice that a request sent by the group is overdue."""
-    return join_lines(Text("{text}", text=Bold(view.excerpt)), format_status(view))
 
 
 def format_pinned_card_line(view: LiaisonRequestView) -> LazyText:

@@ -7,9 +7,9 @@ from datetime import timedelta
 
 from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem, make_version
-from bot.i18n import Text
-from bot.rendering.phrases import with_group_name
+from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
+from commands.common.delivery import policies
 from commands.optional.subgroups import views
 from commands.optional.subgroups.commands import ListRelatedGroups
 from storage.account import delivery_log
@@ -52,17 +52,16 @@ def list_link_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                 or is_recent_change
                 or (until is not None and until <= now < until + LINK_CHANGE_INBOX_PERIOD)
             ):
-                text = with_group_name(
-                    groups.get_name_unless_current_group(tx, ctx.group_or_none, group.group_id),
-                    views.format_link_status(link, now),
-                )
                 details_button = button_for(Text("Details"), ListRelatedGroups, group.group_id)
                 buttons = views.make_link_buttons(link, group.group_id) if needs_decision else (details_button,)
                 yield InboxItem(
-                    text,
+                    verbatim_text(link.subgroup.name if is_parent else link.parent.name),
                     buttons,
+                    lead=Text("Decide on this subgroup") if needs_decision else None,
+                    news=views.format_link_status(link, now),
+                    policy=policies.REQUEST if needs_decision else policies.NOTICE,
                     key=link.key if is_parent else f"{link.key} {group.group_id}",
                     group_id=group.group_id,
                     version=make_version(link.state, link.ends_at, link.has_ended(now), link.reason),
-                    web_link_target=details_button,
+                    open_button=details_button,
                 )

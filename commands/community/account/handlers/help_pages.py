@@ -48,7 +48,9 @@ def show_help(ctx: Context, command: ShowHelp) -> Reply:
     Raises:
         CommandError: Neither the help nor a glossary has the topic.
     """
-    sources = ctx.registry.get_hooks(hooks.definitions_hook) if command.topic else ()
+    if not command.topic.strip("/ "):
+        return help_text.render_help_overview(help_index.list_overview_rows(ctx))
+    sources = ctx.registry.get_hooks(hooks.definitions_hook)
     definitions = [definition for source in sources for definition in source(ctx)]
     topic = normalize_term(command.topic)
     matches = [definition for definition in definitions if normalize_term(definition.term) == topic]
@@ -68,14 +70,11 @@ def show_help(ctx: Context, command: ShowHelp) -> Reply:
 def _render_builtin_help(ctx: Context, command: ShowHelp, glossary_terms: list[str]) -> Reply:
     """Render the built-in help on a topic, or raise a `CommandError` that suggests similar topics."""
     query = " ".join(command.topic.casefold().lstrip("/").removeprefix("wg ").split())
-    if not query:
-        more = help_index.list_more_buttons(ctx)
-        return help_text.render_help_overview(
-            help_index.list_overview_commands(ctx), more, help_index.list_switched_off_titles(ctx)
-        )
     if query == "all":
         return help_text.render_all_commands(
-            help_index.list_usable_commands_by_feature(ctx), help_index.list_switched_off_titles(ctx)
+            help_index.list_usable_commands_by_feature(ctx),
+            help_index.list_more_buttons(ctx),
+            help_index.list_switched_off_titles(ctx),
         )
     if query == "messages":
         return inbox.render_how_to_allow_direct_messages(ctx.tx.capabilities.get(ctx.account).private_message_help)

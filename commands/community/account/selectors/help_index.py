@@ -7,28 +7,16 @@ from typing import Any
 
 from bot.blocks import Button
 from bot.contracts.interactions import Suggestion
-from bot.framework.commands import Command, Menu, Permission
+from bot.framework.commands import Command, Menu
 from bot.framework.modules import get_unlisted_paths
 from bot.framework.permissions import can_use_command, list_menu_buttons, make_button_filter
 from bot.framework.signature import get_signature
 from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
 from commands.community.account.views import help_topics
+from commands.community.account.views.help_topics import HelpRow
 
 _CORE_FEATURES = ("poll", "rotation", "action", "reminder", "digest")
-_OVERVIEW_PATHS = (
-    "poll open",
-    "poll vote",
-    "rotation show",
-    "action add",
-    "reminder add",
-    "digest show",
-    "inbox",
-    "objection raise",
-    "member join",
-    "call",
-)
-"""The commands on the first screen, beginning with those of the core features."""
 _MORE_MENU_ORDER = ("member show", "reminder list", "privacy", "audit show", "digest show", "settings")
 """The order of the "More commands" menu, most used first."""
 
@@ -67,19 +55,13 @@ def _get_position(order: tuple[str, ...], name: str) -> int:
     return order.index(name) if name in order else len(order)
 
 
-def list_overview_commands(ctx: Context) -> list[type[Command]]:
-    """List the commands that the caller may use or, outside their groups, those that every member may."""
+def list_overview_rows(ctx: Context) -> list[HelpRow]:
+    """List a row for each core feature. A member gets the first of its rows whose example they may run."""
 
-    def is_shown(command: type[Command]) -> bool:
-        if command.path == "manage":  # Other members can use it only to create a group.
-            return ctx.membership_or_none is not None and ctx.is_coordinator
-        if ctx.membership_or_none is None:
-            return command.permission is not Permission.FACILITATOR
-        return can_use_command(ctx, get_signature(command))
+    def can_run(row: HelpRow) -> bool:
+        return ctx.membership_or_none is None or can_use_command(ctx, get_signature(row.command))
 
-    paths = (*_OVERVIEW_PATHS, *ctx.registry.list_menu_paths(Menu.HELP), "manage")
-    unlisted_paths = get_unlisted_paths(ctx)
-    return [*filter(is_shown, (ctx.registry.commands[path].command for path in paths if path not in unlisted_paths))]
+    return [next(filter(can_run, rows), rows[-1]) for rows in help_topics.OVERVIEW_ROWS]
 
 
 def list_usable_commands_by_feature(ctx: Context) -> list[tuple[Text, list[type[Command]]]]:

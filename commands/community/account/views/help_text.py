@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 from typing import TypeVar
 
-from bot.blocks import Block, Button, FieldList, Footnote, Heading, Paragraph
+from bot.blocks import Block, Button, ButtonRow, Divider, FieldList, Footnote, Heading, Paragraph
 from bot.contracts.interactions import Reply
 from bot.framework.buttons import make_command_menu
+from bot.framework.calls import button_for
 from bot.framework.commands import Command
 from bot.framework.modules import SWITCH_MODULES_PATH
 from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.i18n import Bold, Code, Text, join_and
 from bot.rendering.phrases import join_lines
-from commands.community.account.views.help_topics import HelpTerm
+from commands.community.account.commands import ShowHelp, ShowInbox
+from commands.community.account.views.help_topics import HelpRow, HelpTerm
 
 RowT = TypeVar("RowT")
 MAX_ROWS_SHOWN_IN_FULL = 5
@@ -22,30 +25,34 @@ ROWS_SHOWN_WHEN_SHORTENED = 3
 """Rows of a longer list that are shown in full. The others are only named."""
 
 
-def render_help_overview(
-    commands: Sequence[type[Command]], more_buttons: Sequence[Button], switched_off_titles: Sequence[Text]
-) -> Reply:
-    """Render the main commands, and a menu of further ones."""
-    return Reply(
+def render_help_overview(rows: Sequence[HelpRow]) -> Reply:
+    """Render an example and a button for each core feature."""
+    return Reply.from_parts(
         (
-            Heading(Text("Available commands")),
-            Paragraph(join_lines(*map(_format_command, commands))),
-            Footnote(Text("For all commands, use {help}.", help=Code("/help all"))),
-            make_command_menu(Text("More commands"), more_buttons),
-            *_render_switched_off_modules(switched_off_titles),
-        )
+            (join_lines(Bold(row.title), Code(row.example)), ButtonRow((row.button,), is_beside_text=True))
+            for row in rows
+        ),
+        Divider(),
+        ButtonRow(
+            (button_for(Text("My inbox"), ShowInbox), button_for(Text("All commands"), partial(ShowHelp, topic="all")))
+        ),
     )
 
 
 def render_all_commands(
-    sections: Sequence[tuple[Text, Sequence[type[Command]]]], switched_off_titles: Sequence[Text]
+    sections: Sequence[tuple[Text, Sequence[type[Command]]]],
+    more_buttons: Sequence[Button],
+    switched_off_titles: Sequence[Text],
 ) -> Reply:
     """Render one paragraph for each feature, given as (description, commands). Adapters split it into pages."""
     paragraphs = (
         Paragraph(join_lines(Text("{title}", title=Bold(title)), *map(_format_command, commands)))
         for title, commands in sections
     )
-    return Reply((Heading(Text("All commands")), *paragraphs, *_render_switched_off_modules(switched_off_titles)))
+    menu = make_command_menu(Text("More commands"), more_buttons)
+    return Reply.from_parts(
+        Heading(Text("All commands")), menu, paragraphs, _render_switched_off_modules(switched_off_titles)
+    )
 
 
 def _render_switched_off_modules(titles: Sequence[Text]) -> tuple[Footnote, ...]:

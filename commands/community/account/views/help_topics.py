@@ -1,11 +1,73 @@
-"""The built-in terms that `/help` explains."""
+"""The features and built-in terms that `/help` explains."""
 
 from __future__ import annotations
 
+from bot.blocks import Button
+from bot.framework.calls import button_for
+from bot.framework.commands import Command
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.catalog import translate_text
 from bot.i18n.input_words import matches_any_translation, to_english_keywords
+from commands.action_items.commands import AddActionItem, ListActionItems
+from commands.digests.commands import ShowDigest
+from commands.polls.commands.opening import OpenPoll
+from commands.polls.commands.viewing import ListPolls
+from commands.reminders.commands import AddReminder
+from commands.rotation.commands import CreateRotation, ShowRotation
+
+
+@frozen
+class HelpRow:
+    """A row of the help's first screen. `example` is a line that runs `command`."""
+
+    title: Text
+    example: Text | str
+    command: type[Command]
+    button: Button
+
+
+OVERVIEW_ROWS = (
+    (
+        HelpRow(
+            Text("Ask the group"),
+            Text('/poll "Publish the report?" friday'),
+            OpenPoll,
+            button_for(Text("New poll"), OpenPoll, open_form=True),
+        ),
+        HelpRow(Text("Follow the polls"), "/poll list", ListPolls, button_for(Text("Polls"), ListPolls)),
+    ),
+    (
+        HelpRow(
+            Text("Take turns"),
+            Text('/rotation create "host" "every monday"'),
+            CreateRotation,
+            button_for(Text("Rotation"), ShowRotation),
+        ),
+        HelpRow(Text("Take turns"), "/rotation show", ShowRotation, button_for(Text("Rotation"), ShowRotation)),
+    ),
+    (
+        HelpRow(
+            Text("Hand out work"),
+            Text('/action "Book a room" @Luz friday'),
+            AddActionItem,
+            button_for(Text("Add action item"), AddActionItem, open_form=True),
+        ),
+        HelpRow(
+            Text("Follow the work"), "/action list", ListActionItems, button_for(Text("Action items"), ListActionItems)
+        ),
+    ),
+    (
+        HelpRow(
+            Text("Get a reminder"),
+            Text('/remind me "Call Sam" tomorrow'),
+            AddReminder,
+            button_for(Text("Remind me"), AddReminder, open_form=True),
+        ),
+    ),
+    (HelpRow(Text("Catch up"), "/digest show", ShowDigest, button_for(Text("Digest"), ShowDigest)),),
+)
+"""The row of each core feature, followed by any for those who may not run its example."""
 
 
 @frozen

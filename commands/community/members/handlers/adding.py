@@ -147,7 +147,7 @@ def _render_same_person_questions(ctx: Context, participants: Iterable[Participa
     items = inbox.list_pending_approval_items(
         ctx, [member for member in added if member is not None and member.namesake_number]
     )
-    return tuple(block for item in items for block in (Paragraph(item.text), ButtonRow(item.buttons)))
+    return tuple(block for item in items for block in item.render_alone(ctx.now))
 
 
 def _render_offer_to_end_expired_terms(ctx: Context) -> tuple[Block, ...]:

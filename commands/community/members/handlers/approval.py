@@ -33,7 +33,9 @@ def show_pending_requests(ctx: Context) -> Reply | None:
         return None
     items = [*inbox.list_pending_approval_items(ctx, memberships.list_awaiting_review(ctx.tx, ctx.group.id))]
     return (
-        views.render_request_list(items) if items else Reply.from_text(Text("There are no pending requests to join."))
+        views.render_request_list(items, ctx.now)
+        if items
+        else Reply.from_text(Text("There are no pending requests to join."))
     )
 
 

@@ -8,14 +8,13 @@ from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
-from bot.blocks import ButtonStyle
+from bot.blocks import Footnote
 from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD
 from bot.domain.members import GroupProfile
 from bot.domain.notifications import MemberState
 from bot.framework.calls import button_for, by_number, unparsed
 from bot.framework.inbox import ONLY_VERSION, InboxItem, make_version
-from bot.i18n import Bold, Code, ShortDay, Text
-from bot.rendering.phrases import with_group_name
+from bot.i18n import ShortDay, Text, verbatim_text
 from commands.common.context import Context
 from commands.common.delivery import policies
 from commands.common.offices import office_holders
@@ -52,59 +51,62 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     These are requests and unreachable members in the groups that they coordinate, and recent changes that
     others made to their own memberships.
     """
-    tx = ctx.tx
-    person_id = ctx.person.id
-    if person_id is None:
-        return
-    own_groups = groups.list_joined_groups(tx, person_id)
+    own_groups = groups.list_joined_groups(ctx.tx, ctx.person_id)
     for joined in own_groups:
         if joined.is_coordinator:
-            yield from (replace(item, policy=policies.URGENT_REQUEST) for item in _list_join_items(ctx, joined))
+            yield from _list_join_items(ctx, joined)
             yield from _list_unreachable_items(ctx, joined)
+    active_group_ids = {joined.group_id for joined in own_groups if joined.is_active}
     since = _get_start_of_recent_changes(ctx)
-    for member in memberships.list_changed_by_others(tx, person_id, since):
-        if member.ended_at is not None and member.invitation_status:
-            continue  # Otherwise inviting and removing somebody would send them any text, any number of times.
-        group = people.get_group(tx, member.group_id)
-        if member.ended_at is not None and any(other.group_id == group.id and other.is_active for other in own_groups):
-            continue  # They have joined again.
-        if member.ended_at is not None:
-            entry = audit.find_latest_of_kind(tx, group.id, f"#{member.participant_number}", MemberAudit.REMOVED)
-            reason = audit.find_personal_value(tx, group.id, entry.seq, "reason") if entry else None
-            if member.is_pending_approval:
-                yield InboxItem(
-                    Text("Your request to join {group} has been declined.", group=Bold(group.name)),
-                    key="declined",
-                    group_id=None,
-                    version=make_version(group.id),
-                    policy=policies.URGENT_REQUEST,
-                    web_link_target=None,
-                )
-                continue
-            text = Text(
-                "You have been removed from {group}. Reason: {reason}",
-                group=Bold(group.name),
-                reason=reason or "",
-            )
-            yield InboxItem(
-                text, key="removed", group_id=None, version=make_version(group.id, reason), web_link_target=None
-            )
-        elif member.role_changed_at is not None and member.role_changed_at >= (member.reviewed_at or member.joined_at):
-            if member.role_changed_at > since:
-                yield role_views.make_role_changed_item(group, member, office_holders.get_office_role(member))
-        elif member.reviewed_at is not None:
-            item = _make_reviewed_item(tx, group, member)
-            yield (_append_guide(tx, member, item) if member.joined_at > since else item)
-        else:
-            inviter = memberships.find_inviter(tx, member.group_id, member)
-            yield _append_guide(
-                tx, member, joining_views.make_added_to_group_item(group, inviter.name if inviter else "")
-            )
+    for member in memberships.list_changed_by_others(ctx.tx, ctx.person_id, since):
+        if member.ended_at is None:
+            yield from _list_change_items(ctx.tx, member, since)
+        # Inviting and removing somebody must not send them any text, any number of times.
+        elif not member.invitation_status and member.group_id not in active_group_ids:
+            yield _make_removal_item(ctx.tx, member)
+
+
+def _make_removal_item(tx: UnitOfWork, member: Member) -> InboxItem:
+    group = people.get_group(tx, member.group_id)
+    if member.is_pending_approval:
+        return InboxItem(
+            Text("Your request to join {group} has been declined", group=group.name),
+            key="declined",
+            group_id=None,
+            version=make_version(group.id),
+            policy=policies.URGENT_NOTICE,
+        )
+    entry = audit.find_latest_of_kind(tx, group.id, f"#{member.participant_number}", MemberAudit.REMOVED)
+    reason = audit.find_personal_value(tx, group.id, entry.seq, "reason") if entry else None
+    return InboxItem(
+        Text("You have been removed from {group}", group=group.name),
+        note=Footnote(Text("Reason: {reason}", reason=reason)) if reason else None,
+        key="removed",
+        group_id=None,
+        version=make_version(group.id, reason),
+        policy=policies.NOTICE,
+    )
+
+
+def _list_change_items(tx: UnitOfWork, member: Member, since: datetime) -> Iterator[InboxItem]:
+    """Yield the notice of the latest change to a current membership, unless that is an old change of role."""
+    group = people.get_group(tx, member.group_id)
+    if member.role_changed_at is not None and member.role_changed_at >= (member.reviewed_at or member.joined_at):
+        if member.role_changed_at > since:
+            yield role_views.make_role_changed_item(group, member, office_holders.get_office_role(member))
+        return
+    if member.reviewed_at is None:
+        inviter = memberships.find_inviter(tx, group.id, member)
+        item = joining_views.make_added_to_group_item(group, inviter.name if inviter else "")
+    else:
+        item = _make_reviewed_item(tx, group, member)
+    guide = format_newcomer_guide_hint(tx, group.id, member.participant_number) if member.joined_at > since else None
+    yield replace(item, note=Footnote(guide) if guide else None)
 
 
 def _make_reviewed_item(tx: UnitOfWork, group: GroupProfile, member: Member) -> InboxItem:
     """Build the item about a coordinator's latest decision on a membership, which may have been about a move."""
-    item = replace(role_views.make_membership_reviewed_item(group, member), policy=policies.URGENT_NOTICE)
+    item = role_views.make_membership_reviewed_item(group, member)
     for entry in audit.list_latest_entries(tx, group.id, f"#{member.participant_number}"):
         if entry.kind in (MemberAudit.MOVED, MemberAudit.MOVE_DECLINED) and entry.created_at == member.reviewed_at:
             destination = json.loads(entry.body)["facts"]["to"]
@@ -117,12 +119,7 @@ def list_correction_items(ctx: Context) -> Iterable[InboxItem]:
     """Yield an item for each stakeholder group that a coordinator has proposed to the caller."""
     for proposed, number in memberships.list_proposed_stakeholders(ctx.tx, ctx.person_id):
         proposer = audit.find_actor_number(ctx.tx, proposed.group_id, f"#{number}", [MemberAudit.MOVE_PROPOSED])
-        yield move_views.make_correction_item(people.get_group(ctx.tx, proposed.group_id).name, proposed, proposer)
-
-
-def _append_guide(tx: UnitOfWork, member: Member, item: InboxItem) -> InboxItem:
-    guide = format_newcomer_guide_hint(tx, member.group_id, member.participant_number)
-    return replace(item, title=Text("{notice} {sentence}", notice=item.text, sentence=guide)) if guide else item
+        yield move_views.make_correction_item(proposed, proposer)
 
 
 def _list_join_items(ctx: Context, group: JoinedGroup) -> Iterator[InboxItem]:
@@ -141,19 +138,18 @@ def _list_join_items(ctx: Context, group: JoinedGroup) -> Iterator[InboxItem]:
             else approval_views.make_join_request_count_item(group, pending_count)
         )
         awaiting = [member for member in awaiting if not member.is_pending_approval]
-    yield from list_pending_approval_items(ctx, awaiting, group.group_name)
+    yield from list_pending_approval_items(ctx, awaiting)
 
 
-def list_pending_approval_items(ctx: Context, members: Iterable[Member], group_name: str = "") -> Iterator[InboxItem]:
+def list_pending_approval_items(ctx: Context, members: Iterable[Member]) -> Iterator[InboxItem]:
     """Yield an item for each member who awaits approval, has asked for a change, or has a listed namesake."""
     for member in members:
         listed = selectors.find_unclaimed_membership_with_same_name(ctx, member)
         if member.has_request:
             if _can_answer_request(ctx, member):
-                yield approval_views.make_change_request_item(group_name, member)
+                yield approval_views.make_change_request_item(member)
         elif member.is_pending_approval or listed is not None:
             yield approval_views.make_join_request_item(
-                group_name,
                 member,
                 selectors.get_email_address(ctx.tx, ctx.web_links, member),
                 listed,
@@ -190,16 +186,13 @@ def _list_unreachable_items(ctx: Context, group: JoinedGroup) -> Iterator[InboxI
         return
     states = reach.get_member_states(tx, group_id, ctx.now, candidates)
     person_ids = [key for key, state in states.items() if state is MemberState.UNREACHABLE and key != ctx.person_id]
-    other_group = groups.get_name_unless_current_group(tx, ctx.group_or_none, group_id)
     if len(person_ids) > reach_views.MAX_UNREACHABLE_LISTED:
         has_unsent = bool(invitations.list_unsent_invitations(tx, group_id))
-        yield reach_views.make_unreachable_count_item(
-            group_id, len(person_ids), other_group, is_sending_stopped=has_unsent
-        )
+        yield reach_views.make_unreachable_count_item(group_id, len(person_ids), is_sending_stopped=has_unsent)
     elif person_ids:
         members = [member for key in person_ids if (member := memberships.find_latest_for_person(tx, group_id, key))]
         for row in selectors.list_reach_rows(tx, ctx.web_links, group_id, ctx.now, members):
-            yield reach_views.make_unreachable_member_item(row, other_group, ctx.now)
+            yield reach_views.make_unreachable_member_item(row)
 
 
 def list_alternate_request_inbox_items(ctx: Context) -> Iterable[InboxItem]:
@@ -219,27 +212,22 @@ def list_alternate_request_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             partial(ManageAlternate, who=requester, change=AlternateActionChoice.DECLINE),
             group.id,
         )
-        text = Text(
-            "{name} has asked you to be their alternate in {group} and vote when they cannot.",
-            name=Bold(request.member.participant.name),
-            group=group.name,
-        )
+        name = request.member.participant.name
+        title = Text("{name} has asked you to be their alternate in {group}", name=name, group=group.name)
+        news = Text("You would vote when they cannot.")
         if request.proxy_until:
-            text = Text(
-                "{name} has asked you to hold their proxy in {group} until {day}.",
-                name=Bold(request.member.participant.name),
-                group=group.name,
-                day=ShortDay(request.proxy_until),
-            )
+            title = Text("{name} has asked you to hold their proxy in {group}", name=name, group=group.name)
+            news = Text("You would vote for them until {day}.", day=ShortDay(request.proxy_until))
         yield InboxItem(
-            text,
+            title,
             (accept, decline),
+            news=news,
             key=f"#{request.member.number}",
             group_id=group.id,
             version=make_version("alternate", group.id, request.proxy_until),
             policy=policies.URGENT_REQUEST,
             sender_number=request.member.number,
-            web_link_target=button_for(Text("Details"), partial(ShowMember, who=requester), group.id),
+            open_button=button_for(Text("Details"), partial(ShowMember, who=requester), group.id),
         )
 
 
@@ -254,59 +242,54 @@ def list_lapsed_arrangement_items(ctx: Context) -> Iterable[InboxItem]:
         for lapsed in alternates.list_lapsed(ctx.tx, ctx.person_id, since, is_stand_in=is_stand_in):
             if is_stand_in:
                 text = Text(
-                    "{name} has left the group, so you no longer vote for them.", name=lapsed.member.participant.name
+                    "{name} has left the group, so you no longer vote for them", name=lapsed.member.participant.name
                 )
             elif lapsed.proxy_until:
                 text = Text(
-                    "{name} has left the group, and no longer holds your proxy.", name=lapsed.stand_in.participant.name
+                    "{name} has left the group, and no longer holds your proxy", name=lapsed.stand_in.participant.name
                 )
             else:
                 text = Text(
-                    "{name} has left the group, and is no longer your alternate.", name=lapsed.stand_in.participant.name
+                    "{name} has left the group, and is no longer your alternate", name=lapsed.stand_in.participant.name
                 )
-            yield _make_lapse_notice(ctx, lapsed, text)
+            yield _make_lapse_notice(lapsed, text)
 
 
 def list_expired_proxy_items(ctx: Context) -> Iterable[InboxItem]:
     """Yield a notice of each recently expired proxy that the caller gave or held."""
     for proxy in alternates.list_expired_proxies(ctx.tx, ctx.person_id, _get_start_of_recent_changes(ctx), ctx.now):
         text = Text(
-            "The proxy that {name} held for {other} has expired.",
+            "The proxy that {name} held for {other} has expired",
             name=proxy.stand_in.participant.name,
             other=proxy.member.participant.name,
         )
-        yield _make_lapse_notice(ctx, proxy, text)
+        yield _make_lapse_notice(proxy, text)
 
 
-def _make_lapse_notice(ctx: Context, lapsed: alternates.Alternate, text: Text) -> InboxItem:
-    other_group = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, lapsed.member.group_id)
+def _make_lapse_notice(lapsed: alternates.Alternate, title: Text) -> InboxItem:
     members = button_for(Text("Members"), ListMembers, lapsed.member.group_id)
     return InboxItem(
-        with_group_name(other_group, text),
+        title,
         (members,),
         key=f"alternate {lapsed.id}",
         group_id=lapsed.member.group_id,
         version=ONLY_VERSION,
         policy=policies.NOTICE,
-        web_link_target=members,
+        open_button=members,
     )
 
 
 def list_conflict_of_interest_items(ctx: Context) -> Iterable[InboxItem]:
     """Yield an inbox item for each poll that the caller should reassign because they declared an interest."""
     for poll in interests.list_polls_to_reassign(ctx.tx, ctx.person_id):
-        text = Text(
-            "{problem} Please reassign this poll: {question}",
-            problem=Bold(Text("You have declared an interest in {poll}.", poll=Code(poll.short_id))),
-            question=poll.question,
-        )
         reassign = button_for(Text("Reassign poll"), partial(ReassignPoll, poll=unparsed(poll.key)), poll.group_id)
-        other_group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, poll.group_id)
         yield InboxItem(
-            with_group_name(other_group_name, text),
-            (replace(reassign, style=ButtonStyle.PRIMARY),),
+            verbatim_text(poll.question),
+            (reassign,),
+            lead=Text("Please reassign this poll"),
+            news=Text("You have declared an interest in it."),
             key=f"{poll.key} interest",
             group_id=poll.group_id,
             version=ONLY_VERSION,
-            web_link_target=poll.short_id,
+            short_id=poll.short_id,
         )

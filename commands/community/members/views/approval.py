@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from datetime import datetime
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, StatusLine, Tone
@@ -14,8 +15,9 @@ from bot.framework.buttons import make_cancel_button
 from bot.framework.calls import button_for, by_number, unparsed
 from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, TextArg, join_and
-from bot.rendering.phrases import format_overflow_count, join_lines, join_sentences, with_group_name
+from bot.rendering.phrases import format_overflow_count, join_sentences
 from bot.rendering.role_labels import capitalize_first, format_role
+from commands.common.delivery import policies
 from commands.community.members.commands import ApproveMember, ListMembers
 from commands.community.members.domain import BULK_APPROVAL_HOURS
 from commands.community.members.views.labels import format_names
@@ -48,13 +50,10 @@ def render_awaiting_approval(
 # For coordinators
 
 
-def make_join_request_item(
-    group_name: str, member: Member, address: str, listed: Member | None, related_count: int = 0
-) -> InboxItem:
+def make_join_request_item(member: Member, address: str, listed: Member | None, related_count: int = 0) -> InboxItem:
     """Build the inbox item for a person who wants to join, or who has joined under a listed person's name.
 
     Args:
-        group_name: The group's name, or "" if it is obvious.
         member: The newcomer.
         address: Their email address, or "" if they have none.
         listed: The unclaimed membership with the same name, if any.
@@ -65,11 +64,16 @@ def make_join_request_item(
         partial(ApproveMember, who=by_number(member.participant_number), same_person=True),
         member.group_id,
     )
-    description = _describe_newcomer(group_name, member, address)
+    title = Text("{name} has joined", name=member.name)
+    if member.is_pending_approval:
+        title = Text("{name} has asked to join", name=member.name)
+    facts: list[LazyText] = []
+    if member.stakeholder:
+        facts.append(Text("{text}.", text=StakeholderName(capitalize_first(member.stakeholder))))
+    if address:
+        facts.append(Text("Email: {address}.", address=address))
     if related_count > 1:
-        description = join_lines(
-            description, Text("{n} requests to join were sent from the same network today.", n=related_count)
-        )
+        facts.append(Text("{n} requests to join were sent from the same network today.", n=related_count))
     decline_button = button_for(
         Text("Decline request"),
         partial(ApproveMember, who=by_number(member.participant_number), decline=True),
@@ -77,20 +81,20 @@ def make_join_request_item(
     )
     buttons: tuple[Button, ...] = (make_approve_button(Text("Approve"), member), decline_button)
     if listed is not None:
-        description = join_lines(
-            description, _describe_listed(listed, has_other_address=bool(address and listed.invitation_status))
-        )
+        facts.append(_describe_listed(listed, has_other_address=bool(address and listed.invitation_status)))
         if member.is_pending_approval:
             buttons = make_approve_button(Text("Approve as new member"), member), claim_button, decline_button
         else:
             buttons = claim_button, replace(decline_button, label=Text("Not the same person"))
     return InboxItem(
-        description,
+        title,
         buttons,
+        news=join_sentences(*facts) if facts else None,
         key=f"#{member.participant_number}",
         group_id=member.group_id,
         version=make_version("join", member.id, member.is_pending_approval, member.stakeholder, listed is None),
-        web_link_target=button_for(Text("Members"), ListMembers, member.group_id),
+        policy=policies.MEMBERSHIP_REQUEST,
+        open_button=button_for(Text("Members"), ListMembers, member.group_id),
     )
 
 
@@ -100,24 +104,6 @@ def make_approve_button(label: Text, member: Member) -> Button:
     shown = unparsed(str(stakeholder_id)) if stakeholder_id else None
     command = partial(ApproveMember, who=by_number(member.participant_number), stakeholder=shown)
     return button_for(label, command, member.group_id)
-
-
-def _describe_newcomer(group_name: str, member: Member, address: str) -> LazyText:
-    headline = (
-        Text("{name} has asked to join.", name=member.name)
-        if member.is_pending_approval
-        else Text("{name} has joined.", name=member.name)
-    )
-    text: LazyText = Text("{action}", action=Bold(headline))
-    if member.stakeholder:
-        text = Text(
-            "{action} {stakeholder}.",
-            action=text,
-            stakeholder=StakeholderName(capitalize_first(member.stakeholder)),
-        )
-    if address:
-        text = Text("{action} Email: {address}.", action=text, address=address)
-    return with_group_name(group_name, text)
 
 
 def _describe_listed(member: Member, *, has_other_address: bool) -> LazyText:
@@ -148,49 +134,48 @@ def _describe_listed(member: Member, *, has_other_address: bool) -> LazyText:
 
 def make_join_limit_reached_item(group: JoinedGroup, joined_count: int) -> InboxItem:
     """Build the inbox item that says that the daily limit for joining without approval was reached."""
-    label = Bold(
-        Plural(
-            "{n} person has joined {group} today.",
-            "{n} people have joined {group} today.",
-            n=joined_count,
-            group=group.group_name,
-        )
-    )
     review_button = button_for(Text("Review requests"), ApproveMember, group.group_id)
     approve_all_button = button_for(
         Text("Approve all"), partial(ApproveMember, all_=True, preview=True), group.group_id
     )
     return InboxItem(
-        Text("{joined} Further requests to join need your approval.", joined=label),
+        Plural(
+            "{n} person has joined {group} today",
+            "{n} people have joined {group} today",
+            n=joined_count,
+            group=group.group_name,
+        ),
         (review_button, approve_all_button),
+        news=Text("Further requests to join need your approval."),
         key="yes",  # Release 0.1.0 stored this, the argument of "Approve all".
         group_id=group.group_id,
         version=make_version(group.group_id, joined_count),
-        web_link_target=button_for(Text("Members"), ListMembers, group.group_id),
+        policy=policies.MEMBERSHIP_REQUEST,
+        open_button=button_for(Text("Members"), ListMembers, group.group_id),
     )
 
 
 def make_join_request_count_item(group: JoinedGroup, count: int) -> InboxItem:
     """Build one inbox item that counts many requests to join."""
-    label = Bold(Plural("{n} person has asked to join.", "{n} people have asked to join.", n=count))
     review_button = button_for(Text("Review requests"), ApproveMember, group.group_id)
     return InboxItem(
-        with_group_name(group.group_name, Text("{name}", name=label)),
+        Plural("{n} person has asked to join", "{n} people have asked to join", n=count),
         (review_button,),
         key=f"member approve {group.group_id}",
         group_id=group.group_id,
         version=make_version("requests", count),
-        web_link_target=button_for(Text("Members"), ListMembers, group.group_id),
+        policy=policies.MEMBERSHIP_REQUEST,
+        open_button=button_for(Text("Members"), ListMembers, group.group_id),
     )
 
 
-def render_request_list(items: Sequence[InboxItem]) -> Reply:
+def render_request_list(items: Sequence[InboxItem], now: datetime) -> Reply:
     """Render the first requests that await review, each with its buttons, and count the rest."""
     blocks: list[Block] = [
         Heading(Plural("{n} request awaiting approval", "{n} requests awaiting approval", n=len(items)))
     ]
     for item in items[:MAX_LISTED_REQUESTS]:
-        blocks += (Paragraph(item.text), ButtonRow(item.buttons))
+        blocks += item.render_alone(now)
     if more := len(items[MAX_LISTED_REQUESTS:]):
         blocks.append(Paragraph(format_overflow_count(more)))
     return Reply(tuple(blocks))
@@ -281,12 +266,12 @@ def format_coordinator_names(coordinators: Sequence[Member]) -> TextArg:
     return join_and(*(member.name for member in coordinators)) if coordinators else Text("A coordinator")
 
 
-def make_change_request_item(group_name: str, member: Member) -> InboxItem:
+def make_change_request_item(member: Member) -> InboxItem:
     """Build the coordinators' inbox item for a member's request to vote or to change stakeholder group."""
-    request = Text("{name} has asked to become a voting member.", name=member.name)
+    request = Text("{name} has asked to become a voting member", name=member.name)
     if member.has_requested_move:
         request = Text(
-            "{name} has asked to move to another stakeholder group: {stakeholder}.",
+            "{name} has asked to move to another stakeholder group: {stakeholder}",
             name=member.name,
             stakeholder=StakeholderName(member.requested_stakeholder),
         )
@@ -295,10 +280,11 @@ def make_change_request_item(group_name: str, member: Member) -> InboxItem:
         Text("Decline"), partial(ApproveMember, who=by_number(member.participant_number), decline=True), member.group_id
     )
     return InboxItem(
-        with_group_name(group_name, Text("{request}", request=Bold(request))),
+        request,
         (agree, decline),
         key=f"#{member.participant_number}",
         group_id=member.group_id,
         version=make_version("change", member.id, member.requested_stakeholder),
-        web_link_target=button_for(Text("Members"), ListMembers, member.group_id),
+        policy=policies.MEMBERSHIP_REQUEST,
+        open_button=button_for(Text("Members"), ListMembers, member.group_id),
     )

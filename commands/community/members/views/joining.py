@@ -141,17 +141,16 @@ def format_greeting(group: GroupProfile, inviter: Member | None, guide: LazyText
 
 def make_added_to_group_item(group: GroupProfile, inviter_name: str) -> InboxItem:
     """Build the inbox item that tells a person that they were added to a group."""
-    text = Text("You are now a member of {group}.", group=group.name)
+    title = Text("You are now a member of {group}", group=group.name)
     if inviter_name:
-        text = Text("{name} has added you to {group}.", name=Bold(inviter_name), group=group.name)
+        title = Text("{name} has added you to {group}", name=inviter_name, group=group.name)
     show = button_for(Text("View group"), ShowGroup, group.id)
     return InboxItem(
-        text,
+        title,
         (show,),
         key=f"group show {group.id}",
         group_id=group.id,
         version="added",
-        public_line=text,
-        policy=policies.NOTICE,
-        web_link_target=show,
+        policy=policies.PUBLIC_NOTICE,
+        open_button=show,
     )

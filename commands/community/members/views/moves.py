@@ -64,25 +64,24 @@ def make_correction_button(member: Member) -> Button:
     return button_for(Text("Correct stakeholder group"), command, member.group_id)
 
 
-def make_correction_item(group_name: str, proposed: StakeholderGroup, proposer: ParticipantNumber | None) -> InboxItem:
+def make_correction_item(proposed: StakeholderGroup, proposer: ParticipantNumber | None) -> InboxItem:
     """Build the inbox item that asks a member to accept a correction."""
     group_id = proposed.group_id
-    text = Text(
-        "A coordinator of {group} proposes to change your stakeholder group to {stakeholder}.",
-        group=group_name,
-        stakeholder=StakeholderName(proposed.name),
-    )
     accept = button_for(Text("Accept"), partial(JoinGroup, stakeholder=unparsed(str(proposed.id))), group_id)
     decline = button_for(Text("Decline"), partial(JoinGroup, decline=True), group_id)
     return InboxItem(
-        text,
+        Text("Do you accept a change of stakeholder group?"),
         (accept, decline),
+        news=Text(
+            "A coordinator proposes to change your stakeholder group to {stakeholder}.",
+            stakeholder=StakeholderName(proposed.name),
+        ),
         policy=policies.URGENT_REQUEST,
         sender_number=proposer,
         key=f"stakeholder correction {group_id}",
         group_id=group_id,
         version=make_version(proposed.id),
-        web_link_target=button_for(Text("My membership"), ShowMember, group_id),
+        open_button=button_for(Text("My membership"), ShowMember, group_id),
     )
 
 
@@ -90,5 +89,5 @@ def format_decision(group_name: str, kind: str, destination: str) -> LazyText:
     """Tell a member what became of their move, given the kind of its audit entry."""
     name = StakeholderName(destination)
     if kind == MemberAudit.MOVE_DECLINED:
-        return Text("Your move to {stakeholder} in {group} has been declined.", stakeholder=name, group=group_name)
-    return Text("Your stakeholder group in {group} is {stakeholder}.", group=group_name, stakeholder=name)
+        return Text("Your move to {stakeholder} in {group} has been declined", stakeholder=name, group=group_name)
+    return Text("Your stakeholder group in {group} is {stakeholder}", group=group_name, stakeholder=name)

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from datetime import datetime
 from functools import partial
 from typing import Final
 
-from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, ListItem, Paragraph
+from bot.blocks import Block, Button, ButtonRow, FieldList, Footnote, Heading, Paragraph
 from bot.domain.delivery_log import DeliveryReason
 from bot.domain.invitations import MAX_EMAILS, MIN_ACCEPTANCES_FOR_TRUST
 from bot.domain.members import InvitationStatus
@@ -16,7 +15,7 @@ from bot.framework.calls import SELECTED, button_for, by_number, select_for
 from bot.framework.inbox import InboxItem, make_version
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, verbatim_text
-from bot.rendering.phrases import join_commas, join_lines, with_group_name
+from bot.rendering.phrases import join_commas, join_lines
 from commands.common.delivery import policies
 from commands.common.delivery.labels import format_state
 from commands.community.members.commands import ListMembers, ReinviteMember, ShowMember
@@ -106,51 +105,43 @@ def render_states(group_id: int, rows: Sequence[ReachRow]) -> Iterator[Block]:
         yield ButtonRow((button_for(Text("Correct address"), ReinviteMember, group_id, open_form=True),))
 
 
-def make_unreachable_member_item(row: ReachRow, other_group: str, now: datetime) -> InboxItem:
+def make_unreachable_member_item(row: ReachRow) -> InboxItem:
     """Build a coordinator's inbox item for a member who has become unreachable."""
     member = row.member
-    title = Text("{name} cannot be reached.", name=member.name)
-    advice = Text("Ask them for a different address.")
-    if not member.invitation_status:
-        advice = Text(
-            "Only they can change their address. If they cannot sign in, remove them and invite them at their new"
-            " address."
-        )
-    text = with_group_name(other_group, join_lines(row.detail or row.label, advice))
+    advice = Text(
+        "Only they can change their address. If they cannot sign in, remove them and invite them at their new address."
+    )
     details = button_for(
         Text("Details"), partial(ShowMember, who=by_number(member.participant_number)), member.group_id
     )
-    members = button_for(Text("Members"), ListMembers, member.group_id)
     return InboxItem(
-        join_lines(Text("{text}", text=Bold(title)), text),
+        Text("{name} cannot be reached", name=member.name),
         row.buttons or (details,),
+        news=Text("{text}.", text=row.detail or row.label),
+        note=None if row.buttons else Footnote(advice),
         key=f"unreachable {member.id}",
         group_id=member.group_id,
         # A corrected address gives the membership to another person.
         version=make_version(member.person_id, member.invitation_status, row.has_bounced),
         policy=policies.PROBLEM,
-        web_link_target=ListItem("", title, text, now, title_link_button=members),
+        open_button=button_for(Text("Members"), ListMembers, member.group_id),
     )
 
 
-def make_unreachable_count_item(group_id: int, count: int, other_group: str, *, is_sending_stopped: bool) -> InboxItem:
+def make_unreachable_count_item(group_id: int, count: int, *, is_sending_stopped: bool) -> InboxItem:
     """Build the inbox item that counts the members who have become unreachable.
 
     `is_sending_stopped` means that no more invitations are sent until the list is corrected.
     """
-    problem = Bold(Plural("{n} person cannot be reached.", "{n} people cannot be reached.", n=count))
-    text = Text("{name}", name=problem)
-    if is_sending_stopped:
-        text = Text(
-            "{name} Many emails have bounced. Please check the email addresses of the people invited.", name=problem
-        )
+    advice = Text("Many emails have bounced. Please check the email addresses of the people invited.")
     members = button_for(Text("View list"), ListMembers, group_id)
     return InboxItem(
-        with_group_name(other_group, text),
+        Plural("{n} person cannot be reached", "{n} people cannot be reached", n=count),
         (members,),
+        news=advice if is_sending_stopped else None,
         key=f"member list {group_id}",
         group_id=group_id,
         version=make_version(count, is_sending_stopped),
         policy=policies.PROBLEM,
-        web_link_target=members,
+        open_button=members,
     )

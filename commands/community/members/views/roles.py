@@ -16,7 +16,6 @@ from bot.rendering.phrases import join_lines
 from bot.rendering.role_labels import format_role, with_term_end
 from commands.common.delivery import policies
 from commands.common.offices.terms_of_office import Office
-from commands.community.account.commands import ShowHelp
 from commands.community.groups.commands import ShowGroup
 from commands.community.members.commands import SetMemberRole
 from commands.polls.commands.closing import CancelPoll
@@ -70,25 +69,25 @@ def render_resigned(new_role: Role) -> Reply:
 
 def make_membership_reviewed_item(group: GroupProfile, member: Member) -> InboxItem:
     """Build the inbox item that tells a member their role or stakeholder group after a coordinator's decision."""
-    description = Text("You can vote in {group}.", group=group.name)
+    description = Text("You can vote in {group}", group=group.name)
     if member.role is not Role.MEMBER or member.term_ends_at:
         role_label = with_term_end(format_role(member.role), member.term_ends_at)
-        description = Text("Your role in {group} is {role}.", group=group.name, role=role_label)
+        description = Text("Your role in {group} is {role}", group=group.name, role=role_label)
     elif member.stakeholder:
         description = Text(
-            "Your stakeholder group in {group} is {stakeholder}.",
+            "Your stakeholder group in {group} is {stakeholder}",
             group=group.name,
             stakeholder=StakeholderName(member.stakeholder),
         )
     show = button_for(Text("View group"), ShowGroup, group.id)
     return InboxItem(
-        Text("{description}", description=Bold(description)),
-        (show, button_for(Text("View help"), ShowHelp)),
+        description,
+        (show,),
         key=f"group show {group.id}",
         group_id=group.id,
         version=make_version(member.role, member.term_ends_at, member.stakeholder),
-        policy=policies.NOTICE,
-        web_link_target=show,
+        policy=policies.URGENT_NOTICE,
+        open_button=show,
     )
 
 
@@ -97,11 +96,11 @@ def make_role_changed_item(group: GroupProfile, member: Member, role: Role) -> I
     label = with_term_end(format_role(role), member.term_ends_at)
     if not member.can_vote:
         label = Text("{role} (non-voting)", role=label)
-    description = Text("Your role in {group} is {role}.", group=group.name, role=label)
+    description = Text("Your role in {group} is {role}", group=group.name, role=label)
     return replace(
         make_membership_reviewed_item(group, member),
-        title=Text("{text}", text=Bold(description)),
-        public_line=description,
+        title=description,
+        policy=policies.PUBLIC_NOTICE,
         version=str(member.role_changed_at),
     )
 

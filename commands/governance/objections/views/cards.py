@@ -6,20 +6,16 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Select, to_blocks
+from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Quote, Select, to_blocks
 from bot.contracts.interactions import Reply
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import SELECTED, button_for, select_for
-from bot.framework.inbox import InboxItem, Privacy, make_version
+from bot.framework.inbox import InboxItem, Privacy, Rank, make_version
 from bot.i18n import Bold, Code, LazyText, Plural, ShortDateTime, StakeholderName, Text, join_and, verbatim_text
-from bot.ids import ParticipantNumber
 from bot.rendering.phrases import (
-    ensure_full_stop,
     format_participant,
     format_text_or_erased_placeholder,
     join_lines,
-    split_lines,
-    with_label,
 )
 from commands.common.delivery import policies
 from commands.governance.decisions.commands import RequestMediation
@@ -213,26 +209,34 @@ def render_proposal_menu(proposals: Sequence[Poll]) -> Reply:
 
 
 def _make_inbox_item(
-    objection: Objection, text: LazyText, *buttons: Button, sender: ParticipantNumber | None = None
+    objection: Objection, lead: LazyText, news: LazyText, *buttons: Button, quote: str | None = None
 ) -> InboxItem:
-    """Build an item that is sent at once. Its sender is the objection's author, unless another is given."""
-    list_item = ListItem(objection.short_id, verbatim_text(objection.poll.question), text, objection.poll.closes_at)
+    """Build an item that the objection's author sends at once. Only a member's named objection is public."""
+    is_public = not (objection.is_anonymous or objection.is_comment or objection.mailing_list_post)
     return InboxItem(
-        join_lines(Text("{question}", question=Bold(objection.poll.question)), text),
+        verbatim_text(objection.poll.question),
         buttons,
+        lead=lead,
+        news=news,
+        note=None if quote is None else Quote(format_text_or_erased_placeholder(quote, standalone=True)),
+        row_button=buttons[0],
+        open_button=_make_details_button(objection),
+        short_id=objection.short_id,
         key=objection.key,
         group_id=objection.group_id,
         version=make_version(
             objection.kind, objection.state, objection.text_seq, objection.response_seq, objection.ruling_seq
         ),
-        push_notification_text=Text(
-            "{title} {text}", title=ensure_full_stop(objection.poll.question), text=split_lines(text)[0]
-        ),
         due_at=objection.poll.closes_at,
-        policy=policies.URGENT_REQUEST,
-        sender_number=sender or (None if objection.is_anonymous else objection.author_number),
-        web_link_target=list_item,
+        policy=policies.OBJECTION if is_public else policies.PRIVATE_OBJECTION,
+        sender_number=None if objection.is_anonymous else objection.author_number,
     )
+
+
+def _format_response_deadline(poll: Poll) -> Text:
+    if poll.is_draft or poll.ended_at:
+        return Text("Please respond")
+    return Text("Respond by {closes}", closes=ShortDateTime(poll.closes_at))
 
 
 def _make_details_button(objection: Objection) -> Button:
@@ -241,43 +245,35 @@ def _make_details_button(objection: Objection) -> Button:
 
 def render_multipart_poll_response_request(parent: Poll, count: int) -> InboxItem:
     """Render a single inbox item for several unanswered objections to the items of one poll."""
-    text = Plural("{n} objection is awaiting a response:", "{n} objections are awaiting a response:", n=count)
     show = button_for(
         Text("View objections"), partial(ShowPoll, poll=parent, section=PollSectionChoice.OBJECTIONS), parent.group_id
     )
     return InboxItem(
-        with_label(text, parent.question),
+        verbatim_text(parent.question),
         (show,),
+        lead=_format_response_deadline(parent),
+        news=Plural("{n} objection is awaiting a response.", "{n} objections are awaiting a response.", n=count),
+        open_button=show,
         key=f"{parent.key} objections",
         group_id=parent.group_id,
         version=make_version(count),
         due_at=parent.closes_at,
-        policy=policies.URGENT_REQUEST,
-        web_link_target=parent.short_id,
+        policy=policies.OBJECTION,
+        short_id=parent.short_id,
     )
 
 
 def render_response_request(objection: Objection) -> InboxItem:
     """Render the inbox item that asks for a response to an objection or comment."""
-    name = Bold(format_objection_author(objection))
-    text = Text("{name} has objected.", name=name)
+    name = format_objection_author(objection)
+    news = Text("{name} has objected.", name=name)
     if objection.is_comment:
-        text = Text("{name} has commented.", name=name)
+        news = Text("{name} has commented.", name=name)
     elif objection.is_maintained:
-        text = Text("{name} maintains their objection.", name=name)
+        news = Text("{name} maintains their objection.", name=name)
     respond = button_for(Text("Respond"), partial(RespondToObjection, objection=objection), objection.group_id)
-    item = _make_inbox_item(
-        objection,
-        join_lines(text, format_text_or_erased_placeholder(objection.text)),
-        respond,
-        _make_details_button(objection),
-    )
-    return replace(
-        item,
-        public_line=Text(
-            "{id} on “{question}” awaits your response.", id=objection.short_id, question=objection.poll.question
-        ),
-    )
+    lead = _format_response_deadline(objection.poll)
+    return _make_inbox_item(objection, lead, news, respond, _make_details_button(objection), quote=objection.text)
 
 
 def render_emailed_comment_response_request(comment: Objection, *, can_escalate: bool) -> InboxItem:
@@ -287,42 +283,49 @@ def render_emailed_comment_response_request(comment: Objection, *, can_escalate:
     """
     assert comment.mailing_list_post is not None
     list_name = comment.mailing_list_post.channel.channel.partition("@")[0]
-    label = Text("{name} wrote on the {list} mailing list:", name=format_objection_author(comment), list=list_name)
-    text = with_label(label, format_text_or_erased_placeholder(comment.text))
+    news = Text("{name} wrote on the {list} mailing list.", name=format_objection_author(comment), list=list_name)
     escalate = button_for(
         Text("Treat as objection"), partial(EscalateCommentToObjection, objection=comment), comment.group_id
     )
     respond = button_for(Text("Respond"), partial(RespondToObjection, objection=comment), comment.group_id)
     buttons = [respond, escalate] if can_escalate else [respond]
-    return _make_inbox_item(comment, text, *buttons)
+    item = _make_inbox_item(comment, _format_response_deadline(comment.poll), news, *buttons, quote=comment.text)
+    return replace(item, row_button=None)
 
 
-def render_resolve_or_maintain_prompt(objection: Objection) -> InboxItem:
-    """Render the inbox item that asks an author whether the response resolves their objection."""
-    label = Text("{name} has responded to your objection:", name=format_participant(objection.responder))
+def render_resolve_or_maintain_prompt(objection: Objection, *, is_edited: bool) -> InboxItem:
+    """Render the inbox item that asks an author whether the response resolves their objection or comment.
+
+    `is_edited` says whether the poll has been edited since they raised it.
+    """
+    name = format_participant(objection.responder)
+    lead = Text("{name} has responded to your objection", name=name)
     if objection.is_comment:
-        label = Text("{name} has responded to your comment:", name=format_participant(objection.responder))
+        lead = Text("{name} has responded to your comment", name=name)
+    news: LazyText = Text("The text will not be changed. Does the response resolve your concern?")
+    if objection.resolution == ResponseDisposition.CHANGES and is_edited:
+        news = Text("The text has been changed. Does this resolve your concern?")
+    elif objection.resolution == ResponseDisposition.CHANGES:
+        news = Text("The text will be changed. Does this resolve your concern?")
     if objection.is_unconfirmed:
-        label = Text(
-            "{name} has responded to a comment that was submitted by email under your name:",
-            name=format_participant(objection.responder),
-        )
-    prompt = Text("The proposal will not be changed. Does the response resolve your concern?")
-    if objection.resolution == ResponseDisposition.CHANGES:
-        prompt = Text("The proposal will be changed. Does this resolve your concern?")
-    return _make_inbox_item(
-        objection,
-        join_lines(with_label(label, format_text_or_erased_placeholder(objection.response)), prompt),
-        *make_resolve_or_maintain_buttons(objection),
-        sender=objection.responder_number,
+        warning = Text("This comment was submitted by email in your name. If you did not write it, please withdraw it.")
+        news = join_lines(warning, news)
+    item = _make_inbox_item(
+        objection, lead, news, *make_resolve_or_maintain_buttons(objection), quote=objection.response
     )
+    return replace(item, row_button=None, sender_number=objection.responder_number)
 
 
 def render_promised_edit_reminder(objection: Objection) -> InboxItem:
     """Render the inbox item that reminds a responder to make the change that they promised."""
-    label = Bold(Text("{name} has accepted your proposed change.", name=format_objection_author(objection)))
-    text = Text("{word} Please edit the proposal.", word=label)
-    return _make_inbox_item(objection, text, make_edit_poll_button(objection), _make_details_button(objection))
+    news = Text("{name} has accepted your proposed change.", name=format_objection_author(objection))
+    return _make_inbox_item(
+        objection,
+        Text("Please edit the proposal"),
+        news,
+        make_edit_poll_button(objection),
+        _make_details_button(objection),
+    )
 
 
 def render_changed_text_notice(objection: Objection, amendment: Amendment) -> InboxItem:
@@ -334,17 +337,16 @@ def render_changed_text_notice(objection: Objection, amendment: Amendment) -> In
     if not versions.fits_in_notification(amendment.passages):
         difference = Text("Large parts of the text have changed.")
         details = versions.make_version_button(poll, poll.version_number)
-    text = join_lines(
-        Text("The text has changed since you resolved or withdrew your objection."),
-        difference,
-        Text("You can object again until {closes}.", closes=ShortDateTime(poll.closes_at)),
-    )
+    lead = Text("You can object again until {closes}", closes=ShortDateTime(poll.closes_at))
+    news = Text("The text has changed since you resolved or withdrew your objection.")
     again = button_for(Text("Object again"), partial(RaiseObjection, poll=poll), objection.group_id)
-    item = _make_inbox_item(objection, text, again, details, sender=latest.actor_number)
     return replace(
-        item,
+        _make_inbox_item(objection, lead, news, again, details),
+        note=Quote(difference),
+        row_button=None,
+        sender_number=latest.actor_number,
         policy=replace(
-            policies.URGENT_NOTICE, privacy=Privacy.CONFIDENTIAL if objection.is_anonymous else Privacy.PRIVATE
+            policies.URGENT_NOTICE, privacy=Privacy.CONFIDENTIAL if objection.is_anonymous else Privacy.PUBLIC
         ),
         version=f"edit {latest.seq}",
     )
@@ -352,26 +354,24 @@ def render_changed_text_notice(objection: Objection, amendment: Amendment) -> In
 
 def render_overruled_notice(objection: Objection) -> InboxItem:
     """Render the inbox item that tells an author that their objection was overruled, and why."""
-    label = Text("{name} has overruled your objection:", name=format_participant(objection.ruled_by))
-    text = with_label(label, format_text_or_erased_placeholder(objection.ruling))
-    item = _make_inbox_item(objection, text, _make_details_button(objection), sender=objection.ruled_by_number)
-    return replace(item, policy=policies.URGENT_NOTICE)
+    news = Text("{name} has overruled your objection.", name=format_participant(objection.ruled_by))
+    item = _make_inbox_item(
+        objection, Text("Objection overruled"), news, _make_details_button(objection), quote=objection.ruling
+    )
+    return replace(item, policy=replace(item.policy, rank=Rank.NOTICE), sender_number=objection.ruled_by_number)
 
 
 def render_objection_ended_notice_for_supporter(objection: Objection) -> InboxItem:
     """Render the inbox item that tells a supporter that an objection has ended, so they can raise their own."""
-    label = Bold(Text("{name} no longer objects.", name=format_objection_author(objection)))
-    text = Text(
-        "{word} You had supported their objection: {reason}",
-        word=label,
-        reason=format_text_or_erased_placeholder(objection.text),
-    )
-    return _make_inbox_item(
+    item = _make_inbox_item(
         objection,
-        text,
+        Text("{name} no longer objects", name=format_objection_author(objection)),
+        Text("You had supported their objection."),
         button_for(Text("Object"), partial(RaiseObjection, poll=objection.poll), objection.group_id),
         _make_details_button(objection),
+        quote=objection.text,
     )
+    return replace(item, policy=policies.PRIVATE_OBJECTION)
 
 
 def format_authors_awaiting_response(question: str, names: Sequence[LazyText]) -> LazyText:

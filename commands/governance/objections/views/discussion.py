@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ListItem, StatusLine, to_blocks
+from bot.blocks import Block, Button, ButtonRow, Quote, StatusLine, to_blocks
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for, undo_buttons_for
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, Text, verbatim_text
-from bot.rendering.phrases import format_participant, format_text_or_erased_placeholder, join_lines
+from bot.rendering.phrases import format_participant, format_text_or_erased_placeholder
 from commands.common.delivery import policies
 from commands.governance.objections.commands import DeleteComment, EditComment, ReplyToComment, ShowObjection
 from commands.governance.objections.domain import DiscussionCommentPosted
@@ -54,18 +54,19 @@ def render_comment(comment: Objection, buttons: Iterable[Button]) -> tuple[Block
 
 def make_inbox_item(comment: Objection) -> InboxItem:
     """Return the notice of a new comment. It has no due date, because nobody has to reply."""
-    heading = Text("New comment on “{question}”", question=comment.poll.question)
-    text = format_comment(comment)
     details = button_for(Text("Details"), partial(ShowObjection, objection=comment), comment.group_id)
     return InboxItem(
-        join_lines(heading, text),
+        verbatim_text(comment.poll.question),
         (make_reply_button(comment), details),
+        lead=Text("New comment"),
+        note=Quote(format_comment(comment)),
+        row_button=make_reply_button(comment),
+        open_button=details,
         key=comment.key,
         group_id=comment.group_id,
         version=comment.key,  # An edit notifies nobody.
-        policy=policies.NOTICE,
-        push_notification_text=heading,
-        web_link_target=ListItem(comment.short_id, verbatim_text(comment.poll.question), text, comment.raised_at),
+        policy=policies.PUBLIC_NOTICE,
+        short_id=comment.short_id,
     )
 
 

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, Heading, ListItem, Paragraph, to_blocks
+from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, to_blocks
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import InboxItem, make_version
@@ -22,6 +23,7 @@ from bot.rendering.phrases import (
     with_badge,
     with_label,
 )
+from commands.common.delivery import policies
 from commands.governance.objections.commands import (
     ListComments,
     ObjectionKindChoice,
@@ -30,7 +32,6 @@ from commands.governance.objections.commands import (
     ShowCommentDisposition,
 )
 from commands.governance.objections.domain import CommentsAnswered
-from commands.governance.objections.views.cards import make_resolve_or_maintain_buttons
 from commands.polls.views.labels import format_objection_author, make_consensus_call_button
 from storage.objections.comments import CommentCounts, HiddenComments, PollWithUnansweredComments
 from storage.objections.objections import CommentOpinion, Objection, ObjectionStatus, ResponseDisposition
@@ -147,21 +148,21 @@ def format_unanswered_count(count: int) -> LazyText:
 
 def render_response_request(poll: PollWithUnansweredComments, first: Objection) -> InboxItem:
     """Render a single inbox item for all unanswered comments on a poll, offering to respond to `first`."""
-    heading = Plural(
-        "{n} comment is awaiting a response:",
-        "{n} comments are awaiting a response:",
-        n=poll.unanswered_count,
-    )
-    message = Text("{notice} {question}", notice=Bold(heading), question=poll.question)
     read = button_for(Text("View comments"), partial(ListComments, poll=unparsed(poll.poll_key)), poll.group_id)
     return InboxItem(
-        message,
+        verbatim_text(poll.question),
         (_make_respond_button(first, Text("Respond")), read),
+        lead=Plural(
+            "{n} comment is awaiting a response", "{n} comments are awaiting a response", n=poll.unanswered_count
+        ),
+        row_button=_make_respond_button(first, Text("Respond")),
+        open_button=read,
+        policy=policies.PUBLIC_REQUEST,
         key=f"{poll.poll_key} comments",
         group_id=poll.group_id,
         version=make_version(poll.unanswered_count),
         due_at=poll.closes_at,
-        web_link_target=f"P-{poll.poll_number}",
+        short_id=f"P-{poll.poll_number}",
     )
 
 
@@ -169,36 +170,18 @@ def _make_respond_button(comment: Objection, label: Text) -> Button:
     return button_for(label, partial(RespondToObjection, objection=comment), comment.group_id)
 
 
-def render_resolve_or_maintain_prompt(comment: Objection) -> InboxItem:
-    """Render the inbox item that asks a commenter whether the response resolves their comment.
+def adapt_response_notice(item: InboxItem, comment: Objection) -> InboxItem:
+    """Adapt the notice of a response for the author of a public comment.
 
-    It quotes the comment, which its author may have forgotten. It has no due date, so no reminders are sent.
+    It quotes the comment, which they may have forgotten. It has no due date, so no reminders are sent.
     """
-    label = Text("{name} has responded to your comment:", name=format_participant(comment.responder))
-    prompt = Text("The text will not be changed. Does the response address your comment?")
-    if comment.resolution == ResponseDisposition.CHANGES:
-        prompt = Text("The text will be changed. Does this address your comment?")
-    wrote = Text(
-        "Your comment on “{question}”: {text}",
-        question=comment.poll.question,
-        text=format_text_or_erased_placeholder(comment.text),
-    )
-    text = join_lines(with_label(label, format_text_or_erased_placeholder(comment.response)), prompt, wrote)
-    push = Text("Your comment has received a response: {question}", question=comment.poll.question)
-    if comment.is_unconfirmed:
-        text = join_lines(
-            Text("This comment was submitted by email in your name. If you did not write it, please withdraw it."),
-            text,
-        )
-    list_item = ListItem(comment.short_id, verbatim_text(comment.poll.question), text, comment.poll.closes_at)
-    return InboxItem(
-        text,
-        make_resolve_or_maintain_buttons(comment),
-        key=comment.key,
-        group_id=comment.group_id,
+    return replace(
+        item,
+        detail=(Footnote(Text("Your comment: {text}", text=format_text_or_erased_placeholder(comment.text))),),
         version=make_version(comment.response_seq),
-        push_notification_text=push,
-        web_link_target=list_item,
+        policy=policies.REQUEST,
+        due_at=None,
+        sender_number=None,
     )
 
 
