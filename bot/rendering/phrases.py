@@ -136,6 +136,11 @@ def join_sentences(*sentences: TextArg | None) -> LazyText:
     return text
 
 
+def join_facts(facts: Iterable[LazyText]) -> LazyText:
+    """Join one or more labelled facts on one line: "Added: Ana · Role: observer"."""
+    return reduce(lambda before, item: Text("{before} · {item}", before=before, item=item), facts)
+
+
 def join_with_overflow_count(items: Sequence[TextArg], limit: int) -> TextArg:
     """Join the first `limit` items and count the rest: "Ana, Ben and 3 more"."""
     more = [Plural("{n} more", "{n} more", n=len(items) - limit)] if len(items) > limit else []

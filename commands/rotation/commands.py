@@ -19,6 +19,7 @@ from bot.framework.commands import (
     NewMenuItem,
     Page,
     Permission,
+    SentenceSyntax,
 )
 from bot.framework.params import (
     BoolParam,
@@ -129,7 +130,10 @@ class CreateRotation(Command):
         sections=(("role", "every", "starts"), ("pool", "share")),
         more=("holders", "announce", "balanced"),
     )
-    entry_points = (NewMenuItem(Text("Rotation"), Text("Take turns at a role, such as facilitator."), order=4),)
+    entry_points = (
+        SentenceSyntax("{role} between stakeholder groups {every}"),
+        NewMenuItem(Text("Rotation"), Text("Take turns at a role, such as facilitator."), order=4),
+    )
 
     role: Annotated[str, _ROLE_PARAM]
     every: Annotated[

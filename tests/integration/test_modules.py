@@ -263,7 +263,7 @@ async def test_switch_on_continues_with_what_was_typed(ana: Actor, world: World)
     assert "The module Meetings is now switched on." in continued.posts
     assert (await ana.click("Switch on")).text == continued.text
     await ana.send("/meeting show M-2", expect="refusal")
-    assert "/meet" in (await ana.send("/help")).text
+    assert "/meet" in (await ana.send("/help all")).text
 
 
 @pytest.mark.parametrize(
@@ -375,7 +375,7 @@ async def test_chat_shows_nothing_of_a_module_that_is_off(ana: Actor) -> None:
         line: (await ana.send(line, expect="refusal")).text for line in ("/elction", "/decision apeal", "/help metings")
     }
     assert list_mentions(texts) == []
-    assert "Meetings" in (await ana.send("/help")).text
+    assert "Meetings" in (await ana.send("/help all")).text
     assert "is switched off" in (await ana.send("/help meeting")).text
 
 

@@ -223,16 +223,14 @@ class HolidayChange:
 
 @frozen
 class HolidayUpdate:
-    """The days that have become holidays, or no longer are, and what follows from that."""
+    """What follows from a change of holidays."""
 
     undo_state: HolidayChange
-    days: Breaks
-    is_added: bool
     remaining: Breaks
     """All holidays that are not over."""
     effects: tuple[LazyText, ...]
     delivery: tuple[Block, ...]
-    """The forecast of when members without a chat are told."""
+    """The warning about members without a chat who will not be told."""
 
 
 @frozen

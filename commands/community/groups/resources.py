@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from bot.domain.members import GroupStatus
+from bot.domain.members import GroupStatus, JoinPolicy
 from bot.domain.schemas import Filters, SinglePage, make_breaks
 from bot.framework import hooks
 from bot.framework.calls import button_for, unparsed
@@ -134,11 +134,14 @@ def get_settings(ctx: Context, command: commands.ShowManageMenu) -> schemas.Grou
         group.id,
         open_form=True,
     )
+    join_labels = dict(configuration.JOIN_POLICY_LABELS)
+    if not groups.has_chat_channel(ctx.tx, group.id):
+        join_labels[JoinPolicy.OPEN] = Text("people join by invitation, or with a coordinator’s approval")
     buttons = {
         "general": [button_for(Text("Change settings"), commands.UpdateGroupSettings, group.id, open_form=True)],
         "joining": [
             button_for(label, partial(commands.UpdateGroupSettings, joining=policy), group.id)
-            for policy, label in configuration.JOIN_POLICY_LABELS.items()
+            for policy, label in join_labels.items()
         ],
         "channels": [add_list] if ctx.web_links and ctx.web_links.can_send_email else [],
         "public": [

@@ -90,9 +90,4 @@ def postpone_automatic_erasure(ctx: Context, command: PostponeAutomaticErasure) 
         person_id=ctx.person.id, is_keep_requested=True, started_at=ctx.now, last_counted_at=ctx.now
     )
     retention.save_countdown(ctx.tx, kept)
-    return Reply.from_text(
-        Text(
-            "Your personal data will not be erased for now. You will be notified again before it is next"
-            " due to be erased."
-        )
-    )
+    return Reply.from_text(Text("Your personal data will not be erased for now. You will be warned again first."))

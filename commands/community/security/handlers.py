@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.blocks import ButtonRow, Heading, Paragraph
+from bot.blocks import ButtonRow, Heading, Paragraph, StatusLine, Tone
 from bot.contracts.auth import EMAIL_CHANGE_REVERT_PERIOD
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for
@@ -35,7 +35,11 @@ def change_email(ctx: Context, command: ChangeEmail) -> Reply:
         " days. Links in earlier emails will keep working until you sign out everywhere.",
         days=EMAIL_CHANGE_REVERT_PERIOD.days,
     )
-    return Reply.from_parts(changed, notified, ButtonRow((button_for(SignOutEverywhere.title, SignOutEverywhere),)))
+    return Reply.from_parts(
+        changed,
+        StatusLine(None, notified, Tone.WARNING),
+        ButtonRow((button_for(SignOutEverywhere.title, SignOutEverywhere),)),
+    )
 
 
 @router.command()

@@ -14,9 +14,9 @@ from bot.domain.disclosures import DisclosureChoice, DisclosureQuestion
 from bot.errors import FormRequired, invalid_argument_error
 from bot.framework.feature import RelatedDetails
 from bot.framework.router import CommandRouter
-from bot.i18n import Code, LazyText, Text, verbatim_text
+from bot.i18n import Bold, Code, LazyText, Text, verbatim_text
 from bot.parse.values import uses_entity_keys
-from bot.rendering.phrases import with_label
+from bot.rendering.phrases import join_lines, with_label
 from commands.common.context import Context
 from commands.governance.disclosures import domain, forms, notifications, permissions, selectors, services, views
 from commands.governance.disclosures.commands import Disclose, make_disclose_button
@@ -51,7 +51,9 @@ def show_pending_questions(ctx: Context) -> Reply | None:
     general = [question for question in _GENERAL_QUESTIONS if permissions.can_answer(ctx, policy, question, None)]
     items = (*notifications.list_statement_items(ctx), *notifications.list_capacity_items(ctx))
     pending: list[tuple[LazyText, tuple[Button, ...]]] = [
-        (item.text, item.buttons) for item in items if item.group_id == group_id
+        (join_lines(Bold(item.title), item.news, item.note.text if item.note else None), item.buttons)
+        for item in items
+        if item.group_id == group_id
     ]
     pending += (
         (
@@ -99,16 +101,14 @@ def _declare_interest(ctx: Context, command: Disclose) -> Reply:
     if poll is None and command.recuse:
         raise invalid_argument_error("poll", Text("Which poll do you mean?"))
     if poll is None and ANSWER_CHOICES.find_choice(text) is DisclosureChoice.UNCHANGED:
-        statement = services.confirm_statement(ctx).text
-        return Reply.from_text(
-            Text("You have confirmed your statement of interest: “{statement}”", statement=statement)
-        )
+        services.confirm_statement(ctx)
+        return Reply.from_text(Text("You have confirmed your statement of interest."))
     if poll is not None and command.recuse:
         return _declare_and_recuse(ctx, text, poll)
     if poll is not None and selectors.has_vote(ctx, poll):
         _require_choice_to_vote(ctx, command, poll)
     is_barred = services.save_statement(ctx, text, poll)
-    return Reply(views.render_statement_saved(text, poll, is_barred=is_barred))
+    return Reply(views.render_statement_saved(poll, is_barred=is_barred))
 
 
 def _require_choice_to_vote(ctx: Context, command: Disclose, poll: Poll) -> None:
@@ -124,7 +124,7 @@ def _declare_and_recuse(ctx: Context, text: str, poll: Poll) -> Reply:
     saved: tuple[Block, ...] = ()
     if previous is None or previous.text != text:
         is_barred = services.save_statement(ctx, text, poll)
-        saved = views.render_statement_saved(text, poll, is_barred=is_barred)
+        saved = views.render_statement_saved(poll, is_barred=is_barred)
     reason = textwrap.shorten(text, _MAX_REASON_LENGTH, placeholder="…")
     return Reply((*saved, *ctx.run_command(partial(RecuseFromPoll, poll=poll, reason=reason, confirmed=True)).blocks))
 

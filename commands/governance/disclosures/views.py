@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, Table
+from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, StatusLine, Table, Tone, to_blocks
 from bot.domain.disclosures import DisclosureQuestion
-from bot.i18n import Bold, Code, LazyText, Text, verbatim_text
+from bot.i18n import LazyText, Text, verbatim_text
 from bot.rendering.disclosure_labels import QUESTION_LABELS, format_answer, render_contacts
-from bot.rendering.phrases import format_name_or_placeholder, format_overflow_count, with_label
+from bot.rendering.phrases import format_name_or_placeholder, format_overflow_count, join_sentences, with_label
 from commands.governance.disclosures.commands import make_disclose_button
 from storage.disclosures import Disclosure
 from storage.polls.polls import Poll
@@ -52,11 +52,7 @@ def format_prompt(row: Disclosure) -> LazyText:
 
 def render_saved(row: Disclosure) -> tuple[Block, ...]:
     """Render the confirmation of an answer."""
-    notice = Paragraph(AUDIENCE_NOTICES[row.question])
-    answer = format_answer(row.choice, row.text) if row.choice else Text("“{text}”", text=row.text)
-    if row.jurisdiction:
-        answer = Text("{jurisdiction} – {response}", jurisdiction=row.jurisdiction, response=answer)
-    return Paragraph(with_label(Text("Saved:"), answer)), notice
+    return (Paragraph(join_sentences(Text("Answer saved."), AUDIENCE_NOTICES[row.question])),)
 
 
 def render_proposer_answers(rows: Sequence[Disclosure]) -> Iterator[Block]:
@@ -89,18 +85,13 @@ def render_poll_contacts(rows: Sequence[Disclosure]) -> Iterator[Block]:
     return render_contacts([(format_name_or_placeholder(row.author.name), row.answered_at, row.text) for row in rows])
 
 
-def render_statement_saved(text: str, poll: Poll | None, *, is_barred: bool) -> tuple[Block, ...]:
+def render_statement_saved(poll: Poll | None, *, is_barred: bool) -> tuple[Block, ...]:
     """Confirm a statement of interest. `is_barred` means that its author can no longer determine the outcome."""
-    if poll is None:
-        notice = Text("Members can read your statement on your profile.")
-    elif is_barred:
-        notice = Text(
-            "Because you have declared an interest, someone else must determine the outcome of {poll}.",
-            poll=Code(poll.short_id),
-        )
-    else:
-        notice = Text("Members can read your statement in {poll}.", poll=Code(poll.short_id))
-    return Paragraph(Text("{saved} “{text}”", saved=Bold(Text("Saved:")), text=text)), Paragraph(notice)
+    text = Text("Statement saved. Members can read your statement on your profile.")
+    if poll is not None:
+        text = Text("Statement saved. Members can read your statement in the poll.")
+    warning = Text("Because you have declared an interest, someone else must determine the outcome.")
+    return to_blocks((text, StatusLine(None, warning, Tone.WARNING) if is_barred else None))
 
 
 def render_pending_questions(

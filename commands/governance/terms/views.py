@@ -10,7 +10,7 @@ from bot.domain.members import Role
 from bot.i18n import Bold, LazyText, Text, join_and
 from bot.rendering.phrases import (
     format_name_or_placeholder,
-    join_lines,
+    join_sentences,
 )
 from bot.rendering.role_labels import format_term_end
 from commands.common.offices.labels import format_member_names
@@ -48,9 +48,5 @@ def render_terms_ended_confirmation(
         if affected := [member for member in outgoing if Office.after_term(member).role is role]:
             texts.append(Text("{label} {names}", label=Bold(label), names=format_member_names(affected)))
     if coordinators:
-        return Reply.from_text(
-            join_lines(*texts, format_coordinators_stay_in_office_notice(coordinators)),
-            *undo_buttons,
-            *election_buttons,
-        )
-    return Reply.from_text(join_lines(*texts), *undo_buttons)
+        texts.append(format_coordinators_stay_in_office_notice(coordinators))
+    return Reply.from_text(join_sentences(*texts), *undo_buttons, *(election_buttons if coordinators else ()))

@@ -73,7 +73,7 @@ def resume_paused_recipient(ctx: Context, command: ResumeRecipient) -> Reply:
     )
     return Reply.from_text(
         Text(
-            "{recipient}: delivery has resumed. You are now recorded as the person responsible for this recipient.",
+            "{recipient}: delivery has resumed. You are now responsible for it.",
             recipient=label,
         )
     )

@@ -7,16 +7,23 @@ from dataclasses import replace
 from typing import Any
 
 from bot.contracts.interactions import Form
+from bot.dates.timezones import end_of_day
 from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
 from commands.optional.elections import permissions, selectors, views
+from commands.optional.elections.commands import OpenElection
+from commands.optional.elections.services.new_election import DEFAULT_NOMINATION_DAYS
 from storage.offices import elections
 from storage.polls import binding_polls
 from storage.polls.polls import Poll
 
 
 def prefill_election_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Fill in the title, role, seats and term of the election that is being repeated, if there is one."""
+    """Fill in the defaults, and the title, role, seats and term of any election that is being repeated."""
+    form = form.with_initial_values({"role": OpenElection.role.value, "seats": str(OpenElection.seats)})
+    if not form.get_value("closes"):
+        closes_at = end_of_day(ctx.now, ctx.locale.timezone, DEFAULT_NOMINATION_DAYS)
+        form = form.update_field("closes", value=f"in {DEFAULT_NOMINATION_DAYS} days", initial_datetime=closes_at)
     if (poll := arguments.get("like")) is None:
         return form
     election = permissions.get_election(ctx, poll)

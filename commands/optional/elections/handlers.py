@@ -4,19 +4,21 @@ from __future__ import annotations
 
 from functools import partial
 
-from bot.blocks import Paragraph
+from bot.blocks import ListItem
 from bot.contracts.interactions import Reply
 from bot.errors import FormRequired
+from bot.framework.calls import undo_buttons_for
 from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
-from bot.i18n import Text
+from bot.i18n import ShortDateTime, Text, verbatim_text
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
 from commands.optional.elections import forms, permissions, selectors, views
 from commands.optional.elections.commands import OpenElection, WithdrawCandidacy
 from commands.optional.elections.services import candidacy, new_election, vacancies
 from commands.optional.elections.services.candidacy import Withdrawal
+from commands.polls.commands.closing import CancelPoll
 from commands.polls.commands.voting import NominateCandidate
 from storage.polls.polls import Poll
 
@@ -26,14 +28,17 @@ router = CommandRouter(Poll)
 @router.command(guards={"like": permissions.get_election}, customize_form=forms.prefill_election_form)
 def open_election(ctx: Context, command: OpenElection) -> Reply:
     """Call for nominations, and say when members will hear of it."""
-    opened = new_election.open_election(ctx, command)
-    if (
-        len(opened.invited) > forecast.MAX_RECIPIENTS
-    ):  # Looking for those who are not reached would hold up other commands.
-        planned = forecast.Forecast(ctx.now, len(opened.invited))
+    poll, invited = new_election.open_election(ctx, command)
+    if len(invited) > forecast.MAX_RECIPIENTS:  # Looking for those who are not reached would hold up other commands.
+        planned = forecast.Forecast(ctx.now, len(invited))
     else:
-        planned = forecast.make_forecast(ctx, opened.invited, policies.CALL_TO_STAND, deadline=opened.poll.closes_at)
-    return views.render_election_opened(opened.poll, opened.election, opened.outgoing).followed_by(*planned.render())
+        planned = forecast.make_forecast(ctx, invited, policies.CALL_TO_STAND, deadline=poll.closes_at)
+    posted = Text("Nominations close {closes}.", closes=ShortDateTime(poll.closes_at))
+    undo = undo_buttons_for(partial(CancelPoll, poll=poll), poll.group_id)
+    return Reply(
+        forecast.address_to_group(ctx, planned).confirm(posted, undo),
+        list_item=ListItem(poll.short_id, verbatim_text(poll.question), posted, poll.opens_at),
+    )
 
 
 @router.command(
@@ -48,18 +53,16 @@ def stand_nominate_or_accept_seat(ctx: Context, command: NominateCandidate) -> R
         raise FormRequired(NominateCandidate.path)
     if command.who is not None and command.who.membership_id != ctx.membership.id:
         member = candidacy.nominate_member(ctx, poll, command.who, command.statement)
-        confirmation = Text(
-            "{name} has been nominated and will be listed as a candidate if they accept.", name=member.name
-        )
+        confirmation = Text("{name} has been nominated, and must accept.", name=member.name)
         notified = forecast.make_participant_forecast(
             ctx, [member.participant_number], policies.CANDIDACY, deadline=poll.closes_at
         )
-        return Reply((Paragraph(confirmation), *notified.render()))
+        return Reply(notified.confirm(confirmation))
     if offer := selectors.find_own_seat_offer(ctx, poll):
         election = vacancies.accept_vacancy(ctx, poll, offer)
         return Reply.from_text(Text("Your role is {role}.", role=views.format_elected_role_and_term_end(election)))
-    candidate = candidacy.add_candidacy(ctx, poll, command.statement)
-    return views.render_candidacy_saved(poll, candidate.statement)
+    candidacy.add_candidacy(ctx, poll, command.statement)
+    return views.render_candidacy_saved(poll)
 
 
 def undo_withdrawal(ctx: Context, saved: Withdrawal) -> Reply:

@@ -7,9 +7,9 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Quote, StatusLine
+from bot.blocks import Block, Button, ButtonRow, Paragraph, Quote, StatusLine
 from bot.contracts.interactions import Reply
-from bot.framework.calls import button_for, undo_buttons_for, unparsed
+from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text, TextArg, join_and, verbatim_text
 from bot.rendering.phrases import (
@@ -22,7 +22,6 @@ from bot.rendering.role_labels import format_role, format_term_end, format_term_
 from commands.common.delivery import policies
 from commands.common.offices.labels import format_member_names
 from commands.optional.elections.commands import OpenElection, WithdrawCandidacy
-from commands.polls.commands.closing import CancelPoll
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.commands.voting import NominateCandidate
 from storage.members.memberships import Member
@@ -114,17 +113,6 @@ def render_election_summary(election: Election, outgoing: Sequence[Member]) -> P
     return Paragraph(join_lines(*texts))
 
 
-def render_election_opened(poll: Poll, election: Election, outgoing: Sequence[Member]) -> Reply:
-    """Render the confirmation that nominations have opened, with an Undo button."""
-    deadline = Text("Nominations close {closes}. Voting opens after that.", closes=ShortDateTime(poll.closes_at))
-    undo_buttons = undo_buttons_for(partial(CancelPoll, poll=unparsed(poll.key)), poll.group_id)
-    summary = Paragraph(join_lines(render_election_summary(election, outgoing).text, deadline))
-    return Reply(
-        (StatusLine(Text("Posted:"), verbatim_text(poll.question)), summary, ButtonRow(undo_buttons)),
-        list_item=ListItem(poll.short_id, verbatim_text(poll.question), Text("Posted:"), poll.opens_at),
-    )
-
-
 def format_single_candidate_question(candidate_names: Sequence[str], election: Election) -> LazyText:
     """Format the yes/no question of an election with a single candidate."""
     return Text(
@@ -160,11 +148,10 @@ def render_candidates(entries: Sequence[Candidate], *, with_statements: bool, is
         )
 
 
-def render_candidacy_saved(poll: Poll, statement: str) -> Reply:
+def render_candidacy_saved(poll: Poll) -> Reply:
     """Render the confirmation that the caller is a candidate."""
     buttons = ButtonRow((make_stand_for_election_button(poll, has_stood=True), make_withdraw_button(poll)))
-    quoted = (Paragraph(format_text_or_erased_placeholder(statement)),) if statement else ()
-    return Reply((StatusLine(Text("You are now a candidate:"), verbatim_text(poll.question)), *quoted, buttons))
+    return Reply((StatusLine(Text("You are now a candidate:"), verbatim_text(poll.question)), buttons))
 
 
 def render_candidacy_withdrawn(poll: Poll, undo_buttons: Sequence[Button]) -> Reply:

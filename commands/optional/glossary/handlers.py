@@ -44,8 +44,7 @@ def add_glossary_entry(ctx: Context, command: commands.AddGlossaryEntry) -> Repl
     """Add a term or a resource, and offer Undo."""
     change = services.add_glossary_entry(ctx, command)
     undo = make_undo_buttons(ctx, commands.AddGlossaryEntry, change)
-    has_commands = ctx.tx.capabilities.get(ctx.account).has_commands
-    return views.render_entry_saved(change.term, command.meaning, command.link, undo, has_commands=has_commands)
+    return Reply(render_undoable_change(Text("Saved:"), verbatim_text(change.term), buttons=undo))
 
 
 @router.command(
@@ -60,8 +59,7 @@ def edit_glossary_entry(ctx: Context, command: commands.EditGlossaryEntry) -> Re
     before = EntrySnapshot.model_validate(command.term)
     change = services.save_entry(ctx, before.key, before.term, command.meaning, link, before)
     undo = make_undo_buttons(ctx, commands.EditGlossaryEntry, change)
-    has_commands = ctx.tx.capabilities.get(ctx.account).has_commands
-    return views.render_entry_saved(change.term, command.meaning, link, undo, has_commands=has_commands)
+    return Reply(render_undoable_change(Text("Saved:"), verbatim_text(change.term), buttons=undo))
 
 
 @router.command(guards={"term": permissions.require_can_edit_entry}, undo=undo_glossary_change)

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, StatusLine
+from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for
-from bot.i18n import Bold, Code, LazyText, Text, verbatim_text
+from bot.i18n import Bold, LazyText, Text, verbatim_text
 from bot.rendering.phrases import format_name_or_placeholder, format_overflow_count, join_lines
 from commands.optional.glossary.commands import AddGlossaryEntry, ListGlossaryEntries, ListResources
 from storage.optional.glossary import GlossaryEntry
@@ -53,17 +53,6 @@ def render_resources(shown: Sequence[GlossaryEntry], group_id: int, *, is_search
         empty = Text("The library has no resources yet. To share one, add a glossary entry with a link.")
         blocks.append(Paragraph(Text("No matching resources were found.") if is_search else empty))
     return blocks
-
-
-def render_entry_saved(word: str, meaning: str, link: str, undo: tuple[Button, ...], *, has_commands: bool) -> Reply:
-    """Render the confirmation of an entry, which says where to find it."""
-    saved = StatusLine(Text("Saved:"), Text("{word}: {meaning}", word=word, meaning=meaning))
-    hint = Paragraph(Text("Anyone can look up this term in the glossary or with {help}.", help=Code(f"/help {word}")))
-    if not has_commands:
-        hint = Paragraph(Text("Anyone can look up this term in the glossary."))
-    if link:
-        hint = Paragraph(Text("Members can find this resource in the library: {link}", link=link))
-    return Reply((saved, hint, ButtonRow(undo)))
 
 
 def format_contributor(resource: GlossaryEntry, group_id: int) -> LazyText:

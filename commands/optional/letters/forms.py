@@ -11,6 +11,7 @@ from bot.i18n import Text
 from commands.common.context import Context
 from commands.optional.letters import permissions
 from commands.polls.views import versions
+from storage.members import memberships
 from storage.polls.polls import Poll
 
 
@@ -21,6 +22,8 @@ def customize_signature_form(ctx: Context, arguments: Mapping[str, Any], form: F
         return form
     permissions.require_can_sign(ctx, poll)
     permissions.require_current_text(poll, arguments.get("hash", ""))
+    if ctx.membership_or_none is not None and (member := memberships.find_member(ctx.tx, ctx.membership.id)):
+        form = form.with_initial_values({"organisation": member.affiliation})
     fields = tuple(replace(field, required=field.name == "capacity") for field in form.fields if field.name != "poll")
     poll_argument = tuple((field.name, field.value) for field in form.fields if field.name == "poll")
     letter = Text("{letter}", letter=poll.question)

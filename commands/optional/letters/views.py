@@ -5,12 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, Paragraph
+from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine, Tone
 from bot.errors import CommandError, ErrorCode
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, LazyText, Text, verbatim_text
-from bot.rendering.phrases import join_sentences
 from commands.common.delivery import policies
 from commands.optional.letters.commands import VerifySignature
 from commands.polls.commands.viewing import ShowPoll
@@ -45,18 +44,14 @@ def render_letter_signed(poll: Poll, organization: str, *, is_confirmed: bool) -
     text = Text("You have signed on behalf of {organisation}.", organisation=Bold(organization))
     if not organization:
         text = Text("You have signed in your personal capacity.")
-    edit_notice = Text("If the letter changes, you will be asked to sign again, by email or here.")
     withdraw_button = button_for(
         Text("Withdraw signature"),
         partial(SignLetter, poll=poll, capacity=SigningCapacityChoice.WITHDRAW),
         poll.group_id,
     )
-    verification_notice = Text(
-        "The signature is shown as unverified until a facilitator verifies it or someone signs from the"
-        " organisation’s email domain."
-    )
-    unconfirmed = (Paragraph(verification_notice),) if organization and not is_confirmed else ()
-    return Paragraph(join_sentences(text, edit_notice)), *unconfirmed, ButtonRow((withdraw_button,))
+    verification_notice = Text("The signature is shown as unverified until a facilitator verifies it.")
+    unconfirmed = (StatusLine(None, verification_notice, Tone.WARNING),) if organization and not is_confirmed else ()
+    return Paragraph(text), *unconfirmed, ButtonRow((withdraw_button,))
 
 
 def render_signature_withdrawn(organization: str, undo: Sequence[Button]) -> tuple[Block, ...]:
@@ -78,7 +73,7 @@ def render_signature_replaced(organization: str, undo: Sequence[Button]) -> tupl
             "This replaces your earlier signature on behalf of {organisation}.",
             organisation=Bold(organization),
         )
-    return Paragraph(text), ButtonRow(tuple(undo))
+    return StatusLine(None, text, Tone.WARNING), ButtonRow(tuple(undo))
 
 
 def make_sign_again_inbox_item(

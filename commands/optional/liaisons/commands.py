@@ -51,7 +51,7 @@ class SendLiaisonRequest(Command):
             "liaison recipient",
             description=Text("the recipient group, or “anybody” for all related groups"),
             label=_GROUP_LABEL,
-            hint=Text("Enter the name or web address of a group, or “anybody” for all related groups."),
+            hint=Text("Enter the name or web address of a group."),
             bare=True,
         ),
     ]

@@ -8,26 +8,35 @@ from datetime import timedelta
 from typing import Any, Final
 
 from bot.contracts.interactions import FieldType, Form, FormField
+from bot.framework.feature import accept_all_entities
 from bot.i18n import Text
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
-from commands.optional.liaisons import domain
+from commands.optional.liaisons import domain, selectors
 from storage.optional.liaisons import LiaisonSide
 
 _MAX_QUOTED_LENGTH: Final = 200
 
 
 def customize_send_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Make the recipient a text field, since public groups are in no menu, and prefill the due date."""
-
-    def customize(field: FormField) -> FormField:
+    """Offer the known groups in a menu and any public group by name, and prefill the due date."""
+    fields = []
+    for field in form.fields:
         if field.name == "who":
-            return replace(field, field_type=FieldType.TEXT, max_length=200)
-        if field.name == "due" and not field.value:
-            return replace(field, value="in 4 weeks", initial_datetime=ctx.now + domain.DEFAULT_RESPONSE_PERIOD)
-        return field
-
-    return form.map_fields(customize)
+            choices = tuple(selectors.suggest_recipients(ctx, "", accept_all_entities))
+            chosen = next((choice.value for choice in choices if choice.value == field.value), "")
+            fields.append(FormField("who known", field.label, FieldType.SELECT, value=chosen, choices=choices))
+            field = FormField(
+                "who",
+                Text("Or a public group"),
+                hint=field.hint,
+                value="" if chosen else field.value,
+                error=field.error,
+            )
+        elif field.name == "due" and not field.value:
+            field = replace(field, value="in 4 weeks", initial_datetime=ctx.now + domain.DEFAULT_RESPONSE_PERIOD)
+        fields.append(field)
+    return replace(form, fields=tuple(fields))
 
 
 def customize_mediation_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from bot.blocks import Button, Footnote, ListItem, StatusLine
+from bot.blocks import Button, ButtonRow, Footnote, ListItem, StatusLine
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for, undo_buttons_for
 from bot.framework.feature import passes_guard
@@ -12,8 +12,7 @@ from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
 from bot.framework.undo import make_undo_buttons
-from bot.i18n import LazyText, Text, verbatim_text
-from bot.rendering.phrases import ensure_full_stop
+from bot.i18n import Bold, LazyText, ShortDay, Text, verbatim_text
 from commands.action_items.services.lifecycle import add_mediation
 from commands.common.context import Context
 from commands.optional.liaisons import commands, forms, permissions, selectors, views
@@ -45,11 +44,8 @@ def offer_help(ctx: Context, command: commands.OfferHelp) -> Reply:
 def undo_last_event(ctx: Context, saved: UndoableEvent) -> Reply:
     """Undo the latest event of a request, and show its restored status."""
     view = selectors.make_liaison_view_for_caller(ctx, transitions.restore_undo_snapshot(ctx, saved))
-    return Reply(
-        (
-            StatusLine(Text("Undone:"), verbatim_text(ensure_full_stop(view.excerpt))),
-            Footnote(views.format_status(view)),
-        )
+    return Reply.from_text(
+        Text("{title}: {state}", title=Bold(view.excerpt), state=views.get_status_label(view.side)[0])
     )
 
 
@@ -67,12 +63,7 @@ def dispute_response(ctx: Context, command: commands.DisputeResponse) -> Reply:
     before = transitions.make_undo_snapshot(ctx.tx, command.request)
     requests.dispute_response(ctx, command.request, command.reason)
     return _confirm_event(
-        ctx,
-        command,
-        before,
-        Text("Response disputed:"),
-        views.make_mediation_button(command.request),
-        text=command.reason,
+        ctx, command, before, Text("Response disputed:"), views.make_mediation_button(command.request)
     )
 
 
@@ -81,7 +72,7 @@ def withdraw_request(ctx: Context, command: commands.WithdrawLiaisonRequest) -> 
     """Withdraw a request that the caller's group has sent."""
     before = transitions.make_undo_snapshot(ctx.tx, command.request)
     requests.withdraw_request(ctx, command.request, command.reason)
-    return _confirm_event(ctx, command, before, Text("Withdrawn:", context="request"), text=command.reason)
+    return _confirm_event(ctx, command, before, Text("Withdrawn:", context="request"))
 
 
 @router.command(guards={"request": permissions.require_can_claim}, undo=undo_last_event)
@@ -94,9 +85,7 @@ def claim_request(ctx: Context, command: commands.ClaimLiaisonRequest) -> Reply:
         return _confirm_sent(ctx, requests.request_help_from_group(ctx, offer, command.text))
     before = transitions.make_undo_snapshot(ctx.tx, command.request)
     requests.claim_request(ctx, command.request, command.text)
-    return _confirm_event(
-        ctx, command, before, Text("Request claimed:"), views.make_respond_button(command.request), text=command.text
-    )
+    return _confirm_event(ctx, command, before, Text("Request claimed:"), views.make_respond_button(command.request))
 
 
 @router.command(
@@ -108,7 +97,7 @@ def respond_to_request(ctx: Context, command: commands.RespondToLiaisonRequest) 
     """Respond to a request, and offer Undo."""
     before = transitions.make_undo_snapshot(ctx.tx, command.request)
     requests.respond_to_request(ctx, command)
-    return _confirm_event(ctx, command, before, Text("Response sent:"), text=command.text)
+    return _confirm_event(ctx, command, before, Text("Response sent:"))
 
 
 @router.command(guards={"request": permissions.require_assigned_to_callers_group}, undo=undo_last_event)
@@ -116,7 +105,7 @@ def refer_request(ctx: Context, command: commands.ReferLiaisonRequest) -> Reply:
     """Refer a request to another group, and offer Undo."""
     before = transitions.make_undo_snapshot(ctx.tx, command.request)
     requests.refer_request(ctx, command)
-    return _confirm_event(ctx, command, before, Text("Request referred:", context="request"), text=command.note)
+    return _confirm_event(ctx, command, before, Text("Request referred:", context="request"))
 
 
 @router.command(guards={"request": permissions.require_can_decline}, undo=undo_last_event)
@@ -124,7 +113,7 @@ def decline_request(ctx: Context, command: commands.DeclineLiaisonRequest) -> Re
     """Decline a request, and offer Undo."""
     before = transitions.make_undo_snapshot(ctx.tx, command.request)
     requests.decline_request(ctx, command.request, command.reason)
-    return _confirm_event(ctx, command, before, Text("Request declined:"), text=command.reason)
+    return _confirm_event(ctx, command, before, Text("Request declined:"))
 
 
 @router.command(customize_form=forms.customize_mediation_form)
@@ -168,18 +157,25 @@ def show_request_list(ctx: Context, command: commands.ListLiaisonRequests) -> Re
 
 def _confirm_sent(ctx: Context, side: LiaisonSide) -> Reply:
     request = side.request
-    label = Text("Offer posted:") if request.helper_number else Text("Request sent:")
     undo = undo_buttons_for(partial(commands.WithdrawLiaisonRequest, request=side), side.group_id)
     buttons = undo if passes_guard(permissions.require_can_withdraw, ctx, side) else ()
-    blocks = views.render_request_change_confirmation(
-        label, selectors.make_liaison_view_for_caller(ctx, side), *buttons
-    )
-    list_item = ListItem(side.short_id, verbatim_text(request.text), label, ctx.now)
-    reply = Reply(blocks, list_item=list_item).followed_by(selectors.find_reach_warning(ctx, side))
+    view = selectors.make_liaison_view_for_caller(ctx, side)
+    due = ShortDay(request.due_at)
     recipient = ctx.tx.get_group(request.assigned_group_id) if request.assigned_group_id else None
-    if recipient and recipient.public_from and ctx.group.public_from is None:
-        return reply.followed_by(Footnote(views.NOT_PUBLIC_NOTE))
-    return reply
+    if recipient:
+        text = Text("Request sent to {group}. Response due by {day}.", group=view.get_group_name(recipient.id), day=due)
+    elif request.helper_number:
+        text = Text("Offer posted. It is open until {day}.", day=due)
+    else:
+        text = Text("Request sent to all related groups. Response due by {day}.", day=due)
+    stays_private = recipient and recipient.public_from and ctx.group.public_from is None
+    return Reply.from_parts(
+        text,
+        selectors.find_reach_warning(ctx, side),
+        ButtonRow(buttons),
+        Footnote(views.NOT_PUBLIC_NOTE) if stays_private else None,
+        list_item=ListItem(side.short_id, verbatim_text(request.text), text, ctx.now),
+    )
 
 
 def _confirm_event(
@@ -188,12 +184,12 @@ def _confirm_event(
     before: RequestSnapshot,
     label: LazyText,
     *buttons: Button,
-    text: str = "",
 ) -> Reply:
     """Confirm the event that was just recorded, with a button that undoes it."""
     side = command.request
     event = liaisons.list_events(ctx.tx, side.request_id)[-1]
     undo = make_undo_buttons(ctx, type(command), UndoableEvent(event.id, before))
     view = selectors.make_liaison_view_for_caller(ctx, side)
-    blocks = views.render_request_change_confirmation(label, view, *buttons, *undo, text=text)
-    return Reply(blocks).followed_by(selectors.find_reach_warning(ctx, side))
+    return Reply.from_parts(
+        StatusLine(label, view.excerpt), selectors.find_reach_warning(ctx, side), ButtonRow((*buttons, *undo))
+    )

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
 
+from bot.blocks import StatusLine, Tone
 from bot.contracts.interactions import Suggestion, SystemActor
 from bot.domain.notifications import MemberState
 from bot.errors import not_found_error
@@ -14,7 +15,7 @@ from bot.i18n import Code, LazyText, Text, verbatim_text
 from bot.i18n.input_words import make_keyword_set
 from bot.ids import PersonId
 from bot.parse.tokenizer import parse_short_id_number
-from bot.rendering.phrases import ensure_full_stop, mark_essential, prevent_url_autolinking, with_badge
+from bot.rendering.phrases import ensure_full_stop, prevent_url_autolinking, with_badge
 from commands.common.context import Context
 from commands.optional.liaisons import views
 from commands.optional.liaisons.views import LiaisonEventView, LiaisonRequestView
@@ -94,7 +95,7 @@ def suggest_recipients(ctx: Context, text: str, is_suitable: SuggestionFilter) -
     """Suggest other groups, and "anybody" for an open offer."""
     others = ctx.registry.entities["other group"].suggest(ctx, text, accept_all_entities)[: MAX_MENU_OPTIONS - 1]
     return (
-        [*others, Suggestion(ANY_RELATED_GROUP_KEYWORD, Text("any related group"))]
+        [*others, Suggestion(ANY_RELATED_GROUP_KEYWORD, Text("Any related group"))]
         if normalize_name(text) in ANY_RELATED_GROUP_KEYWORD
         else others
     )
@@ -239,7 +240,7 @@ def list_responsible_people(tx: UnitOfWork, side: LiaisonSide, group_id: int) ->
     return [*{member.person_id for member in memberships.list_facilitators(tx, group_id)}.union(claimant)]
 
 
-def find_reach_warning(ctx: Context, side: LiaisonSide) -> LazyText | None:
+def find_reach_warning(ctx: Context, side: LiaisonSide) -> StatusLine | None:
     """Return a warning if nobody in the other group hears of a request. It names none of that group's members."""
     other_id = side.request.assigned_group_id
     if other_id is None or other_id == side.group_id:
@@ -249,6 +250,5 @@ def find_reach_warning(ctx: Context, side: LiaisonSide) -> LazyText | None:
     states = reach.get_member_states(ctx.tx, other_id, ctx.now, list_responsible_people(ctx.tx, side, other_id))
     if {MemberState.DIRECT, MemberState.MENTION}.intersection(states.values()):
         return None
-    return mark_essential(
-        Text("No one who handles the other group’s requests can be reached. Contact them in another way.")
-    )
+    text = Text("No one who handles the other group’s requests can be reached. Contact them in another way.")
+    return StatusLine(None, text, Tone.WARNING)

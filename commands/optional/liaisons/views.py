@@ -28,7 +28,7 @@ from bot.blocks import (
 from bot.framework.calls import SELECTED, button_for, page_button_for, select_for
 from bot.framework.inbox import InboxItem, make_version
 from bot.frozen import frozen
-from bot.i18n import Bold, DueDate, LazyText, Plural, ShortDay, Text, verbatim_text
+from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, verbatim_text
 from bot.rendering.phrases import ensure_full_stop, join_lines, join_sentences, with_label
 from commands.common.delivery import policies
 from commands.optional.liaisons import commands
@@ -281,21 +281,6 @@ def render_list_item(view: LiaisonRequestView) -> ListItem:
     )
 
 
-def render_request_change_confirmation(
-    label: LazyText, view: LiaisonRequestView, *buttons: Button, text: str = ""
-) -> tuple[Block, ...]:
-    """Render the confirmation of a change: the saved text and the new status."""
-    quoted = (Paragraph(Text("Saved: “{reason}”", reason=text)),) if text else ()
-    return to_blocks(
-        [
-            StatusLine(label, verbatim_text(ensure_full_stop(view.excerpt))),
-            *quoted,
-            ButtonRow(buttons),
-            Footnote(format_status(view), view.side.short_id),
-        ]
-    )
-
-
 def format_request_text(view: LiaisonRequestView) -> LazyText:
     """Format the sender's name and the full text of the request or offer."""
     if view.side.request.helper_number:
@@ -381,7 +366,7 @@ def format_pinned_card_line(view: LiaisonRequestView) -> LazyText:
     side = view.side
     request = side.request
     text = ensure_full_stop(view.excerpt)
-    due = DueDate(request.due_at)
+    due = ShortDay(request.due_at)
     if request.assigned_group_id == side.group_id:
         return Text(
             "{text} Requested by {group}, due {due}",
@@ -398,7 +383,7 @@ def render_offer_card(view: LiaisonRequestView) -> tuple[Block, ...]:
     side = view.side
     request = side.request
     if request.state == LiaisonStatus.OFFERED and not side.last_visible_event_id:
-        due = Text("A response is due {due}.", due=DueDate(request.due_at))
+        due = Text("Response due by {day}.", day=ShortDay(request.due_at))
         return (
             Paragraph(format_request_text(view)),
             ButtonRow((make_claim_button(side),)),

@@ -43,7 +43,7 @@ def undo_set_policy(ctx: Context, saved: PolicyChange) -> Reply:
     if current != saved.after:
         raise undo_conflict_error()
     services.save_policy(ctx, current, saved.before)
-    return Reply(views.render_policy_saved(saved.before))
+    return Reply.from_text(Text("The previous participation policy applies again."))
 
 
 @router.command(customize_form=forms.customize_policy_form, undo=undo_set_policy)
@@ -73,4 +73,6 @@ def set_participation_policy(ctx: Context, command: SetParticipationPolicy) -> R
     require_change(before, policy)
     services.save_policy(ctx, before, policy)
     undo = make_undo_buttons(ctx, SetParticipationPolicy, PolicyChange(before=before, after=policy))
-    return Reply((*views.render_policy_saved(policy), ButtonRow(undo)))
+    return Reply.from_text(
+        Text("Participation policy saved."), *undo, button_for(Text("Details"), ShowParticipationPolicy, ctx.group.id)
+    )

@@ -7,7 +7,7 @@ from typing import Final
 from bot.blocks import Block, FieldList, Paragraph
 from bot.contracts.arguments import join_list
 from bot.framework.signature import get_signature
-from bot.i18n import Bold, Text, join_and, verbatim_text
+from bot.i18n import Text, join_and, verbatim_text
 from commands.optional.policies.commands import NAMED_QUESTION_LABELS, SetParticipationPolicy
 from storage.charters.policies import ParticipationPolicy
 
@@ -29,11 +29,6 @@ def render_policy(policy: ParticipationPolicy) -> Block:
     if not rows:
         return Paragraph(Text("This group has not set a participation policy or any standard questions."))
     return FieldList(rows)
-
-
-def render_policy_saved(policy: ParticipationPolicy) -> tuple[Block, ...]:
-    """Render the confirmation of a changed policy."""
-    return Paragraph(Text("{saved}", saved=Bold(Text("Saved:")))), render_policy(policy)
 
 
 def format_arguments(policy: ParticipationPolicy) -> dict[str, str]:

@@ -32,7 +32,7 @@ def apply_to_parent_group(ctx: Context, command: commands.ApplyToParentGroup) ->
     link = subgroups.propose_parent_link(tx, ctx.group.id, parent.id, until, ctx.now)
     services.publish_link_change(ctx, link, SubgroupAudit.PROPOSED)
     coordinators = {coordinator.person_id for coordinator in memberships.list_coordinators(tx, parent.id)}
-    return views.render_application(link, ctx.now, can_approve=ctx.person.id in coordinators)
+    return views.render_application(link, can_approve=ctx.person.id in coordinators)
 
 
 @router.command(guards={"subgroup": permissions.require_can_approve_subgroup})
@@ -70,7 +70,7 @@ def extend_mandate(ctx: Context, command: commands.ExtendMandate) -> Reply:
     link.ends_at = until
     link.reason = command.reason
     services.publish_link_change(ctx, link, SubgroupAudit.EXTENDED)
-    return Reply.from_text(views.format_link_status(link, ctx.now), *undo_buttons)
+    return Reply.from_text(views.format_link_status(link, ctx.now, with_reason=False), *undo_buttons)
 
 
 @router.command(undo=undo_link_change)

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from datetime import datetime
 from functools import partial
 
-from bot.blocks import Button, ButtonRow, Paragraph
+from bot.blocks import Button, ButtonRow, StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for
 from bot.i18n import LazyText, ShortDay, Text, verbatim_text
@@ -89,14 +89,10 @@ def make_application_buttons(links: Iterable[ParentLink], group_id: int) -> tupl
     return (button_for(Text("Become a subgroup"), ApplyToParentGroup, group_id),)
 
 
-def render_application(link: ParentLink, now: datetime, *, can_approve: bool) -> Reply:
+def render_application(link: ParentLink, *, can_approve: bool) -> Reply:
     """Render the confirmation of an application. `can_approve` says whether the applicant coordinates the parent."""
     approve = make_link_buttons(link, link.parent_id)[:1] if can_approve else ()
     buttons = (*approve, *make_link_buttons(link, link.group_id))
-    notice = Paragraph(
-        Text(
-            "A coordinator of the parent group must approve the application. The parent group’s other"
-            " subgroups can then see your group’s name and send you liaison requests."
-        )
-    )
-    return Reply((Paragraph(format_link_status(link, now)), notice, ButtonRow(buttons)))
+    sent = Text("Application sent to {parent}.", parent=link.parent.name)
+    notice = Text("Once it is approved, its other subgroups can see your group’s name and send you liaison requests.")
+    return Reply.from_parts(sent, StatusLine(None, notice, Tone.WARNING), ButtonRow(buttons))

@@ -16,7 +16,7 @@ from bot.framework.calls import button_for
 from bot.i18n import Bold, LazyText, ShortDateTime, Text, TimezoneCity, join_and
 from bot.i18n.catalog import get_native_language_name, negotiate_language
 from bot.rendering.delivery_log import REASON_LABELS
-from bot.rendering.phrases import join_lines
+from bot.rendering.phrases import join_lines, join_sentences
 from commands.community.account.commands import WEEKDAY_LABELS, UpdatePersonalSettings
 from commands.community.members.commands import LinkAccount, UnlinkAccount
 from storage.account.delivery_log import Notification
@@ -82,7 +82,7 @@ def render_saved_settings(
         saved.append(Text("Your language is now {language}.", language=name))
     if timezone is not None:
         saved.append(Text("Your time zone is now {city}.", city=TimezoneCity(timezone)))
-    reply = Reply((StatusLine(Text("Saved:"), join_lines(*saved)),))
+    reply = Reply((StatusLine(Text("Saved:"), join_sentences(*saved)),))
     return replace(reply, locale=replace(locale, language=command.language)) if command.language else reply
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import timedelta
+from difflib import get_close_matches
 from functools import partial
 from itertools import chain, count
 
@@ -62,6 +63,9 @@ from storage.digests import pinned_card
 from storage.groups import groups
 from storage.members import memberships
 from storage.session import UnitOfWork
+
+_MIN_TYPO_SIMILARITY = 0.89
+"""From 0 to 1 (difflib). It allows one slip in a word of ten letters."""
 
 
 def create_group(ctx: Context, command: CreateGroup) -> Context:
@@ -304,11 +308,22 @@ def resolve_stakeholders(ctx: Context, command: CreateGroup, language: str, erro
         errors.append(FieldError("people", text))
     is_cleared = not command.stakeholders and "stakeholders" in ctx.request.arguments
     if not (wanted or is_cleared):
-        wanted = list_invited_stakeholders(invitees)[:MAX_STAKEHOLDER_GROUPS] or defaults
+        wanted = _correct_typos(list_invited_stakeholders(invitees), defaults)[:MAX_STAKEHOLDER_GROUPS] or defaults
     names = [name.removeprefix("@") for name in wanted]
     changes = domain.plan_stakeholder_changes((), {}, names, normalize_name, MAX_STAKEHOLDER_NAME_LENGTH)
     errors += [FieldError("stakeholders", message) for message in changes.errors]
     return [stakeholder.name for stakeholder in changes.resulting_stakeholders]
+
+
+def _correct_typos(names: Sequence[str], defaults: Sequence[str]) -> list[str]:
+    """Replace misspelt default names, so that the preview of the invitations reports their lines."""
+    corrected: dict[str, str] = {}
+    for name in names:
+        similar = get_close_matches(name.casefold(), defaults, 1, _MIN_TYPO_SIMILARITY)
+        if similar and normalize_name(similar[0]) not in normalize_name(name):
+            name = similar[0]
+        corrected.setdefault(normalize_name(name), name)
+    return [*corrected.values()]
 
 
 def list_default_stakeholders(language: str) -> list[str]:

@@ -62,8 +62,6 @@ def set_holidays(ctx: Context, holidays: Breaks) -> HolidayUpdate:
 
     return HolidayUpdate(
         undo_state=HolidayChange(before, holidays),
-        days=days,
-        is_added=bool(added),
         remaining=selectors.list_holidays(ctx),
         effects=(
             *selectors.describe_holiday_change(ctx, ctx.group, days, is_added=bool(added), has_titles=True),
@@ -74,7 +72,7 @@ def set_holidays(ctx: Context, holidays: Breaks) -> HolidayUpdate:
 
 
 def _announce_holiday(ctx: Context, seq: int, days: Breaks, *, is_added: bool) -> tuple[Block, ...]:
-    """Tell the channels and the members without a chat, and say when those members hear of it."""
+    """Tell the channels and the members without a chat, and warn of those who will not hear of it."""
     group = ctx.group
     for channel in groups.list_channel_addresses(ctx.tx, group.id):
         outbox.enqueue_message(ctx.tx, notifications.HOLIDAYS_CHANGED_MESSAGE, f"{group.id}/{seq}", channel, ctx.now)
@@ -86,7 +84,7 @@ def _announce_holiday(ctx: Context, seq: int, days: Breaks, *, is_added: bool) -
     change_notices.add_change_notice(
         ctx, seq, group.name, person_ids, headline=serialize_text(headline), speed=policy.speed
     )
-    return forecast.make_forecast(ctx, person_ids, policy).render()
+    return forecast.make_forecast(ctx, person_ids, policy).render_warnings()
 
 
 def schedule_reminder(ctx: Context, group: GroupProfile) -> None:

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Final
 
 from bot.addresses import ChannelRef
-from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, StatusLine
+from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, StatusLine, Tone
 from bot.contracts.interactions import OptionalPermission, PlatformInfo, Reply
 from bot.dates.series import Breaks, describe_breaks
 from bot.domain.members import GroupProfile, JoinPolicy, SpeakerOrder
@@ -18,7 +18,7 @@ from bot.framework.series import format_days_argument, format_removal_label
 from bot.framework.summaries import GroupSeries
 from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, TimezoneCity, join_and, verbatim_text
 from bot.i18n.catalog import get_native_language_name
-from bot.rendering.phrases import join_lines, with_label
+from bot.rendering.phrases import join_facts, join_lines, join_sentences, with_label
 from commands.community.groups import domain
 from commands.community.groups.commands import ChannelChangeChoice, ManageChannels, ResumeGroup, UpdateGroupSettings
 from commands.community.groups.domain import GroupChannel, HolidayUpdate, SettingsChange
@@ -78,7 +78,11 @@ def render_saved_settings(group: GroupProfile, change: SettingsChange, seat_limi
         rows.append((Text("Public page"), _format_public_page(*change.page)))
     undo_buttons = _make_revert_buttons(group, change.values) if change.has_only_values else ()
     lines = [Text("{label}: {value}", label=label, value=value) for label, value in rows]
-    return Reply.from_parts(StatusLine(Text("Saved:"), join_lines(*lines)), *change.effects, ButtonRow(undo_buttons))
+    return Reply.from_parts(
+        StatusLine(Text("Saved:"), join_facts(lines)),
+        (StatusLine(None, effect, Tone.WARNING) for effect in change.effects),
+        ButtonRow(undo_buttons),
+    )
 
 
 def format_timezone_change(entries: Sequence[GroupSeries]) -> list[LazyText]:
@@ -165,7 +169,7 @@ def format_module_changes(modules: Mapping[str, Module], on: Collection[str], of
                 titles=join_and(*titles),
             )
         )
-    return join_lines(*lines)
+    return join_sentences(*lines)
 
 
 # Channels
@@ -240,8 +244,7 @@ def render_channel_removed(
 def render_list_consent_requested(address: str) -> Reply:
     """Confirm that a mailing list was asked for consent."""
     text = Text(
-        "A confirmation request has been sent to {address}. Nothing else will be sent there until a"
-        " coordinator opens the link in that email.",
+        "A confirmation request has been sent to {address}. A coordinator must open its link.",
         address=address,
     )
     return Reply.from_text(text)
@@ -261,18 +264,17 @@ def render_mailing_list_added(group: GroupProfile, address: str) -> Reply:
 def render_missing_bot_permissions(platform_info: PlatformInfo) -> tuple[Block, ...]:
     """Render a warning that names the permissions that the bot lacks in the channel, if there are any."""
     if platform_info.missing_post_permission:
-        text = Text(
+        text: LazyText = Text(
             "Convenor cannot post in this channel yet. Grant it these permissions: {permissions}.",
             permissions=platform_info.missing_post_permission,
         )
-        return (Paragraph(text),)
-    if platform_info.missing_optional_permissions:
-        return (Paragraph(format_missing_permissions(platform_info.missing_optional_permissions)),)
-    if not platform_info.can_pin:
-        return (
-            Paragraph(Text("To pin the group’s overview in this channel, give Convenor permission to pin messages.")),
-        )
-    return ()
+    elif platform_info.missing_optional_permissions:
+        text = format_missing_permissions(platform_info.missing_optional_permissions)
+    elif not platform_info.can_pin:
+        text = Text("To pin the group’s overview in this channel, give Convenor permission to pin messages.")
+    else:
+        return ()
+    return (StatusLine(None, text, Tone.WARNING),)
 
 
 def format_missing_permissions(permissions: Iterable[OptionalPermission]) -> LazyText:
@@ -287,14 +289,11 @@ def format_missing_permissions(permissions: Iterable[OptionalPermission]) -> Laz
 
 
 def render_holiday_update(group: GroupProfile, update: HolidayUpdate, undo_buttons: Sequence[Button]) -> Reply:
-    """Confirm a change of holidays."""
-    lines = list(update.effects)
-    if update.is_added:
-        lines.append(Text("Notifications wait for up to 14 days, unless a deadline comes first."))
-    if update.remaining != update.days:
-        lines.append(format_holidays(update.remaining))
+    """Confirm a change of holidays, and warn of the dates that it affects. The channel's post has the rest."""
+    headline, *effects = update.effects
+    warnings = (StatusLine(None, effect, Tone.WARNING) for effect in effects if effect != NOT_PAUSED_TEXT)
     buttons = [*undo_buttons, *make_holiday_removal_buttons(group, update.remaining)]
-    return Reply.from_parts(*lines, *update.delivery, ButtonRow(buttons))
+    return Reply.from_parts(headline, warnings, update.delivery, ButtonRow(buttons))
 
 
 def format_holiday_change(days: Breaks, series: Sequence[LazyText], *, is_added: bool) -> list[LazyText]:
@@ -309,7 +308,7 @@ def format_holiday_change(days: Breaks, series: Sequence[LazyText], *, is_added:
         return [ended, join_lines(Text("These dates apply again:"), *lines)] if lines else [ended]
     texts: list[LazyText] = [
         Text(
-            "The group is on holiday {period}. Everything that repeats is paused, and resumes afterwards.",
+            "The group is on holiday {period}. Everything that repeats is paused.",
             period=period,
         )
     ]

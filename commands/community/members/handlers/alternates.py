@@ -26,7 +26,7 @@ def manage_alternate(ctx: Context, command: ManageAlternate) -> Reply:
     if command.change is AlternateActionChoice.ASK:
         until = alternates.request_alternate(ctx, caller, other, command.until)
         delivery = forecast.make_forecast(ctx, [other.person_id], policies.URGENT_REQUEST)
-        return Reply.from_parts(views.format_request_sent(other, until), *delivery.render())
+        return Reply(delivery.confirm(views.format_request_sent(other, until)))
     if command.change is AlternateActionChoice.END:
         text = views.format_arrangement_ended(alternates.end_arrangement(ctx, caller, other), caller, other)
     else:

@@ -111,7 +111,7 @@ def _change_membership(ctx: Context, command: JoinGroup, before: Member) -> Repl
         case OwnChange.NOTHING:
             reply = _handle_no_change(ctx, command, member)
         case OwnChange.RENAMED:
-            reply = views.render_name_changed(command.name, member.stakeholder)
+            reply = views.render_name_changed(command.name)
         case OwnChange.SAVED:
             reply = views.render_membership_changed(member.stakeholder, member.role)
             reply = reply.followed_by(move_views.format_pending_move(member))
@@ -136,11 +136,11 @@ def _handle_no_change(ctx: Context, command: JoinGroup, member: Member) -> Reply
 
 
 def _add_request_forecast(ctx: Context, reply: Reply) -> Reply:
-    """Extend a reply by when the coordinators hear of the caller's request."""
+    """Add a warning to a reply if a coordinator will not hear of the caller's request."""
     person_ids = [
         member.person_id
         for member in memberships.list_coordinators(ctx.tx, ctx.group.id)
         if member.person_id != ctx.person.id
     ]
     planned = forecast.make_forecast(ctx, person_ids, policies.URGENT_REQUEST, has_sender=False)
-    return reply.followed_by(*planned.render())
+    return reply.followed_by(*planned.render_warnings())

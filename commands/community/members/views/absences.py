@@ -6,10 +6,11 @@ from collections.abc import Sequence
 from datetime import datetime
 from functools import partial
 
-from bot.blocks import Button, ButtonRow
+from bot.blocks import Button
 from bot.contracts.interactions import Reply
 from bot.framework.calls import by_number, undo_buttons_for
 from bot.i18n import LazyText, ShortDay, Text
+from bot.rendering.phrases import join_sentences
 from commands.community.members import domain
 from commands.community.members.commands import SetAbsence
 from commands.community.members.domain import TimeSpan
@@ -33,14 +34,9 @@ def render_absences(
             if name
             else Text("You are no longer marked as away.")
         )
-        return Reply.from_text(
-            Text("{notice} {vote}", notice=present, vote=consequences[0]) if consequences else present, *buttons
-        )
+        return Reply.from_text(join_sentences(present, *consequences), *buttons)
     texts = [_format_absence(since if since > now else None, until, name) for since, until in spans]
-    if consequences and len(texts) == 1:
-        texts = [Text("{absence} {turn}", absence=texts[0], turn=consequences[0])]
-        consequences = consequences[1:]
-    return Reply.from_parts(texts, consequences, ButtonRow(buttons))
+    return Reply.from_text(join_sentences(*texts, *consequences), *buttons)
 
 
 def _format_absence(since: datetime | None, until: datetime, name: str) -> LazyText:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import partial
 
-from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, Quote, Table
+from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, Quote, StatusLine, Table, Tone
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupProfile, Role
 from bot.errors import CommandError, ErrorCode, FieldError
@@ -14,7 +14,7 @@ from bot.framework.calls import format_arguments
 from bot.frozen import frozen
 from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, TextArg, verbatim_text
 from bot.parse.member_lists import ListedPerson, PastedMemberList
-from bot.rendering.phrases import join_commas, join_lines
+from bot.rendering.phrases import join_commas, join_facts, join_lines
 from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder, format_term_end
 from commands.community.members.commands import ImportMembers
 from commands.community.members.domain import PlannedMembership
@@ -60,7 +60,7 @@ def render_members_added(
     label = Bold(Text("Added:"))
     texts = list[LazyText]()
     if not names and not changed:
-        texts.append(Text("No one was added."))
+        texts.append(Text("No one was added"))
     elif names and stakeholder:
         texts.append(
             Text(
@@ -76,29 +76,32 @@ def render_members_added(
         texts.append(Text("{label} {names}", label=Bold(Text("Updated:")), names=format_names(changed)))
     if names and role_label:
         texts.append(Text("{label} {role}", label=Text("Role:"), role=role_label))
+    if existing:
+        texts.append(Text("{label} {names}", label=Text("Already members:"), names=format_names(existing)))
+    warnings = list[LazyText]()
     if name_only_count:
-        texts.append(
+        warnings.append(
             Plural(
                 "{n} person is listed by name only. When they join, you will be asked to confirm their identity.",
                 "{n} people are listed by name only. When they join, you will be asked to confirm their identity.",
                 n=name_only_count,
             )
         )
-    if existing:
-        texts.append(Text("{label} {names}", label=Text("Already members:"), names=format_names(existing)))
     if left_out:
-        texts.append(Text("{label} {names}", label=Text("Skipped:"), names=format_names(left_out)))
+        warnings.append(Text("{label} {names}", label=Text("Skipped:"), names=format_names(left_out)))
     if skipped_count:
-        texts.append(Plural("{n} invalid line was skipped.", "{n} invalid lines were skipped.", n=skipped_count))
+        warnings.append(Plural("{n} invalid line was skipped.", "{n} invalid lines were skipped.", n=skipped_count))
     if unread_count:
-        texts.append(
+        warnings.append(
             Plural(
                 "The details of {n} person could not be retrieved. Try again in a minute.",
                 "The details of {n} people could not be retrieved. Try again in a minute.",
                 n=unread_count,
             )
         )
-    return Reply((*map(Paragraph, texts), *expiry_offer))
+    return Reply.from_parts(
+        join_facts(texts), (StatusLine(None, warning, Tone.WARNING) for warning in warnings), expiry_offer
+    )
 
 
 @frozen

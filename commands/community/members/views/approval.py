@@ -212,26 +212,19 @@ def render_approve_all_question(group_id: int) -> Reply:
 
 def render_all_approved(names: Sequence[str], remaining_count: int) -> Reply:
     """Render who was approved in bulk, and how many people still need individual review."""
-    texts: list[LazyText] = [
-        Text(
-            "For the next {hours} hours, anyone who joins from the channel will be approved automatically.",
-            hours=BULK_APPROVAL_HOURS,
-        )
-    ]
-    if names:
-        texts.insert(
-            0,
-            Text("{added} {names}", added=Bold(Text("Approved:", context="done")), names=format_names(names)),
-        )
-    if remaining_count:
-        texts.append(
-            Plural(
-                "{n} person applied on the web or was previously removed. Please review their request individually.",
-                "{n} people applied on the web or were previously removed. Please review their requests individually.",
-                n=remaining_count,
-            )
-        )
-    return Reply(tuple(map(Paragraph, texts)))
+    approved = Text("Approved: {names}.", names=format_names(names)) if names else None
+    rule = Text(
+        "For the next {hours} hours, anyone who joins from the channel will be approved automatically.",
+        hours=BULK_APPROVAL_HOURS,
+    )
+    warning = Plural(
+        "{n} person applied on the web or was previously removed. Please review their request individually.",
+        "{n} people applied on the web or were previously removed. Please review their requests individually.",
+        n=remaining_count,
+    )
+    return Reply.from_parts(
+        join_sentences(approved, rule), StatusLine(None, warning, Tone.WARNING) if remaining_count else None
+    )
 
 
 def render_declined(name: str) -> Reply:
@@ -253,8 +246,8 @@ def render_change_requested(coordinators: Sequence[Member]) -> Reply:
     """Render the reply that the coordinators were asked to approve another stakeholder group or role."""
     return Reply.from_text(
         Plural(
-            "{names} has been asked to approve the change that you requested. It will take effect once approved.",
-            "{names} have been asked to approve the change that you requested. It will take effect once approved.",
+            "{names} has been asked to approve the change that you requested.",
+            "{names} have been asked to approve the change that you requested.",
             n=max(len(coordinators), 1),
             names=format_coordinator_names(coordinators),
         )

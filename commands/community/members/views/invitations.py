@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from functools import partial
 
-from bot.blocks import Block, ButtonRow, ButtonStyle, Heading, Paragraph
+from bot.blocks import Block, ButtonRow, ButtonStyle, Heading, Paragraph, StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupProfile
 from bot.framework.buttons import make_cancel_button
@@ -14,6 +14,7 @@ from bot.framework.calls import button_for
 from bot.i18n import Bold, LazyText, Plural, ShortDateTime, StakeholderName, Text
 from bot.ids import ParticipantNumber
 from bot.ports.store import MAX_INVITATIONS_PER_DAY
+from bot.rendering.phrases import join_facts, join_sentences
 from commands.community.members.commands import AcceptInvitation, ClaimInvitation, DeclineInvitation, JoinGroup
 from commands.community.members.views.labels import format_names
 from storage.members.memberships import Member
@@ -37,9 +38,9 @@ def render_invitations_sent(
         texts.append(Text("{added} {names}", added=Bold(Text("Added:")), names=format_names(added)))
     if unchanged:
         texts.append(Text("{label} {names}", label=Text("Already members:"), names=format_names(unchanged)))
-    paragraphs: list[Block] = [*map(Paragraph, texts)]
+    paragraphs: list[Block] = [Paragraph(join_facts(texts))]
     if unsent_count:
-        later = Plural(
+        later: LazyText = Plural(
             "Invitations are sent in stages. {n} more will be sent automatically once {minimum} people have"
             " accepted theirs.",
             "Invitations are sent in stages. {n} more will be sent automatically once {minimum} people have"
@@ -53,10 +54,9 @@ def render_invitations_sent(
                 "This server has reached its daily invitation limit. {n} invitations will be sent automatically later.",
                 n=unsent_count,
             )
-        paragraphs.append(Paragraph(later))
-        if is_quota_spent:
             limit = Text("On this server, each person can invite up to {n} people a day.", n=MAX_INVITATIONS_PER_DAY)
-            paragraphs.append(Paragraph(limit))
+            later = join_sentences(later, limit)
+        paragraphs.append(StatusLine(None, later, Tone.WARNING))
     return Reply(tuple(paragraphs))
 
 
@@ -119,7 +119,7 @@ def render_invitation_resent(member: Member, send_at: datetime, now: datetime) -
         return Reply.from_text(Text("The invitation is being sent to {name} again.", name=member.name))
     return Reply.from_text(
         Text(
-            "The invitation will be sent to {name} again by {time}, because invitees get at most one email a day.",
+            "The invitation will be sent to {name} again by {time}. Invitees get one email a day.",
             name=member.name,
             time=ShortDateTime(send_at),
         )

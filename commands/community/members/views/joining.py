@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.blocks import Button, ButtonRow, FieldList, Paragraph, StatusLine
+from bot.blocks import Button, ButtonRow, Paragraph, StatusLine
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupProfile, Role
 from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, LazyText, StakeholderName, Text, verbatim_text
-from bot.rendering.phrases import format_participation_policy, join_lines
+from bot.i18n import Bold, LazyText, StakeholderName, Text
+from bot.rendering.phrases import format_participation_policy, join_facts, join_lines, join_sentences
 from bot.rendering.role_labels import format_role
 from commands.common.delivery import policies
 from commands.community.groups.commands import ShowGroup
@@ -32,18 +32,15 @@ def render_welcome(
             welcome=greeting,
             stakeholder=StakeholderName(stakeholder),
         )
+    description = Text("You will receive polls by email.") if uses_email else None
     if role is Role.OBSERVER:
-        description = Text("As an observer, you can follow the group’s work and add comments.")
-    elif uses_email:
-        description = Text("You will receive polls by email and can vote in your browser.")
-    else:
-        description = Text("Polls are posted in this channel. Use their buttons to vote.")
+        description = Text("As an observer, you can comment.")
     buttons = (
         *feature_buttons,
         button_for(Text("Decision rules"), ShowCharter, group.id),
         *_make_stakeholder_buttons(group, can_change_stakeholder=bool(stakeholder)),
     )
-    return Reply((Paragraph(greeting), Paragraph(description), ButtonRow(buttons)))
+    return Reply.from_text(join_sentences(greeting, description), *buttons)
 
 
 def prepend_welcome(group: GroupProfile, reply: Reply) -> Reply:
@@ -84,20 +81,9 @@ def render_membership_changed(stakeholder: str, role: Role) -> Reply:
     return Reply.from_text(Text("{changed} {description}", changed=Bold(Text("Updated:")), description=description))
 
 
-def render_name_changed(name: str, stakeholder: str) -> Reply:
+def render_name_changed(name: str) -> Reply:
     """Render the reply to a member who changed their own name."""
-    changed = Bold(Text("Updated:"))
-    bold_name = Bold(name)
-    if stakeholder:
-        return Reply.from_text(
-            Text(
-                "{changed} your name is now {name}. Your stakeholder group is {stakeholder}.",
-                changed=changed,
-                name=bold_name,
-                stakeholder=StakeholderName(stakeholder),
-            )
-        )
-    return Reply.from_text(Text("{changed} your name is now {name}.", changed=changed, name=bold_name))
+    return Reply.from_text(Text("{changed} your name is now {name}.", changed=Bold(Text("Updated:")), name=Bold(name)))
 
 
 def format_already_joined_notice(group: GroupProfile, member: Member) -> LazyText:
@@ -116,10 +102,11 @@ def add_saved_details(reply: Reply, before: Member, after: Member) -> Reply:
     """Add the caller's new region and affiliation to a reply, if the command has changed them."""
     labels = {"region": Text("Region"), "affiliation": Text("Organisation")}
     details = domain.get_changed_region_and_affiliation(before, after.region, after.affiliation)
-    if not details:
+    first, *rest = reply.blocks
+    if not details or not isinstance(first, Paragraph | StatusLine):
         return reply
-    rows = tuple((labels[name], verbatim_text(value)) for name, value in details.items())
-    return replace(reply, blocks=(*reply.blocks[:1], FieldList(rows), *reply.blocks[1:]))
+    facts = join_facts(Text("{label}: {value}", label=labels[name], value=value) for name, value in details.items())
+    return replace(reply, blocks=(replace(first, text=join_sentences(first.text, facts)), *rest))
 
 
 def format_greeting(group: GroupProfile, inviter: Member | None, guide: LazyText | None) -> LazyText:

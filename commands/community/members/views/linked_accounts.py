@@ -13,11 +13,11 @@ from bot.contracts.interactions import Reply
 from bot.errors import ErrorCode
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.i18n import Code, LazyText, Text, TextArg, join_and, verbatim_text
+from bot.rendering.phrases import join_sentences
 from commands.community.members.commands import LinkAccount, UnlinkAccount
 from commands.community.members.views.labels import NONE_LABEL
 
 LINK_COMMAND_PATH = "account link"
-UNLINK_COMMAND_PATH = "account unlink"
 
 _REDIRECT_BUTTON_ROW = ButtonRow((button_for(Text("Receive messages here"), partial(LinkAccount, messages=True)),))
 """The button that redirects private messages to the current account."""
@@ -161,13 +161,12 @@ def render_link_accounts_prompt(first: AccountWithNameAndGroups, second: Account
 def render_link_success(account: AccountRef, first: AccountRef, messages_to: AccountRef) -> Reply:
     """Render the reply that two accounts are linked, and which account receives private messages."""
     linked = Text(
-        "{account} and {first} are now linked. To undo this, use {unlink}",
+        "{account} and {first} are now linked.",
         account=format_account_monospace(account),
         first=format_account_monospace(first),
-        unlink=Code(f"/{UNLINK_COMMAND_PATH} {format_account(account)}"),
     )
     messages = Text("Direct messages will be sent to {account}.", account=format_account_monospace(messages_to))
-    return Reply((Paragraph(linked), Paragraph(messages), _REDIRECT_BUTTON_ROW))
+    return Reply((Paragraph(join_sentences(linked, messages)), _REDIRECT_BUTTON_ROW))
 
 
 def render_link_code_used_notice(account: AccountRef, name: str) -> tuple[Block, ...]:
@@ -198,4 +197,4 @@ def render_unlinked(account: AccountRef, group_names: Sequence[str]) -> Reply:
     texts = [Text("{account} has been unlinked.", account=format_account_monospace(account))]
     if group_names:
         texts.append(Text("The unlinked account remains a member of {groups}.", groups=join_and(*group_names)))
-    return Reply.from_parts(*texts)
+    return Reply.from_text(join_sentences(*texts))

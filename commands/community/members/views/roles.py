@@ -6,13 +6,12 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
+from bot.blocks import Block, ButtonRow, Paragraph, StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupProfile, Role
 from bot.framework.calls import button_for, by_number, undo_buttons_for
 from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, ShortDateTime, StakeholderName, Text, verbatim_text
-from bot.rendering.phrases import join_lines
 from bot.rendering.role_labels import format_role, with_term_end
 from commands.common.delivery import policies
 from commands.common.offices.terms_of_office import Office
@@ -42,7 +41,9 @@ def render_role_changed(member: Member, office: Office, *, is_protected: bool) -
         return Reply.from_text(text)
     text = Text("{changed} {name} now has the role of {role}.", changed=label, name=name, role=description)
     if is_protected:
-        return Reply.from_text(join_lines(text, Text("This role can be removed only by a vote of the members.")))
+        return Reply.from_parts(
+            text, StatusLine(None, Text("This role can be removed only by a vote of the members."), Tone.WARNING)
+        )
     if office.role.rank < Role.FACILITATOR.rank:
         return Reply.from_text(text)
     return Reply.from_text(

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from bot.blocks import Block, Paragraph
+from bot.blocks import Paragraph
 from bot.contracts.interactions import Reply
 from bot.errors import permission_denied_error
 from bot.framework.router import CommandRouter
-from bot.i18n import Text
+from bot.i18n import ShortDateTime, Text
 from bot.ids import PersonId
 from bot.rendering import phrases
 from commands.action_items.services.lifecycle import add_mediation
@@ -42,7 +42,7 @@ def challenge_outcome(ctx: Context, command: ChallengeOutcome) -> Reply:
     ctx = permissions.make_party_context(ctx, command.decision)
     responders, due_at = appealing.add_challenge(ctx, command.decision, command.reason)
     planned = forecast.make_participant_forecast(ctx, responders, policies.DISPUTE, deadline=due_at)
-    return Reply.from_parts(cards.format_challenge_confirmation(command.decision, due_at), *planned.render())
+    return Reply(planned.confirm(Text("Challenge submitted. Response due by {due}.", due=ShortDateTime(due_at))))
 
 
 @router.command(
@@ -54,8 +54,11 @@ def respond_to_challenge(ctx: Context, command: RespondToChallenge) -> Reply:
     decision = command.decision
     ctx = permissions.make_party_context(ctx, decision)
     challenges, person_ids = appealing.answer_challenges(ctx, command)
-    confirmation = cards.format_challenge_response_confirmation(get_outcome(ctx.tx, decision.poll).label, challenges)
-    return Reply.from_text(confirmation).followed_by(*_render_forecast(ctx, person_ids, decision.appeal_until))
+    outcome = get_outcome(ctx.tx, decision.poll).label
+    confirmation = Text("Outcome unchanged: {outcome}.", outcome=outcome)
+    if challenges[0].state == AppealStatus.OUTCOME_CHANGED:
+        confirmation = Text("Outcome changed: {outcome}.", outcome=outcome)
+    return Reply(_make_forecast(ctx, person_ids, decision.appeal_until).confirm(confirmation))
 
 
 @router.command(guards={"decision": permissions.require_can_accept_challenge_response})
@@ -72,8 +75,12 @@ def appeal_outcome(ctx: Context, command: AppealOutcome) -> Reply:
     stage, request = appealing.add_appeal(ctx, command.decision, command.reason)
     if request is None:
         return Reply.from_text(cards.format_appeal_confirmation(stage, None))
-    confirmation = cards.format_appeal_confirmation(stage, request.due_at, request.coordinator_names)
-    return Reply.from_parts(confirmation, *_render_forecast(ctx, request.person_ids, request.due_at))
+    names = request.coordinator_names
+    return Reply.from_parts(
+        cards.format_appeal_confirmation(stage, request.due_at),
+        None if names is None else cards.render_no_neutral_warning(names),
+        _make_forecast(ctx, request.person_ids, request.due_at).render_warnings(),
+    )
 
 
 @router.command(guards={"decision": permissions.require_can_support_appeal})
@@ -83,8 +90,8 @@ def support_appeal(ctx: Context, command: SupportAppeal) -> Reply:
     ctx = permissions.make_party_context(ctx, decision)
     appeal = next(case for case in list_current_cases(ctx.tx, decision) if case.state == AppealStatus.GATHERING_SUPPORT)
     count, request = appealing.add_support(ctx, decision, appeal)
-    reply = Reply.from_text(phrases.format_supporter_count(count, appeal.required_supporter_count))
-    return reply.followed_by(*_render_forecast(ctx, request.person_ids, request.due_at)) if request else reply
+    text = phrases.format_supporter_count(count, appeal.required_supporter_count)
+    return Reply.from_parts(_make_forecast(ctx, request.person_ids, request.due_at).confirm(text) if request else text)
 
 
 @router.command(
@@ -92,12 +99,10 @@ def support_appeal(ctx: Context, command: SupportAppeal) -> Reply:
 )
 def decide_appeal(ctx: Context, command: DecideAppeal) -> Reply:
     """Rule on the open appeal, by confirming the outcome or setting it aside."""
-    appeal, person_ids = appealing.record_ruling(ctx, command.decision, command.disposition, command.text)
+    person_ids = appealing.record_ruling(ctx, command.decision, command.disposition, command.text)
     confirmed = command.disposition is AppealRuling.CONFIRMED
-    return Reply.from_parts(
-        cards.format_appeal_ruling_confirmation(appeal.appellant.name, confirmed=confirmed),
-        *forecast.make_forecast(ctx, person_ids, policies.URGENT_CHANGE).render(),
-    )
+    text = Text("The outcome has been confirmed.") if confirmed else Text("The outcome has been set aside.")
+    return Reply(forecast.make_forecast(ctx, person_ids, policies.URGENT_CHANGE).confirm(text))
 
 
 @router.command(
@@ -125,6 +130,6 @@ def request_mediation(ctx: Context, command: RequestMediation) -> Reply:
     return reply.followed_by(Paragraph(cards.format_appeal_period(decision, is_newly_suspended=is_suspended)))
 
 
-def _render_forecast(ctx: Context, person_ids: list[PersonId], deadline: datetime | None) -> tuple[Block, ...]:
-    """Say when people hear that a dispute needs them."""
-    return forecast.make_forecast(ctx, person_ids, policies.DISPUTE, deadline=deadline, has_sender=False).render()
+def _make_forecast(ctx: Context, person_ids: list[PersonId], deadline: datetime | None) -> forecast.Forecast:
+    """Work out when people hear that a dispute needs them."""
+    return forecast.make_forecast(ctx, person_ids, policies.DISPUTE, deadline=deadline, has_sender=False)

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from bot.blocks import ButtonRow
+from functools import partial
+
 from bot.contracts.interactions import Reply
+from bot.framework.calls import button_for
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, render_undoable_change
 from bot.i18n import Plural, ShortDay, Text
@@ -14,11 +16,11 @@ from commands.governance.decisions.commands import (
     CancelOrKeepSuspendedActionItems,
     DeleteMinorityView,
     ScheduleDecisionReview,
+    ShowDecision,
     SupersedeDecision,
     SuspendedActionItemChoice,
     UpdateImplementationStatus,
 )
-from commands.governance.decisions.selectors.available_buttons import list_implementation_buttons
 from commands.governance.decisions.selectors.entities import has_own_minority_view
 from commands.governance.decisions.selectors.implementation import load_implementation_history
 from commands.governance.decisions.services import implementing, reviewing
@@ -37,8 +39,7 @@ def undo_status_update(ctx: Context, saved: StatusUpdate) -> Reply:
     assert parent is not None, "a decision is never deleted"
     history = load_implementation_history(ctx.tx, parent)
     progress = implementing.restore_statuses(ctx, parent, history, saved)
-    summary = implementation.render_progress_summary(history, progress)
-    return Reply((summary, ButtonRow(list_implementation_buttons(ctx, parent))))
+    return Reply.from_text(implementation.format_status(parent, progress))
 
 
 @router.command(
@@ -52,17 +53,15 @@ def update_implementation_status(ctx: Context, command: UpdateImplementationStat
     history = load_implementation_history(ctx.tx, parent)
     saved, progress = implementing.update_statuses(ctx, command, parent, history)
     undo = make_undo_buttons(ctx, UpdateImplementationStatus, saved) if saved.old_statuses else ()
-    blocks = implementation.render_status_saved(
-        parent, history, progress, command.note, is_new=bool(saved.old_statuses)
-    )
-    return Reply((*blocks, ButtonRow((*undo, *list_implementation_buttons(ctx, parent)))))
+    details = button_for(Text("Details"), partial(ShowDecision, decision=parent), parent.group_id)
+    return Reply.from_text(implementation.format_status(parent, progress), *undo, details)
 
 
 @router.command(guards={"decision": permissions.require_in_force})
 def add_minority_view(ctx: Context, command: AddMinorityView) -> Reply:
     """Record the caller's minority view on a decision, replacing their previous one."""
     reviewing.set_minority_view(ctx, command.decision, command.text)
-    return Reply.from_text(Text("Your minority view has been recorded: “{text}”", text=command.text))
+    return Reply.from_text(Text("Your minority view has been recorded."))
 
 
 def undo_delete_minority_view(ctx: Context, saved: DeletedMinorityView) -> Reply:

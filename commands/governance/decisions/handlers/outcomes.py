@@ -15,7 +15,6 @@ from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
 from bot.i18n import Text
 from bot.rendering.disclosure_labels import format_jurisdiction_conflicts
-from bot.rendering.phrases import join_lines
 from commands.common.context import Context
 from commands.governance.decisions import forms, permissions
 from commands.governance.decisions.commands import DetermineOutcome, ListDecisions, ShowDecision
@@ -49,7 +48,7 @@ def show_outcome_overview(ctx: Context) -> Reply | None:
     determined = [row for row in latest if row.decision and row.decision.is_declared][:MAX_RECENT_OUTCOMES]
     outcomes = list_outcomes(ctx.tx, determined, public=False)
     recent = [(row.decision, outcomes[row.poll.id]) for row in determined if row.decision]
-    return Reply(cards.render_outcome_overview([*_render_pending_outcomes(ctx)], recent))
+    return Reply(cards.render_outcome_overview([*_render_pending_outcomes(ctx)], recent, ctx.now))
 
 
 def _render_pending_outcomes(ctx: Context) -> Iterator[InboxItem]:
@@ -81,10 +80,7 @@ def determine_outcome(ctx: Context, command: DetermineOutcome) -> Reply:
     poll = command.poll
     determine = determining.determine_item_outcomes if poll.item_count else determining.determine_single_outcome
     challenge_until = determine(ctx, command)
-    outcome = get_outcome(ctx.tx, poll)
-    saved = cards.format_determination_confirmation(poll, outcome.label, challenge_until)
-    summary = outcome.consensus_level_summary if poll.item_count else None
-    return Reply.from_text(join_lines(saved, summary) if summary else saved)
+    return Reply.from_text(cards.format_determination_confirmation(get_outcome(ctx.tx, poll).label, challenge_until))
 
 
 @router.command()

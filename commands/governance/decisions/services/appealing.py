@@ -168,10 +168,8 @@ def _request_ruling(ctx: Context, decision: Decision, due_at: datetime) -> Rulin
     return RulingRequest([member.person_id for member in uninvolved], due_at, [member.name for member in uninvolved])
 
 
-def record_ruling(
-    ctx: Context, decision: Decision, ruling: AppealRuling, text: str
-) -> tuple[AppealCase, list[PersonId]]:
-    """Record the ruling on the open appeal. Return that appeal, and who is told.
+def record_ruling(ctx: Context, decision: Decision, ruling: AppealRuling, text: str) -> list[PersonId]:
+    """Record the ruling on the open appeal, and return who is told.
 
     Setting the outcome aside suspends the decision's action items and is announced to the group.
     """
@@ -190,7 +188,7 @@ def record_ruling(
     change_notices.add_change_notice(ctx, seq, decision.poll.question, person_ids, speed=Speed.AT_ONCE)
     if ruling is AppealRuling.SET_ASIDE:
         announce_changed_outcome(ctx, decision.poll)
-    return appeal, person_ids
+    return person_ids
 
 
 def suspend_appeal_period(ctx: Context, decision: Decision) -> bool:

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from bot.blocks import StatusLine
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.router import CommandRouter
-from bot.framework.undo import make_undo_buttons, render_undoable_change
-from bot.i18n import Text, verbatim_text
+from bot.framework.undo import make_undo_buttons
+from bot.i18n import Text
 from bot.rendering.phrases import format_participant
 from commands.common.context import Context
 from commands.governance.objections import forms, permissions
@@ -32,14 +31,14 @@ router = CommandRouter(Objection)
 @router.command(guards={"objection": permissions.require_can_reply}, customize_form=forms.customize_reply_form)
 def reply_to_comment(ctx: Context, command: ReplyToComment) -> Reply:
     """Add a reply at the end of a comment's thread."""
-    return render_comment_posted(discussion.post_reply(ctx, command.objection, command.text), command.text)
+    return render_comment_posted(discussion.post_reply(ctx, command.objection, command.text))
 
 
 @router.command(guards={"objection": permissions.require_can_edit_comment}, customize_form=forms.customize_edit_form)
 def edit_comment(ctx: Context, command: EditComment) -> Reply:
     """Replace the text of the caller's comment."""
     discussion.edit_comment(ctx, command.objection, command.text)
-    return Reply.from_parts(StatusLine(Text("Comment edited:"), command.text))
+    return Reply.from_text(Text("Comment edited."))
 
 
 def undo_delete_comment(ctx: Context, saved: DeletedComment) -> Reply:
@@ -54,7 +53,7 @@ def delete_comment(ctx: Context, command: DeleteComment) -> Reply:
     comment = command.objection
     discussion.delete_comment(ctx, comment)
     undo = make_undo_buttons(ctx, DeleteComment, DeletedComment(comment.key))
-    return Reply(render_undoable_change(Text("Comment deleted:"), verbatim_text(comment.text), buttons=undo))
+    return Reply.from_text(Text("Comment deleted."), *undo)
 
 
 @router.command(guards={"objection": permissions.require_can_confirm_emailed_comment})
@@ -64,7 +63,7 @@ def confirm_emailed_comment(ctx: Context, command: ConfirmEmailedComment) -> Rep
     if command.version not in ("", str(comment.text_seq)):
         raise CommandError(Text("Text has been added to this comment since you viewed it. Please review it again."))
     mailing_lists.confirm_comment(ctx, comment)
-    return Reply.from_text(Text("You have confirmed your comment: “{reason}”", reason=comment.text))
+    return Reply.from_text(Text("You have confirmed your comment."))
 
 
 def undo_hide_comment(ctx: Context, saved: Hiding) -> Reply:
@@ -78,7 +77,7 @@ def hide_comment(ctx: Context, command: HideComment) -> Reply:
     """Hide an abusive comment and all identical ones. Their number and the reason remain public."""
     hiding = moderating.hide_comment(ctx, command.objection, command.text)
     undo = make_undo_buttons(ctx, HideComment, hiding)
-    return public_comments.render_comments_hidden(command.objection, len(hiding.old_statuses), command.text, undo)
+    return public_comments.render_comments_hidden(len(hiding.old_statuses), undo)
 
 
 @router.command(guards={"objection": permissions.require_can_escalate_comment})

@@ -83,7 +83,7 @@ def respond_to_objection(ctx: Context, command: RespondToObjection) -> Reply:
     if objection.state != ObjectionStatus.OPEN and not command.others:
         require_change((objection.response, objection.resolution), (command.text, command.resolution))
     if objection.is_public_comment:
-        return public_comments.render_response_sent(responding.respond_to_comments(ctx, command), command.text)
+        return public_comments.render_response_sent(responding.respond_to_comments(ctx, command))
     responding.respond_to_objection(ctx, objection, command.text, command.resolution)
     reply = confirmations.render_response_sent(objection, command.text)
     return reply.followed_by(_render_author_forecast(ctx, objection))

@@ -131,7 +131,7 @@ def show_comment_list(ctx: Context, command: ListComments) -> Reply:
     if not page_comments and objections.list_for_poll(ctx.tx, poll.id):
         return ctx.run_command(partial(ShowPoll, poll=poll, section=PollSectionChoice.OBJECTIONS))
     blocks: list[Block] = [
-        Heading(Text("Comments on {poll}", poll=poll.short_id)),
+        Heading(Text("Comments on “{question}”", question=poll.question)),
         *_render_comments(ctx, page_comments[:limit]),
     ]
     if not page_comments:

@@ -40,7 +40,7 @@ def render_receipt(receipt: SubmissionReceipt, text: str, remedy: str) -> Reply:
         case CommentPosted():
             return _render_posted(receipt.comment, _format_comment_posted(receipt, text), remedy)
         case DiscussionCommentPosted():
-            return discussion.render_comment_posted(receipt, text)
+            return discussion.render_comment_posted(receipt)
         case AnonymousObjectionPosted():
             return _render_posted_anonymously(receipt, text)
         case ObjectionMaintained():

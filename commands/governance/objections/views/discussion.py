@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, Quote, StatusLine, to_blocks
+from bot.blocks import Block, Button, ButtonRow, Quote, to_blocks
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for, undo_buttons_for
 from bot.framework.inbox import InboxItem
@@ -70,15 +70,14 @@ def make_inbox_item(comment: Objection) -> InboxItem:
     )
 
 
-def render_comment_posted(posted: DiscussionCommentPosted, text: str) -> Reply:
+def render_comment_posted(posted: DiscussionCommentPosted) -> Reply:
     """Confirm a new comment, with buttons to delete and edit it."""
     comment = posted.comment
     undo = undo_buttons_for(partial(DeleteComment, objection=comment), comment.group_id)
     edit = button_for(Text("Edit"), partial(EditComment, objection=comment), comment.group_id)
     return Reply.from_parts(
-        StatusLine(Text("Comment posted:"), text),
-        Text("A comment does not affect the result."),
-        ButtonRow([*undo, edit]),
+        Text("Comment posted. A comment does not affect the result."),
         posted.delivery_warnings,
+        ButtonRow([*undo, edit]),
         list_item=cards.make_objection_list_item(comment),
     )

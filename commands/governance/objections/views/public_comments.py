@@ -10,9 +10,8 @@ from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, t
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import InboxItem, make_version
-from bot.i18n import Bold, Code, LazyText, Plural, Text, verbatim_text
+from bot.i18n import Bold, LazyText, Plural, Text, verbatim_text
 from bot.rendering.phrases import (
-    ensure_full_stop,
     format_comment_count,
     format_comment_response_counts,
     format_hiding_notice,
@@ -20,6 +19,7 @@ from bot.rendering.phrases import (
     format_participant,
     format_text_or_erased_placeholder,
     join_lines,
+    join_sentences,
     with_badge,
     with_label,
 )
@@ -188,9 +188,9 @@ def adapt_response_notice(item: InboxItem, comment: Objection) -> InboxItem:
 # Replies
 
 
-def render_response_sent(answered: CommentsAnswered, response: str) -> Reply:
+def render_response_sent(answered: CommentsAnswered) -> Reply:
     """Confirm a response to one or more comments, and offer the next unanswered one."""
-    lines: list[LazyText] = [Text("Response sent: “{reply}”", reply=response)]
+    lines: list[LazyText] = [Text("Response sent.")]
     if answered.answered_count > 1:
         lines.append(Text("This response applies to {n} comments.", n=answered.answered_count))
     button = None
@@ -201,26 +201,18 @@ def render_response_sent(answered: CommentsAnswered, response: str) -> Reply:
         lines.append(Text("All comments have received a response."))
         if answered.poll.state == PollStatus.CLOSED:
             button = make_consensus_call_button(answered.poll)
-    return Reply.from_text(join_lines(*lines), button)
+    return Reply.from_text(join_sentences(*lines), button)
 
 
-def render_comments_hidden(comment: Objection, count: int, reason: str, undo: Iterable[Button]) -> Reply:
+def render_comments_hidden(count: int, undo: Iterable[Button]) -> Reply:
     """Confirm that a comment and those identical to it were hidden, `count` in all."""
-    hidden = Plural(
-        "{n} comment has been hidden. Reason: “{reason}”",
-        "{n} comments have been hidden. Reason: “{reason}”",
-        n=count,
-        reason=reason,
-    )
-    byline = Text("{id} by {name}", id=comment.short_id, name=format_participant(comment.author))
-    return Reply.from_parts(hidden, byline, ButtonRow(undo))
+    return Reply.from_text(Plural("{n} comment has been hidden.", "{n} comments have been hidden.", n=count), *undo)
 
 
 def render_disposition(poll: Poll, counts: CommentCounts, accepted_count: int, shown: Sequence[Objection]) -> Reply:
     """Render a summary of a poll's public comments, and some of them with their responses."""
-    asked = Text("{question} {poll}", question=ensure_full_stop(poll.question), poll=Code(poll.short_id))
     summary = [
-        with_label(Text("Question:"), asked),
+        with_label(Text("Question:"), poll.question),
         with_label(Text("Comments received:"), format_comment_count(counts.comment_count)),
     ]
     if shown:

@@ -27,7 +27,7 @@ from storage.polls import polls
 from storage.polls.polls import Poll
 
 
-def add_candidacy(ctx: Context, poll: Poll, statement: str) -> Candidate:
+def add_candidacy(ctx: Context, poll: Poll, statement: str) -> None:
     """Make the caller a candidate, or update their statement if they already are one.
 
     It is refused if nominations are closed, the caller is not eligible, nothing would change, the ballot is
@@ -58,7 +58,6 @@ def add_candidacy(ctx: Context, poll: Poll, statement: str) -> Candidate:
         ctx, ElectionAudit.CANDIDATE_ADDED, poll, {"participant": member.participant_number}, statement=statement
     )
     refresh_poll_card(tx, poll)
-    return candidate
 
 
 def nominate_member(ctx: Context, poll: Poll, person: PersonRef, reason: str) -> memberships.Member:

@@ -9,7 +9,6 @@ from bot.dates.timezones import end_of_day
 from bot.domain.members import TERM_RENEWAL_PERIOD, GroupStatus, Role
 from bot.errors import CommandError, invalid_argument_error
 from bot.framework.feature import passes_guard
-from bot.frozen import frozen
 from bot.i18n import ShortDateTime, Text
 from bot.ids import PersonId
 from commands.common.context import Context
@@ -36,18 +35,8 @@ MAX_NOMINATION_PERIOD = timedelta(days=60)
 """An open election freezes offices and blocks another election, so its length is limited."""
 
 
-@frozen
-class OpenedElection:
-    """A new election, with its call for nominations."""
-
-    poll: Poll
-    election: Election
-    outgoing: list[memberships.Member]
-    invited: set[PersonId]
-
-
-def open_election(ctx: Context, command: OpenElection) -> OpenedElection:
-    """Open an election by posting its call for nominations.
+def open_election(ctx: Context, command: OpenElection) -> tuple[Poll, set[PersonId]]:
+    """Post an election's call for nominations, and return it with the people who are invited to stand.
 
     It is refused if the nomination period is too long or, where an established group needs a week, too
     short, if the term would end before the vote, if another election for the role is running, or if the
@@ -81,7 +70,9 @@ def _inherit_settings(ctx: Context, command: OpenElection, original: Election) -
     return command
 
 
-def _open_nominations(ctx: Context, election: Election, question: str, closes_at: datetime) -> OpenedElection:
+def _open_nominations(
+    ctx: Context, election: Election, question: str, closes_at: datetime
+) -> tuple[Poll, set[PersonId]]:
     tx = ctx.tx
     group = ctx.group
     require_daily_quota(ctx)
@@ -132,7 +123,7 @@ def _open_nominations(ctx: Context, election: Election, question: str, closes_at
     if election.affiliation_limit:
         facts["per_organisation"] = election.affiliation_limit
     audit.log_event(ctx, ElectionAudit.NOMINATIONS_OPENED, poll, facts)
-    return OpenedElection(poll, election, outgoing, _invite_to_stand(ctx, election))
+    return poll, _invite_to_stand(ctx, election)
 
 
 def _invite_to_stand(ctx: Context, election: Election) -> set[PersonId]:

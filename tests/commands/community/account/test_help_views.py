@@ -2,27 +2,28 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Reply
-from tests.support.chat.notation import format_view, render_notation
-from tests.support.docs import new_features
+from tests.support.chat.notation import format_view
 from tests.support.harness import World
 
 
-async def test_help_lists_more_commands_for_privileged_roles(world: World, snapshot: SnapshotAssertion) -> None:
+async def test_help_gives_examples_that_the_reader_may_run(world: World, snapshot: SnapshotAssertion) -> None:
     ana, ben = world.get_actors("ana", "ben")
     await ana.send('/group create "Tea" rules:balanced')  # Only facilitators can open polls.
-    await ben.send("/member join government")
-    await ben.send("/help")
-    assert isinstance(world.last_response, Reply)
-    assert format_view(new_features.remove_new_menu_options(world.last_response).blocks) == snapshot
-    await ana.send("/help")
-    names = [line.partition(" ")[0] for line in render_notation(world.last_response) if line.startswith("`/")]
-    assert names[:6] == ["`/poll`", "`/vote`", "`/rotation", "`/action`", "`/remind`", "`/digest"]
-    assert names[9:] == ["`/call`", "`/meet`", "`/manage`"]
-    assert "token" not in (await ana.send("/help")).text.casefold()
+    for name in ("ben", "luz"):
+        await world.get_actor(name).send("/member join government")
+    for reader in (ana, ben):
+        await reader.send("/help")
+        assert isinstance(world.last_response, Reply)
+        view = format_view(world.last_response.blocks)
+        assert view == snapshot
+        for example in re.findall("`(.+)`", view):
+            await reader.send(example)
 
 
 async def test_help_all_lists_what_the_reader_may_use(world: World) -> None:
