@@ -17,6 +17,8 @@ def convert_choices_to_menu(field: FormField) -> FormField:
     """Show a single choice as a menu. A chat cannot disable an option, so its description says why it is refused."""
     if field.field_type not in (FieldType.RADIO, FieldType.SELECT):
         return field
+    if field.field_type is FieldType.RADIO and all(choice.description for choice in field.choices):
+        return field  # A menu would hide the explanations.
     choices = tuple(replace(choice, description=choice.unavailable_reason) for choice in field.choices)
     return replace(field, field_type=FieldType.SELECT, choices=choices)
 

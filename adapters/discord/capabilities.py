@@ -6,6 +6,7 @@ from bot.contracts.interactions import PlatformCapabilities
 from bot.i18n import Bold, Code, Text
 
 CAPABILITIES: Final = PlatformCapabilities(
+    has_fixed_forms=True,
     has_message_links=True,
     has_scheduled_events=True,
     requires_opt_in=True,

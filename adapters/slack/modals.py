@@ -42,8 +42,8 @@ from bot.dates.timezones import get_timezone
 from bot.errors import FieldError
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text
+from bot.parse.values import DEFAULT_CHOICE_KEYWORD
 from bot.rendering.formatter import format_text
-from bot.rendering.phrases import join_sentences
 from bot.rendering.truncation import truncate_text
 
 FORM_MODAL_CALLBACK_ID = "form"
@@ -147,10 +147,7 @@ def _list_shown_fields(form: Form, *, is_expanded: bool) -> list[FormField]:
 
 def _hide_advanced_choices(field: FormField) -> FormField:
     choices = tuple(choice for choice in field.choices if not choice.is_advanced or choice.value == field.value)
-    if choices == field.choices:
-        return field
-    hint = join_sentences(field.hint, Text("Select “More options” for further choices."))
-    return replace(field, choices=choices, hint=hint)
+    return replace(field, choices=choices)
 
 
 def _render_form_footer(form: Form, *, can_expand: bool) -> Iterator[Json]:
@@ -263,8 +260,12 @@ def _render_input(field: FormField, locale: UserLocale, *, is_redrawn: bool) -> 
         "optional": not field.required,
         "element": {**_render_element(field, locale), "action_id": INPUT_ACTION_ID},
     }
-    if is_redrawn and field.field_type is FieldType.SELECT:
+    if is_redrawn and field.field_type in (FieldType.SELECT, FieldType.RADIO):
         block["dispatch_action"] = True
+        # Slack keeps what an input shows while its id stays the same, but another choice may now be the default.
+        values = [choice.value for choice in field.choices]
+        if DEFAULT_CHOICE_KEYWORD in values[1:]:
+            block["element"]["action_id"] = f"{INPUT_ACTION_ID}:{values.index(DEFAULT_CHOICE_KEYWORD)}"
     if is_redrawn and field.field_type is FieldType.DATETIME and field.initial_datetime is None:
         block["element"]["action_id"] = _EMPTY_PICKER_ACTION_ID
     if field.hint is not None:
@@ -351,7 +352,7 @@ def parse_view_state(state: Mapping[str, Any]) -> dict[str, str]:
         for name, elements in state.items()
         if isinstance(elements, Mapping)
         for action_id, element in elements.items()
-        if action_id in (INPUT_ACTION_ID, _EMPTY_PICKER_ACTION_ID) and isinstance(element, Mapping)
+        if action_id.startswith((INPUT_ACTION_ID, _EMPTY_PICKER_ACTION_ID)) and isinstance(element, Mapping)
     }
 
 

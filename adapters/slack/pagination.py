@@ -65,7 +65,8 @@ def _render_post_blocks(content: MessageContent) -> list[Json]:
     blocks, entries = split_overflow_menu(content.blocks)
     slack_blocks = render_blocks(blocks, content.locale)
     if entries:
-        sentence = next(block for block in slack_blocks if block["type"] == "section")
+        sections = (block for block in slack_blocks if block["type"] == "section")
+        sentence = min(sections, key=lambda block: block.get("text", {}).get("text", "").startswith(">"))  # No quote.
         sentence["accessory"] = render_overflow_menu(entries, content.locale)
     return slack_blocks
 

@@ -226,7 +226,7 @@ def _render_block(block: ChatBlock, locale: UserLocale, action_numbers: Iterator
             yield from split_into_section_blocks("\n".join(render_table_rows_as_lines(block, format_line)))
         case Chart():
             lines = "\n".join(render_chart_lines(block, format_line, _format_bar))
-            yield from map(_make_context if block.is_head_count else make_section_block, split_text(lines))
+            yield from split_into_section_blocks(lines)
         case Quote(is_copyable=True):
             yield from (
                 make_section_block(f"```{part}```")

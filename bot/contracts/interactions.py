@@ -113,6 +113,8 @@ class PlatformCapabilities:
     """People can pick somebody with an @-mention."""
     renders_web_pages: bool = False
     """Replies and forms are whole pages, with room for tables and for any number of fields."""
+    has_fixed_forms: bool = False
+    """An open form cannot be redrawn, so a choice that decides its fields is made with buttons beforehand."""
     has_message_links: bool = False
     """A button can link to a posted message."""
     has_scheduled_events: bool = False
@@ -579,6 +581,8 @@ class Form:
     draft_key: str
     subtitle: LazyText | None = None
     """The subject, if the title alone does not name it: the question of a poll, for example."""
+    introduction: tuple[Block, ...] = ()
+    """What a web page shows above the fields, such as a difference or a warning."""
     note: LazyText | None = None
     """What submitting it means. Chats show it beside the fields, and Discord only if it has room."""
     is_note_required: bool = False

@@ -138,7 +138,14 @@ def make_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Form:
     if prepared.request.line and prepared.is_unambiguous:
         validate_arguments(ctx, prepared.signature, prepared.converted_values)
     form = generate_form(ctx, prepared.signature, prepared.raw_arguments, prepared.errors)
-    return replace(form, note=_format_destination(ctx), is_note_required=True) if prepared.leaves_conversation else form
+    # A personal command can become public through what its form requires, such as the reason for an objection.
+    required = {
+        field.name: "…" for field in form.fields if field.required and not prepared.raw_arguments.get(field.name)
+    }
+    completed = replace(prepared, raw_arguments={**prepared.raw_arguments, **required})
+    return (
+        replace(form, note=_format_destination(ctx), is_note_required=True) if completed.leaves_conversation else form
+    )
 
 
 def _format_destination(ctx: CommandContext[T]) -> Text:
@@ -163,7 +170,8 @@ def ask_with_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Respo
     """
     form = make_form(ctx, prepared)
     is_complete = not (prepared.missing_param_names or prepared.errors)
-    if is_complete and prepared.leaves_conversation and not (prepared.is_unambiguous or prepared.is_form_requested):
+    wants_form = prepared.is_unambiguous or prepared.is_form_requested or form.is_full
+    if is_complete and prepared.leaves_conversation and not wants_form:
         return _ask_for_review(ctx, prepared, form)
     is_complete &= not any(field.error for field in form.fields)
     prefers_button = ctx.request.needs_review or not ctx.request.platform_info.has_forms

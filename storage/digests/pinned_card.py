@@ -6,9 +6,14 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import Final
 
+import sqlalchemy as sa
+from sqlmodel import col
+
 from bot.addresses import ChannelRef
+from bot.ports.queues import OutboxMessage
 from storage.db.session import AuditEvent, Session
 from storage.engine import outbox
+from storage.groups.tables import GroupChannel
 
 PINNED_CARD_KIND: Final = "pinned card"
 """The kind of message; its subject is the id of the group."""
@@ -54,6 +59,16 @@ def refresh_pinned_card(session: Session, group_id: int) -> None:
     """Queue an update of a group's cards, and of those that depend on the same records."""
     outbox.refresh_cards(session, PINNED_CARD_KIND, str(group_id))
     refresh_dependent_cards(session, group_id)
+
+
+def link_posted_card(session: Session, message: OutboxMessage) -> None:
+    """Queue an update of the pinned card once a poll's card has been posted, because only then can it link there."""
+    if message.kind == "poll card":
+        group_ids = sa.select(sa.cast(col(GroupChannel.group_id), sa.String)).where(
+            col(GroupChannel.address) == message.address
+        )
+        session.should_wake_scheduler = True
+        session.exec(outbox.make_card_refresh_statement(PINNED_CARD_KIND, group_ids))
 
 
 def refresh_dependent_cards(session: Session, group_id: int) -> None:

@@ -109,21 +109,6 @@ def list_changes(session: Session, poll_id: int) -> list[PollChange]:
     return list(session.exec(_CHANGES_OF_POLL, params={"poll_id": poll_id}))
 
 
-def list_text_changes(session: Session, poll_ids: Collection[int]) -> dict[int, list[PollChange]]:
-    """List the amendments and corrections of each poll, oldest first, including those of this transaction."""
-    if not poll_ids:
-        return {}
-    query = select(PollChange).where(
-        col(PollChange.poll_id).in_(poll_ids),
-        col(PollChange.edit).is_not(None),
-        PollChange.kind != PollChangeKind.REVISED,
-    )
-    changes: dict[int, list[PollChange]] = {poll_id: [] for poll_id in poll_ids}
-    for change in session.exec(query.order_by(col(PollChange.seq))):
-        changes[change.poll_id].append(change)
-    return changes
-
-
 def list_changes_by_poll(session: Session, poll_ids: Collection[int]) -> dict[int, list[PollChange]]:
     """List the changes to each poll, oldest first."""
     changes: dict[int, list[PollChange]] = {poll_id: [] for poll_id in poll_ids}

@@ -44,6 +44,8 @@ CANDIDACY = replace(
 )
 """A nomination, or the offer of a vacant seat."""
 
+POLL = replace(PUBLIC_REQUEST, rank=Rank.VOTE)
+BINDING_POLL = replace(POLL, invitee_topic=InviteeTopic.BINDING_POLL)
 DRAFT = replace(PUBLIC_REQUEST, rank=Rank.DRAFT, is_mentioned=False, invitee_topic=InviteeTopic.GROUP_NEWS)
 TIME_POLL = replace(DRAFT, rank=Rank.TIME_POLL, is_mentioned=True)
 """Like any poll that is not binding, it mentions people only after **Remind voters**."""
@@ -64,9 +66,3 @@ TURN_OFFER = replace(PUBLIC_REQUEST, rank=Rank.TURN, invitee_topic=InviteeTopic.
 TURN_REMINDER = replace(TURN_OFFER, rank=Rank.NOTICE)
 TURN_NOTICE = replace(PUBLIC_NOTICE, invitee_topic=InviteeTopic.TURN)
 COVER_REQUEST = replace(TURN_OFFER, speed=Speed.AT_ONCE, needs_deadline_reminder=False)
-
-
-def make_vote_policy(*, is_binding: bool, has_record_date: bool) -> NotificationPolicy:
-    """Build the policy of a request to vote, from the poll's attributes of the same names."""
-    topic = InviteeTopic.BINDING_POLL if is_binding else None
-    return replace(PUBLIC_REQUEST, rank=Rank.VOTE, invitee_topic=topic, ignores_holiday=has_record_date)

@@ -94,7 +94,8 @@ def _collect_business(context: MessageContext[UnitOfWork], group: GroupProfile) 
             lines.append(Text("and {count} more", count=len(items) - limit))
         return lines
 
-    open_items = list_items(SummarySection.OPEN)
+    by_opening = sorted(list_items(SummarySection.OPEN), key=lambda item: item.opened_at or context.now)
+    open_items = by_opening[::-1]  # The newest poll must never be among those that are left out.
     assignments = list_items(SummarySection.ASSIGNMENTS)
     overdue = [item for item in assignments if item.is_urgent]
     to_do = [item for item in assignments if not item.is_urgent]

@@ -30,7 +30,7 @@ class EditPoll(PollTextCommand, PollCommand):
     long_running = True
     example = Text('/poll P-1 edit "Meet on 3 May?"')
     allows_api_tokens = True
-    form = FormSpec(Text("Save"), ("question", "options", "text", "reason", "spelling"), more=("link", "quorum", "max"))
+    form = FormSpec(Text("Save"), ("question", "options", "text", "reason"), more=("link", "quorum", "max"))
 
     question: Annotated[
         str,
@@ -54,11 +54,14 @@ class EditPoll(PollTextCommand, PollCommand):
             description=Text("whether this is only a spelling correction, which keeps existing votes"),
             label=Text("Settings"),
             checkbox_label=Text("Spelling correction only"),
-            hint=Text("Existing votes are kept, and everyone can see what you changed."),
+            hint=Text("Keep these votes. Everyone can see the change."),
         ),
     ] = False
     version: VersionParam = None
     confirmed: Annotated[bool, BoolParam(description=Text("yes to publish the edit without a preview"))] = False
+    back: Annotated[bool, BoolParam(description=Text("whether to return from the review to the form"), hidden=True)] = (
+        False
+    )
 
 
 class StartPoll(PollCommand):

@@ -171,6 +171,14 @@ _FORM_PARTS: Final = (
     (Text("Background"), ("question", "text", "link", "items", "add_options", "publish")),
 )
 
+PROPOSAL_MENU_ITEM: Final = NewMenuItem(Text("Proposal"), Text("Decide under the group’s rules."), order=-1)
+QUICK_POLL_MENU_ITEM: Final = NewMenuItem(
+    Text("Quick poll"), Text("Ask what people prefer."), (("method", VotingMethod.CHOICE.value),), order=0
+)
+TIME_POLL_MENU_ITEM: Final = NewMenuItem(
+    Text("Find a time"), Text("Ask when people can meet."), (("method", VotingMethod.AVAILABILITY.value),), order=1
+)
+
 
 class OpenPoll(NewPollCommand):
     path = "poll open"
@@ -240,19 +248,9 @@ class OpenPoll(NewPollCommand):
     )
     entry_points = (
         SlashCommand("poll"),
-        NewMenuItem(
-            Text("Quick poll"),
-            Text("Ask which option members prefer."),
-            (("method", VotingMethod.CHOICE.value),),
-            order=-1,
-        ),
-        NewMenuItem(Text("Proposal"), Text("Make a decision under the group’s rules."), order=0),
-        NewMenuItem(
-            Text("Find a time"),
-            Text("Ask when members can meet."),
-            (("method", VotingMethod.AVAILABILITY.value),),
-            order=1,
-        ),
+        PROPOSAL_MENU_ITEM,
+        QUICK_POLL_MENU_ITEM,
+        TIME_POLL_MENU_ITEM,
         Shortcut(name=Text("New poll"), description=Text("Put a question to the group")),
     )
 
@@ -332,11 +330,12 @@ class OpenPoll(NewPollCommand):
             label=Text("Votes are shown"),
             choices=VoteVisibilityChoice,
             labels=(
-                (VoteVisibilityChoice.AFTER_CLOSE, Text("After the close")),
+                (VoteVisibilityChoice.AFTER_CLOSE, Text("After the poll closes")),
                 (VoteVisibilityChoice.OPEN, Text("Live")),
                 (VoteVisibilityChoice.SECRET, Text("Never (secret ballot)")),
             ),
             aliases=((VoteVisibilityChoice.OPEN, "open"), (VoteVisibilityChoice.SECRET, "secret, anonymous")),
+            default_label=Text("Group default"),
             syntax=ValueSyntax.FLAG,
             flags=(
                 ("secret", VoteVisibilityChoice.SECRET),

@@ -97,7 +97,7 @@ class PollCommand(Command):
 BackgroundText = Annotated[
     str,
     LongTextParam(
-        description=Text("background information, shown under Details"),
+        description=Text("the text of the proposal, or background information"),
         label=Text("Background"),
         max_length=MAX_BACKGROUND_LENGTH,
         is_keyword_only=True,

@@ -20,6 +20,7 @@ class PollSectionChoice(StrEnum):
     BALLOT_FILE = "file"
     CALENDAR = "calendar"
     VERSION = "version"
+    BALLOT = "ballot"
 
 
 class ShowPoll(PollCommand):
@@ -45,6 +46,7 @@ class ShowPoll(PollCommand):
             description=Text("which details of the poll to show"),
             choices=PollSectionChoice,
             labels=(
+                (PollSectionChoice.BALLOT, Text("ballot: the full text, with the vote buttons")),
                 (PollSectionChoice.VOTERS, Text("voters: the eligible voters")),
                 (PollSectionChoice.VOTES, Text("votes: how each member voted")),
                 (PollSectionChoice.MINUTES, Text("minutes: a summary for the minutes")),

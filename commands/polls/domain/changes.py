@@ -11,7 +11,7 @@ from datetime import datetime
 from bot.blocks import Block, Button, ListItem
 from bot.dates.series import Series
 from bot.frozen import frozen
-from bot.i18n import LazyText
+from bot.i18n import LazyText, TextArg
 from bot.ids import ParticipantNumber
 from commands.common.delivery.forecast import Forecast
 from commands.polls.domain.details import PollDetails
@@ -37,6 +37,8 @@ class PollPosted:
 
     poll: Poll
     audience: Forecast | NotEmailed
+    channels: Sequence[TextArg] = ()
+    """The chat channels that get its card."""
     recurrence: PollRecurrence | None = None
     quorum_reduction: QuorumReduction | None = None
     prompts: Sequence[Block] = ()
@@ -86,7 +88,6 @@ class EditPreview:
     forecast: Forecast
     is_correction: bool
     """Whether it qualifies as a spelling correction."""
-    draft_key: str
 
 
 @frozen

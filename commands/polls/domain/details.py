@@ -11,6 +11,7 @@ from bot.domain.polls.results import PollResult, ResultRow
 from bot.frozen import frozen
 from bot.i18n import LazyText
 from commands.polls.domain.outcome import PollOutcome
+from commands.polls.domain.versions import Amendment
 from storage.groups.tables import Participant
 from storage.objections.comments import CommentCounts
 from storage.objections.objections import PollObjections
@@ -41,14 +42,57 @@ def has_ended(poll: Poll) -> bool:
     return poll.state in (PollStatus.CLOSED, PollStatus.CANCELLED)
 
 
-@frozen
-class AwaitingPoll:
-    """A poll that awaits a person's vote, in any of their groups."""
+def is_in_last_call(poll: Poll) -> bool:
+    """Return whether a poll's deadline is the one that its last call has set."""
+    return poll.last_call is not None and poll.last_call.closes_at == poll.closes_at
+
+
+@frozen(kw_only=True)
+class CallToVote:
+    """An open poll, with what one reader is told about it."""
 
     poll: Poll
-    voter: Voter
-    other_group_name: str
-    """The group's name, or "" if it is the current group."""
+    group: GroupProfile
+    proposer_name: str
+    changes: Sequence[PollChange]
+    """All changes to the poll, or none if they do not concern the reader."""
+    silent_names: Sequence[str]
+    """The stakeholder groups that a last call still waits for, if they may be named."""
+    voter: Voter | None
+    """None if nothing may depend on the reader's vote."""
+    amendment: Amendment | None
+    entered_by_name: str
+    represented_name: str
+
+    @property
+    def edits(self) -> list[PollChange]:
+        """The edits that voters are told about, oldest first."""
+        return [change for change in self.changes if change.edit and change.kind is not PollChangeKind.REVISED]
+
+    @property
+    def unseen_edits(self) -> list[PollChange]:
+        """The edits since the reader's vote or, if that is not looked at, since the latest amendment."""
+        if self.voter is None:
+            amended = (edit.seq for edit in self.edits if edit.kind is PollChangeKind.AMENDED)
+            since: int | None = max(amended, default=0)
+        else:
+            since = self.voter.changed_seq
+        return [edit for edit in self.edits if since is not None and edit.seq >= since]
+
+    @property
+    def voiding_edit(self) -> PollChange | None:
+        """The latest edit because of which the reader may have to vote again."""
+        if self.voter and self.voter.has_voted:
+            return None
+        kinds = (PollChangeKind.AMENDED, PollChangeKind.OPTIONS_REMOVED) if self.voter else (PollChangeKind.AMENDED,)
+        return next((edit for edit in reversed(self.unseen_edits) if edit.kind in kinds), None)
+
+    @property
+    def is_last_call(self) -> bool:
+        """Whether the last call is the latest news, because no amendment has followed it."""
+        kinds = (PollChangeKind.LAST_CALL, PollChangeKind.AMENDED)
+        latest = next((change.kind for change in reversed(self.changes) if change.kind in kinds), None)
+        return latest is PollChangeKind.LAST_CALL and is_in_last_call(self.poll)
 
 
 @frozen(kw_only=True)

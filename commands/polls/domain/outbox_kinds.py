@@ -11,7 +11,7 @@ from storage.polls.polls import Poll
 POLL_CARD_KIND: Final = "poll card"
 RESULT_MESSAGE_KIND: Final = "poll result"
 DRAW_MESSAGE_KIND: Final = "poll tiebreak"
-VOTING_STARTED_MESSAGE_KIND: Final = "poll started"
+CALL_TO_VOTE_MESSAGE_KIND: Final = "poll started"
 NEW_DEADLINE_MESSAGE_KIND: Final = "poll new_deadline"
 RESULT_EMAIL_KEY_PREFIX: Final = "result "
 """Followed by a poll's key, it identifies the email about its result."""

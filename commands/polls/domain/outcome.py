@@ -16,7 +16,20 @@ class Silence:
     stakeholder_names: tuple[str, ...]
     title: LazyText
     """A sentence without its full stop: "Private sector did not vote"."""
-    explanation: LazyText | None
+    reach: LazyText | None
+    """How many of their members were notified."""
+    unreached_count: int
+    was_extended: bool
+
+    @property
+    def explanation(self) -> LazyText | None:
+        """Their reach, and whether the poll waited for them."""
+        return join_sentences(self.reach, Text("The poll was extended once.")) if self.was_extended else self.reach
+
+    @property
+    def sentence(self) -> LazyText:
+        """The title with its full stop."""
+        return Text("{word}.", word=self.title)
 
 
 @frozen
@@ -62,7 +75,7 @@ class PollOutcome:
         """The sentences on the silent stakeholder groups, if there are any."""
         if self.silence is None:
             return None
-        return join_sentences(Bold(Text("{word}.", word=self.silence.title)), self.silence.explanation)
+        return join_sentences(Bold(self.silence.sentence), self.silence.explanation)
 
     @property
     def full_explanation(self) -> LazyText:

@@ -9,6 +9,7 @@ from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.frozen import frozen
 from bot.i18n import LazyText
 from bot.ids import ParticipantNumber
+from commands.common.delivery.forecast import Forecast
 from storage.members.memberships import Member
 from storage.polls.polls import Poll
 from storage.polls.states import ReasonPolicy
@@ -89,7 +90,7 @@ class VoteEntered:
 
     member_name: str
     choice: str
-    forecast_lines: tuple[LazyText, ...]
+    forecast: Forecast
 
 
 @frozen

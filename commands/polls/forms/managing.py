@@ -3,29 +3,35 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import replace
+from dataclasses import fields, replace
+from datetime import timedelta
 from typing import Any
 from urllib.parse import urlencode
 
+from bot.blocks import to_blocks
 from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
 from bot.domain.members import Role
 from bot.domain.polls.choices import format_option_key
 from bot.domain.polls.extra_texts import get_extra_texts
 from bot.domain.polls.methods import VotingMethod
-from bot.framework.form_limits import MAX_MENU_OPTIONS
+from bot.framework.form_limits import MAX_FORM_FIELDS, MAX_MENU_OPTIONS
 from bot.framework.series import add_series_subtitle
-from bot.i18n import ShortDateTime, Text, join_and, to_text
+from bot.i18n import Text, join_and, to_text
 from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
+from commands.polls.commands.editing import EditPoll
 from commands.polls.domain.details import is_quick_poll
 from commands.polls.permissions.editing import require_can_edit_series
 from commands.polls.selectors.determination import Neutrality
 from commands.polls.selectors.forecasts import make_opening_forecast
 from commands.polls.selectors.versions import list_hideable_options
 from commands.polls.services import vote_invalidation
+from commands.polls.services.editing.reviewing import preview_edit
 from commands.polls.services.opening.drafts import get_default_deadline
 from commands.polls.services.opening.time_options import format_time_option_input
 from commands.polls.views import labels, versions
+from commands.polls.views.confirmations import render_warning
+from commands.polls.views.editing import format_changes, format_consequence, format_review_title
 from storage.db.base import copy_row
 from storage.polls import ties, voter_rolls
 from storage.polls.polls import Poll
@@ -38,14 +44,23 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
         return form
     form = _add_version(form, arguments.get("version") or poll.version_number)
     form = form.update_field("reason", label=Text("Note to voters"))
+    if form.is_full and arguments.get("confirmed"):
+        return _make_review_form(ctx, arguments, form)
+    has_votes = vote_invalidation.has_votes_or_signatures(ctx.tx, poll)
+    form = replace(
+        form.update_field("text", label=Text("Text")),
+        title=Text("Edit proposal") if poll.is_binding else Text("Edit poll"),
+        submit_label=Text("Review changes") if has_votes else Text("Save"),
+    )
+    if (form.is_full or not has_votes) and not form.get_value("reason"):  # A page asks for it in the review.
+        form = form.remove_fields("reason")
     if ctx.web_links:
         query = urlencode({"group": ctx.group.name, "poll": poll.short_id})
         form = form.update_field("text", browser_url=f"{ctx.web_links.url}/ask/poll.edit?{query}")
-    can_set_limit = poll.method == VotingMethod.APPROVAL and not vote_invalidation.has_votes_or_signatures(ctx.tx, poll)
-    if can_set_limit and all(field.name != "max" for field in form.fields):
-        # Without votes, a spelling correction is like any other edit, so its checkbox makes room.
+    can_set_limit = poll.method == VotingMethod.APPROVAL and not has_votes
+    if can_set_limit and form.find_field("max") is None and len(form.fields) < MAX_FORM_FIELDS:
         limit = FormField("max", Text("Maximum number of choices"), value=str(poll.rules.max_choices or ""))
-        form = form.map_fields(lambda field: limit if field.name == "spelling" else field)
+        form = replace(form, fields=(*form.fields, limit))
     if poll.method != VotingMethod.APPROVAL and not form.get_value("max"):
         form = form.remove_fields("max")
     if is_quick_poll(poll) and not form.get_value("quorum"):
@@ -58,21 +73,48 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     return form.with_initial_values({"question": poll.question, "options": "\n".join(options), **get_extra_texts(poll)})
 
 
+def _make_review_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Show what an edit changes, and ask for a note. The form's draft holds the new texts."""
+    # A form's arguments lack the texts that are being cleared.
+    values = {name: ctx.request.arguments.get(name, "") for name in ("text", "link")} | dict(arguments)
+    preview = preview_edit(
+        ctx, EditPoll(**{field.name: values[field.name] for field in fields(EditPoll) if field.name in values})
+    )
+    shown = [replace(field, field_type=FieldType.TEXT) for field in form.fields if field.name == "reason"]
+    if preview.is_correction:
+        choice = Suggestion(
+            "spelling", Text("Spelling correction only"), Text("Keep these votes. Everyone can see the change.")
+        )
+        shown = [FormField("+spelling", Text("Settings"), FieldType.CHECKBOXES, choices=(choice,))]
+    return replace(
+        form,
+        title=format_review_title(preview.poll),
+        introduction=to_blocks([format_changes(preview), render_warning(format_consequence(preview))]),
+        fields=tuple(shown),
+        submit_label=Text("Publish"),
+        extra_submit_buttons=("back", (Suggestion("yes", Text("Keep editing")),)),
+    )
+
+
 def _add_version(form: Form, number: int) -> Form:
     return replace(form, hidden_values=(*form.hidden_values, ("version", str(number))))
 
 
 def customize_start_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Name the version and the default deadline, and say who will be notified."""
+    """Fill in the default deadline, and say who will be notified."""
     poll: Poll | None = arguments.get("poll")
     if poll is None:
         return form
-    closes_at = get_default_deadline(ctx, poll)
+    # Rounding up leaves time to submit the form, if the charter's minimum period is also its default.
+    closes_at = (get_default_deadline(ctx, poll) + timedelta(minutes=90)).replace(minute=0, second=0, microsecond=0)
     voter_ids = voter_rolls.list_current_voter_person_ids(ctx.tx, poll.group_id)
     planned = make_opening_forecast(ctx, copy_row(poll, closes_at=closes_at), voter_ids)
-    question = Text("Start voting on version {n}?", n=poll.version_number)
-    form = form.update_field("closes", hint=Text("Leave this empty to close {time}.", time=ShortDateTime(closes_at)))
-    form = replace(form, subtitle=join_sentences(question, *planned.format_lines()))
+    if not form.get_value("closes"):
+        form = form.update_field("closes", value=f"{closes_at:%Y-%m-%d %H:%M} UTC", initial_datetime=closes_at)
+    if form.is_full:
+        form = replace(form, note=planned.format_promise(), introduction=planned.render_warnings())
+    elif lines := planned.format_lines():
+        form = replace(form, note=join_sentences(*lines))
     return _add_version(form, arguments.get("version") or poll.version_number)
 
 

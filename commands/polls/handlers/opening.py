@@ -6,7 +6,7 @@ from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
 from commands.common.context import Context
 from commands.polls.commands.opening import OpenConsensusOrPublicCall, OpenPoll
-from commands.polls.forms.new_poll import customize_call_form, customize_poll_form
+from commands.polls.forms.new_poll import ask_for_kind, customize_call_form, customize_poll_form
 from commands.polls.permissions import can_repeat_poll
 from commands.polls.services.opening import create
 from commands.polls.views import opening
@@ -14,7 +14,11 @@ from commands.polls.views import opening
 router = CommandRouter()
 
 
-@router.command(suggestion_filters={"like": can_repeat_poll}, customize_form=customize_poll_form)
+@router.command(
+    suggestion_filters={"like": can_repeat_poll},
+    customize_form=customize_poll_form,
+    render_overview_without_arguments=ask_for_kind,
+)
 def open_poll(ctx: Context, command: OpenPoll) -> Reply:
     """Put a question to the group, now or at a later time."""
     posted = create.post_poll(ctx, command)

@@ -13,7 +13,7 @@ from bot.framework.calls import page_button_for, unparsed
 from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
-from bot.i18n import Text, verbatim_text
+from bot.i18n import LazyText, Text, verbatim_text
 from commands.common.context import Context
 from commands.polls import permissions
 from commands.polls.commands.opening import OpenPoll
@@ -27,8 +27,8 @@ from commands.polls.selectors.forecasts import count_reminder_deliveries
 from commands.polls.selectors.outcome import get_outcomes_by_poll_id
 from commands.polls.selectors.own_vote import find_own_voter, get_caller_vote, get_own_voters
 from commands.polls.selectors.reach import get_live_turnout
+from commands.polls.selectors.requests import get_call_to_vote
 from commands.polls.selectors.sections import SECTION_RENDERERS
-from commands.polls.selectors.versions import find_amendment
 from commands.polls.selectors.voter_lists import list_follow_ups
 from commands.polls.services import guests
 from commands.polls.services.voting.proxies import list_represented_members
@@ -36,15 +36,17 @@ from commands.polls.views import chosen_time, letters, lists, public_calls, vers
 from commands.polls.views import details as views
 from commands.polls.views.closing import make_stop_series_button
 from commands.polls.views.heard import render_heard
-from commands.polls.views.labels import make_follow_up_poll_button, make_section_button
+from commands.polls.views.labels import make_follow_up_poll_button, make_read_button, make_section_button
 from commands.polls.views.managing import render_reminder_deliveries
 from commands.polls.views.receipts import make_proxy_vote_buttons
+from commands.polls.views.requests import render_ballot
 from commands.polls.views.vote_controls import render_vote_controls
 from storage.engine import outbox
 from storage.groups import groups
 from storage.polls import interests, poll_series, polls, signatures
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
+from storage.polls.voters import has_voted
 
 POLLS_PER_MESSAGE = 10
 SIGNATORIES_PER_MESSAGE = 25
@@ -60,13 +62,32 @@ def show_poll(ctx: Context, command: ShowPoll) -> Reply:
     """
     if command.poll.is_open_call:
         return _show_public_call(ctx, command.poll)
-    if not command.section:
+    if command.section is PollSectionChoice.BALLOT and _can_open_ballot(ctx, command.poll):
+        return _show_ballot(ctx, command.poll)
+    if command.section is None or command.section is PollSectionChoice.BALLOT:
         return _show_details(ctx, command.poll)
     if command.section is PollSectionChoice.CALENDAR:
         return _show_calendar_file(ctx, command.poll)
     blocks = SECTION_RENDERERS[command.section](ctx, command)
     locale = ctx.group.locale if command.section is PollSectionChoice.MINUTES else UNSET_LOCALE
     return Reply(blocks, locale=locale, modal_title=verbatim_text(command.poll.question))
+
+
+def _can_open_ballot(ctx: Context, poll: Poll) -> bool:
+    """Return whether the caller can vote, or is a newcomer to the channel, whom a vote invites to join."""
+    is_newcomer = ctx.membership_or_none is None and ctx.tx.capabilities.get(ctx.request.channel).has_channels
+    return permissions.can_vote(ctx, poll) or (is_newcomer and poll.state == PollStatus.OPEN)
+
+
+def _show_ballot(ctx: Context, poll: Poll) -> Reply:
+    voter = find_own_voter(ctx, poll)
+    own_vote: Iterable[LazyText] = ()
+    if voter and voter.has_voted:
+        details = build_poll_details(ctx.tx, poll, ctx.group)
+        own_vote = views.describe_caller_vote(details, voter, get_caller_vote(ctx, poll))
+    items = polls.list_poll_items(ctx.tx, poll.id) if poll.item_count else ()
+    blocks = render_ballot(get_call_to_vote(ctx.tx, poll, voter), items, own_vote)
+    return Reply(blocks, list_item=lists.make_poll_list_item(poll))
 
 
 def _show_details(ctx: Context, poll: Poll) -> Reply:
@@ -88,7 +109,7 @@ def _show_details(ctx: Context, poll: Poll) -> Reply:
         card=_find_card(ctx, poll),
         next_round=next_round,
         heard=render_heard(poll, turnout.rows, turnout.last_call_until, follow_ups),
-        item_blocks=_render_ballot(ctx, poll),
+        item_blocks=_render_items_and_controls(ctx, poll),
         reminders=render_reminder_deliveries(count_reminder_deliveries(ctx, poll)) if ctx.is_coordinator else None,
     )
     list_item = lists.make_poll_list_item(poll, details.outcome)
@@ -103,20 +124,17 @@ def _show_calendar_file(ctx: Context, poll: Poll) -> Reply:
     return chosen_time.render_calendar_file(poll, ctx.group, find_calendar_url(ctx, poll))
 
 
-def _render_ballot(ctx: Context, poll: Poll) -> list[Part]:
-    """Render a poll's items, and the controls for voting if the caller has no card to vote on."""
+def _render_items_and_controls(ctx: Context, poll: Poll) -> list[Part]:
+    """Render a poll's items, and a way to vote if the caller has no card or has yet to vote."""
     parts: list[Part] = []
     if poll.item_count:
         parts.append(sections.render_item_list(ctx, poll, 1))
-    if amendment := find_amendment(ctx, poll, find_own_voter(ctx, poll)):
-        if not versions.fits_in_notification(amendment.passages):  # A shorter one is part of the caller's status.
-            parts.append(versions.format_difference(amendment.passages))
-        if amendment.can_keep_vote:
-            parts.append(ButtonRow([versions.make_keep_button(poll)]))
     # An item has no card. Nor has a former member, whose link cannot open the poll's page.
     lacks_card = poll.parent_id is not None or ctx.is_web_page_request
     if lacks_card and permissions.can_vote(ctx, poll):
         parts.append(render_vote_controls(poll))
+    elif permissions.can_vote(ctx, poll) and not has_voted(find_own_voter(ctx, poll)):
+        parts.append(ButtonRow([make_read_button(poll)]))
     return parts
 
 

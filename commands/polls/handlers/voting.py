@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from bot.contracts.interactions import Reply
+from dataclasses import replace
+
+from bot.contracts.interactions import Reply, RequestSource
 from bot.framework.calls import button_for
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
@@ -12,11 +14,14 @@ from commands.polls.commands.voting import JOIN_TO_VOTE_PROMPT, CastVote
 from commands.polls.domain.votes import QuestionChangedError
 from commands.polls.forms.ballot_forms import suggest_choices
 from commands.polls.forms.vote import can_cast_typed_choice, customize_vote_form
-from commands.polls.selectors.finding import list_awaiting_and_proposed_polls
 from commands.polls.selectors.own_vote import find_own_voter
+from commands.polls.selectors.requests import get_call_to_vote, list_awaiting_polls
 from commands.polls.selectors.versions import find_amendment
 from commands.polls.services.voting import casting
 from commands.polls.views import lists, receipts
+from commands.polls.views.requests import make_vote_item
+from storage.groups import groups
+from storage.polls import voters
 from storage.polls.states import PollStatus, VoteVisibility
 
 router = CommandRouter()
@@ -25,7 +30,15 @@ router = CommandRouter()
 def show_polls_to_vote_on(ctx: Context) -> Reply:
     """List the polls that await the caller's vote, for `/vote` without arguments."""
     list_button = button_for(Text("View polls"), ListPolls, ctx.group.id if ctx.group_or_none else None)
-    return Reply(tuple(lists.render_pending_polls(list_awaiting_and_proposed_polls(ctx)[0], list_button)))
+    on_roll = voters.list_open_polls(ctx.tx, ctx.person.id)[0] if ctx.person.id else []
+    items = [
+        replace(
+            make_vote_item(get_call_to_vote(ctx.tx, poll, voter)),
+            group_name=groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, poll.group_id),
+        )
+        for poll, voter in list_awaiting_polls(ctx, on_roll)
+    ]
+    return Reply(lists.render_pending_polls(items, list_button, ctx.now))
 
 
 @router.command(
@@ -43,6 +56,9 @@ def cast_vote(ctx: Context, command: CastVote) -> Reply:
         receipt = casting.submit_vote(ctx, command)
     except QuestionChangedError as error:
         voter = find_own_voter(ctx, command.poll)
-        amendment = None if command.for_ else find_amendment(ctx, command.poll, voter)
-        return receipts.render_revote_prompt(command.poll, voter, error.edit_notices, amendment)
-    return receipts.render_receipt(receipt, command, ctx.group)
+        amendment = None if command.for_ else find_amendment(ctx.tx, command.poll, voter)
+        return receipts.render_revote_prompt(command.poll, ctx.group, voter, error.edit_notices, amendment)
+    # A chat's form can be opened by typing, and may have no room for the privacy notice.
+    is_on_page = ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
+    saw_notice = bool(command.hash) and (is_on_page or ctx.request.source is RequestSource.CLICK)
+    return receipts.render_receipt(receipt, command, ctx.group, saw_notice=saw_notice)

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.blocks import ButtonRow, Paragraph, Tone
+from bot.blocks import Paragraph, Tone
 from bot.contracts.interactions import MessageContent
 from bot.domain.members import GroupProfile
 from bot.framework.context import MessageContext
-from bot.i18n import ShortDateTime, Text
+from bot.framework.inbox import format_subject
+from bot.i18n import Link, ShortDateTime, Text, to_text
 from bot.i18n.input_words import use_input_languages
 from commands.polls.domain.details import PollDetails
 from commands.polls.domain.outbox_kinds import NOTIFY_OF_LATE_CARD_JOB, POLL_CARD_KIND
@@ -16,12 +17,15 @@ from commands.polls.domain.periods import is_past_half_of_voting_period
 from commands.polls.selectors.details import build_poll_details
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.selectors.public_calls import format_public_url
+from commands.polls.selectors.requests import get_call_to_vote
 from commands.polls.services.closing.announcing import get_card_thread
+from commands.polls.services.notices import WAIT_FOR_MENTIONS
 from commands.polls.views import announcement, card, draws
 from commands.polls.views.announcement import OutcomeAnnouncement
-from commands.polls.views.labels import make_details_button
 from commands.polls.views.public_calls import format_consultation_notification, render_consultation_card
+from commands.polls.views.requests import make_vote_item
 from storage import disclosures
+from storage.account import delivery_log
 from storage.engine import outbox
 from storage.members import people
 from storage.polls import pending_outcomes, poll_series, polls
@@ -142,17 +146,26 @@ def _render_announcement(context: MessageContext[UnitOfWork], ended_polls: list[
     )
 
 
-def render_voting_started_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render the news that a draft is open for votes, or return None if it has ended since."""
-    poll = polls.find_in_any_group(context.tx, context.subject)
+def render_call_to_vote(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Render a poll's row after its vote has started, an amendment or a last call.
+
+    The result is None if the poll has ended since, or if a post with mentions has just shown the row.
+    """
+    tx = context.tx
+    poll = polls.find_in_any_group(tx, context.subject)
     if poll is None or poll.state != PollStatus.OPEN:
         return None
-    text = card.format_voting_period(poll)
+    if delivery_log.was_mentioned_since(tx, poll.key, context.address, context.now - WAIT_FOR_MENTIONS):
+        return None
+    request = get_call_to_vote(tx, poll, None)
+    item = make_vote_item(request)
+    card_ref = outbox.find_posted_card(tx, POLL_CARD_KIND, poll.key, context.address)
+    title = to_text(Link(poll.question, card_ref)) if card_ref else item.title
     return MessageContent(
-        (Paragraph(text), ButtonRow([make_details_button(poll)])),
-        people.get_group(context.tx, poll.group_id).locale,
-        notification_text=text,
-        thread=get_card_thread(context.tx, poll.key, context.address),
+        replace(item, title=title).render_row(context.now),
+        request.group.locale,
+        notification_text=format_subject([item], context.now),
+        thread=card_ref.channel.thread if card_ref else "",
     )
 
 
@@ -162,9 +175,8 @@ def render_new_deadline_message(context: MessageContext[UnitOfWork]) -> MessageC
     if poll is None or poll.state != PollStatus.OPEN:
         return None
     text = Text(
-        "Convenor was unavailable for a while, so “{question}” ({id}) now closes {time}.",
+        "Convenor was unavailable for a while, so “{question}” now closes {time}.",
         question=poll.question,
-        id=poll.short_id,
         time=ShortDateTime(poll.closes_at),
     )
     return MessageContent(

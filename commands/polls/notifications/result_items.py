@@ -23,6 +23,7 @@ from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.outbox_kinds import RESULT_EMAIL_KEY_PREFIX
 from commands.polls.domain.outcome import PollOutcome
 from commands.polls.selectors.outcome import get_result_sender_numbers, list_outcomes, make_outcome_version
+from commands.polls.views.brief_result import summarize_outcome
 from commands.polls.views.charts import make_stakeholder_breakdown
 from storage import action_items, disclosures
 from storage.account import delivery_log
@@ -101,7 +102,7 @@ def _make_email_items(ctx: Context, group_id: int, rows: Sequence[EndedPoll]) ->
 
 def _make_item(row: EndedPoll, outcome: PollOutcome) -> InboxItem:
     poll = row.poll
-    lead, news = outcome.standalone_label, outcome.full_explanation
+    lead, news = summarize_outcome(poll, outcome)
     button = button_for(Text("View result"), partial(ShowPoll, poll=unparsed(poll.key)), poll.group_id)
     return InboxItem(
         verbatim_text(poll.question),

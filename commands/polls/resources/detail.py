@@ -387,7 +387,7 @@ def list_versions(ctx: Context, poll: Poll) -> list[schemas.PollVersion]:
 
 def find_vote_to_confirm(ctx: Context, poll: Poll, voter: Voter | None) -> schemas.VoteToConfirm | None:
     """Return the viewer's outdated vote, if they can keep it."""
-    amendment = find_amendment(ctx, poll, voter)
+    amendment = find_amendment(ctx.tx, poll, voter)
     if not (amendment and amendment.can_keep_vote and voter and voter.choice):
         return None
     return schemas.VoteToConfirm(

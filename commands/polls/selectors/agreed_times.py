@@ -5,18 +5,16 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Final
 
-from bot.domain.delivery_log import Speed
 from bot.domain.polls.choices import Ratings, parse_option_key
 from bot.domain.polls.methods import YES, VotingMethod
 from bot.domain.polls.verdict import ResultReason
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from commands.common.delivery import policies
 from commands.common.delivery.forecast import Forecast, make_forecast
 from commands.polls.domain.time_slots import OfferedTime, is_all_day_slot, parse_offered_time, parse_time_slot_option
 from commands.polls.selectors.outcome import get_outcome
-from commands.polls.views.chosen_time import make_calendar_event
+from commands.polls.views.chosen_time import get_event_policy, make_calendar_event
 from storage.account import delivery_log
 from storage.audit import find_actor_number
 from storage.audit_kinds import PollAudit
@@ -80,17 +78,10 @@ def find_time_chooser(tx: UnitOfWork, poll: Poll) -> Participant | None:
     return tx.get(Participant, {"group_id": poll.group_id, "number": number}) if number else None
 
 
-def get_event_speed(poll: Poll) -> Speed:
-    """Return how soon members hear of a chosen time. A change is urgent, because they may rely on the old time."""
-    return Speed.AT_ONCE if poll.event_revision > 1 else Speed.DAILY
-
-
 def forecast_chosen_time(ctx: Context, poll: Poll) -> Forecast:
     """Work out when the members hear of the time that the caller has just chosen."""
     person_ids = delivery_log.list_member_person_ids(ctx.tx, poll.group_id)
-    return make_forecast(
-        ctx, person_ids, policies.CHOSEN_TIME.with_speed(get_event_speed(poll)), deadline=poll.event_starts_at
-    )
+    return make_forecast(ctx, person_ids, get_event_policy(poll), deadline=poll.event_starts_at)
 
 
 def find_calendar_url(ctx: Context, poll: Poll) -> str | None:

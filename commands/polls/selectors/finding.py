@@ -15,15 +15,13 @@ from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.polls.commands.viewing import ListPolls
-from commands.polls.domain.details import AwaitingPoll
 from commands.polls.selectors.own_vote import get_own_voters
 from commands.polls.views import lists
 from storage.db.normalize import normalize_name
-from storage.members import people
-from storage.polls import participation, polls, voters
+from storage.polls import polls, voters
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus, VoteVisibility
-from storage.polls.voters import Voter, has_voted
+from storage.polls.states import PollStatus
+from storage.polls.voters import has_voted
 from storage.session import UnitOfWork
 
 _SHORT_ID_PATTERN = rf"(?i)(?:p[-\s]?)?([0-9]{{1,9}})((?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?)"
@@ -101,57 +99,6 @@ def _suggest_items(ctx: Context, number: int, suffix: str, is_suitable: Suggesti
         Suggestion(item.short_id, lists.format_poll_suggestion(item, own[item.id]))
         for item in islice(matching_items, MAX_MENU_OPTIONS)
     ]
-
-
-def list_awaiting_and_proposed_polls(
-    ctx: Context, *, include_edited: bool = False
-) -> tuple[list[AwaitingPoll], list[Poll]]:
-    """List the open polls that await the caller's vote, and those that they proposed, in all their groups.
-
-    A poll awaits them if they have not voted, or if a vote was entered for them that they should check,
-    unless they have objected or its deadline has passed.
-
-    Args:
-        ctx: The caller's context.
-        include_edited: Whether to add polls that were edited or restored although the caller's vote still counts.
-
-    Returns:
-        The awaiting polls, and the proposed polls.
-    """
-    if ctx.person.id is None:
-        return [], []
-    on_roll, proposed = voters.list_open_polls(ctx.tx, ctx.person.id)
-    objected_ids = participation.list_objected_poll_ids(ctx.tx, ctx.person.id) if on_roll else ()
-    awaiting = [
-        _make_awaiting_poll(ctx, poll, voter)
-        for poll, voter in on_roll
-        if (
-            needs_call_to_vote(ctx, poll, voter)
-            or voter.entered_by_number
-            or (include_edited and _is_edited(poll, voter))
-        )
-        and ctx.now < poll.closes_at
-        and (poll.id not in objected_ids or poll.group_id in ctx.mention_group_ids or (include_edited and poll.restore))
-    ]
-    return awaiting, proposed
-
-
-def needs_call_to_vote(ctx: Context, poll: Poll, voter: Voter) -> bool:
-    """Return whether the caller is asked to vote. Mentions and a secret ballot's notifications ask voters too."""
-    if poll.group_id in ctx.mention_group_ids:
-        return True
-    return not voter.has_voted or (ctx.is_planning_notifications and poll.visibility == VoteVisibility.SECRET)
-
-
-def _make_awaiting_poll(ctx: Context, poll: Poll, voter: Voter) -> AwaitingPoll:
-    if ctx.group_or_none is not None and ctx.group.id == poll.group_id:
-        return AwaitingPoll(poll, voter, other_group_name="")
-    group = people.get_group(ctx.tx, poll.group_id)
-    return AwaitingPoll(poll, voter, other_group_name=group.name)
-
-
-def _is_edited(poll: Poll, voter: Voter) -> bool:
-    return poll.corrected_at is not None or voter.changed_seq is not None
 
 
 def list_open_votable_polls(tx: UnitOfWork, group_id: int) -> list[Poll]:

@@ -4,19 +4,43 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable
+from dataclasses import replace
 
 from bot.blocks import Block
 from bot.domain.delivery_log import DeliveryReason, DeliveryState, Speed
+from bot.domain.polls.methods import VotingMethod
+from bot.framework.inbox import NotificationPolicy
+from bot.i18n import TextArg
 from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
 from commands.polls.domain.changes import AffectedVoters, NotEmailed
+from commands.polls.domain.periods import MIN_POLL_DURATION_FOR_REMINDER
 from commands.polls.views.opening import render_audience
 from storage.account import delivery_log
+from storage.groups import groups
 from storage.members import people
 from storage.polls import participation, voter_rolls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
+
+
+def get_vote_policy(poll: Poll) -> NotificationPolicy:
+    """Return the policy of a request to vote, before its occasion is considered."""
+    policy = policies.BINDING_POLL if poll.is_binding else policies.POLL
+    return replace(
+        policies.TIME_POLL if poll.method is VotingMethod.AVAILABILITY else policy,
+        ignores_holiday=poll.has_record_date,
+        depends_on_vote=not poll.rules.is_secret,
+        needs_deadline_reminder=poll.closes_at - poll.opens_at > MIN_POLL_DURATION_FOR_REMINDER,
+    )
+
+
+def get_opening_policy(poll: Poll) -> NotificationPolicy:
+    """Return the policy of a new poll. Members without a chat see no card, so they hear sooner."""
+    if poll.is_binding:
+        return replace(get_vote_policy(poll), email_speed=Speed.AT_ONCE)
+    return replace(get_vote_policy(poll), speed=Speed.DIGEST, email_speed=Speed.DAILY)
 
 
 def forecast_edit(ctx: Context, poll: Poll, *, invalidated_count: int, valid_count: int) -> AffectedVoters | None:
@@ -32,11 +56,14 @@ def forecast_for_roll(ctx: Context, poll: Poll, speed: Speed) -> forecast.Foreca
 
     It covers the whole roll, because a name or a person's hour would tell who has voted.
     """
-    return _make_forecast(ctx, poll, participation.list_roll_person_ids(ctx.tx, poll.parent_id or poll.id), speed)
+    person_ids = participation.list_roll_person_ids(ctx.tx, poll.parent_id or poll.id)
+    policy = get_vote_policy(poll).with_speed(speed)
+    planned = forecast.make_forecast(ctx, person_ids, policy, deadline=poll.closes_at, is_repeat=True)
+    return replace(planned, is_for_group=True)
 
 
 def forecast_opening(ctx: Context, poll: Poll) -> forecast.Forecast | NotEmailed:
-    """Work out who will hear of an open or scheduled poll and when, and who will not."""
+    """Work out who will hear of an open or scheduled poll and when, and record whom its proposer is warned of."""
     if poll.is_open_call:
         return NotEmailed(len(set(people.list_email_only_person_ids(ctx.tx, poll.group_id)) - {ctx.person_id}))
     if poll.state == PollStatus.SCHEDULED:
@@ -44,8 +71,8 @@ def forecast_opening(ctx: Context, poll: Poll) -> forecast.Forecast | NotEmailed
     else:
         voter_ids = participation.list_roll_person_ids(ctx.tx, poll.id)
     if poll.is_draft:
-        return forecast.make_forecast(ctx, voter_ids, policies.NOTICE)
-    return make_opening_forecast(ctx, poll, voter_ids)
+        return forecast.address_to_group(ctx, forecast.make_forecast(ctx, voter_ids, policies.DRAFT))
+    return forecast.address_to_group(ctx, make_opening_forecast(ctx, poll, voter_ids))
 
 
 def make_opening_forecast(ctx: Context, poll: Poll, voter_ids: Iterable[PersonId]) -> forecast.Forecast:
@@ -55,18 +82,9 @@ def make_opening_forecast(ctx: Context, poll: Poll, voter_ids: Iterable[PersonId
     """
     if not poll.is_binding:
         voter_ids = set(voter_ids).intersection(people.list_email_only_person_ids(ctx.tx, poll.group_id))
-    return _make_forecast(ctx, poll, voter_ids, is_repeat=False)
-
-
-def _make_forecast(
-    ctx: Context, poll: Poll, person_ids: Iterable[PersonId], speed: Speed = Speed.DAILY, *, is_repeat: bool = True
-) -> forecast.Forecast:
-    """Work out when people hear of a poll, or of a change to it."""
     start = max(ctx.now, poll.opens_at)
-    policy = policies.make_vote_policy(is_binding=poll.is_binding, has_record_date=poll.has_record_date)
-    return forecast.make_forecast(
-        ctx, person_ids, policy.with_speed(speed), deadline=poll.closes_at, start=start, is_repeat=is_repeat
-    )
+    planned = forecast.make_forecast(ctx, voter_ids, get_opening_policy(poll), deadline=poll.closes_at, start=start)
+    return replace(planned, is_for_group=True)
 
 
 def count_reminder_deliveries(ctx: Context, poll: Poll) -> Counter[str]:
@@ -92,3 +110,13 @@ def render_opening_forecast(ctx: Context, poll: Poll) -> tuple[Block, ...]:
         poll: An open or scheduled poll.
     """
     return render_audience(forecast_opening(ctx, poll))
+
+
+def list_chat_channels(ctx: Context) -> list[TextArg]:
+    """List the group's chat channels for a sentence. Only those in the caller's workspace can be links."""
+    workspace = ctx.request.channel.whole_workspace
+    return [
+        f"#{name.lstrip('#')}" if name and address.whole_workspace != workspace else address
+        for address, name in groups.list_channels(ctx.tx, ctx.group.id)
+        if not address.is_mailing_list
+    ]

@@ -56,11 +56,11 @@ def iter_versions(ctx: Context, poll: Poll) -> Iterator[Version]:
     yield Version(number, wording)
 
 
-def find_amendment(ctx: Context, poll: Poll, voter: Voter | None) -> Amendment | None:
+def find_amendment(tx: UnitOfWork, poll: Poll, voter: Voter | None) -> Amendment | None:
     """Return what has changed since a voter's outdated vote in an open poll, or None if they have no such vote."""
     if poll.state != PollStatus.OPEN or voter is None or voter.changed_seq is None or not voter.has_outdated_vote:
         return None
-    changes = [change for change in poll_changes.list_changes(ctx.tx, poll.id) if change.seq >= voter.changed_seq]
+    changes = [change for change in poll_changes.list_changes(tx, poll.id) if change.seq >= voter.changed_seq]
     has_other_options = any(
         change.edit and ("options" in change.edit.previous_values or change.edit.removed_options) for change in changes
     )

@@ -4,23 +4,36 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable
-from datetime import datetime
+from datetime import datetime, timedelta
 
-from bot.domain.delivery_log import Speed
+from bot.domain.delivery_log import UNDO_DELAY, Speed
 from bot.ids import PersonId
 from bot.ports.queues import QueuePriority
 from commands.common.context import Context
 from commands.common.delivery import policies
 from commands.common.delivery.forecast import Forecast, make_forecast
-from commands.polls.domain.outbox_kinds import HOLD_NOTIFICATIONS_JOB, POLL_CARD_KIND
+from commands.polls.domain.outbox_kinds import CALL_TO_VOTE_MESSAGE_KIND, HOLD_NOTIFICATIONS_JOB, POLL_CARD_KIND
 from commands.polls.selectors.forecasts import forecast_for_roll
 from commands.polls.services.audit_log import log_poll_event
 from storage.account import change_notices, delivery_log, notifications
 from storage.audit_kinds import PollAudit
 from storage.engine import outbox
+from storage.groups import groups
 from storage.polls import participation, polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
+
+WAIT_FOR_MENTIONS = UNDO_DELAY + timedelta(minutes=1)
+"""The time within which an immediate mention has been posted."""
+
+
+def post_call_to_vote(ctx: Context, poll: Poll) -> None:
+    """Post a poll's row in the group's chats, where nobody would notice the edit of an old card."""
+    may_mention = poll.is_binding and participation.list_person_ids_to_mention(ctx.tx, poll.id)
+    send_at = ctx.now + WAIT_FOR_MENTIONS if may_mention else ctx.now
+    for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
+        if not channel.is_mailing_list:
+            outbox.enqueue_unless_pending(ctx.tx, CALL_TO_VOTE_MESSAGE_KIND, poll.key, channel, send_at)
 
 
 def list_proposer_ids(tx: UnitOfWork, poll: Poll) -> list[PersonId]:

@@ -7,27 +7,25 @@ from datetime import timedelta
 from typing import Final
 
 from bot.blocks import (
-    Block,
     Button,
     ButtonRow,
     ButtonStyle,
-    FieldList,
     Footnote,
     Heading,
-    ListItem,
     Paragraph,
     Part,
     Quote,
     StatusLine,
     Tone,
+    to_blocks,
 )
 from bot.contracts.calendar_event import CalendarEvent
 from bot.contracts.interactions import Attachment, Reply
 from bot.domain.members import GroupProfile
 from bot.domain.polls.results import PollResult
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, NotificationPolicy, Rank
 from bot.i18n import Bold, LazyText, Link, Text, TextArg, to_text, verbatim_text
-from bot.rendering.phrases import format_participant, join_lines, join_sentences, with_group_name
+from bot.rendering.phrases import format_participant, join_sentences
 from commands.common.delivery import policies
 from commands.polls.commands.viewing import PollSectionChoice
 from commands.polls.domain.outbox_kinds import RESULT_EMAIL_KEY_PREFIX
@@ -85,45 +83,31 @@ def render_card_body(poll: Poll, result: PollResult, chooser: Participant | None
     ]
 
 
-def make_inbox_item(poll: Poll, result: PollResult, chooser: Participant | None, other_group: str) -> InboxItem:
+def make_inbox_item(poll: Poll, result: PollResult, chooser: Participant | None) -> InboxItem:
     """Build the notification of a chosen time, which is also its reminder."""
     event = make_calendar_event(poll)
     time = format_chosen_time(poll)
-    if poll.event_revision > 1:
-        time = Text("{time} (new time)", time=time)
-    headline = Text("{label}: {title}", label=time, title=poll.question)
-    facts = join_lines(
-        Text("Join: {link}", link=poll.link) if poll.link else None, _format_attendance_and_chooser(result, chooser)
-    )
-    summary = with_group_name(other_group, join_lines(Bold(time), facts))
     return InboxItem(
-        join_lines(Bold(poll.question), summary),
+        event.title,
         (_make_calendar_button(poll),),
+        lead=Text("Moved to {time}", time=time) if poll.event_revision > 1 else Text("Meeting on {time}", time=time),
+        news=_format_attendance_and_chooser(result, chooser),
+        detail=to_blocks([poll.link]),
+        open_button=labels.make_details_button(poll),
+        short_id=poll.short_id,
         key=RESULT_EMAIL_KEY_PREFIX + poll.key,
         group_id=poll.group_id,
         version=get_chosen_slot(poll),
         due_at=event.starts_at,
-        card=_render_notification(poll, result, chooser, time, other_group),
-        public_line=headline,
-        policy=policies.CHOSEN_TIME,
-        push_notification_text=headline,
+        policy=get_event_policy(poll),
         sender_number=chooser.number if chooser else None,
         calendar_event=event,
-        web_link_target=ListItem(poll.short_id, event.title, summary, event.starts_at),
     )
 
 
-def _render_notification(
-    poll: Poll, result: PollResult, chooser: Participant | None, time: LazyText, other_group: str
-) -> tuple[Block, ...]:
-    attendance = Text("{voted} of {seats}", voted=_count_available(result), seats=result.overall_row.eligible_count)
-    return (
-        Footnote(Text("{name} has chosen a time.", name=_format_chooser(chooser))),
-        Heading(with_group_name(other_group, verbatim_text(poll.question))),
-        StatusLine(None, to_text(Bold(time)), Tone.SUCCESS),
-        FieldList([(Text("Meeting link"), poll.link or None), (Text("Can attend"), attendance)]),
-        ButtonRow([_make_calendar_button(poll)]),
-    )
+def get_event_policy(poll: Poll) -> NotificationPolicy:
+    """Return the policy of a chosen time. A changed time is sent at once, and mentions people."""
+    return replace(policies.MOVED_MEETING, rank=Rank.NOTICE) if poll.event_revision > 1 else policies.CHOSEN_TIME
 
 
 def render_calendar_file(poll: Poll, group: GroupProfile, url: str | None) -> Reply:

@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, Paragraph, Part, StatusLine
+from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.i18n import Code, Plural, RelativeTime, ShortDateTime, Text
-from bot.rendering.phrases import join_sentences
+from bot.rendering.phrases import ensure_full_stop, join_sentences
 from commands.polls.commands.closing import CancelPoll, ReopenPoll
 from commands.polls.domain.changes import (
     Cancellation,
@@ -24,7 +24,7 @@ from commands.polls.domain.changes import (
 from commands.polls.domain.details import PollDetails
 from commands.polls.domain.outcome import PollOutcome
 from commands.polls.views import draws, labels, lists
-from commands.polls.views.confirmations import render_saved_reason_notice
+from commands.polls.views.confirmations import format_saved_reason
 from storage.polls.polls import Poll
 from storage.polls.states import VoteVisibility
 
@@ -34,9 +34,9 @@ def render_outcome(closed: PollDetails | CountPending | DrawAnnounced) -> Reply:
     match closed:
         case PollDetails():
             assert closed.outcome is not None, "the poll has ended"
-            return Reply.from_parts(
-                closed.outcome.status_line, closed.outcome.silence_note, draws.render_tie_details(closed)
-            )
+            outcome = closed.outcome
+            text = join_sentences(outcome.explanation, outcome.silence.sentence if outcome.silence else None)
+            return Reply.from_parts(replace(outcome.status_line, text=text), draws.render_tie_details(closed))
         case CountPending():
             return Reply.from_text(Text("Voting has ended. The result will be available shortly."))
         case DrawAnnounced():
@@ -50,14 +50,15 @@ def render_execution_failure(error: CommandError) -> Reply:
 
 def render_time_chosen(chosen: TimeChosen) -> Reply:
     """Confirm the time of a scheduling poll, and name any meeting that was scheduled."""
-    audience = chosen.forecast.render() if chosen.forecast else None
+    time = labels.format_option(chosen.option)
+    sentence = Text("Time chosen: {time}.", time=time)
     if chosen.is_change:
-        return Reply.from_parts(StatusLine(Text("New time:"), labels.format_option(chosen.option)), audience)
-    title = Text("A time has been chosen.")
-    if chosen.meeting:
-        title = Text("Meeting {meeting} has been scheduled.", meeting=Code(chosen.meeting.short_id))
-    time = Text("It is on {time}. The poll is now closed.", time=labels.format_option(chosen.option))
-    return Reply.from_parts(title, time, audience, list_item=chosen.meeting)
+        sentence = Text("New time: {time}.", time=time)
+    elif chosen.meeting:
+        sentence = Text("Meeting scheduled for {time}.", time=time)
+    return Reply.from_parts(
+        chosen.forecast.confirm(sentence) if chosen.forecast else sentence, list_item=chosen.meeting
+    )
 
 
 def render_time_withdrawn(poll: Poll) -> Reply:
@@ -73,7 +74,7 @@ def render_poll_reopened(poll: Poll) -> Reply:
 def render_voting_resumed(poll: Poll) -> Reply:
     """Confirm that a closed poll is open again, and say until when."""
     text = Text("All votes were kept. Voting is open until {closes}.", closes=ShortDateTime(poll.closes_at))
-    return render_poll_reopened(poll).followed_by(text)
+    return Reply.from_text(join_sentences(Text("Poll reopened."), text))
 
 
 def render_cancellation(cancellation: Cancellation, reason: str) -> Reply:
@@ -92,13 +93,14 @@ def render_cancellation(cancellation: Cancellation, reason: str) -> Reply:
 def _render_poll_canceled(canceled: PollCanceled, reason: str) -> Reply:
     poll = canceled.poll
     repeat = labels.make_repeat_poll_button(poll)
-    parts: list[Part] = [StatusLine(Text("Cancelled:"), poll.question), render_saved_reason_notice(reason)]
-    if canceled.can_reopen:
-        parts.append(ButtonRow([*undo_buttons_for(partial(ReopenPoll, poll=poll), poll.group_id), repeat]))
+    line = join_sentences(ensure_full_stop(poll.question), format_saved_reason(reason))
+    buttons = [*undo_buttons_for(partial(ReopenPoll, poll=poll), poll.group_id), repeat] if canceled.can_reopen else []
     if next_round := canceled.next_round:
-        parts.append(Text("The next round of this poll opens {opens}.", opens=RelativeTime(next_round.opens_at)))
-        parts.append(ButtonRow([make_stop_series_button(next_round.group_id, next_round.key)]))
-    return Reply.from_parts(parts, undo_button=repeat)
+        line = join_sentences(
+            line, Text("The next round of this poll opens {opens}.", opens=RelativeTime(next_round.opens_at))
+        )
+        buttons.append(make_stop_series_button(next_round.group_id, next_round.key))
+    return Reply.from_parts(StatusLine(Text("Cancelled:"), line), ButtonRow(buttons), undo_button=repeat)
 
 
 def _render_item_canceled(canceled: ItemCanceled, reason: str) -> Reply:
@@ -111,9 +113,9 @@ def _render_item_canceled(canceled: ItemCanceled, reason: str) -> Reply:
             n=canceled.open_objection_count,
         )
     return Reply.from_parts(
-        StatusLine(Text("Cancelled:"), item.question),
-        render_saved_reason_notice(reason),
-        join_sentences(Text("The other items are not affected."), objections),
+        StatusLine(
+            Text("Cancelled:"), join_sentences(ensure_full_stop(item.question), objections, format_saved_reason(reason))
+        ),
         ButtonRow(undo_buttons_for(partial(ReopenPoll, poll=item), item.group_id)),
     )
 

@@ -7,33 +7,26 @@ from functools import partial
 from bot.blocks import Block, FieldList, Paragraph, StatusLine
 from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem, make_version
-from bot.i18n import Bold, Code, LazyText, Text, join_and, to_text
-from bot.rendering import phrases
+from bot.i18n import Code, LazyText, Text, join_and, to_text
+from commands.common.delivery import policies
 from commands.polls.commands.managing import BreakTie
 from commands.polls.domain.details import PollDetails
 from commands.polls.views import labels
+from commands.polls.views.requests import make_poll_item
 from storage.polls.ties import PollTie
 
 
-def make_tie_inbox_item(tie: PollTie, other_group: str) -> InboxItem:
+def make_tie_inbox_item(tie: PollTie) -> InboxItem:
     """Build the inbox item that asks for a draw's sources of randomness, or for their values."""
-    if tie.draw_sources:
-        text = Text(
-            "Enter the published random numbers for the tie-breaking draw: {question}",
-            question=Bold(tie.poll.question),
-        )
-        label = Text("Enter numbers")
-    else:
-        text = Text("This poll ended in a tie: {question}", question=Bold(tie.poll.question))
-        label = Text("Break tie")
-    draw = button_for(label, partial(BreakTie, poll=tie.poll), tie.group_id)
-    return InboxItem(
-        phrases.with_group_name(other_group, text),
-        (draw,),
+    label = Text("Enter numbers") if tie.draw_sources else Text("Break tie")
+    return make_poll_item(
+        tie.poll,
+        Text("Enter the published random numbers") if tie.draw_sources else Text("Break the tie"),
+        button_for(label, partial(BreakTie, poll=tie.poll), tie.group_id),
+        news=Text("This poll ended in a tie."),
         key=tie.poll.key,
-        group_id=tie.group_id,
         version=make_version("tie", bool(tie.draw_sources)),
-        web_link_target=tie.poll.short_id,
+        policy=policies.PUBLIC_REQUEST,
     )
 
 

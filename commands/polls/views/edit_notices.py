@@ -31,7 +31,9 @@ def _list_edits(changes: Iterable[PollChange]) -> list[tuple[PollChange, PollEdi
     return [(change, change.edit) for change in changes if change.edit and change.kind != PollChangeKind.REVISED]
 
 
-def format_edits_since(poll: Poll, changes: Sequence[PollChange], seq: int, *, vote_counts: bool) -> list[LazyText]:
+def format_edits_since(
+    poll: Poll, changes: Sequence[PollChange], seq: int, *, vote_counts: bool, has_difference: bool = True
+) -> list[LazyText]:
     """Describe the edits that affect a voter.
 
     Args:
@@ -39,6 +41,7 @@ def format_edits_since(poll: Poll, changes: Sequence[PollChange], seq: int, *, v
         changes: All changes to the poll.
         seq: The sequence number of the first audit entry to include.
         vote_counts: Whether their vote counts for the current text.
+        has_difference: False if the caller shows the changed words itself.
     """
     recent = [(change, edit) for change, edit in _list_edits(changes) if change.seq >= seq]
     correction_notices = [
@@ -54,7 +57,7 @@ def format_edits_since(poll: Poll, changes: Sequence[PollChange], seq: int, *, v
     passages = compare_since(poll, [change for change, _ in recent])
     if not fits_in_notification(passages):
         notices["", "text"] = Text("Large parts of the text have changed.")
-    elif difference := format_difference(passages):
+    elif has_difference and (difference := format_difference(passages)):
         notices["", "text"] = difference
     if noted := [change for change, _ in recent if change.reason and change.kind == PollChangeKind.AMENDED]:
         notices["", "note"] = format_note(noted[-1])
@@ -62,7 +65,7 @@ def format_edits_since(poll: Poll, changes: Sequence[PollChange], seq: int, *, v
     for edit in rewordings:
         for key, sentence in _describe_edit(edit, hidden_options):
             notices.setdefault(key, sentence)
-    if not notices:
+    if not (notices or passages):
         notices["", "text"] = changed_back
     # Corrections are listed too, because votes on other items may still count.
     return list(notices.values())[:_MAX_EDITS_SHOWN] + correction_notices

@@ -15,8 +15,9 @@ from bot.errors import CommandError, ErrorCode, invalid_argument_error
 from bot.framework.buttons import make_continue_button, make_edit_draft_button
 from bot.framework.calls import button_for, unparsed
 from bot.framework.undo import render_undoable_change
-from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text, verbatim_text
-from bot.rendering.phrases import join_sentences, mark_essential
+from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text
+from bot.rendering.phrases import join_lines, join_sentences
+from commands.common.delivery.forecast import Forecast
 from commands.polls.commands.editing import EditPoll, ExtendPoll
 from commands.polls.domain.changes import (
     AffectedVoters,
@@ -30,9 +31,9 @@ from commands.polls.domain.changes import (
 from commands.polls.domain.counting.quorum import count_quorum
 from commands.polls.domain.versions import Wording, supports_keeping_votes
 from commands.polls.views import edit_notices, labels
+from commands.polls.views.confirmations import render_warning
 from commands.polls.views.decision_rule import describe_quorum
 from commands.polls.views.versions import format_difference
-from commands.polls.views.vote_controls import render_vote_controls
 from storage.polls.polls import Poll
 
 
@@ -41,72 +42,84 @@ def render_edit(edited: PollEdited | OptionsAdded | OptionsRemoved, command: Edi
     if not isinstance(edited, PollEdited):
         return render_option_change(edited)
     poll = edited.poll
-    summary = verbatim_text(poll.question) if command.quorum is None else format_current_quorum(poll)
-    if command.max_:
-        summary = join_sentences(summary, labels.format_choice_limit(poll))
+    sentence = join_sentences(
+        Text("Draft updated.") if poll.is_draft else Text("Poll updated."),
+        None if command.quorum is None else format_current_quorum(poll),
+        labels.format_choice_limit(poll) if command.max_ else None,
+    )
     return Reply.from_parts(
-        StatusLine(Text("Updated:"), summary),
-        _render_affected_voters(poll, edited.voters),
-        _format_extension(edited.new_closes_at),
+        _confirm_with_effect(sentence, poll, edited.voters),
+        render_warning(_format_extension(edited.new_closes_at)),
         edited.withdrawn_statements,
         _render_next_round(edited.next_round),
     )
 
 
-def render_edit_preview(preview: EditPreview) -> Reply:
-    """Show an edit's difference and its effect on votes, with the buttons that publish it."""
-    poll = preview.poll
-    key = preview.draft_key
-    number = poll.version_number + 1
-    parts: list[Part] = [
-        Heading(Text("Publish version {n}?", n=number)),
-        poll.question,
-        format_difference(preview.wording.compare_with(Wording.from_poll(poll))),
-    ]
-    if preview.wording.options != poll.options and not poll.is_scored:
-        old, new = map(edit_notices.format_quoted_options, (poll.options, preview.wording.options))
-        parts.append(Text("The options change from {old} to {new}.", old=old, new=new))
-    if preview.invalidated_count:
-        parts.append(Bold(_format_lost_votes(preview)))
-    parts.append(_format_extension(preview.new_closes_at))
-    if preview.forecast.times:
-        parts.append(
-            Text(
-                "Those affected will be notified by {time}, and can respond until {closes}.",
-                time=ShortDateTime(max(preview.forecast.times.values())),
-                closes=ShortDateTime(preview.new_closes_at or poll.closes_at),
-            )
-        )
-    parts += preview.forecast.format_warnings()
-    if count := preview.open_objection_count:
-        parts.append(Plural("{n} objection stays open.", "{n} objections stay open.", n=count))
-    label = Text("Publish version {n}", n=number)
-    buttons = [make_continue_button(label, key, (("confirmed", "yes"),), style=ButtonStyle.PRIMARY)]
+def render_edit_preview(preview: EditPreview, key: str) -> Reply:
+    """Show an edit's difference and its effect on votes, with the buttons that publish the draft `key`."""
+    buttons = [make_continue_button(Text("Publish"), key, (("confirmed", "yes"),), style=ButtonStyle.PRIMARY)]
     if preview.is_correction:
-        parts.append(Text("If you publish it as a spelling correction, existing votes still count."))
         buttons.append(make_continue_button(Text("Spelling correction only"), key, (("spelling", "yes"),)))
-    buttons.append(make_edit_draft_button(Text("Keep editing"), key))
-    return Reply.from_parts(parts, ButtonRow(buttons), error_code=ErrorCode.INCOMPLETE)
+    return Reply.from_parts(
+        Heading(format_review_title(preview.poll)),
+        format_changes(preview),
+        render_warning(format_consequence(preview)),
+        Text("If you publish it as a spelling correction, existing votes still count.")
+        if preview.is_correction
+        else None,
+        ButtonRow([*buttons, make_edit_draft_button(Text("Keep editing"), key)]),
+        error_code=ErrorCode.INCOMPLETE,
+    )
+
+
+def format_review_title(poll: Poll) -> LazyText:
+    """Ask whether to publish a poll's next version."""
+    return Text("Publish version {n}?", n=poll.version_number + 1)
+
+
+def format_changes(preview: EditPreview) -> LazyText | None:
+    """Show how an edit changes the texts and the options."""
+    poll = preview.poll
+    difference = format_difference(preview.wording.compare_with(Wording.from_poll(poll)))
+    if preview.wording.options == poll.options or poll.is_scored:
+        return difference
+    old, new = map(edit_notices.format_quoted_options, (poll.options, preview.wording.options))
+    return join_lines(difference, Text("The options change from {old} to {new}.", old=old, new=new))
+
+
+def format_consequence(preview: EditPreview) -> LazyText | None:
+    """Say what an edit does to votes, objections and the deadline, and who hears of it."""
+    objections = Plural("{n} objection stays open.", "{n} objections stay open.", n=preview.open_objection_count)
+    sentences = [
+        Bold(_format_lost_votes(preview)) if preview.invalidated_count else None,
+        _format_promise(preview.forecast),
+        *preview.forecast.format_warnings(),
+        _format_extension(preview.new_closes_at),
+        objections if objections.n else None,
+    ]
+    return join_sentences(*sentences) if any(sentences) else None
+
+
+def _format_promise(forecast: Forecast) -> LazyText | None:
+    """Give only the latest time on the whole roll, because a name or a person's hour would tell who has voted."""
+    time = max(forecast.times.values(), default=None)
+    return Text("Those affected will be notified by {time}.", time=ShortDateTime(time)) if time else None
 
 
 def _format_extension(closes_at: datetime | None) -> LazyText | None:
-    if closes_at is None:
-        return None
-    return mark_essential(Text("This edit moves the deadline to {closes}.", closes=ShortDateTime(closes_at)))
+    return Text("This edit moves the deadline to {closes}.", closes=ShortDateTime(closes_at)) if closes_at else None
 
 
 def _format_lost_votes(preview: EditPreview) -> LazyText:
     poll = preview.poll
     count = preview.invalidated_count
-    if poll.method == VotingMethod.SIGNATURES:
-        return Plural("{n} person must sign again.", "{n} people must sign again.", n=count)
     if supports_keeping_votes(poll) and preview.wording.options == poll.options:
         return Plural(
-            "{n} vote will not count until it is confirmed.",
-            "{n} votes will not count until they are confirmed.",
+            "{n} vote stops counting until confirmed.",
+            "{n} votes stop counting until confirmed.",
             n=count,
         )
-    return Plural("{n} person must vote again.", "{n} people must vote again.", n=count)
+    return _format_repeat_count(poll, count)
 
 
 def format_edit_conflict(poll: Poll) -> LazyText:
@@ -148,14 +161,12 @@ def render_option_change(change: OptionsAdded | OptionsRemoved) -> Reply:
         case OptionsAdded():
             return Reply.from_parts(
                 StatusLine(Text("Option added:"), options),
-                Text("Existing votes were not affected."),
-                render_vote_controls(change.poll) if change.can_caller_vote else None,
+                ButtonRow([labels.make_read_button(change.poll) if change.can_caller_vote else None]),
                 _render_next_round(change.next_round),
             )
         case OptionsRemoved():
             return Reply.from_parts(
-                StatusLine(Text("Option removed:"), options),
-                _render_affected_voters(change.poll, change.voters),
+                _confirm_with_effect(Text("Option removed: {options}.", options=options), change.poll, change.voters),
                 _render_next_round(change.next_round),
             )
 
@@ -175,52 +186,29 @@ def format_current_quorum(poll: Poll) -> LazyText:
     return join_sentences(*sentences) if sentences else Text("No quorum is required.")
 
 
-def _render_affected_voters(poll: Poll, voters: AffectedVoters | None) -> Part:
-    """Say whose votes still count, and by when they hear of the edit."""
+def _confirm_with_effect(sentence: LazyText, poll: Poll, voters: AffectedVoters | None) -> Part:
+    """Follow a sentence with whose votes still count, and by when they hear of the edit."""
     if voters is None:
-        return None
+        return sentence
     forecast = voters.forecast
-    paragraphs = [_format_effect(poll, voters)]
-    if forecast.times:
-        time = ShortDateTime(max(forecast.times.values()))
-        paragraphs.append(mark_essential(Text("Those affected will be notified by {time}.", time=time)))
-    paragraphs += forecast.format_warnings()
-    if not poll.is_binding and forecast.has_mentions:
-        text = Text(
-            "This poll is not binding, so members without private messages are notified only if you remind voters."
-        )
-        paragraphs.append(mark_essential(text))
-    return paragraphs
+    unmentioned = Text("Members without private messages are notified only if you remind voters.")
+    return [
+        join_sentences(sentence, _format_effect(poll, voters), _format_promise(forecast)),
+        forecast.render_warnings(),
+        render_warning(unmentioned if forecast.has_mentions and not poll.is_binding else None),
+    ]
 
 
 def _format_effect(poll: Poll, voters: AffectedVoters) -> LazyText:
-    """Count the votes that an edit has voided or kept."""
-    sentences: list[LazyText] = []
-    if voters.invalidated_count and poll.method == VotingMethod.SIGNATURES:
-        sentences.append(
-            Plural(
-                "{n} signatory will be asked to sign again.",
-                "{n} signatories will be asked to sign again.",
-                n=voters.invalidated_count,
-            )
-        )
-    elif voters.invalidated_count:
-        sentences.append(
-            Plural(
-                "{n} voter will be asked to vote again.",
-                "{n} voters will be asked to vote again.",
-                n=voters.invalidated_count,
-            )
-        )
-    if voters.valid_count:
-        sentences.append(
-            Plural(
-                "{n} person has already responded. Their response still counts, and they will be notified.",
-                "{n} people have already responded. Their responses still count, and they will be notified.",
-                n=voters.valid_count,
-            )
-        )
-    return join_sentences(*sentences)
+    if voters.invalidated_count:
+        return _format_repeat_count(poll, voters.invalidated_count)
+    return Plural("{n} response still counts.", "{n} responses still count.", n=voters.valid_count)
+
+
+def _format_repeat_count(poll: Poll, count: int) -> LazyText:
+    if poll.method == VotingMethod.SIGNATURES:
+        return Plural("{n} person must sign again.", "{n} people must sign again.", n=count)
+    return Plural("{n} person must vote again.", "{n} people must vote again.", n=count)
 
 
 def _render_next_round(next_round: Poll | None) -> Part:

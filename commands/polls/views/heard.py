@@ -48,8 +48,8 @@ def format_unconfirmed_votes(result: PollResult) -> LazyText | None:
     if reach is None or not reach.outdated_count:
         return None
     return Plural(
-        "{n} vote on an earlier version was not confirmed, and does not count.",
-        "{n} votes on an earlier version were not confirmed, and do not count.",
+        "{n} earlier vote was not confirmed.",
+        "{n} earlier votes were not confirmed.",
         n=reach.outdated_count,
     )
 
@@ -69,6 +69,8 @@ def add_silence(outcome: PollOutcome, poll: Poll, result: PollResult) -> PollOut
     if outdated := format_unconfirmed_votes(result):
         count = None if result.verdict.reason is ResultReason.NOBODY_VOTED else outcome.explanation
         outcome = replace(outcome, explanation=join_sentences(count, outdated))
+    elif poll.edited_at and result.verdict.reason is ResultReason.NOBODY_VOTED:  # Earlier votes may be unknown.
+        outcome = replace(outcome, explanation=Text("No one voted on the final text."))
     names = list_silent_groups(result.stakeholder_rows)
     if not names or result.verdict.reason is ResultReason.NOBODY_VOTED:
         return outcome
@@ -86,10 +88,9 @@ def add_silence(outcome: PollOutcome, poll: Poll, result: PollResult) -> PollOut
     # Whoever voted without a stakeholder group may belong to a silent one.
     if any("" in row.stakeholder_names and row.voted_count for row in result.stakeholder_rows):
         title = Text("No vote was counted for {groups}", groups=format_groups(names))
-    sentences = _describe_reach(rows)
-    if poll.last_call:
-        sentences.append(Text("The poll was extended once."))
-    silence = Silence(names, title, join_sentences(*sentences) if sentences else None)
+    unreached_count = sum(row.reach.unreached_count for row in rows if row.reach)
+    reach = _describe_reach(rows, unreached_count)
+    silence = Silence(names, title, reach, unreached_count, was_extended=poll.last_call is not None)
     return replace(outcome, silence=silence, qualified_label=_qualify_label(outcome, poll, result))
 
 
@@ -107,31 +108,38 @@ def _qualify_label(outcome: PollOutcome, poll: Poll, result: PollResult) -> Lazy
     )
 
 
-def _describe_reach(rows: Sequence[ResultRow]) -> list[LazyText]:
+def _describe_reach(rows: Sequence[ResultRow], unreached: int) -> LazyText | None:
     notified = sum(row.reach.notified_count for row in rows if row.reach)
-    unreached = sum(row.reach.unreached_count for row in rows if row.reach)
     total = notified + unreached
+    if not total:
+        return None
     if total == 1:
-        return [Text("Its only member was notified.") if notified else Text("Its only member was not reached.")]
-    if notified and not unreached:
-        return [
+        return Text("Its only member was notified.") if notified else Text("Its only member was not reached.")
+    if not unreached:
+        return (
             Text("Its {total} members were notified.", total=total)
             if len(rows) == 1
             else Text("Their {total} members were notified.", total=total)
-        ]
-    counts = []
-    if notified:
-        counts.append(Plural("{n} was notified", "{n} were notified", n=notified))
-    if unreached:
-        counts.append(Plural("{n} was not reached", "{n} were not reached", n=unreached))
-    if not counts:
-        return []
+        )
+    phrases = (
+        Plural("{n} was notified", "{n} were notified", n=notified),
+        Plural("{n} was not reached", "{n} were not reached", n=unreached),
+    )
+    counts = join_and(*(phrase for phrase in phrases if phrase.n))
     if len(rows) == 1:
-        return [Text("Of its {total} members, {counts}.", total=total, counts=join_and(*counts))]
-    return [Text("Of their {total} members, {counts}.", total=total, counts=join_and(*counts))]
+        return Text("Of its {total} members, {counts}.", total=total, counts=counts)
+    return Text("Of their {total} members, {counts}.", total=total, counts=counts)
 
 
 # Open polls
+
+
+def format_silent_groups(names: Sequence[str]) -> LazyText:
+    """Give the reason for a last call. `names` is empty if no stakeholder group may be named, or all have voted."""
+    if not names:
+        return Text("The poll was extended once.")
+    groups = format_groups((capitalize_first(names[0]), *names[1:]))
+    return Plural("{groups} has not voted.", "{groups} have not voted.", n=len(names), groups=groups)
 
 
 def format_last_call(poll: Poll, rows: Sequence[ResultRow], until: datetime | None) -> LazyText | None:

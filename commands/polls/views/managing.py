@@ -6,10 +6,11 @@ from collections import Counter
 from collections.abc import Sequence
 from datetime import datetime
 
-from bot.blocks import Button, ButtonRow, Footnote, StatusLine
+from bot.blocks import Button, ButtonRow, Footnote
 from bot.contracts.interactions import Reply
 from bot.domain.delivery_log import DeliveryReason, DeliveryState
 from bot.i18n import LazyText, Plural, RelativeTime, ShortDateTime, Text, join_and
+from bot.rendering.phrases import join_sentences
 from commands.common.delivery.forecast import Forecast
 from commands.polls.commands.editing import ExtendPoll
 from commands.polls.domain.changes import (
@@ -20,7 +21,7 @@ from commands.polls.domain.changes import (
     SeriesSchedule,
 )
 from commands.polls.views.card import format_slot_before_deadline_warning
-from commands.polls.views.confirmations import render_saved_reason_notice
+from commands.polls.views.confirmations import format_saved_reason, render_warning
 from storage.polls.alternates import AvailableAlternate
 from storage.polls.polls import Poll
 from storage.polls.states import VoteVisibility
@@ -29,10 +30,8 @@ from storage.polls.states import VoteVisibility
 def render_poll_extended(extended: PollExtended, command: ExtendPoll, undo: Sequence[Button]) -> Reply:
     """Confirm a poll's new deadline."""
     return Reply.from_parts(
-        StatusLine(Text("New deadline:"), Text("{until}.", until=ShortDateTime(command.until))),
-        extended.poll.question,
-        render_saved_reason_notice(command.reason),
-        format_slot_before_deadline_warning(extended.poll, command.until),
+        join_sentences(format_new_deadline(command.until), format_saved_reason(command.reason)),
+        render_warning(format_slot_before_deadline_warning(extended.poll, command.until)),
         extended.forecast.render_warnings(),
         ButtonRow(undo),
     )
@@ -51,31 +50,32 @@ def render_poll_rescheduled(moved: PollRescheduled, undo: Sequence[Button]) -> R
 def render_dates(poll: Poll) -> Reply:
     """Say when a scheduled poll now opens and closes."""
     return Reply.from_parts(
-        StatusLine(Text("Updated:"), poll.question),
-        Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at)),
-        format_new_deadline(poll.closes_at),
-        format_slot_before_deadline_warning(poll, poll.closes_at),
+        Text(
+            "Voting now opens {opens} and closes {closes}.",
+            opens=ShortDateTime(poll.opens_at),
+            closes=ShortDateTime(poll.closes_at),
+        ),
+        render_warning(format_slot_before_deadline_warning(poll, poll.closes_at)),
     )
 
 
 def render_series_edited(edited: SeriesEdited, now: datetime, undo: Sequence[Button]) -> Reply:
     """Confirm the new schedule of a recurring poll."""
     return Reply.from_parts(
-        StatusLine(Text("Updated:"), edited.poll.question),
         describe_schedule(edited.schedule, now),
         edited.forecast.render_warnings(),
         ButtonRow(undo),
     )
 
 
-def describe_schedule(schedule: SeriesSchedule, now: datetime) -> list[LazyText]:
+def describe_schedule(schedule: SeriesSchedule, now: datetime) -> LazyText:
     """Say how a poll repeats, and when its next round opens."""
     series = schedule.recurrence.series
     today = series.get_day(now, schedule.recurrence.timezone)
-    return [
+    return join_sentences(
         Text("Repeats {recurrence}.", recurrence=series.describe(today, schedule.recurrence.timezone)),
         Text("The next round of this poll opens {opens}.", opens=RelativeTime(schedule.next_opens_at)),
-    ]
+    )
 
 
 def render_reminder_forecast(poll: Poll, forecast: Forecast) -> Reply:
@@ -87,25 +87,25 @@ def render_reminder_forecast(poll: Poll, forecast: Forecast) -> Reply:
         text = Text("This is a secret ballot, so all voters will be reminded by {time}.", time=time)
     else:
         text = Text("Those who have not voted will be reminded by {time}.", time=time)
-    return Reply.from_parts(text, forecast.format_warnings())
+    return Reply.from_parts(text, forecast.render_warnings())
 
 
 def render_poll_reassigned(reassigned: PollReassigned) -> Reply:
     """Confirm who now manages a poll, and say when they will hear of it."""
     return Reply.from_parts(
-        StatusLine(Text("Reassigned to {name}:", name=reassigned.manager_name), reassigned.poll.question),
-        reassigned.manager_forecast.render(),
+        reassigned.manager_forecast.confirm(Text("Reassigned to {name}.", name=reassigned.manager_name)),
         reassigned.former_manager_forecast.render_warnings(),
     )
 
 
 def render_recusal(objection_notice: LazyText | None, alternate: AvailableAlternate | None) -> Reply:
     """Confirm a recusal. The reply is stored, so it does not reveal whether the member had voted."""
-    return Reply.from_parts(
+    line = join_sentences(
         Text("You have recused yourself from this poll. Any vote you had cast will not be counted."),
         objection_notice,
         Text("Your alternate, {name}, will vote instead.", name=alternate.name) if alternate else None,
     )
+    return Reply.from_text(line)
 
 
 def render_reminder_deliveries(counts: Counter[str]) -> Footnote | None:

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Heading, Quote, to_blocks
+from bot.blocks import Block, Button, ButtonRow, Heading, Quote, to_blocks
 from bot.contracts.interactions import Form
 from bot.framework.calls import button_for
 from bot.i18n import Changed, LazyText, Quoted, Text, to_text
@@ -30,11 +30,16 @@ def fits_in_notification(passages: Sequence[Passage]) -> bool:
 
 def format_difference(passages: Sequence[Passage]) -> LazyText | None:
     """Quote the changed lines with their deletions and insertions, or return None if there are none."""
+    return to_text(Quoted(format_passages(passages))) if passages else None
+
+
+def format_passages(passages: Sequence[Passage]) -> LazyText:
+    """Format one or more changed lines with their deletions and insertions."""
     lines = [
         join_sentences(*(text if kind == "kept" else Changed(text, kind == "inserted") for kind, text in passage))
         for passage in passages
     ]
-    return to_text(Quoted(join_lines(*lines))) if lines else None
+    return join_lines(*lines)
 
 
 def format_note(change: PollChange) -> LazyText:
@@ -44,8 +49,7 @@ def format_note(change: PollChange) -> LazyText:
 
 def make_keep_button(poll: Poll) -> Button:
     """Build the button that confirms an outdated vote, for the current text only."""
-    button = labels.make_vote_button(poll, Text("Keep my vote"), choice=KEEP_CURRENT_VOTE_CHOICE)
-    return replace(button, style=ButtonStyle.PRIMARY)
+    return labels.make_vote_button(poll, Text("Keep my vote"), choice=KEEP_CURRENT_VOTE_CHOICE)
 
 
 def make_confirmation_buttons(poll: Poll, amendment: Amendment | None) -> tuple[Button, ...]:
@@ -53,7 +57,7 @@ def make_confirmation_buttons(poll: Poll, amendment: Amendment | None) -> tuple[
     if amendment is None or not amendment.can_keep_vote:
         return ()
     if not fits_in_notification(amendment.passages):
-        return (button_for(Text("Read the changes"), partial(ShowPoll, poll=poll), poll.group_id),)
+        return (labels.make_read_button(poll),)
     return make_keep_button(poll), labels.make_vote_button(poll, Text("Change vote"), open_form=True)
 
 

@@ -1,20 +1,25 @@
-"""The buttons and menus with which people vote, on a card, in an inbox or in a reply."""
+"""The text, buttons and menus with which people vote, on a card, in an inbox or in a reply."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from functools import partial
 
 from bot.blocks import (
+    Block,
     Button,
     ButtonRow,
+    Quote,
     Select,
+    to_blocks,
 )
 from bot.domain.polls.choices import list_option_keys
 from bot.domain.polls.methods import OBJECT, VotingMethod
 from bot.framework.calls import SELECTED, button_for, select_for, unparsed
 from bot.i18n import LazyText, Text
 from bot.i18n.input_words import matches_any_translation
+from bot.rendering.truncation import truncate_text
 from commands.governance.objections.commands import RaiseObjection
 from commands.polls.commands.editing import AddPollOption
 from commands.polls.commands.voting import CastVote
@@ -22,6 +27,8 @@ from commands.polls.domain.ballots import list_choices
 from commands.polls.views import items, labels
 from storage.polls.polls import Poll
 
+MAX_INLINE_TEXT_LENGTH = 600
+"""The most characters of a text that a card or a notification shows."""
 MAX_OPTION_BUTTONS = 4
 """The most options that get a button each. More are shown in a select menu."""
 MAX_BUTTON_LABEL_LENGTH = 20
@@ -39,6 +46,25 @@ BALLOT_FORM_PROMPTS = {
 """For each method that needs a ballot form, the instruction and the label of the button that opens it."""
 _DETAILS_LABEL = Text("Details")
 _ADD_OPTION_LABEL = Text("Add option")
+
+
+def is_shown_in_full(poll: Poll) -> bool:
+    """Return whether a card or a notification has room for all that is voted on, and so may have vote buttons."""
+    return len(poll.text) <= MAX_INLINE_TEXT_LENGTH and not poll.item_count
+
+
+def render_text(poll: Poll, *, is_full: bool = False) -> tuple[Block, ...]:
+    """Quote a poll's text and its link. Unless `is_full`, a long text is cut to its first paragraph."""
+    text = poll.text
+    if len(text) > MAX_INLINE_TEXT_LENGTH and not is_full:
+        body = re.sub(r"(?m)^#+ .*", "", text).strip()  # A heading alone would say nothing.
+        text = truncate_text(body.partition("\n\n")[0], MAX_INLINE_TEXT_LENGTH)
+    return to_blocks([Quote(text, is_markdown=True) if text else None, Quote(poll.link) if poll.link else None])
+
+
+def render_inline_controls(poll: Poll) -> ButtonRow | Select:
+    """Render what follows `render_text`: the vote controls, or **Read and vote** if there is more to read."""
+    return render_vote_controls(poll) if is_shown_in_full(poll) else ButtonRow([labels.make_read_button(poll)])
 
 
 def render_vote_controls(poll: Poll) -> ButtonRow | Select:

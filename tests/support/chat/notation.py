@@ -129,7 +129,7 @@ def _render_block(block: ChatBlock, locale: UserLocale) -> str:
             return "\n".join(render_table_rows_as_lines(block, render_text))
         case Chart():
             lines = render_chart_lines(block, render_text, lambda filled, empty: "▰" * filled + "▱" * empty)
-            return "\n".join(f"-# {line}" if block.is_head_count else line for line in lines)
+            return "\n".join(lines)
         case Quote(is_copyable=True):
             return render_text(block.text)
         case Quote():

@@ -9,14 +9,17 @@ from commands.polls.domain.counting.silence import LAST_CALL_PERIOD
 from commands.polls.domain.outbox_kinds import CLOSE_POLL_JOB, NEW_DEADLINE_MESSAGE_KIND
 from commands.polls.selectors.closing_time import find_end_of_wait
 from commands.polls.selectors.counts import list_awaited_groups
+from commands.polls.selectors.reach import list_last_call_groups
 from commands.polls.selectors.working_days import get_poll_calendar
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import add_working_time, move_deadline
+from commands.polls.services.notices import list_proposer_ids, post_call_to_vote
+from storage.account import delivery_log
 from storage.audit_kinds import PollAudit
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
-from storage.polls import poll_changes
+from storage.polls import participation, poll_changes
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
 
@@ -30,6 +33,11 @@ def start_last_call(ctx: Context, poll: Poll) -> bool:
     facts = move_deadline(ctx, poll, until)
     unheard: dict[str, AuditValue] = {"stakeholders": list(names)}
     log_poll_event(ctx, poll, PollAudit.LAST_CALL, None, facts, member_facts=unheard, change=PollChangeKind.LAST_CALL)
+    post_call_to_vote(ctx, poll)
+    person_ids = list_proposer_ids(ctx.tx, poll)
+    if not list_last_call_groups(ctx.tx, poll):  # Otherwise the new deadline's job plans for those who are asked.
+        person_ids += participation.list_roll_person_ids(ctx.tx, poll.id)
+    delivery_log.schedule_bulk_notification_planning(ctx.tx, sorted(set(person_ids)), ctx.now)
     return True
 
 

@@ -29,7 +29,7 @@ from storage.polls.states import PollStatus
 
 
 def review_edit(ctx: Context, command: EditPoll) -> EditConflict | EditTooLate | EditPreview | None:
-    """Return what the editor has to see first, with their input saved, or None if the edit can be published.
+    """Return what the editor has to see first, or None if the edit can be published.
 
     Raises:
         CommandError: The edit is invalid or too late, or an API client has edited an earlier version.
@@ -41,7 +41,7 @@ def review_edit(ctx: Context, command: EditPoll) -> EditConflict | EditTooLate |
             raise CommandError(format_edit_conflict(poll))
         parse_revision(ctx, command, {})  # A second click on Publish changes nothing, and is no conflict.
         missed = list_rewordings(poll, poll_changes.list_changes(ctx.tx, poll.id))[command.version - 1 :]
-        return EditConflict(poll, compare_since(poll, missed), _save_input(ctx, command))
+        return EditConflict(poll, compare_since(poll, missed), save_input(ctx, command))
     if command.spelling or is_api_client or poll.state != PollStatus.OPEN:
         return None
     revision = parse_revision(ctx, command, {})
@@ -49,25 +49,32 @@ def review_edit(ctx: Context, command: EditPoll) -> EditConflict | EditTooLate |
     if revision.changes_only_options and can_keep_votes(ctx, poll, edited.options):
         return None
     deadlines.require_time_to_read_edit(ctx.tx, ctx.now, poll)
-    effect = compute_edit_effect(ctx, edited, keeps_votes=not revision.previous_values)
-    until = deadlines.find_deadline_for_new_votes(ctx, poll, ctx.now) if effect.needs_new_responses else None
-    if until and (refusal := deadlines.find_extension_refusal(ctx.tx, poll)):
+    preview = preview_edit(ctx, command)
+    if preview.new_closes_at and (refusal := deadlines.find_extension_refusal(ctx.tx, poll)):
         return EditTooLate(
             reason=refusal,
-            draft_key=_save_input(ctx, command),
+            draft_key=save_input(ctx, command),
             new_poll_draft_key=_save_as_new_poll(ctx, command, edited),
         )
     if command.confirmed or not has_votes_or_signatures(ctx.tx, poll):
         return None
+    return preview
+
+
+def preview_edit(ctx: Context, command: EditPoll) -> EditPreview:
+    """Work out what an edit of an open poll would change. It only reads."""
+    poll = command.poll
+    revision = parse_revision(ctx, command, {})
+    edited = revision.preview(poll)
+    effect = compute_edit_effect(ctx, edited, keeps_votes=not revision.previous_values)
     return EditPreview(
         poll=poll,
         wording=Wording.from_poll(edited),
-        invalidated_count=effect.invalidated_vote_count,
+        invalidated_count=effect.lapsed_vote_count,
         open_objection_count=len(objections.summarize_objections(ctx.tx, poll.id).open_short_ids),
-        new_closes_at=until,
+        new_closes_at=deadlines.find_deadline_for_new_votes(ctx, poll, ctx.now) if effect.needs_new_responses else None,
         forecast=forecast_for_roll(ctx, poll, Speed.AT_ONCE),
         is_correction=_is_correction(ctx, poll, revision),
-        draft_key=_save_input(ctx, command),
     )
 
 
@@ -79,8 +86,8 @@ def _is_correction(ctx: Context, poll: Poll, revision: Revision) -> bool:
     return True
 
 
-def _save_input(ctx: Context, command: EditPoll) -> str:
-    """Save an edit of the current version."""
+def save_input(ctx: Context, command: EditPoll) -> str:
+    """Save an edit of the current version, and return the key of its draft."""
     values = {
         "poll": ENTITY_KEY_PREFIX + command.poll.key,
         "version": command.poll.version_number,

@@ -68,7 +68,7 @@ def edit_poll(
         poll=poll,
         new_closes_at=parent.closes_at if parent.closes_at > old_closes_at else None,
         voters=forecast_edit(
-            ctx, poll, invalidated_count=effect.invalidated_vote_count, valid_count=effect.valid_vote_count
+            ctx, poll, invalidated_count=effect.lapsed_vote_count, valid_count=effect.valid_vote_count
         ),
         withdrawn_statements=_withdraw_statements(ctx, poll, revision),
         next_round=find_next_round(ctx.tx, poll),

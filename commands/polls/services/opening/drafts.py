@@ -9,13 +9,14 @@ from bot.i18n import Text
 from commands.common.context import Context
 from commands.polls.commands.editing import StartPoll
 from commands.polls.domain.changes import PollPosted
-from commands.polls.domain.outbox_kinds import POLL_CARD_KIND, VOTING_STARTED_MESSAGE_KIND
+from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
 from commands.polls.selectors import charter_limits
 from commands.polls.selectors.audit_facts import make_poll_audit_facts
 from commands.polls.selectors.forecasts import forecast_opening
 from commands.polls.selectors.quorum import compute_current_roll_sizes
 from commands.polls.selectors.working_days import make_group_calendar
 from commands.polls.services.audit_log import log_poll_event
+from commands.polls.services.notices import post_call_to_vote
 from commands.polls.services.opening.quotas import require_open_poll_quota
 from commands.polls.services.opening.scheduled import find_obstacle_to_opening
 from commands.polls.services.opening.start import OpeningPlan, start_under_current_charter
@@ -24,7 +25,6 @@ from commands.polls.views.drafts import make_reader_buttons
 from storage.account import delivery_log
 from storage.audit_kinds import PollAudit
 from storage.engine import outbox
-from storage.groups import groups
 from storage.polls import voter_rolls
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
@@ -82,8 +82,5 @@ def start_draft(ctx: Context, command: StartPoll) -> PollPosted:
     poll.opens_at = ctx.now
     poll.closes_at = closes_at
     start_under_current_charter(ctx, poll, limits, roll, ctx.membership.participant_number)
-    if not poll.is_binding:  # Its voters get no message, and would not notice the edit of an old card.
-        for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
-            if not channel.is_mailing_list:
-                outbox.enqueue_message(ctx.tx, VOTING_STARTED_MESSAGE_KIND, poll.key, channel, ctx.now)
+    post_call_to_vote(ctx, poll)
     return PollPosted(poll=poll, audience=forecast_opening(ctx, poll))

@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 from datetime import date
 
-from bot.blocks import ListItem
 from bot.contracts.interactions import Reply
 from bot.domain.polls.methods import VotingMethod
-from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
 from commands.polls.commands.opening import OpenConsensusOrPublicCall, OpenPoll
 from commands.polls.domain.changes import PollPosted
 from commands.polls.domain.time_slots import format_time_slot_option
-from commands.polls.selectors.forecasts import forecast_opening
+from commands.polls.selectors.forecasts import forecast_opening, list_chat_channels
 from commands.polls.services.opening.create import post_call, store_and_open_poll
 from commands.polls.services.opening.earlier_polls import require_not_duplicate
 from commands.polls.services.opening.quotas import require_poll_quota
@@ -44,9 +41,8 @@ def open_availability_poll(
     prepared = prepare_poll(ctx, OpenPoll(question=question, options=options, method=VotingMethod.AVAILABILITY))
     require_not_duplicate(ctx.tx, prepared.poll, can_override=False)
     poll = store_and_open_poll(ctx, prepared)
-    reply = render_poll_posted(PollPosted(poll=poll, audience=forecast_opening(ctx, poll)), ctx.group.language)
-    list_item = ListItem(poll.short_id, verbatim_text(poll.question), Text("Posted:"), poll.opens_at)
-    return poll, replace(reply, list_item=list_item)
+    posted = PollPosted(poll=poll, audience=forecast_opening(ctx, poll), channels=list_chat_channels(ctx))
+    return poll, render_poll_posted(posted, ctx.group.language)
 
 
 def open_call_on_meeting_agreement(ctx: Context, proposal: str, meeting_number: int, *, allow_duplicate: bool) -> Reply:

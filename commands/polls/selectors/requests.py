@@ -1,0 +1,76 @@
+"""Which polls ask the caller for a vote, and what a reader is told about each."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.domain.delivery_log import NEWS_PERIOD
+from bot.ids import ParticipantNumber
+from commands.common.context import Context
+from commands.polls.domain.details import CallToVote, is_in_last_call
+from commands.polls.selectors.counts import list_awaited_groups
+from commands.polls.selectors.reach import list_last_call_groups
+from commands.polls.selectors.versions import find_amendment
+from storage.members import memberships, people
+from storage.polls import participation, poll_changes
+from storage.polls.polls import Poll
+from storage.polls.voters import Voter
+from storage.session import UnitOfWork
+
+
+def is_vote_ignored(ctx: Context, poll: Poll) -> bool:
+    """Return whether the caller must hear the same about a poll, whether or not they have voted."""
+    if poll.group_id in ctx.mention_group_ids:
+        return True
+    if not ctx.is_planning_notifications:
+        return False
+    return poll.rules.is_secret or (is_in_last_call(poll) and not list_last_call_groups(ctx.tx, poll))
+
+
+def list_awaiting_polls(ctx: Context, on_roll: Sequence[tuple[Poll, Voter]]) -> list[tuple[Poll, Voter]]:
+    """List the polls in which the caller has yet to vote or object, or has a vote to check."""
+    objected_ids = participation.list_objected_poll_ids(ctx.tx, ctx.person_id) if on_roll else ()
+
+    def is_awaiting(poll: Poll, voter: Voter) -> bool:
+        if poll.id in objected_ids and not poll.restore:
+            return poll.group_id in ctx.mention_group_ids
+        if not voter.has_voted or voter.entered_by_number or voter.changed_seq or is_vote_ignored(ctx, poll):
+            return True
+        # Nothing records who voted secretly before a correction.
+        return poll.rules.is_secret and poll.corrected_at is not None and ctx.now - poll.corrected_at <= NEWS_PERIOD
+
+    return [(poll, voter) for poll, voter in on_roll if ctx.now < poll.closes_at and is_awaiting(poll, voter)]
+
+
+def get_call_to_vote(tx: UnitOfWork, poll: Poll, voter: Voter | None, *, ignores_vote: bool = False) -> CallToVote:
+    """Collect what a voter is told about an open poll, or the whole channel if `voter` is None.
+
+    A secret vote is always ignored, unless somebody else has entered it.
+    """
+    represented = voter.represented_participant_number if voter else None
+    entered_by = voter.entered_by_number if voter and voter.has_voted and not ignores_vote else None
+    if ignores_vote or (poll.rules.is_secret and not entered_by):
+        voter = None
+    has_news = voter is None or voter.changed_seq or poll.last_call
+    return CallToVote(
+        poll=poll,
+        group=people.get_group(tx, poll.group_id),
+        proposer_name=get_participant_name(tx, poll, poll.proposer_number),
+        changes=poll_changes.list_changes(tx, poll.id) if has_news else (),
+        silent_names=list_unheard_groups(tx, poll),
+        voter=voter,
+        amendment=find_amendment(tx, poll, voter),
+        entered_by_name=get_participant_name(tx, poll, entered_by),
+        represented_name=get_participant_name(tx, poll, represented),
+    )
+
+
+def list_unheard_groups(tx: UnitOfWork, poll: Poll) -> list[str]:
+    """List the stakeholder groups that a last call may name, and that have still not voted."""
+    names = list_last_call_groups(tx, poll)
+    return [name for name in list_awaited_groups(tx, poll) if name in names] if names else []
+
+
+def get_participant_name(tx: UnitOfWork, poll: Poll, number: ParticipantNumber | None) -> str:
+    """Return the name of a participant in a poll's group, or "" if there is none."""
+    return memberships.get_participant(tx, poll.group_id, number).name if number else ""

@@ -1,0 +1,184 @@
+"""The wording of inbox items: the request to vote, and what proposers and facilitators are told."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from bot.blocks import Block, Button, ButtonRow, Footnote, Part, Quote, to_blocks
+from bot.framework.inbox import InboxItem, NotificationPolicy, make_version
+from bot.i18n import Bold, LazyText, ShortDateTime, ShortDay, Text, verbatim_text
+from bot.ids import ParticipantNumber
+from bot.rendering.phrases import format_name_or_placeholder, join_lines, join_sentences
+from commands.polls.domain.details import CallToVote
+from commands.polls.domain.versions import Passage, compare_since
+from commands.polls.views import card, labels, versions
+from commands.polls.views.caching import cache_by_poll
+from commands.polls.views.disclosure import summarize_ballot_privacy
+from commands.polls.views.edit_notices import format_edits_since, format_restore_notice
+from commands.polls.views.heard import format_silent_groups
+from commands.polls.views.vote_controls import (
+    is_shown_in_full,
+    render_inline_controls,
+    render_text,
+    render_vote_controls,
+)
+from storage.polls.polls import Poll
+from storage.polls.states import PollChangeKind, PollStatus
+
+
+def make_poll_item(
+    poll: Poll,
+    lead: LazyText,
+    *buttons: Button,
+    key: str,
+    version: str,
+    policy: NotificationPolicy,
+    news: LazyText | None = None,
+    sender: ParticipantNumber | None = None,
+) -> InboxItem:
+    """Build an item that is named after a poll. A row has the first of its buttons, and **Details** follows them."""
+    details = labels.make_details_button(poll)
+    return InboxItem(
+        verbatim_text(poll.question),
+        (*buttons, details),
+        lead=lead,
+        news=news,
+        row_button=buttons[0] if buttons else details,
+        open_button=details,
+        short_id=poll.short_id,
+        key=key,
+        group_id=poll.group_id,
+        version=version,
+        policy=policy,
+        due_at=poll.closes_at if poll.state == PollStatus.OPEN else None,
+        sender_number=sender,
+    )
+
+
+def make_vote_item(request: CallToVote) -> InboxItem:
+    """Word a request to vote, or to check a vote. It never states the vote, because emails are forwarded."""
+    poll = request.poll
+    passages = _list_passages(request)
+    if not versions.fits_in_notification(passages):
+        passages = ()
+    quoted = " ".join(text for passage in passages for kind, text in passage if kind != "deleted")
+    repeats_text = "".join(poll.text.split()) in "".join(quoted.split()) and not poll.link
+    read = labels.make_read_button(poll)
+    return InboxItem(
+        verbatim_text(poll.question),
+        versions.make_confirmation_buttons(poll, request.amendment) or _make_buttons(poll),
+        lead=_format_lead(request),
+        news=_format_news(request),
+        note=Quote(versions.format_passages(passages)) if passages else None,
+        detail=to_blocks([_render_remarks(request), None if repeats_text else render_text(poll)]),
+        small_print=summarize_ballot_privacy(poll, request.group),
+        row_button=read,
+        open_button=read,
+        short_id=poll.short_id,
+        key=poll.key,
+        group_id=poll.group_id,
+        version=_make_version(request),
+        due_at=poll.closes_at,
+    )
+
+
+def render_ballot(request: CallToVote, items: Iterable[Poll], own_vote: Iterable[LazyText]) -> tuple[Block, ...]:
+    """Render all that is voted on, including the `items` of a multipart poll, with the vote controls."""
+    poll = request.poll
+    can_keep = request.amendment and request.amendment.can_keep_vote
+    parts: list[Part] = [
+        join_lines(Bold(poll.question), make_vote_item(request).summary),
+        versions.format_difference(_list_passages(request)),
+        _render_remarks(request),
+        render_text(poll, is_full=True),
+        [_render_item(item) for item in items if item.state != PollStatus.CANCELLED],
+        own_vote,
+        ButtonRow([versions.make_keep_button(poll) if can_keep else None]),
+        render_vote_controls(poll),
+        Footnote(summarize_ballot_privacy(poll, request.group)),
+    ]
+    return to_blocks(parts)
+
+
+def _render_item(item: Poll) -> Part:
+    return [
+        Bold(Text("{number} {title}", number=item.item_number, title=item.question)),
+        render_text(item, is_full=True),
+    ]
+
+
+def _list_passages(request: CallToVote) -> Sequence[Passage]:
+    return compare_since(request.poll, request.unseen_edits) if request.voiding_edit else ()
+
+
+def _format_lead(request: CallToVote) -> LazyText:
+    closes = ShortDateTime(request.poll.closes_at)
+    voter = request.voter
+    if voter and voter.has_voted and (voter.entered_by_number or voter.changed_seq):
+        return Text("Check your vote by {closes}", closes=closes)
+    if request.amendment and request.amendment.can_keep_vote:
+        return Text("Confirm your vote by {closes}", closes=closes)
+    if request.voiding_edit and not request.is_last_call:
+        return Text("New text, vote by {closes}", closes=closes)
+    return card.format_request(request.poll)
+
+
+def _format_news(request: CallToVote) -> LazyText:
+    poll = request.poll
+    entered_by = request.entered_by_name
+    events = [
+        Text("{name} entered a vote on your behalf.", name=entered_by) if entered_by else None,
+        format_silent_groups(request.silent_names) if request.is_last_call else None,
+        _format_edit(request),
+        format_restore_notice(poll),
+    ]
+    origin = None if any(events) else card.format_origin(poll, request.proposer_name)
+    return join_sentences(origin, *events, card.format_silence_warning(poll))
+
+
+def _format_edit(request: CallToVote) -> LazyText | None:
+    if not request.unseen_edits:
+        return None
+    change = request.voiding_edit or request.unseen_edits[-1]
+    assert change.edit is not None
+    name = format_name_or_placeholder(change.actor_name)
+    if change.kind is PollChangeKind.OPTIONS_REMOVED:
+        effect = Text("Votes for a removed option no longer count.")
+    elif request.voiding_edit is None:
+        effect = Text("Earlier votes still count.")
+    elif change.edit.item_number:
+        effect = Text("Earlier votes on item {item} no longer count.", item=change.edit.item_number)
+    else:
+        effect = Text("Earlier votes no longer count.")
+    return join_sentences(Text("{name} changed it on {day}.", name=name, day=ShortDay(change.created_at)), effect)
+
+
+def _render_remarks(request: CallToVote) -> Iterator[Footnote]:
+    if edits := request.unseen_edits:
+        vote_counts = request.voter is not None and request.voter.has_voted
+        yield from map(
+            Footnote,
+            format_edits_since(
+                request.poll, request.changes, edits[0].seq, vote_counts=vote_counts, has_difference=False
+            ),
+        )
+    if request.represented_name:
+        yield Footnote(Text("You are voting as the alternate for {name}.", name=request.represented_name))
+
+
+@cache_by_poll  # All pending voters get the same buttons.
+def _make_buttons(poll: Poll) -> tuple[Button, ...]:
+    row = render_inline_controls(poll)
+    buttons = row.buttons if isinstance(row, ButtonRow) else (row.open_form_button,)
+    return (*buttons, labels.make_details_button(poll)) if is_shown_in_full(poll) else buttons
+
+
+def _make_version(request: CallToVote) -> str:
+    poll = request.poll
+    voter = request.voter
+    if voter is None:
+        return f"{poll.closes_at} {len(request.edits)}"
+    entered_vote = (voter.entered_by_number, voter.choice) if voter.has_voted and voter.entered_by_number else ()
+    standing = voter.has_voted, voter.has_outdated_vote, voter.represented_participant_number
+    edit_count = len(request.edits) if voter.changed_seq else 0
+    return make_version(poll.question, poll.closes_at, edit_count, *standing, *entered_vote)
