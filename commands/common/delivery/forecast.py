@@ -228,7 +228,8 @@ def make_forecast(
             continue
         schedule = timing.get_schedule(settings, mention_routes.get(person_id), ctx.group.holidays, policy)
         recipient = timing.Recipient(schedule, absences, partial(list_immediate, person_id))
-        speed = invitees.limit_speed(policy.speed) if invitee else policy.speed
+        speed = policy.get_speed(has_chat=not (invitee or settings.is_email_only))
+        speed = invitees.limit_speed(speed) if invitee else speed
         send_at, away_until = timing.predict_announcement_time(
             recipient, speed, start, deadline, invitee.last_email_at if invitee else None
         )

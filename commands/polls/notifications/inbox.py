@@ -169,7 +169,7 @@ def _choose_policy(ctx: Context, request: CallToVote, voter: Voter) -> Notificat
         return replace(policy, speed=Speed.AT_ONCE if is_urgent else Speed.DAILY, rank=Rank.AMENDMENT)
     if request.unseen_edits or (poll.is_binding and (poll.is_extended or poll.last_call or reminded_at)):
         return policy
-    return get_opening_policy(poll)
+    return policy.with_speed(get_opening_policy(poll).get_speed(has_chat=not ctx.account.is_email_account))
 
 
 def _find_sender(request: CallToVote, voter: Voter) -> ParticipantNumber | None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from bot.blocks import Block, Button
+from bot.blocks import Button
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError, require_change
 from bot.framework.calls import button_for
@@ -12,6 +12,7 @@ from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter, guard_for
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
+from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
 from commands.governance.objections import forms, permissions
@@ -69,7 +70,7 @@ def raise_objection(ctx: Context, command: RaiseObjection) -> Reply:
 def support_objection(ctx: Context, command: SupportObjection) -> Reply:
     """Add the caller as a supporter of someone else's objection. Ask first if that replaces their vote."""
     vote_notice = responding.add_support(ctx, command.objection, may_replace_vote=command.confirmed)
-    return Reply.from_parts(Text("Your support for this objection has been recorded."), vote_notice)
+    return Reply.from_text(join_sentences(Text("Your support for this objection has been recorded."), vote_notice))
 
 
 @router.command(
@@ -85,8 +86,7 @@ def respond_to_objection(ctx: Context, command: RespondToObjection) -> Reply:
     if objection.is_public_comment:
         return public_comments.render_response_sent(responding.respond_to_comments(ctx, command))
     responding.respond_to_objection(ctx, objection, command.text, command.resolution)
-    reply = confirmations.render_response_sent(objection, command.text)
-    return reply.followed_by(_render_author_forecast(ctx, objection))
+    return confirmations.render_response_sent(objection, command.text, _forecast_for_author(ctx, objection))
 
 
 @router.command(
@@ -112,7 +112,7 @@ def resolve_objection(ctx: Context, command: ResolveObjection) -> Reply:
     objection = command.objection
     settlement = settling.resolve_objection(ctx, objection)
     vote_buttons = settling.release_vote(ctx, objection)
-    return confirmations.render_resolved(objection, vote_buttons, _make_author_undo_buttons(ctx, command, settlement))
+    return confirmations.render_resolved(vote_buttons, _make_author_undo_buttons(ctx, command, settlement))
 
 
 @router.command(
@@ -142,7 +142,7 @@ def overrule_objection(ctx: Context, command: OverruleObjection) -> Reply:
     objection = command.objection
     settlement = settling.overrule_objection(ctx, objection, command.text)
     undo = make_undo_buttons(ctx, OverruleObjection, settlement)
-    return confirmations.render_overruled(objection, command.text, _render_author_forecast(ctx, objection), undo)
+    return confirmations.render_overruled(command.text, _forecast_for_author(ctx, objection), undo)
 
 
 def _make_author_undo_buttons(
@@ -153,13 +153,13 @@ def _make_author_undo_buttons(
     return make_undo_buttons(ctx, type(command), settlement)
 
 
-def _render_author_forecast(ctx: Context, objection: Objection) -> tuple[Block, ...]:
+def _forecast_for_author(ctx: Context, objection: Objection) -> forecast.Forecast:
     """Say when an objector hears of an answer. For an anonymous one, the time could tell who they are."""
     if objection.is_anonymous or objection.mailing_list_post:
-        return ()
+        return forecast.Forecast(ctx.now, 0)
     return forecast.make_participant_forecast(
         ctx, [objection.author_number], policies.URGENT_REQUEST, deadline=objection.poll.closes_at
-    ).render()
+    )
 
 
 @router.command(guards={"objection": permissions.require_can_accept_amendment})

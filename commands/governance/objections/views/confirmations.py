@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ListItem, StatusLine
+from bot.blocks import Button, ButtonRow, ListItem, StatusLine
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError, invalid_argument_error
 from bot.framework.calls import undo_buttons_for
 from bot.framework.undo import render_undoable_change
 from bot.i18n import LazyText, ShortDateTime, Text, verbatim_text
-from bot.rendering.phrases import format_participant, format_text_or_erased_placeholder, join_lines
+from bot.rendering.phrases import format_text_or_erased_placeholder, join_sentences
+from commands.common.delivery.forecast import Forecast
 from commands.common.delivery.mentions import OPT_IN_BUTTON
 from commands.governance.objections.commands import SupportObjection
 from commands.governance.objections.domain import (
@@ -27,7 +28,7 @@ from commands.governance.objections.domain import (
 from commands.governance.objections.views import cards, discussion
 from commands.polls.commands.closing import CancelPoll
 from commands.polls.commands.voting import CastVote
-from commands.polls.views.labels import format_objection_author
+from commands.polls.views.confirmations import render_warning
 from storage.objections.objections import Objection, ResponseDisposition
 
 
@@ -35,7 +36,7 @@ def render_receipt(receipt: SubmissionReceipt, text: str, remedy: str) -> Reply:
     """Confirm an objection or a comment, quoting `text`, and `remedy` unless it is empty."""
     match receipt:
         case ObjectionPosted():
-            message = join_lines(format_objection_posted(text, receipt.request), receipt.vote_notice)
+            message = join_sentences(format_objection_posted(text, receipt.request), receipt.vote_notice)
             return _render_posted(receipt.objection, message, remedy)
         case CommentPosted():
             return _render_posted(receipt.comment, _format_comment_posted(receipt, text), remedy)
@@ -49,7 +50,7 @@ def render_receipt(receipt: SubmissionReceipt, text: str, remedy: str) -> Reply:
 
 def format_objection_posted(text: str, request: ResponseRequest) -> LazyText:
     """Quote a new objection, and say who is asked to respond."""
-    return join_lines(Text("Objection posted: “{reason}”", reason=text), _format_request(request))
+    return join_sentences(Text("Objection posted: “{reason}”", reason=text), _format_request(request))
 
 
 def _format_comment_posted(posted: CommentPosted, text: str) -> LazyText:
@@ -58,20 +59,20 @@ def _format_comment_posted(posted: CommentPosted, text: str) -> LazyText:
         lines.append(Text("At least one comment needs a response before the outcome is determined."))
     elif not posted.comment.is_public_comment:
         lines.append(Text("A comment does not block the proposal."))
-    return join_lines(*lines)
+    return join_sentences(*lines)
 
 
 def _format_request(request: ResponseRequest) -> LazyText:
+    if request.forecast_lines:
+        return join_sentences(*request.forecast_lines)
     if request.proposer_name is None:
-        asked = Text("A facilitator has been asked to respond.")
-    else:
-        asked = Text("{name} has been asked to respond.", name=request.proposer_name)
-    return join_lines(asked, *request.forecast_lines)
+        return Text("A facilitator has been asked to respond.")
+    return Text("{name} has been asked to respond.", name=request.proposer_name)
 
 
 def _render_posted(objection: Objection, message: LazyText, remedy: str) -> Reply:
     if remedy:
-        message = join_lines(message, cards.format_remedy(verbatim_text(remedy), objection.poll.item_number))
+        message = join_sentences(message, cards.format_remedy(verbatim_text(remedy), objection.poll.item_number))
     withdraw = cards.make_withdraw_button(objection)
     buttons = ButtonRow([cards.make_edit_objection_button(objection), withdraw])
     return Reply.from_parts(message, buttons, undo_button=withdraw, list_item=cards.make_objection_list_item(objection))
@@ -83,7 +84,8 @@ def _render_posted_anonymously(posted: AnonymousObjectionPosted, text: str) -> R
         " missing vote that you objected."
     )
     reply = Reply.from_parts(
-        join_lines(Text("Objection posted anonymously: “{reason}”", reason=text), advice),
+        Text("Objection posted anonymously: “{reason}”", reason=text),
+        render_warning(advice),
         ButtonRow([cards.make_withdraw_button(posted.objection)]),
         list_item=cards.make_objection_list_item(posted.objection),
     )
@@ -102,33 +104,32 @@ def replace_vote_error() -> CommandError:
     return invalid_argument_error("confirmed", text, (Text("Object instead"), "yes"))
 
 
-def render_response_sent(objection: Objection, response: str) -> Reply:
+def render_response_sent(objection: Objection, response: str, planned: Forecast) -> Reply:
     """Confirm a response, with a button to edit the proposal if it is to change."""
-    next_step = Text(
-        "{name} will be asked whether this resolves their concern.", name=format_objection_author(objection)
-    )
     edit = cards.make_edit_poll_button(objection) if objection.resolution is ResponseDisposition.CHANGES else None
-    return Reply.from_text(join_lines(Text("Response sent: “{reply}”", reply=response), next_step), edit)
+    return Reply(planned.confirm(Text("Response sent: “{reply}”", reply=response), [edit]))
 
 
 def render_maintained(maintained: ObjectionMaintained) -> Reply:
     """Confirm that an objection remains open."""
     mediate = cards.make_mediator_button(maintained.objection) if maintained.can_request_mediation else None
-    return Reply.from_text(Text("You have confirmed that you still object, so your objection remains open."), mediate)
+    return Reply.from_text(Text("Your objection remains open."), mediate)
 
 
-def render_resolved(objection: Objection, vote_buttons: Sequence[Button], undo: Sequence[Button]) -> Reply:
+def render_resolved(vote_buttons: Sequence[Button], undo: Sequence[Button]) -> Reply:
     """Confirm that an objection is resolved, and invite its author to vote if they can."""
     if any(button.path == CastVote.path for button in vote_buttons):
         prompt = Text("Marked as resolved. Do you now agree with the proposal?")
     else:
         prompt = Text("Marked as resolved. Thank you.")
-    return Reply.from_parts(prompt, _quote_objection(objection), ButtonRow([*vote_buttons, *undo]))
+    return Reply.from_parts(prompt, ButtonRow([*vote_buttons, *undo]))
 
 
 def render_withdrawn(objection: Objection, vote_buttons: Sequence[Button], undo: Sequence[Button]) -> Reply:
     """Confirm that an objection is withdrawn."""
-    return Reply.from_parts(Text("Withdrawn."), _quote_objection(objection), ButtonRow([*vote_buttons, *undo]))
+    return Reply.from_parts(
+        StatusLine(Text("Withdrawn."), _quote_objection(objection)), ButtonRow([*vote_buttons, *undo])
+    )
 
 
 def render_support_withdrawn(objection: Objection) -> Reply:
@@ -138,14 +139,9 @@ def render_support_withdrawn(objection: Objection) -> Reply:
     return Reply.from_parts(render_undoable_change(status, _quote_objection(objection), buttons=undo))
 
 
-def render_overruled(objection: Objection, reason: str, delivery: Sequence[Block], undo: tuple[Button, ...]) -> Reply:
-    """Confirm a ruling. `delivery` says when the author will hear of it."""
-    name = format_participant(objection.author)
-    return Reply.from_parts(
-        Text("The objection has been overruled. {name} can read your ruling and reasons.", name=name),
-        delivery,
-        render_undoable_change(Text("Objection:"), _quote_objection(objection), reason, undo),
-    )
+def render_overruled(reason: str, planned: Forecast, undo: tuple[Button, ...]) -> Reply:
+    """Confirm a ruling, and say when the author will hear of it."""
+    return Reply(planned.confirm(Text("Objection overruled: “{reason}”", reason=reason), undo))
 
 
 def render_reinstated(objection: Objection) -> Reply:
@@ -167,8 +163,7 @@ def render_amendment_vote_opened(vote: AmendmentVote) -> Reply:
     if until := vote.parent_extended_until:
         lines.append(Text("{poll} now closes {closes}.", poll=vote.parent.short_id, closes=ShortDateTime(until)))
     return Reply.from_parts(
-        StatusLine(Text("Posted:"), ranking.question),
-        join_lines(*lines),
+        join_sentences(Text("Poll posted."), *lines),
         ButtonRow(undo_buttons_for(partial(CancelPoll, poll=ranking), ranking.group_id)),
         list_item=ListItem(ranking.short_id, verbatim_text(ranking.question), Text("Posted:"), ranking.opens_at),
     )

@@ -59,6 +59,8 @@ def withdraw_objection_vote(ctx: Context, poll_key: str) -> tuple[Button, ...]:
         remove_vote(ctx, poll, voter, BallotAudit.WITHDRAWN)
     elif voter.has_voted:
         return ()
+    if poll.text or poll.link or poll.version_number > 1:  # The confirmation does not show what is voted on.
+        return (labels.make_read_button(poll),)
     opposing_choices = {OBJECT, NO}.intersection(poll.method.traits.fixed_choices)
     choices = list_choices(poll.rules) if opposing_choices else ()
     return tuple(

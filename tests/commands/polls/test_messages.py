@@ -1,0 +1,173 @@
+"""A poll says its news once and briefly, never offers a vote without its text, and exposes nobody."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from sqlmodel import select
+from syrupy.assertion import SnapshotAssertion
+
+from bot.blocks import ButtonRow
+from bot.contracts.interactions import MessageContent, Reply
+from commands.polls.commands.voting import CastVote
+from storage.polls.polls import Poll
+from storage.polls.states import VoteVisibility
+from tests.support.chat.notation import format_view
+from tests.support.harness import Actor, World, format_response
+from tests.support.scenarios.groups import create_group
+
+QUESTION = "Publish the pilot report?"
+TEXT = "The report goes online on 1 February, with its data."
+MEMBERS = {
+    "ana": "government",
+    "ben": "civil society",
+    "cleo": "private sector",
+    "dan": "government",
+    "eve": "government",
+    "finn": "technical community",
+    "gus": "technical community",
+}
+
+
+@pytest.fixture
+async def members(world: World) -> list[Actor]:
+    return await create_group(world, members=MEMBERS, charter="balanced")
+
+
+def get_reply(world: World) -> Reply:
+    assert isinstance(world.last_response, Reply)
+    return world.last_response
+
+
+def count_words(content: MessageContent | Reply) -> int:
+    """Count words and buttons' labels as a chat shows them, except **Details**, which is in a card's menu."""
+    text = format_response(Reply(content.blocks, locale=content.locale))
+    words = re.sub(r"\[\d+|Details|\bUTC\b", "", text).split()
+    return sum(any(map(str.isalnum, word)) for word in words)
+
+
+def has_vote_buttons(content: MessageContent | Reply) -> bool:
+    rows = (block for block in content.blocks if isinstance(block, ButtonRow))
+    return any(button.path == CastVote.path for row in rows for button in row.buttons)
+
+
+async def test_proposal_is_brief_from_posting_to_result(
+    world: World, members: list[Actor], snapshot: SnapshotAssertion
+) -> None:
+    ana = members[0]
+    await ana.send(f'/poll "{QUESTION}" text:"{TEXT}"')
+    assert count_words(get_reply(world)) <= 20
+    seen = [format_view(get_reply(world))]
+    seen += (await world.advance(days=1)).list_dms("finn")
+    for member, label in zip(members, ("Yes", "Yes", "Yes", "Yes", "No"), strict=False):
+        await member.click(label)
+    assert count_words(get_reply(world)) <= 20
+    assert count_words(world.get_message("Who has voted")) <= 75
+    seen += map(format_view, (get_reply(world), world.get_message("Who has voted")))
+
+    await world.advance(days=5)
+    last_call = await world.advance(days=2)
+    seen += [format_view(world.get_message("has not voted.")), *last_call.list_dms("finn"), *last_call.list_dms("ana")]
+    seen += (await world.advance(days=3)).list_dms("ana")
+    seen += (format_view(world.get_message(text)) for text in ("Extended once.", "4 to 1"))
+    assert "\n\n".join(seen) == snapshot
+
+
+async def test_quick_poll_is_brief_and_live(world: World, members: list[Actor], snapshot: SnapshotAssertion) -> None:
+    await members[0].send('/poll "Where do we meet?" Geneva, Nairobi, Lima')
+    cards = [world.get_message("Quick poll")]
+    for member, label in zip(members, ("Nairobi", "Geneva", "Nairobi"), strict=False):
+        await member.click(label)
+    cards.append(world.get_message("Quick poll"))
+    await members[0].send("/poll close P-1")
+    cards += (world.get_message("Non-binding."), world.get_message("preferred"))
+    assert max(map(count_words, cards)) <= 30
+    assert "\n\n".join(map(format_view, cards)) == snapshot
+
+
+@pytest.mark.parametrize(
+    ("charter", "arguments", "is_live"),
+    [
+        ("", ["Tea, Coffee"], True),
+        ("", ["Tea, Coffee method:dots"], True),
+        ("", ["Tea, Coffee votes:after"], False),
+        ("", ["Tea, Coffee binding:yes"], False),
+        ("", ["binding:no"], False),
+        ("", ["Tea, Coffee votes:after", "like:P-1"], False),
+        ("", ["Tea, Coffee", "like:P-1"], True),
+        ("", ["Tea, Coffee", "like:P-1 binding:yes"], False),
+        ("debian-resolution", ["Tea, Coffee method:choice binding:no"], False),
+    ],
+)
+async def test_only_a_new_quick_poll_defaults_to_live_results(
+    world: World, charter: str, arguments: list[str], *, is_live: bool
+) -> None:
+    ana, *_ = await create_group(world, charter=charter)
+    for number, line in enumerate(arguments):
+        await ana.send(f'/poll "Question {number}?" {line}')
+    visibility = await world.read_db(
+        lambda tx: tx.exec(select(Poll.visibility).where(Poll.number == len(arguments))).one()
+    )
+    assert visibility is (VoteVisibility.OPEN if is_live else VoteVisibility.AFTER_CLOSE)
+
+
+@pytest.mark.parametrize("length", [600, 601])
+async def test_vote_buttons_come_with_the_whole_text_and_its_link(world: World, length: int) -> None:
+    ana, ben, *_ = await create_group(world)
+    text = ("word " * 130)[: length - 4] + "END."
+    await ana.send(f'/poll "{QUESTION}" text:"{text}" link:https://example.org/report')
+    await ben.send("/vote")
+    for content in (world.get_message("Proposed by"), get_reply(world)):
+        assert has_vote_buttons(content) is (length == 600)
+        assert ("END." in format_view(content)) is (length == 600)
+        assert "example.org/report" in format_view(content)
+
+    await ana.send('/poll "Another?"')
+    for line in ("/vote", "/inbox"):
+        await ben.send(line)
+        assert not has_vote_buttons(get_reply(world))
+    ballot = await ben.send("/poll show P-1 ballot")
+    assert has_vote_buttons(get_reply(world))
+    assert all(part in ballot.text for part in ("END.", "example.org/report", "Members see your vote"))
+
+
+@pytest.mark.parametrize("votes", ["after", "never"])
+async def test_amendment_singles_out_voters_only_in_private_and_never_in_a_secret_ballot(
+    world: World, members: list[Actor], votes: str, snapshot: SnapshotAssertion
+) -> None:
+    ana, ben, *_ = members
+    await ana.send(f'/poll "{QUESTION}" text:"{TEXT}" votes:{votes}')
+    await world.advance(days=1)
+    await ben.send("/vote P-1 yes")
+    new_text = TEXT.replace("February", "March")
+    await ana.send(f'/poll edit P-1 text:"{new_text}" reason:"The translators need more time." confirmed:yes')
+    assert count_words(get_reply(world)) <= 20
+    sent = await world.advance(minutes=5)
+    (to_voter,) = sent.list_dms("ben")
+    to_others = [text.replace("cleo", "ben") for text in sent.list_dms("cleo")]
+    assert [re.sub(r"\[\d+", "", text) for text in to_others] == (
+        [re.sub(r"\[\d+", "", to_voter)] if votes == "never" else []
+    )
+    assert "\n\n".join([to_voter, format_view(world.get_message("New text"))]) == snapshot
+
+    await world.advance(days=12)
+    assert "No votes were cast" not in (await ana.send("/poll show P-1")).text
+
+
+@pytest.mark.parametrize("reason_to_hide", ["", "secret", "anonymous"])
+async def test_last_call_goes_to_the_silent_group_unless_that_could_expose_somebody(
+    world: World, members: list[Actor], reason_to_hide: str
+) -> None:
+    ana, ben, cleo, _, _, finn, _ = members
+    await ana.send(f'/poll "{QUESTION}" votes:{"never" if reason_to_hide == "secret" else "after"}')
+    for member in (ana, ben, cleo):
+        await member.send("/vote P-1 yes")
+    if reason_to_hide == "anonymous":
+        await finn.send('/object P-1 "Too soon." attribution:anonymous')
+    await world.advance(days=6)
+    sent = await world.advance(days=3)
+    calls = {name: [text for text in sent.list_dms(name) if "Last call, vote" in text] for name in MEMBERS}
+    assert {name for name in MEMBERS if calls[name]} == (set(MEMBERS) if reason_to_hide else {"finn", "gus"})
+    for text in (*calls["finn"], format_view(world.get_message("Read and vote"))):
+        assert ("Technical" in text) is (not reason_to_hide)
