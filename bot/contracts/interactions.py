@@ -380,6 +380,8 @@ class Reply:
     """
     undo_button: Button | None = None
     """What the `undo` command offers afterwards if the reply has no **Undo** button: "Withdraw vote"."""
+    posted_title: LazyText | None = None
+    """What the first block says has been posted. If no channel has received it, the engine corrects that block."""
     draft_key_to_open: str = ""
     """The key of a draft whose form opens instead of this reply."""
     is_user_erased: bool = False

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 from math import ceil
-from typing import Final, TypeGuard
+from typing import Final
 
 from bot.addresses import ChannelRef, format_platform_name
 from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
@@ -27,8 +27,6 @@ from bot.ports.store import Store, T, UnavailableError
 MAX_DELIVERY_WAIT: Final = timedelta(seconds=1.5)
 """How long a reply waits to learn whether its messages were posted."""
 _POLL_INTERVAL_SECONDS: Final = 0.05
-_POSTED_LABEL: Final = Text("Posted:")
-"""The status label that is corrected as long as no message has arrived."""
 _SAVED_TEXTS: Final = {
     "Objection posted: “{reason}”": Text("Objection saved but not yet posted: “{reason}”", reason=""),
     "Objection posted anonymously: “{reason}”": Text(
@@ -62,7 +60,7 @@ async def add_delivery_status(
     Returns:
         The amended reply, or the original one if the database cannot be read.
     """
-    tracker = _DeliveryTracker(messages, clock, max_wait, says_posted=any(map(_says_posted, reply.blocks)))
+    tracker = _DeliveryTracker(messages, clock, max_wait, says_posted=reply.posted_title is not None)
     try:
         status = await store.read(tracker.read_status)
         while status.should_wait:
@@ -186,25 +184,24 @@ def add_undelivered_notes(
     }
     dead_letters = {delivery.address for delivery in pending if delivery.is_dead_letter}
     waiting = {delivery.address: delivery for delivery in pending if delivery.address not in failures}
-    needs_correction = bool(pending) and none_posted and any(map(_says_posted, reply.blocks))
+    needs_correction = bool(pending) and none_posted and reply.posted_title is not None
     notes = [
         explain_delivery_failure(reason, address, capabilities, is_dead_letter=address in dead_letters)
         for address, reason in failures.items()
     ]
     # A short delay is mentioned only if the reply would have said "Posted".
     notes += _explain_delays(waiting.values(), outages, now, includes_short=needs_correction)
-    if not needs_correction:
+    if not needs_correction or reply.posted_title is None:
         return reply.followed_by(notes)
 
-    index, status_line = next((index, block) for index, block in enumerate(reply.blocks) if _says_posted(block))
     label = Text("Not yet posted:")
-    rest = reply.blocks[index + 1 :]
+    rest = reply.blocks[1:]
     if not waiting:
         # Nobody can vote on a refused poll, so the rest of the reply would mislead.
         rest = (_make_cancel_row(rest),)
         if dead_letters == failures.keys():
             label = Text("Not posted:")
-    return replace(reply, blocks=reply.blocks[:index]).followed_by(replace(status_line, label=label), notes, rest)
+    return replace(reply, blocks=()).followed_by(StatusLine(label, reply.posted_title), notes, rest)
 
 
 def _explain_delays(
@@ -332,10 +329,6 @@ def _format_next_attempt(retry_at: datetime, now: datetime) -> LazyText:
     if seconds > 90:
         return Text("Next attempt: {time}.", time=ShortDateTime(retry_at))
     return Plural("Retrying in {n} second.", "Retrying in {n} seconds.", n=seconds)
-
-
-def _says_posted(block: Block) -> TypeGuard[StatusLine]:
-    return isinstance(block, StatusLine) and block.label == _POSTED_LABEL
 
 
 def _make_cancel_row(blocks: Sequence[Block]) -> ButtonRow:

@@ -92,9 +92,9 @@ CASES = {
     ),
     "bold words": RenderCase(
         (Paragraph(Text("You voted {option}. {name} asked.", option=Bold("yes"), name="Ana")),),
-        slack="section: You voted *yes*. Ana asked.",
-        discord="text: You voted **yes**. Ana asked.",
-        console="You voted yes. Ana asked.",
+        slack="section: You voted *Yes*. Ana asked.",
+        discord="text: You voted **Yes**. Ana asked.",
+        console="You voted Yes. Ana asked.",
     ),
     "a card on Slack": RenderCase(
         (Paragraph(Text("{question} Passed.", question=Link("Tea?", SLACK_MESSAGE))),),

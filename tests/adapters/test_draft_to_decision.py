@@ -34,7 +34,7 @@ async def test_draft_becomes_a_decision_in_slack(rig: SlackRig) -> None:
     await cleo.run_command(OBJECT)
     preview = await ana.submit_modal(await ana.click_for_modal("Edit", shared), {"text": "Run two pilots."})
     assert "Run ~three~ *two* pilots." in preview.block_text
-    await ana.click_button("Publish version 2", preview)
+    await ana.click_button("Publish", preview)
     await advance(days=1)
     notice = next(post for post in rig.slack.messages if post.channel == f"D{ben.id}" and "~three~" in post.block_text)
     await ben.click_button("Keep my vote", notice)
@@ -60,7 +60,7 @@ async def test_draft_becomes_a_decision_on_discord(pooled_database_url: str) -> 
         preview = await ana.run_line('poll edit P-1 text:"Run two pilots."')
         preview = await ana.submit_modal(await ana.click("Keep editing", preview.data))
         assert "Run ~~three~~ **two** pilots" in preview.text
-        await ana.click("Publish version 2", preview.data)
+        await ana.click("Publish", preview.data)
         await server.advance(minutes=3)
         inbox = await ben.run_line("inbox")
         assert "~~three~~" in inbox.text

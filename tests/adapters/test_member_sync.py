@@ -124,7 +124,7 @@ async def test_leaving_a_public_channel_keeps_membership(slack: FakeSlack, rig: 
     await set_up_group(driver)
     driver.set_account("eve", in_channel=False, has_role=False)
     await driver.advance(days=1)
-    assert "You voted yes." in await driver.run_command("eve", "vote P-1 yes", private=True)
+    assert "You voted Yes." in await driver.run_command("eve", "vote P-1 yes", private=True)
     assert not slack.list_calls("conversations.members")
     for private, is_gone in (({CHANNEL}, True), (set(), False)):
         slack.private_channels = private
@@ -143,7 +143,7 @@ async def test_user_group_sync_counts_members_once_and_does_not_readd_leavers(sl
     await driver.run_command("eve", "privacy erase confirmed:yes")
     await driver.advance(days=1)
     assert "1 member" in await driver.run_command("ana", "member list")
-    assert "You voted yes (stakeholder group: ngo)." in await driver.vote_yes("ben", 1)
+    assert "You voted Yes (stakeholder group: ngo)." in await driver.vote_yes("ben", 1)
     set_user_group(slack, "ngo", deleted=True)
     await driver.advance(days=1)
     assert "The role @ngo has been deleted. The 1 member who had this role can still vote." in await driver.run_command(
@@ -201,7 +201,7 @@ async def test_discord_sync_keeps_holders_of_deleted_role_and_retries_rate_limit
     assert "@ngo has been deleted. The 1 member who had this role can still vote." in inbox
     assert "1 member has left the channel: Eve." in inbox
     discord.requests.clear()
-    assert "You voted yes" in await driver.run_command("ben", "vote P-1 yes", private=True)
+    assert "You voted Yes" in await driver.run_command("ben", "vote P-1 yes", private=True)
     assert sum("/guilds/" in request.path for request in discord.requests) == 1, "one request comes first"
 
 
@@ -217,7 +217,7 @@ async def test_member_who_clicks_before_role_deletion_is_detected_is_restored(
     driver.set_account("ben", in_channel=True, has_role=False)
     await driver.vote_yes("ben", 1)
     await driver.advance(minutes=1)
-    assert "You voted yes" in await driver.vote_yes("ben", 1)
+    assert "You voted Yes" in await driver.vote_yes("ben", 1)
     assert (
         await driver.vote_yes("eve", 1)
         == "You no longer have the role on your chat platform that is required to take part in Tea."

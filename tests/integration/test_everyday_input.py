@@ -74,7 +74,7 @@ async def test_a_role_may_follow_the_stakeholder_group(world: World) -> None:
 @pytest.mark.parametrize(
     ("line", "button", "result"),
     [
-        ("/vot P-1 yes", "vote P-1 yes", "You voted yes"),
+        ("/vot P-1 yes", "vote P-1 yes", "You voted Yes"),
         ('/pol open "Cake?"', 'poll open "Cake?"', "Posted: Cake?"),
         ("/done 1", "action done 1", "Completed"),
         ('/poll "Cake?" closs:friday', "closes:friday", "Fri 4 Dec"),

@@ -60,7 +60,7 @@ async def test_poll_that_closed_after_the_backup_resumes_and_its_voters_are_told
         await world.advance(days=2)
         for recipient in ("ana", "ben", "cleo", "eve", "#main"):  # Dan is mentioned.
             assert len(tea.list_messages(recipient, loss)) == 1, recipient
-        assert tea.list_messages("ben", "You voted yes.")
+        assert tea.list_messages("ben", "You voted Yes.")
         assert not tea.list_messages("eve", "You voted")
         await ben.send("/vote P-1 yes")
         assert "Green tea?" not in (await ben.send("/inbox")).text

@@ -49,7 +49,7 @@ async def test_linked_accounts_share_one_ballot(world: World) -> None:
         await ben.send(f"/poll vote {poll} yes")
         await other.send(f"/poll vote {poll} no")
         assert await count_stored_ballots(world, poll) == 1
-    assert "You voted no." in (await ben.send("/poll P-1")).text
+    assert "You voted No." in (await ben.send("/poll P-1")).text
     await ben.send('/poll vote P-3 object reason:"No budget"')
     assert "your own objection" in (await other.send("/objection support O-1", expect="refusal")).text
     await other.send("/poll vote P-3 agree")

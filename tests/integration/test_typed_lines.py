@@ -277,7 +277,7 @@ async def test_vote_without_an_id_asks_which_of_several_polls(world: World) -> N
     await ana.send('/poll "Shall we meet?" friday')
     await ana.send('/poll "Shall we eat?" friday')
     assert "Which poll do you mean?" in (await ana.send("/vote yes", expect="refusal")).text
-    assert "You voted yes" in (await ana.click("P-1 Shall we meet? (open, you have not voted)")).text
+    assert "You voted Yes" in (await ana.click("P-1 Shall we meet? (open, you have not voted)")).text
 
 
 @pytest.mark.parametrize(

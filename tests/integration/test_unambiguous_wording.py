@@ -153,7 +153,7 @@ async def test_member_who_left_is_told_so(world: World) -> None:
     await ben.send("/member leave")
     assert "You left the group during this poll" in (await ben.send("/vote P-2 yes", expect="refusal")).text
     await ben.send(f"/member join {GOVERNMENT}")
-    assert "You voted yes" in (await ben.send("/vote P-2 yes")).text
+    assert "You voted Yes" in (await ben.send("/vote P-2 yes")).text
 
 
 async def test_group_can_be_created_with_any_preset(world: World) -> None:

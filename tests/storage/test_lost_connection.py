@@ -54,6 +54,6 @@ async def test_unknown_commit_outcome_is_reported_to_the_user(proxy: PostgresPro
             proxy.restore()
             shown = await ben.send("/poll show P-1")
             assert shown.error_code is not ErrorCode.BUSY
-            assert "You voted yes" in shown.text
+            assert "You voted Yes" in shown.text
         finally:
             await world.simulation.close()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
@@ -11,7 +12,7 @@ from bot.contracts.interactions import Reply
 from bot.domain.polls.methods import VotingMethod
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.payloads import PayloadTooLongError, encode_payload
-from bot.i18n import LazyText, Plural, ShortDateTime, ShortDay, Text, TextArg, join_and
+from bot.i18n import LazyText, Plural, ShortDateTime, ShortDay, Text, TextArg, join_and, verbatim_text
 from bot.i18n.catalog import translate_text
 from bot.rendering.phrases import join_sentences
 from commands.common.delivery.forecast import Forecast
@@ -52,7 +53,8 @@ def render_poll_posted(posted: PollPosted, language: str) -> Reply:
     if recurrence := posted.recurrence:
         schedule = recurrence.series.describe(recurrence.series.first_day, recurrence.timezone)
         sentence = join_sentences(sentence, Text("Repeats {recurrence}.", recurrence=schedule))
-    return _confirm(posted, sentence, warning, buttons)
+    title = verbatim_text(poll.question) if poll.has_opened or poll.is_draft else None
+    return replace(_confirm(posted, sentence, warning, buttons), posted_title=title)
 
 
 def _format_posting(poll: Poll, channels: Sequence[TextArg]) -> LazyText:

@@ -135,7 +135,7 @@ async def test_new_message_is_printed_in_full_and_edit_shows_only_changes(termin
     assert "In #main:\n  P-1  Green tea?\n  Passes with" in opened
     assert "  [18] Yes  [19] No  [20] Abstain" in opened
     voted = await terminal.enter("18")
-    assert "You voted yes." in voted
+    assert "You voted Yes." in voted
     assert "Updated in #main:\n  P-1  Green tea?\n  Turnout: 1 of 1" in voted
     assert "Abstain" not in voted, "it stands there already"
     closed = await terminal.enter("/time +2d")
@@ -145,9 +145,9 @@ async def test_new_message_is_printed_in_full_and_edit_shows_only_changes(termin
 
 
 async def test_any_user_can_click_a_button_by_number(console: ConsoleDriver) -> None:
-    assert "You voted yes" in await console.click("Yes")
-    assert "You voted no" in await console.click("No", actor="ben")
-    assert "You voted abstain" in await console.click("Abstain", actor="cleo")
+    assert "You voted Yes" in await console.click("Yes")
+    assert "You voted No" in await console.click("No", actor="ben")
+    assert "You voted Abstain" in await console.click("Abstain", actor="cleo")
 
 
 async def test_another_users_private_button_requires_naming_that_user(console: ConsoleDriver) -> None:
@@ -158,7 +158,7 @@ async def test_another_users_private_button_requires_naming_that_user(console: C
     assert number is not None
     output = await console.enter(number[1])
     assert f"Only ben can see this button. To select it as ben, enter ben: {number[1]}." in output
-    assert "You voted yes" in await console.enter(f"Ben: {number[1]}")
+    assert "You voted Yes" in await console.enter(f"Ben: {number[1]}")
 
 
 # Forms
@@ -285,7 +285,7 @@ async def test_menu_command_asks_for_confirmation_then_runs(terminal: ConsoleDri
 
 
 async def test_short_id_shortcuts_and_undo(console: ConsoleDriver) -> None:
-    assert "You voted yes" in await console.enter("/vote P-1 yes")
+    assert "You voted Yes" in await console.enter("/vote P-1 yes")
     assert "Green tea?" in await console.enter("/p1")
     await console.enter('/action "Buy tea"', "/A-1 done")
     assert "Undone: “Buy tea”" in await console.enter("/undo confirmed:yes")
@@ -391,7 +391,7 @@ def test_completion_forms_resize_and_history_work_in_a_pty(pty_console: PtyDrive
     pty_console.wait_for("] Yes")
     pty_console.wait_for("ana #main>")
     pty_console.send_keys("/poll vote P-1 yes\r")
-    pty_console.wait_for("You voted yes.")
+    pty_console.wait_for("You voted Yes.")
     pty_console.wait_for("Updated in #main:")
     pty_console.wait_for("ana #main>")
     pty_console.send_keys("/poll open\r")

@@ -24,7 +24,7 @@ async def test_buttons_work_after_restart(discord_bot: DiscordHarness, ana: Disc
     await discord_bot.stop()
     await discord_bot.start()
     voted = await ana.click("Yes", card)
-    assert "You voted **yes**." in voted.text
+    assert "You voted **Yes**." in voted.text
     assert [request for request in discord_bot.server.requests if request.method == "PUT"] == syncs, (
         "commands are synced only once"
     )
@@ -178,7 +178,7 @@ async def test_deleted_card_is_reposted_on_request(discord_bot: DiscordHarness, 
     await ana.run_command("poll open", question="Shall we meet?")
     card = await discord_bot.wait_for_message("Shall we meet?")
     del discord_bot.server.messages[card["id"]]
-    assert "You voted **yes**." in (await ana.click("Yes", card)).text, "a deleted card still works"
+    assert "You voted **Yes**." in (await ana.click("Yes", card)).text, "a deleted card still works"
     await discord_bot.run_pending()
     told = await ana.run_command("inbox", private=True)
     assert "Someone has deleted a Convenor message" in told.text
@@ -227,7 +227,7 @@ async def test_forum_polls_get_posts_with_status_tags(discord_bot: DiscordHarnes
     # Another user created this post.
     await discord.wait_until(lambda: get_posts()["a-post"].get("applied_tags") == ["1"])
     discord.threads.archived.add(POST)
-    assert "You voted **yes**." in (await ana.click("Yes", card)).text
+    assert "You voted **Yes**." in (await ana.click("Yes", card)).text
     await discord.wait_until(lambda: "Turnout: 1 of 1" in get_text(discord.messages[card["id"]]))
 
     await ana.run_command("poll open", private=True, question="Adopt the draft?")

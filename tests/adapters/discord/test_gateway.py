@@ -296,8 +296,8 @@ async def test_direct_message_is_one_request_with_plain_content(harness: Gateway
     assert (request.method, request.body["content"]) == ("POST", "Adopt")
     assert not request.body.get("flags", 0) & (1 << 15 | 1 << 12), "no layout, and not silent"
     assert list(get_buttons(request.body)) == ["Yes", "No"]
-    await harness.gateway.edit(posted, make_content(Paragraph(Text("You voted yes."))))
-    assert harness.message_texts == ["You voted yes."]
+    await harness.gateway.edit(posted, make_content(Paragraph(Text("You voted Yes."))))
+    assert harness.message_texts == ["You voted Yes."]
 
 
 async def test_direct_message_numbers_items_and_their_buttons(harness: GatewayHarness) -> None:

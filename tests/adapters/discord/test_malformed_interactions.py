@@ -170,7 +170,8 @@ async def test_lone_surrogates_and_null_characters_are_rejected(
         clicked = await ana.click_custom_id(f"1~poll.vote~choice={character}~group=1~poll=x", {"components": []})
         assert CONTROL_CHARACTER_ERROR in clicked.text
     assert (
-        "Posted:" in (await send_modified_interaction(discord_bot, ana, data=make_poll_data("Tea \ud83c\udf75?"))).text
+        "poll posted"
+        in (await send_modified_interaction(discord_bot, ana, data=make_poll_data("Tea \ud83c\udf75?"))).text
     )
     assert "Tea \U0001f375?" in (await ana.run_command("poll show", poll="P-1")).text, "a surrogate pair is accepted"
     form.data["custom_id"] = f"form~{LONE_SURROGATE}"
@@ -217,7 +218,7 @@ async def test_malformed_modal_submission_gets_ephemeral_response(
         response = await send_modified_interaction(discord_bot, ana, 5, data=data)
         assert response.data["flags"] & 64
         assert response.text
-        assert "Posted:" not in response.text
+        assert "poll posted" not in response.text
     assert (
         UNRECOGNIZED_NOTICE
         in (await send_modified_interaction(discord_bot, ana, 5, data={"custom_id": "form~", "components": []})).text

@@ -118,7 +118,7 @@ async def test_poll_survives_kill(tmp_path: Path) -> None:
         votes = await asyncio.gather(ana.click("Yes", poll_card), ben.click("Yes", poll_card))
         await bot_process.kill()
         await bot_process.start_and_connect()
-        assert all("You voted **yes**." in vote.text for vote in votes)
+        assert all("You voted **Yes**." in vote.text for vote in votes)
         await discord.wait_until(lambda: "Turnout: 2 of 2" in get_text(get_message(discord, "P-1")))
         asked = await ben.run_line("object poll:P-1")
         assert "Objection posted:" in (await ben.submit_modal(asked, text="Tuesdays are for coffee.")).text

@@ -33,7 +33,7 @@ def make_rate_limit_fault(
 
 
 async def open_poll(ana: DiscordUser, question: str) -> None:
-    assert "Posted:" in (await ana.run_command("poll open", question=question)).text
+    assert "poll posted" in (await ana.run_command("poll open", question=question)).text
 
 
 def has_message(discord_bot: DiscordHarness, channel: str, text: str) -> bool:

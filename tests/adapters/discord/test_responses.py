@@ -99,7 +99,7 @@ async def test_modal_can_be_submitted_after_restart(discord_bot: DiscordHarness,
     await discord_bot.start()
     preview = await ana.submit_modal(form, question="Shall we meet?")
     for _ in range(2):  # A second click repeats the reply.
-        assert "Posted:" in (await ana.click("Post poll", preview.data)).text
+        assert "poll posted" in (await ana.click("Post poll", preview.data)).text
     again = await ana.submit_modal(form, question="Shall we meet again?")
     assert again.data["flags"] & 64
     form.data["custom_id"] = "form~nothing-of-ours"
@@ -125,7 +125,7 @@ async def test_redelivered_click_votes_once(discord_bot: DiscordHarness, ana: Di
     assert first == again
     responses = [request.body for request in discord_bot.server.requests if request.path.startswith(callback)]
     assert responses[0] == responses[1], "the stored response is sent again"
-    assert "You voted **no**." in (await ana.run_command("poll show", poll="P-1")).text
+    assert "You voted **No**." in (await ana.run_command("poll show", poll="P-1")).text
 
 
 async def test_button_acts_only_on_the_group_in_its_custom_id(discord_bot: DiscordHarness) -> None:

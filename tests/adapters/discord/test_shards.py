@@ -52,7 +52,7 @@ async def test_bot_opens_more_shards_when_required(
     last = {server.get_shard_id(guild): guild for guild in server.other_guilds}
     for shard, guild in last.items():
         assert "is ready" in await run_in_guild(discord_bot, ana, guild, f"group create Tea{shard}")
-        assert "Posted:" in await run_in_guild(discord_bot, ana, guild, f'poll open "Question{shard}?"')
+        assert "poll posted" in await run_in_guild(discord_bot, ana, guild, f'poll open "Question{shard}?"')
         assert any(
             message["channel_id"] == guild and f"Question{shard}?" in get_text(message)
             for message in server.messages.values()

@@ -45,7 +45,7 @@ async def test_linked_account_votes_from_both_platforms(pooled_database_url: str
         await ana.run_command("poll open", question="Adopt?")
         card = await discord_bot.wait_for_message("Adopt?")
         assert "You voted" in (await ben_in_slack.run_command("poll vote P-1 yes group:Tea")).block_text
-        assert "Your vote has been changed to **no**." in (await ben.click("No", card)).text
+        assert "Your vote has been changed to **No**." in (await ben.click("No", card)).text
     await discord_bot.stop()
     await workspaces.close()
     await slack.stop()

@@ -45,7 +45,7 @@ async def test_undo_works_as_button_and_as_command(ana: SlackUser) -> None:
 
 async def test_aliases_work_after_the_wg_prefix(ana: SlackUser) -> None:
     await ana.run_command('poll "Tea?"')
-    assert "You voted yes." in (await ana.run_command("vote P-1 yes")).text
+    assert "You voted Yes." in (await ana.run_command("vote P-1 yes")).text
     assert (await ana.run_command("p1")).block_text.startswith("Tea?")
     view = await ana.open_modal("poll Shall we meet?")
     assert "Shall we meet?" in str(view["blocks"])

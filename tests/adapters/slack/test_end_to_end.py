@@ -89,12 +89,12 @@ async def test_group_lifecycle_survives_a_crash(slack: FakeSlack, bot: BotProces
     ana, ben = (add_slack_user(slack, deliver, name) for name in ("ana", "ben"))
     await set_up_channel(ana, ben)
     view = await ana.open_modal("poll open")
-    assert "Posted:" in (await ana.submit_modal(view, {"question": "Green <tea> & cake?"})).text
+    assert "poll posted" in (await ana.submit_modal(view, {"question": "Green <tea> & cake?"})).text
     poll_card = await wait_for_card(slack, "Green")
     assert poll_card.text.startswith("Green &lt;tea&gt; &amp; cake? Voting closes ")
     # Two users vote concurrently.
     replies = await asyncio.gather(ana.click_button("Yes", poll_card), ben.click_button("Yes", poll_card))
-    assert all("You voted yes." in message.text for message in replies)
+    assert all("You voted Yes." in message.text for message in replies)
     await slack.wait_until(lambda: "Turnout: 2 of 2" in poll_card.block_text, "both votes on the card")
     assert len(list_posts(slack, "Green")) == 1
     details = await ben.run_command("poll show P-1")
@@ -112,7 +112,7 @@ async def test_group_lifecycle_survives_a_crash(slack: FakeSlack, bot: BotProces
     assert "soon" in objection.block_text
     # A button from before the restart still works.
     changed = await ben.click_button("No", poll_card)
-    assert "Your vote has been changed to no" in changed.text
+    assert "Your vote has been changed to No" in changed.text
     # The export contains the stored text, without word joiners.
     exported = await ben.run_command("privacy export")
     assert '`{"name": "Ben", "platform_locale": "en-GB", "created_at": "20' in exported.block_text

@@ -182,7 +182,7 @@ async def test_workspace_keeps_its_groups_after_org_wide_installation(
         assert (await finish_oauth(session, bot, state=await start_oauth(session, bot), code="c0de"))[0] == 200
     ana.is_org_wide = True
     assert "You are already a member." in (await ana.run_command("join")).block_text
-    assert "You voted *yes*" in (await ana.click_button("Yes", poll_card)).block_text
+    assert "You voted *Yes*" in (await ana.click_button("Yes", poll_card)).block_text
     await slack.wait_until(lambda: "1 of 1" in poll_card.block_text, f"the card is edited: {poll_card.block_text}")
 
 
@@ -205,7 +205,7 @@ async def test_external_user_joins_and_votes(
     )
     await ana.run_command('poll open "Green tea?"')
     poll_card = await wait_for_card(slack, "Green tea?")
-    assert "You voted *yes*" in (await fay.click_button("Yes", poll_card)).block_text
+    assert "You voted *Yes*" in (await fay.click_button("Yes", poll_card)).block_text
     modal = await fay.click_for_modal("Details", poll_card)
     assert "Green tea?" in str(modal)
     await slack.wait_until(lambda: "1 of 2" in poll_card.block_text, f"one vote: {poll_card.block_text}")

@@ -35,14 +35,14 @@ async def test_first_vote_takes_six_clicks(slack: FakeSlack, bot: BotProcess) ->
     await ana.submit_modal(poll, {"question": "Do we meet on Tuesdays?"})
     question = await wait_for_card(slack, "Do we meet on Tuesdays?")
     await wait_for_votes(slack, question, 0)
-    assert "You voted *yes*." in (await ana.click_button("Yes", question)).block_text
+    assert "You voted *Yes*." in (await ana.click_button("Yes", question)).block_text
     await wait_for_votes(slack, question, 1)
     assert clicks["ana"] == 6
     assert len(slack.list_calls("views.open")) == 2
 
     prompt = await ben.click_button("No", question)
     assert "*You are voting no.* Which stakeholder group" in prompt.block_text
-    assert "You voted *no*" in (await ben.select_option("Civil society", prompt)).block_text, (
+    assert "You voted *No*" in (await ben.select_option("Civil society", prompt)).block_text, (
         "the vote counts after one more click"
     )
     await wait_for_votes(slack, question, 2)

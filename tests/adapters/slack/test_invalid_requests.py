@@ -190,7 +190,7 @@ async def test_redelivered_request_runs_once(slack: FakeSlack, bot: BotProcess) 
     await ana.send_for_reply("slash_commands", command)
     listing = await ana.run_command("poll list")
     assert listing.text.count("Once?") == 1
-    assert len([item for item in ben.list_private_messages() if "You voted yes." in item.text]) == 1
+    assert len([item for item in ben.list_private_messages() if "You voted Yes." in item.text]) == 1
 
 
 # Startup

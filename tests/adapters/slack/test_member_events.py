@@ -62,12 +62,12 @@ async def test_leaving_revokes_voting_only_in_private_channels(
     assert "You are no longer in the channel for Tea." in (await eve.click_button("Yes", card)).block_text
     await send_event(rig, eve, **left | {"type": "member_joined_channel"})
     assert "0 of 3 voted" in card.block_text
-    assert "You voted *yes*." in (await eve.click_button("Yes", card)).block_text
+    assert "You voted *Yes*." in (await eve.click_button("Yes", card)).block_text
     deactivated = {**slack.users[eve.id], "deleted": True}
     await send_event(rig, eve, type="user_change", user=deactivated)
     assert "no longer in the channel" in (await eve.click_button("No", card)).block_text
     await send_event(rig, eve, type="user_change", user={**deactivated, "deleted": False})
-    assert "Your vote has been changed to *no*" in (await eve.click_button("No", card)).block_text
+    assert "Your vote has been changed to *No*" in (await eve.click_button("No", card)).block_text
 
 
 async def test_channel_id_change_keeps_group_cards_and_buttons(
@@ -81,14 +81,14 @@ async def test_channel_id_change_keeps_group_cards_and_buttons(
         message.channel = NEW_CHANNEL if message.channel == CHANNEL else message.channel
     slack.bot_channels = {NEW_CHANNEL}
     await send_event(rig, ana, type="channel_id_changed", old_channel_id=CHANNEL, new_channel_id=NEW_CHANNEL)
-    assert "You voted *yes*." in (await ben.click_button("Yes", card)).block_text
+    assert "You voted *Yes*." in (await ben.click_button("Yes", card)).block_text
     await wait_for_card_edits(rig)
     assert "Turnout: 2 of 3" in card.block_text
     assert "no longer in the channel" in (await eve.click_button("No", card)).block_text, (
         "the id change does not restore her access"
     )
     await send_event(rig, eve, type="member_joined_channel", channel=NEW_CHANNEL, channel_type="G")
-    assert "Your vote has been changed to *no*" in (await eve.click_button("No", card)).block_text
+    assert "Your vote has been changed to *No*" in (await eve.click_button("No", card)).block_text
     await ana.run_command('poll open "Next?"', NEW_CHANNEL)
     await wait_for_card_edits(rig)
     assert get_poll_card(slack, "Next?").channel == NEW_CHANNEL
@@ -111,9 +111,9 @@ async def test_migrated_users_keep_their_membership_and_one_vote(
     assert "Turnout: 3 of 4" in card.block_text
     await send_event(rig, ana, type="grid_migration_finished", enterprise_id="E0ALL")
     assert "Turnout: 2 of 3" in card.block_text
-    assert "Your vote has been changed to *no*" in (await ana.click_button("No", card)).block_text
-    assert "You have already voted *no*." in (await eve.click_button("No", card)).block_text
-    assert "You voted *yes*." in (await ben.click_button("Yes", card)).block_text
+    assert "Your vote has been changed to *No*" in (await ana.click_button("No", card)).block_text
+    assert "You have already voted *No*." in (await eve.click_button("No", card)).block_text
+    assert "You voted *Yes*." in (await ben.click_button("Yes", card)).block_text
 
 
 async def test_user_group_changes_update_voting_rights(slack: FakeSlack, rig: SlackRig) -> None:
@@ -131,7 +131,7 @@ async def test_user_group_changes_update_voting_rights(slack: FakeSlack, rig: Sl
     await ana.run_command('poll open "Adopt?"')
     await wait_for_card_edits(rig)
     card = get_poll_card(slack, "Adopt?")
-    assert "You voted *yes* (stakeholder group: ngo). You" in (await ben.click_button("Yes", card)).block_text
+    assert "You voted *Yes* (stakeholder group: ngo). You" in (await ben.click_button("Yes", card)).block_text
     assert "Only @ngo can vote in this group." in (await eve.click_button("Yes", card)).block_text
     await send_event(
         rig,
@@ -141,7 +141,7 @@ async def test_user_group_changes_update_voting_rights(slack: FakeSlack, rig: Sl
         added_users=[eve.id],
         removed_users=[ben.id],
     )
-    assert "You voted *yes* (stakeholder group: ngo). You" in (await eve.click_button("Yes", card)).block_text
+    assert "You voted *Yes* (stakeholder group: ngo). You" in (await eve.click_button("Yes", card)).block_text
     assert (
         "You no longer have the role on your chat platform that is required to take part in"
         in (await ben.click_button("No", card)).block_text

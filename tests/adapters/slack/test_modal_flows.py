@@ -33,7 +33,7 @@ async def test_validation_errors_keep_the_modal_open(ana: SlackUser) -> None:
     assert set(missing["errors"]) == {"question"}
     invalid = await ana.submit_for_ack(view, {"question": "Tea?"})
     assert "is in the past" in invalid["errors"]["closes"]
-    assert "Posted:" in (await ana.submit_modal(view, {"question": "Tea?", "closes": make_picker_value(2)})).text
+    assert "poll posted" in (await ana.submit_modal(view, {"question": "Tea?", "closes": make_picker_value(2)})).text
 
 
 async def test_expired_trigger_offers_a_button_to_reopen(ana: SlackUser, caplog: pytest.LogCaptureFixture) -> None:
@@ -41,7 +41,7 @@ async def test_expired_trigger_offers_a_button_to_reopen(ana: SlackUser, caplog:
     assert reply.text == "The form took too long to open. Please try again."
     assert list_logged_errors(caplog) == [], "an expired trigger is not logged as an error"
     view = await ana.click_for_modal("Open form", reply)
-    assert "Posted:" in (await ana.submit_modal(view, {"question": "Late?"})).text
+    assert "poll posted" in (await ana.submit_modal(view, {"question": "Late?"})).text
 
 
 @pytest.mark.logs_errors("slack_refused")
@@ -53,7 +53,7 @@ async def test_unexpected_rejection_has_the_same_reference_in_log_and_reply(
     (reference,) = re.findall(r"^Something went wrong\. .* Reference: (\w+)$", reply.text)
     assert list_logged_errors(caplog) == [f"Slack refuses views_update: view_too_large, reference {reference}"]
     view = await ana.click_for_modal("Open form", reply)
-    assert "Posted:" in (await ana.submit_modal(view, {"question": "Again?"})).text
+    assert "poll posted" in (await ana.submit_modal(view, {"question": "Again?"})).text
 
 
 @pytest.mark.logs_errors("slack_refused")
@@ -91,7 +91,7 @@ async def test_user_select_adds_a_member_and_is_required(slack: FakeSlack, ana: 
 
 async def test_shortcut_opens_a_form(slack: FakeSlack, rig: SlackRig, ana: SlackUser) -> None:
     view = await ana.use_shortcut("poll open")
-    assert "Posted:" in (await ana.submit_modal(view, {"question": "From the menu?"})).text
+    assert "poll posted" in (await ana.submit_modal(view, {"question": "From the menu?"})).text
     # A user with several groups is first asked to choose one.
     await ana.run_command('group create "Coffee"', "C0COFFEE")
     view = await ana.use_shortcut("poll open")
@@ -125,7 +125,7 @@ async def test_group_can_be_created_from_the_home_tab(slack: FakeSlack, rig: Sla
 
 async def test_home_tab_buttons_work(slack: FakeSlack, ana: SlackUser, ben: SlackUser) -> None:
     await ana.run_command('poll open "Tea?"')
-    assert "You voted *yes*." in (await ben.click_button("Yes", await ben.open_home_as_message())).block_text
+    assert "You voted *Yes*." in (await ben.click_button("Yes", await ben.open_home_as_message())).block_text
     await slack.wait_until(lambda: slack.home_tabs.get(ben.id), "the refreshed Home tab")
 
 

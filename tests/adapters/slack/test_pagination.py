@@ -211,7 +211,7 @@ async def test_poll_and_result_stay_in_their_thread(slack: FakeSlack, rig: Slack
             type="app_mention", text=f'poll open "{question}" closes:friday', channel=TEA.channel, ts=question
         )
         payload["event"] |= {"thread_ts": thread} if thread else {}
-        assert "Posted:" in (await ana.send_for_reply("events_api", payload)).text
+        assert "poll posted" in (await ana.send_for_reply("events_api", payload)).text
     await rig.run_pending()
     assert isinstance(rig.app.clock, VirtualClock)
     rig.app.clock.advance_to(rig.app.clock.now() + timedelta(days=4))

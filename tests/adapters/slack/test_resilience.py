@@ -67,7 +67,7 @@ async def test_slow_database_does_not_delay_acknowledgement(
     with lock_database(bot):  # An acknowledgement that waited for the database would end in a "busy" reply.
         await asyncio.gather(*(slack.send_envelope("interactive", click) for click in clicks))
     await slack.wait_until(
-        lambda: any("You voted yes." in message.text for message in ben.list_private_messages()), "the vote"
+        lambda: any("You voted Yes." in message.text for message in ben.list_private_messages()), "the vote"
     )
 
 
@@ -81,7 +81,7 @@ async def test_slow_submission_shows_progress_then_the_reply(
         assert ack["response_action"] == "update"
         assert "Your request is being processed" in str(ack["view"])
         slack.views[view["id"]] |= ack["view"]
-    await slack.wait_until(lambda: "Posted:" in str(slack.views[view["id"]]), "the answer in the modal")
+    await slack.wait_until(lambda: "poll posted" in str(slack.views[view["id"]]), "the answer in the modal")
     await wait_for_card(slack, "Slow?")
 
 

@@ -44,7 +44,7 @@ async def ana(slack: FakeSlack, rig: SlackRig) -> SlackUser:
     ],
 )
 async def test_question_preserves_the_typed_text(ana: SlackUser, text: str, expected: str) -> None:
-    assert "Posted:" in (await ana.run_command(f"poll open {text}")).text
+    assert "poll posted" in (await ana.run_command(f"poll open {text}")).text
     rendered = (await ana.run_command("poll show P-1")).block_text.replace(WORD_JOINER, "").replace("\u00a0", " ")
     for entity, char in (("&lt;", "<"), ("&gt;", ">"), ("&amp;", "&")):
         rendered = rendered.replace(entity, char)
@@ -117,7 +117,7 @@ async def test_control_characters_are_rejected(ana: SlackUser) -> None:
 
 async def test_url_argument_keeps_its_scheme(ana: SlackUser) -> None:
     line = "poll open question:Tea? link:<http://example.org/tea|example.org/tea>"
-    assert "Posted:" in (await ana.run_command(line)).text
+    assert "poll posted" in (await ana.run_command(line)).text
     assert "<http://example.org/tea>" in (await ana.run_command("poll show P-1")).block_text
 
 
@@ -171,7 +171,7 @@ async def test_slow_profile_lookup_shows_the_progress_view(
     ack = await ana.submit_for_ack(view, {"question": "Slow?"})
     assert "Your request is being processed" in str(ack["view"])
     lookup_done.set()
-    await slack.wait_until(lambda: "Posted:" in str(slack.views[view["id"]]), "the reply in the modal")
+    await slack.wait_until(lambda: "poll posted" in str(slack.views[view["id"]]), "the reply in the modal")
 
 
 @pytest.mark.logs_errors("slack_fault")

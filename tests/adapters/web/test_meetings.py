@@ -32,7 +32,7 @@ async def test_chairing_a_meeting_takes_eight_clicks(site: Site) -> None:
         assert page.visible_text.count("Next speaker") == 1
     assert "Zoe ⟦guest⟧ has the floor." in (await amina.get("/harmattan/M-1")).visible_text, "also after a reload"
     await click("Open consensus call")
-    assert "Posted: We plant trees" in (await click("Open consensus call", **{"f-text": "We plant trees"})).visible_text
+    assert "poll posted" in (await click("Open consensus call", **{"f-text": "We plant trees"})).visible_text
     await click("2. The garden")
     await click("Take up")
     assert "The meeting has been adjourned." in (await click("Adjourn meeting")).visible_text

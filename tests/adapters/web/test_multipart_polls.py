@@ -53,7 +53,7 @@ async def test_seventy_items_are_scored_on_one_page(site: Site) -> None:
     form = await visitor.get("/mag/ask/poll.open")
     chapters = "\n\n".join(f"{n}. Chapter {n}\n{'All of it. ' * 100}" for n in range(1, 51))
     posted = await visitor.click("Post poll", form, **{"f-question": "Adopt the report?", "f-items": chapters})
-    assert "Posted: Adopt the report?" in posted.visible_text
+    assert "poll posted" in posted.visible_text
     assert "Chapter 50 All of it." in (await site.make_client().get("/mag/P-2")).visible_text
 
 

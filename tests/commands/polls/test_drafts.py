@@ -32,13 +32,13 @@ async def test_stale_button_never_confirms_an_unseen_text(world: World) -> None:
     await ben.send('/vote P-1 no reason:"Too dear"')
     preview = await ana.send('/poll edit P-1 text:"Run two pilots in May."', expect="refusal")
     assert "Run ⟦-three⟧ ⟦+two⟧ pilots in May.\n1 vote will not count until it is confirmed." in preview.text
-    await ana.click("Publish version 2")
+    await ana.click("Publish")
     await world.advance(minutes=3)
     await ana.send('/poll edit P-1 text:"Run two pilots in June." confirmed:yes')
     stale = await ben.click("Keep my vote", expect="refusal")
     assert "Run ⟦-three⟧ ⟦+two⟧ pilots in ⟦-May.⟧ ⟦+June.⟧" in stale.text
     await ben.click("Keep my vote")
-    assert "You voted no: “Too dear”" in (await ben.send("/poll P-1")).text
+    assert "You voted No: “Too dear”" in (await ben.send("/poll P-1")).text
 
 
 async def test_second_of_two_edits_is_refused_and_keeps_its_text(world: World) -> None:
@@ -64,7 +64,7 @@ async def test_vote_cannot_be_kept_after_other_options_or_in_secret(world: World
     for poll, vote, edit in (("P-1", "Lima", 'options:"Oslo, Rome"'), ("P-2", "yes", 'text:"With annex"')):
         await ben.send(f"/vote {poll} {vote}")
         assert "1 person must vote again." in (await ana.send(f"/poll edit {poll} {edit}", expect="refusal")).text
-        await ana.click("Publish version 2")
+        await ana.click("Publish")
     assert "Keep my vote" not in (await ben.send("/inbox")).text
 
 
@@ -74,7 +74,7 @@ async def test_long_difference_is_read_before_the_vote_is_kept(world: World) -> 
     await ana.send(f'/poll open "Adopt?" text:"{old}"')
     await ben.send("/vote P-1 yes")
     await ana.send(f'/poll edit P-1 text:"{new}"', expect="refusal")
-    await ana.click("Publish version 2")
+    await ana.click("Publish")
     (message,) = (await world.advance(minutes=3)).list_dms("ben")
     assert "Keep my vote" not in message
     await ben.click("Read the changes")

@@ -59,8 +59,7 @@ async def test_editing_the_question_requires_new_votes(world: World) -> None:
         '/poll edit P-1 question:"Adopt with annex?" reason:"the annex was missing" confirmed:yes'
     )
     assert response.text == (
-        "Updated: Adopt with annex?\n2 voters will be asked to vote again.\n"
-        "Those affected will be notified by Tue 1 Dec, 09:02."
+        "Updated: Adopt with annex?\n2 people must vote again.\nThose affected will be notified by Tue 1 Dec, 09:02."
     )
     assert "0 of 4 voted" in response.get_post()
     assert "The question has changed since you voted. Please vote again." in (await ben.send("/poll P-1")).text
@@ -89,7 +88,7 @@ async def test_editing_the_options_requires_new_votes(world: World) -> None:
     assert prompt.text.startswith("Change the options? Anyone who has already voted will be asked to vote again.")
     response = await ana.click("Change options")
     assert response.text == (
-        "Updated: Where?\n1 voter will be asked to vote again.\nThose affected will be notified by Tue 1 Dec, 09:02."
+        "Updated: Where?\n1 person must vote again.\nThose affected will be notified by Tue 1 Dec, 09:02."
     )
     assert "[1] Nairobi  [2] Lima" in response.get_post()
     assert "0 of 4 voted" in response.get_post()
@@ -156,7 +155,7 @@ async def test_editing_a_secret_poll_requires_new_votes(world: World) -> None:
     await ana.send('/poll open "Adopt?" votes:secret')
     await ben.send("/poll vote P-1 yes")
     response = await ana.send("/poll edit P-1 question:Other? confirmed:yes")
-    assert "1 voter will be asked to vote again" in response.text
+    assert "1 person must vote again" in response.text
     assert "You have not voted yet" in (await ben.send("/poll P-1")).text
     assert "0 of 4 voted" in response.get_post()
 

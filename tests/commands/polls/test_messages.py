@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import UTC, datetime
 
 import pytest
 from sqlmodel import select
@@ -15,6 +16,7 @@ from storage.polls.polls import Poll
 from storage.polls.states import VoteVisibility
 from tests.support.chat.notation import format_view
 from tests.support.harness import Actor, World, format_response
+from tests.support.scenarios.chat_and_email import open_chat_and_email_world
 from tests.support.scenarios.groups import create_group
 
 QUESTION = "Publish the pilot report?"
@@ -134,9 +136,9 @@ async def test_vote_buttons_come_with_the_whole_text_and_its_link(world: World, 
 
 @pytest.mark.parametrize("votes", ["after", "never"])
 async def test_amendment_singles_out_voters_only_in_private_and_never_in_a_secret_ballot(
-    world: World, members: list[Actor], votes: str, snapshot: SnapshotAssertion
+    world: World, votes: str, snapshot: SnapshotAssertion
 ) -> None:
-    ana, ben, *_ = members
+    ana, ben, *_ = await create_group(world)
     await ana.send(f'/poll "{QUESTION}" text:"{TEXT}" votes:{votes}')
     await world.advance(days=1)
     await ben.send("/vote P-1 yes")
@@ -157,17 +159,18 @@ async def test_amendment_singles_out_voters_only_in_private_and_never_in_a_secre
 
 @pytest.mark.parametrize("reason_to_hide", ["", "secret", "anonymous"])
 async def test_last_call_goes_to_the_silent_group_unless_that_could_expose_somebody(
-    world: World, members: list[Actor], reason_to_hide: str
+    pooled_database_url: str, reason_to_hide: str
 ) -> None:
-    ana, ben, cleo, _, _, finn, _ = members
-    await ana.send(f'/poll "{QUESTION}" votes:{"never" if reason_to_hide == "secret" else "after"}')
-    for member in (ana, ben, cleo):
-        await member.send("/vote P-1 yes")
-    if reason_to_hide == "anonymous":
-        await finn.send('/object P-1 "Too soon." attribution:anonymous')
-    await world.advance(days=6)
-    sent = await world.advance(days=3)
-    calls = {name: [text for text in sent.list_dms(name) if "Last call, vote" in text] for name in MEMBERS}
-    assert {name for name in MEMBERS if calls[name]} == (set(MEMBERS) if reason_to_hide else {"finn", "gus"})
-    for text in (*calls["finn"], format_view(world.get_message("Read and vote"))):
-        assert ("Technical" in text) is (not reason_to_hide)
+    roll = {f"{group[0]}{number}": group for group in ("state", "youth") for number in range(5)}
+    async with open_chat_and_email_world(pooled_database_url, datetime(2026, 12, 1, 10, tzinfo=UTC)) as tea:
+        await create_group(tea.world, members=roll, stakeholders="state | youth", charter="balanced")
+        await tea.send("s0", f'/poll "{QUESTION}" votes:{"never" if reason_to_hide == "secret" else "after"}')
+        await tea.send("s1", "/vote P-1 yes")
+        if reason_to_hide == "anonymous":
+            await tea.send("y0", '/object P-1 "Too soon." attribution:member')
+        await tea.world.advance(days=9)
+        notified = {name for name in roll if tea.list_messages(name, "Last call, vote")}
+        assert notified == {name for name, group in roll.items() if reason_to_hide or group == "youth"}
+        (post,) = tea.list_messages("main", "Read and vote")
+        for message in (post, *tea.list_messages("y1", "Last call")):
+            assert ("youth" in message.text.lower()) is (not reason_to_hide)

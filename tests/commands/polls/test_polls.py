@@ -241,7 +241,7 @@ async def test_facilitator_can_enter_a_vote_for_an_offline_member(world: World) 
     assert rejected.text == "Only facilitators can enter a vote on another member’s behalf."
     response = await ana.send("/vote P-1 yes for:Amina")
     assert response.text == (
-        "Vote recorded for Amina: yes.\nAmina can change the vote until Tue 8 Dec, 09:00.\n"
+        "Vote recorded for Amina: Yes.\nAmina can change the vote until Tue 8 Dec, 09:00.\n"
         "Amina cannot be reached.\nAdopt the draft?"
     )
     assert "Turnout: 1 of 5" in response.get_post()

@@ -54,7 +54,7 @@ async def test_readmitted_member_can_change_their_vote(world: World) -> None:
     await ben.send("/join government")
     assert (await ben.send("/vote P-1 no", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     await ana.send("/member approve @ben")
-    assert "Your vote has been changed to no." in (await ben.send("/vote P-1 no")).text
+    assert "Your vote has been changed to No." in (await ben.send("/vote P-1 no")).text
 
 
 async def test_votes_of_illegitimate_members_are_removed_from_open_polls(world: World) -> None:

@@ -83,7 +83,7 @@ async def test_no_row_links_a_voter_to_a_choice_while_the_poll_is_open(world: Wo
             "only the poll and its opening name the options"
         )
     (posted,) = [row for row in list_table_rows(cells, "handled_request") if "quito" in row["reply"].casefold()]
-    assert "Posted:" in posted["reply"], "it confirms the question"
+    assert "poll posted" in posted["reply"], "it confirms the question"
     (opened,) = [row for row in list_table_rows(cells, "audit_entry") if "quito" in row["body"].casefold()]
     assert opened["kind"] == "poll.opened"
     for stored in ("#11", "#12"):

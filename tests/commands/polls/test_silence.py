@@ -191,7 +191,7 @@ async def test_amendment_in_the_last_call_leaves_as_long_to_confirm(
     await vote(tea, "P-1")
     await tea.world.advance(days=3)
     assert "until Wed 9 Dec" in (await ana.send(f'/poll edit {edited} text:"With annex"', expect="refusal")).text
-    await ana.click("Publish version 2")
+    await ana.click("Publish")
     await ana.send(f"/vote {edited} yes")
     details = await show(tea, edited)
     assert "Closes Wednesday 9 December" in details
@@ -201,7 +201,7 @@ async def test_amendment_in_the_last_call_leaves_as_long_to_confirm(
     assert page.lower().count("shown after the poll closes") == 2, "once for the result, and once for the names"
     await tea.world.advance(days=6)
     result = await show(tea, edited)
-    assert "2 votes on an earlier version were not confirmed" in result
+    assert "2 earlier votes were not confirmed" in result
     assert "did not vote" not in result
     page = await fetch_page_as(ana, f"/tea/{edited}")
     assert (page.count("Not confirmed"), page.count("Did not vote")) == (4, 2), "each row has its badge twice"

@@ -150,7 +150,7 @@ async def test_spelling_correction_keeps_votes_and_is_announced(world: World) ->
     )
     (message,) = (await world.advance(days=1)).list_dms("ben")
     assert "The spelling was corrected: “Hire” changed to “Fire”." in message
-    assert (await ben.click("No")).text.startswith("Your vote has been changed to no.")
+    assert (await ben.click("No")).text.startswith("Your vote has been changed to No.")
 
     # The second edit only looks small because of the earlier correction.
     for further in ("Do not fire the auditor?", "Firm the auditor?"):
@@ -181,7 +181,7 @@ async def test_substantive_correction_is_saved_as_an_edit(world: World) -> None:
     await ben.click("Yes")
     await ana.send(f'/poll P-1 edit "{PUBLISH}" spelling:yes', expect="refusal")
     await ana.click("Review as an edit", expect="refusal")
-    assert "1 voter will be asked to vote again." in (await ana.click("Publish version 3")).text
+    assert "1 person must vote again." in (await ana.click("Publish")).text
 
 
 @pytest.mark.parametrize(

@@ -23,7 +23,7 @@ async def test_secret_votes_are_never_listed(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll open "Adopt?" votes:secret')
     await ben.send("/poll vote P-1 no")
-    assert "You voted no." in (await ben.send("/poll P-1")).text
+    assert "You voted No." in (await ben.send("/poll P-1")).text
     await world.advance(days=7)
     assert "View votes" not in (await ana.send("/poll P-1")).text
     rejected = await ana.send("/poll show P-1 section:votes", expect="refusal")

@@ -21,9 +21,9 @@ async def test_vote_is_confirmed_and_can_be_changed(
     await ben.click("Yes", on="P-1")
     assert format_view(world.last_response) == snapshot
     await ben.click("Yes", on="P-1")
-    assert render_notation(world.last_response) == ["You have already voted **yes**.", "[Add reason]"]
+    assert render_notation(world.last_response) == ["You have already voted **Yes**.", "[Add reason]"]
     await ben.click("No", on="P-1")
-    assert render_notation(world.last_response) == ["Your vote has been changed to **no**.", "[Add reason]"]
+    assert render_notation(world.last_response) == ["Your vote has been changed to **No**.", "[Add reason]"]
 
 
 async def test_reason_is_saved_with_the_vote_and_shown_after_closing(
@@ -38,7 +38,7 @@ async def test_reason_is_saved_with_the_vote_and_shown_after_closing(
     assert format_view(form) == snapshot
     assert (await ben.submit_form(form, reason="It is short.")).text == "Saved: “It is short.”"
     response = await ben.send('/vote P-1 no "It is long."')
-    assert response.text.splitlines()[:2] == ["Your vote has been changed to no.", "Saved: “It is long.”"]
+    assert response.text.splitlines()[:2] == ["Your vote has been changed to No.", "Saved: “It is long.”"]
     assert "It is long" not in (await ana.send("/poll P-1")).text, "it appears when the vote does"
     await world.advance(days=7)
     assert "ben (no): It is long." in (await ana.send("/poll P-1")).text

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 
 from bot.blocks import Button
@@ -11,7 +12,7 @@ from bot.framework.calls import button_for
 from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter, guard_for
 from bot.framework.undo import make_undo_buttons
-from bot.i18n import Text
+from bot.i18n import Text, verbatim_text
 from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
@@ -186,5 +187,5 @@ def accept_amendment(ctx: Context, command: AcceptAmendment) -> Reply:
 def open_amendment_vote(ctx: Context, command: VoteOnAmendments) -> Reply:
     """Open a ranked vote between an item's amendments and its current text."""
     vote = amendments.open_vote(ctx, command)
-    reply = confirmations.render_amendment_vote_opened(vote)
+    reply = replace(confirmations.render_amendment_vote_opened(vote), posted_title=verbatim_text(vote.ranking.question))
     return reply.followed_by(render_opening_forecast(ctx, vote.ranking))

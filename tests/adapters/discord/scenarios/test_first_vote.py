@@ -14,15 +14,15 @@ async def test_first_vote_takes_five_clicks(simulation: Simulation) -> None:
     checklist = await ana.click("Government", ready.data)
     poll = await ana.click("New poll", checklist.data)
     preview = await ana.submit_modal(poll, question="Do we meet on Tuesdays?")
-    assert "Posted:" in (await ana.click("Post poll", preview.data)).text
+    assert "poll posted" in (await ana.click("Post poll", preview.data)).text
     card = simulation.get_message("Do we meet on Tuesdays?")
     assert "0 of 1 voted" in get_text(card)
-    assert "You voted **yes**." in (await ana.click("Yes", card)).text
+    assert "You voted **Yes**." in (await ana.click("Yes", card)).text
     assert simulation.has_message("Turnout: 1 of 1")
 
     asked = await ben.click("No", card)
     assert "**You are voting no.** Which stakeholder group" in asked.text
-    assert "You voted **no**" in (await ben.select_options("Civil society", on=asked.data)).text, (
+    assert "You voted **No**" in (await ben.select_options("Civil society", on=asked.data)).text, (
         "the vote counts after one more click"
     )
     assert simulation.has_message("Turnout: 2 of 2")

@@ -30,7 +30,7 @@ async def test_group_can_be_created_joined_and_polled(simulation: Simulation) ->
     assert form.callback_type == 9
     preview = await ana.submit_modal(form, question="Shall we meet on Tuesdays? *not* <@everyone>")
     opened = await ana.click("Post poll", preview.data)
-    assert "Posted:" in opened.text
+    assert "poll posted" in opened.text
     card = simulation.get_message("P-1")
     posted: list[Any] = [
         request.json

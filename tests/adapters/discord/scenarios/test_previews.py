@@ -41,7 +41,7 @@ async def test_preview_is_edited_and_then_posted(simulation: Simulation, ana: Me
     preview = await edit_part(ana, preview, "Schedule", closes="in 10 days")
     preview = await edit_part(ana, preview, "Background", question="White tea?")
     assert "White tea?" not in (await ana.run_command("poll list")).text
-    assert "Posted:" in (await ana.click("Post poll", preview.data)).text
+    assert "poll posted" in (await ana.click("Post poll", preview.data)).text
     posted = simulation.get_message("# White tea?")
     assert get_text(posted) in preview.text
 
@@ -51,7 +51,7 @@ async def test_form_leads_to_the_preview_with_its_secrecy(simulation: Simulation
         await simulation.add_user(name).run_command("join", stakeholder="government")
     form = await ana.run_line("poll open votes:secret")
     preview = await ana.submit_modal(form, question="Green tea?")
-    assert "Posted:" in (await ana.click("Post poll", preview.data)).text
+    assert "poll posted" in (await ana.click("Post poll", preview.data)).text
     assert "secret" in get_text(simulation.get_message("# Green tea?")).lower()
 
 
@@ -72,7 +72,7 @@ async def test_refused_preview_can_be_continued(ana: Member) -> None:
     refusal = await ana.click("Open consensus call", preview.data)
     preview = await edit_part(ana, await ana.click("Back", refusal.data), "Background", question="Adopt the prices?")
     assert "Decision rule" in preview.text
-    assert "Posted:" in (await ana.click("Open consensus call", preview.data)).text
+    assert "poll posted" in (await ana.click("Open consensus call", preview.data)).text
 
 
 async def test_largest_poll_is_previewed_with_every_method(ana: Member) -> None:
@@ -94,7 +94,7 @@ async def test_repeated_poll_keeps_its_rules(simulation: Simulation, ana: Member
     async def repeat(poll: str) -> None:
         preview = await ana.submit_modal(await ana.run_line(f"poll open like:{poll}"), question=f"{poll} again?")
         preview = await edit_part(ana, preview, "Rules")
-        assert "Posted:" in (await ana.click("Post poll", preview.data)).text
+        assert "poll posted" in (await ana.click("Post poll", preview.data)).text
 
     await assert_copies_are_faithful(simulation.app.store, batch, ana.run_line, repeat)
 

@@ -190,7 +190,7 @@ async def test_item_collapses_to_one_line_after_a_click(world: World) -> None:
     assert "[Yes] [No] [Abstain]" in render_notation(message)
     await world.get_actor("ben").click("Yes", on="Send it?")
     await world.advance(minutes=1)
-    assert render_notation(world.get_message("Send it?", "dm:ben"))[0] == "You voted **yes**: Send it?"
+    assert render_notation(world.get_message("Send it?", "dm:ben"))[0] == "You voted **Yes**: Send it?"
 
 
 async def test_coordinator_gets_the_daily_message_within_the_digest(world: World) -> None:

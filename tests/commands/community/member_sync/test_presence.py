@@ -49,7 +49,7 @@ async def test_departure_lowers_the_quorum_and_keeps_the_ballot(world: World) ->
     assert "at least 4 members" in card
     assert "Turnout: 2 of 6" in (await dan.click("No", on="P-1")).get_post()
     await eve.rejoin_workspace()
-    assert "Your vote has been changed to no." in (await eve.click("No", on="P-1")).text
+    assert "Your vote has been changed to No." in (await eve.click("No", on="P-1")).text
     assert (await list_audit_kinds(world, "#5"))[-2:] == [
         "sync.member_deactivated",
         "sync.member_reactivated",

@@ -29,8 +29,8 @@ async def test_first_click_by_a_role_holder_casts_a_vote(world: World, ana: Acto
     first, both, zoe = world.get_actors("d0", "n0", "zoe")
     await both.add_platform_role("@delegates")
     assert "0 of 15 voted" in (await ana.send('/poll "Adopt?"')).get_post(), "who has two roles counts once"
-    assert "You voted yes (stakeholder group: delegates). You" in (await first.click("Yes")).text
-    assert "You voted yes (stakeholder group: ngo). You" in (await both.click("Yes")).text, "the earlier role"
+    assert "You voted Yes (stakeholder group: delegates). You" in (await first.click("Yes")).text
+    assert "You voted Yes (stakeholder group: ngo). You" in (await both.click("Yes")).text, "the earlier role"
     assert "Turnout: 2 of 15" in (await ana.send("/poll show P-1")).text
     for rejected in (await zoe.click("Yes", expect="refusal"), await zoe.send("/join", expect="refusal")):
         assert rejected.text == ROLE_REQUIRED_MESSAGE
@@ -43,7 +43,7 @@ async def test_losing_the_role_suspends_membership_and_keeps_the_ballot(world: W
         assert "(stakeholder group: ngo)" in (await actor.click("Yes")).text
     await ned.add_platform_role("@delegates")
     await ned.remove_platform_role("@ngo")
-    assert "Your vote has been changed to no." in (await ned.click("No")).text, "he speaks for the others now"
+    assert "Your vote has been changed to No." in (await ned.click("No")).text, "he speaks for the others now"
     await nia.remove_platform_role("@ngo")
     assert (
         await nia.click("No", expect="refusal")
@@ -51,7 +51,7 @@ async def test_losing_the_role_suspends_membership_and_keeps_the_ballot(world: W
     assert "Yes: 1" in (await world.advance(days=8)).get_poll_outcome()
     await nia.add_platform_role("@ngo")
     await ana.send('/poll "Again?"')
-    assert "You voted no (stakeholder group: ngo). You" in (await nia.click("No", on="P-2")).text
+    assert "You voted No (stakeholder group: ngo). You" in (await nia.click("No", on="P-2")).text
 
 
 async def test_mappings_can_be_added_and_removed_and_can_grant_an_office(world: World, ana: Actor) -> None:
@@ -61,7 +61,7 @@ async def test_mappings_can_be_added_and_removed_and_can_grant_an_office(world: 
     assert "1 person with the @youth role can vote." in (await ana.send("/member add @youth")).text
     await ana.send("/member role @chairs facilitator")
     await ana.send('/poll "Adopt?"')
-    assert "You voted yes (stakeholder group: youth). You" in (await yan.click("Yes")).text
+    assert "You voted Yes (stakeholder group: youth). You" in (await yan.click("Yes")).text
     assert (
         await cho.send("/poll close P-1", expect="refusal")
     ).text != "Only ana or a facilitator can change this poll."
@@ -131,7 +131,7 @@ async def test_member_can_vote_under_the_role_held_at_opening(world: World) -> N
     await ana.send('/poll "Adopt?"')
     await world.advance(hours=1)
     await yan.add_platform_role("@ngo")
-    assert "You voted yes (stakeholder group: youth). You" in (await yan.click("Yes", on="P-2")).text
+    assert "You voted Yes (stakeholder group: youth). You" in (await yan.click("Yes", on="P-2")).text
 
 
 async def test_deleted_role_can_be_remapped(world: World, ana: Actor) -> None:
@@ -140,7 +140,7 @@ async def test_deleted_role_can_be_remapped(world: World, ana: Actor) -> None:
     for actor in (nia, ned):
         await actor.click("Yes")
     await world.dispatch(world.simulation.users.delete_role("@ngo"), expect="success")
-    assert "Your vote has been changed to no." in (await nia.click("No")).text, "she is still a member"
+    assert "Your vote has been changed to No." in (await nia.click("No")).text, "she is still a member"
     assert (
         "The role @ngo has been deleted. The 10 members who had this role can still vote."
         in (await ana.send("/inbox")).text
@@ -154,9 +154,9 @@ async def test_deleted_role_can_be_remapped(world: World, ana: Actor) -> None:
         in (await ana.submit_form(world.last_response, role="@society")).text
     )
     assert "has been deleted" not in (await ana.send("/inbox")).text
-    assert "You voted yes (stakeholder group: ngo). You" in (await yan.click("Yes")).text
+    assert "You voted Yes (stakeholder group: ngo). You" in (await yan.click("Yes")).text
     await nia.click("Yes", expect="refusal")  # She has not got the new role.
-    assert "Your vote has been changed to no." in (await ned.click("No")).text
+    assert "Your vote has been changed to No." in (await ned.click("No")).text
 
 
 async def test_removed_member_cannot_rejoin_through_a_role(world: World, ana: Actor) -> None:

@@ -211,7 +211,7 @@ async def test_alternates_ballot_counts_until_the_member_changes_it(world: World
     await eve.send("/poll vote P-1 no")
     await ben.send("/back")
     assert "eve entered a vote on your behalf: no." in (await ben.send("/inbox")).text
-    assert "Your vote has been changed to yes." in (await ben.send("/poll vote P-1 yes")).text
+    assert "Your vote has been changed to Yes." in (await ben.send("/poll vote P-1 yes")).text
 
 
 async def test_alternates_ballot_is_void_after_the_question_is_edited(world: World) -> None:

@@ -20,7 +20,7 @@ async def test_vote_by_a_non_member_is_cast_after_joining(world: World, snapshot
     await ben.click("Yes", on="P-1", expect="refusal")
     assert format_view(world.last_response) == snapshot
     response = await ben.click("Civil society")
-    assert response.text.startswith("Welcome to Tea. You voted yes.")
+    assert response.text.startswith("Welcome to Tea. You voted Yes.")
     assert render_notation(world.last_response)[-1] == "[Leave group]"
     assert "Turnout: 1 of 2" in response.get_post()
     # A typed command is also resumed after joining.
@@ -60,5 +60,5 @@ async def test_pending_votes_are_cast_after_approval(world: World) -> None:
     )
     await world.advance(days=2)
     await ana.send("/member approve @ben")
-    assert "You voted yes" in (await ben.send("/poll show P-1")).text
-    assert "You voted no" in (await ben.send("/poll show P-2")).text
+    assert "You voted Yes" in (await ben.send("/poll show P-1")).text
+    assert "You voted No" in (await ben.send("/poll show P-2")).text

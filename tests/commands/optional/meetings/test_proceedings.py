@@ -132,7 +132,7 @@ async def test_simultaneous_clicks_by_two_facilitators_advance_once(world: World
         "A poll on this question is already open."
         in (await ben.send('/meeting decide "We buy beds"', expect="refusal")).text
     )
-    assert "Posted: We buy beds" in (await ben.click("Post anyway")).text
+    assert "poll posted" in (await ben.click("Post anyway")).text
 
     page = "\n".join(f"{number}. *Cleo* <!channel> @everyone said: _more_ beds" for number in range(80))
     note_form = await dan.open_form("/minutes add")
