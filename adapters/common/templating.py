@@ -24,7 +24,7 @@ from adapters.common.html.markdown import render_markdown
 from adapters.common.html.markup import HtmlMarkup, render_inline
 from bot import i18n
 from bot.contracts.interactions import UserLocale
-from bot.dates.timezones import get_timezone
+from bot.dates.timezones import format_due_date, get_timezone
 from bot.file_cache import CacheEntry
 from bot.framework.payloads import encode_payload
 from bot.i18n import LazyText, Plural, Text, TextArg
@@ -160,7 +160,7 @@ def create_environment(*packages: str) -> Environment:
         verbatim=i18n.verbatim_text,
         markdown=render_markdown,
         day=_make_date_filter(i18n.ShortDay),
-        due=_make_date_filter(i18n.DueDate),
+        due=_make_date_filter(format_due_date),
         long_date=_make_date_filter(i18n.LongDate),
         datetime=_make_date_filter(i18n.ShortDateTime),
         in_timezone=lambda instant, name: instant.astimezone(get_timezone(name)),

@@ -94,7 +94,7 @@ class OutgoingEmail:
     in_reply_to: str = ""
     """The Message-ID of the email that this one replies to. If set, this is sent as an automatic reply."""
     calendar_events: Sequence[CalendarEvent] = ()
-    """The events to attach as an iCalendar file."""
+    """The events to attach as iCalendar files."""
 
 
 class EmailGateway(Generic[T]):
@@ -458,15 +458,23 @@ class EmailGateway(Generic[T]):
         text, html = render_email(email, message["Subject"], message["From"].addresses[0].display_name)
         message.set_content(text)
         message.add_alternative(html, subtype="html")
-        if email.calendar_events:
-            # Imported late: it is slow to load and rarely needed.
-            from bot.rendering.icalendar import render_calendar
-
-            calendar = render_calendar(email.calendar_events, "Convenor", email.locale)
-            name = f"{email.calendar_events[0].short_id}.ics"
-            message.add_attachment(calendar, maintype="text", subtype="calendar", filename=name)
+        for event in email.calendar_events:
+            await self._attach_event(message, event, email.locale)
         # A null reverse-path prevents bounces and automatic replies.
         await self._submit(email.recipient_address, message, "" if email.in_reply_to else self.sender_address)
+
+    async def _attach_event(self, message: EmailMessage, event: CalendarEvent, locale: UserLocale) -> None:
+        """Attach an event as a file of its own (RFC 6047). Its link is not personal, because calendars are shared."""
+        # Imported late: it is slow to load and rarely needed.
+        from bot.rendering.icalendar import render_event_message
+
+        group_url = ""
+        if (group_id := event.group_id) is not None and self.services is not None:
+            group = await self.services.engine.store.read(lambda tx: tx.get_group(group_id))
+            group_url = f"{self._links.url}/{group.address}"
+        method, content = render_event_message(event, message["From"].addresses[0], locale, group_url)
+        params = {"method": method, "charset": "utf-8"}
+        message.add_attachment(content, "text", "calendar", filename=f"{event.short_id}.ics", params=params)
 
     async def _submit(self, to: str, message: EmailMessage, sender: str | None = None) -> None:
         """Submit a message by SMTP.

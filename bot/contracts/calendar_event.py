@@ -23,6 +23,8 @@ class CalendarEvent:
     """When the underlying entity was created. The public sees only those created since the group became public."""
     short_id: str = ""
     """The id of the entity whose page it links to, or empty."""
+    group_id: int | None = None
+    """The entity's group. An email needs it for that link."""
     ends_at: datetime | None = None
     """None for a point in time, such as a deadline."""
     is_all_day: bool = False

@@ -11,6 +11,7 @@ from zoneinfo import ZoneInfo
 from bot.dates.keywords import get_date_keyword_table, normalize_keyword
 from bot.dates.times import END_OF_DAY
 from bot.dates.tokenizer import normalize_phrase
+from bot.i18n import ShortDateTime, ShortDay
 from bot.i18n.catalog import SOURCE_LANGUAGE, load_city_names
 from bot.i18n.input_words import cache_per_language, get_input_languages, load_vocabulary
 
@@ -246,6 +247,11 @@ def end_of_day(instant: datetime, timezone: str, days_later: int = 0) -> datetim
 def is_end_of_day(instant: datetime, timezone: str) -> bool:
     """Return whether an instant is 23:59 local time, so that as a deadline it stands for the whole day."""
     return instant.replace(second=0, microsecond=0) == end_of_day(instant, timezone)
+
+
+def format_due_date(due_at: datetime, timezone: str | None) -> ShortDay | ShortDateTime:
+    """Return the day that a due date ends in `timezone`, which is the same for every reader, or else its time."""
+    return ShortDay(due_at, timezone) if timezone and is_end_of_day(due_at, timezone) else ShortDateTime(due_at)
 
 
 def get_city_name(timezone: str) -> str:

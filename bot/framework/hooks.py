@@ -94,6 +94,9 @@ calendar_events_hook: Final = ExtensionPoint[Callable[[Any, int, datetime], Iter
 meeting_dates_hook: Final = ExtensionPoint[Callable[[Any, GroupProfile, datetime], Mapping[datetime, int | None]]]()
 """`(tx, group, now)`: the numbers of the next meetings by their start, in order. Later ones of a series have None."""
 
+meeting_title_hook: Final = ExtensionPoint[Callable[[Any, int, int | None], str]]()
+"""`(tx, group_id, number)`: a meeting's title, or "". Without a number, it is a later meeting of a series."""
+
 cancelled_meetings_hook: Final = ExtensionPoint[Callable[[Any, int], frozenset[int]]]()
 """`(tx, group_id)`: the numbers of the meetings that were cancelled, before or after their start."""
 

@@ -1,4 +1,4 @@
-"""Rendering of iCalendar files (RFC 5545) for `convenor export` and the web calendar feeds.
+"""Rendering of iCalendar files (RFC 5545) for `convenor export`, the web calendar feeds and emails.
 
 Times are written in UTC, so that clients need no time zone definitions and show them in local time. An
 entity keeps its UID, and SEQUENCE increases with each change. A cancelled event remains in the file as
@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from datetime import UTC, timedelta
+from email.headerregistry import Address
 from typing import Final
 
 from icalendar import Calendar, Event, vText
@@ -28,9 +29,7 @@ def render_calendar(events: Iterable[CalendarEvent], name: str, locale: UserLoca
 
     With `group_url`, the absolute URL of the group's page, each event links to its own page.
     """
-    calendar = Calendar()
-    calendar.add("prodid", _PRODUCT_ID)
-    calendar.add("version", "2.0")
+    calendar = Calendar(prodid=_PRODUCT_ID, version="2.0")
     display_name = vText(" ".join(sanitize_text(name).split()))
     calendar.add("name", display_name)
     calendar.add("x-wr-calname", display_name)
@@ -39,6 +38,22 @@ def render_calendar(events: Iterable[CalendarEvent], name: str, locale: UserLoca
         calendar.add_component(_make_component(event, locale, group_url))
     content: bytes = calendar.to_ical()
     return content
+
+
+def render_event_message(
+    event: CalendarEvent, organizer: Address, locale: UserLocale, group_url: str
+) -> tuple[str, bytes]:
+    """Return the method and the content of a file that adds, updates or cancels one event (RFC 5546, section 3.2).
+
+    It is published, because the answer to a REQUEST would go to a mailbox that does not count it. It has no
+    name, for which Outlook would create a calendar.
+    """
+    method = "CANCEL" if event.is_canceled else "PUBLISH"
+    component = _make_component(event, locale, group_url)
+    component.add("organizer", f"mailto:{organizer.addr_spec}", parameters={"CN": organizer.display_name})
+    calendar = Calendar(prodid=_PRODUCT_ID, version="2.0", method=method)
+    calendar.add_component(component)
+    return method, calendar.to_ical()
 
 
 def _make_component(event: CalendarEvent, locale: UserLocale, group_url: str) -> Event:

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from bisect import insort
+from collections import defaultdict
+from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import Final
 
@@ -40,8 +43,27 @@ def get_next_overdue_reminder_time(due_at: datetime, after: datetime) -> datetim
 
 
 def count_days_overdue(due_at: datetime, now: datetime, timezone: str) -> int:
-    """Count the calendar days since a due date in the reader's zone, as relative dates do."""
+    """Count the calendar days since a due date in a time zone."""
     return (to_local_date(now, timezone) - to_local_date(due_at, timezone)).days
+
+
+def collapse_series(items: Sequence[ActionItem]) -> list[tuple[ActionItem, list[ActionItem]]]:
+    """Return the latest of some action items from each series, with the earlier ones. A one-off item has none."""
+    by_series = defaultdict[int, list[ActionItem]](list)
+    for item in items:
+        insort(by_series[item.first_id or item.id], item, key=lambda other: other.number)
+    return [(latest, earlier) for *earlier, latest in by_series.values()]
+
+
+def needs_own_overdue_notice(missed: Sequence[ActionItem], latest: ActionItem, now: datetime) -> bool:
+    """Return whether the last of a series' missed dates gets a notice besides the reminder of the latest date.
+
+    The first miss does, unless both would arrive together. Later notices need a week without that reminder.
+    """
+    missed_at = missed[-1].due_at
+    if latest.due_at is None or missed_at is None or latest.due_at > now + WEEK:
+        return True
+    return len(missed) == 1 and now < missed_at + WEEK and latest.due_at >= missed_at + INBOX_DUE_OR_NEW_PERIOD
 
 
 @frozen(kw_only=True)
@@ -122,6 +144,7 @@ class PastedItem:
     arguments: dict[str, str]
     command: AddActionItem
     dates: DueDates
+    due_timezone: str | None
 
 
 @frozen

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
+from datetime import datetime, time
 from typing import Any
 
-from bot.contracts.arguments import join_list
 from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
+from bot.dates.timezones import local_to_utc
+from bot.framework.calls import by_number
 from bot.framework.form_limits import MAX_FORM_FIELDS
-from bot.i18n import Text
+from bot.i18n import StakeholderName, Text, to_text, verbatim_text
 from commands.action_items import selectors
-from commands.action_items.commands import AddActionItem
+from commands.action_items.commands import NOBODY, AddActionItem, EditActionItem
 from commands.action_items.domain import WEEK
 from commands.action_items.services import due_dates
 from commands.action_items.services.importing import PastedActionItems
@@ -20,10 +22,13 @@ from commands.common.context import Context
 from commands.common.delivery import policies
 from commands.common.delivery.forecast import warn_of_unreached_members
 from storage.action_items import ActionItem
+from storage.db.normalize import normalize_name
+from storage.groups import groups
+from storage.members import memberships
 from storage.polls.polls import Poll
 
-_MAX_NAMES_LENGTH = 200
-"""The longest list of assignees that can be submitted."""
+_MAX_MENUS = 20
+"""The most assignees that a page shows, each in a menu of all members."""
 _EACH_CHOICES = (Suggestion("yes", Text("Each person")), Suggestion("no", Text("Any one of them")))
 _ITEM_FIELD = FormField(
     "item", Text("Item"), hint=Text("Enter the item number, or leave blank for the whole poll."), max_length=20
@@ -49,9 +54,8 @@ def customize_action_item_form(ctx: Context, arguments: Mapping[str, Any], form:
                 return replace(field, choices=_EACH_CHOICES)
             case "every":
                 return replace(field, start_field="due")
-            case "who" if form.is_full:
-                value = ctx.request.arguments.get("who", "")
-                return replace(field, field_type=FieldType.PEOPLE, choices=(), value=value)
+            case "who" if form.is_full and ctx.membership_or_none:
+                return _make_assignee_menu(ctx, field, _get_assignee_argument(ctx, arguments, form))
             case "who" if not field.value:
                 return replace(field, field_type=FieldType.PEOPLE, choices=())
             case "due" if not field.value and form.path == AddActionItem.path and "every" not in arguments:
@@ -67,6 +71,41 @@ def customize_action_item_form(ctx: Context, arguments: Mapping[str, Any], form:
     return warn_of_unreached_members(ctx, form.map_fields(customize_field), "who", policies.ASSIGNMENT)
 
 
+def _get_assignee_argument(ctx: Context, arguments: Mapping[str, Any], form: Form) -> str:
+    """Return what the menus of a page select: what was entered, else the current assignees, else the caller."""
+    if "who" in arguments:
+        return selectors.format_assignees_as_argument(arguments["who"])
+    if form.path == AddActionItem.path:
+        return selectors.format_assignee_numbers([ctx.membership.participant_number])
+    assignees = arguments["action"].assignees if form.path == EditActionItem.path and "action" in arguments else None
+    if assignees is None or len(assignees) > _MAX_MENUS or not all(assignee.membership for assignee in assignees):
+        return ""
+    return selectors.format_assignee_numbers([assignee.number for assignee in assignees])
+
+
+def _make_assignee_menu(ctx: Context, field: FormField, value: str) -> FormField:
+    """Offer members by number, with their stakeholder groups, because two may share a name."""
+    members = sorted(memberships.list_current(ctx.tx, ctx.group.id), key=lambda member: normalize_name(member.name))
+    stakeholders = groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)
+    labels = {stakeholder.id: to_text(StakeholderName(stakeholder.name)) for stakeholder in stakeholders}
+    choices = (
+        Suggestion(by_number(ctx.membership.participant_number), Text("Me")),
+        Suggestion(NOBODY, Text("Unassigned")),
+        *(
+            Suggestion(
+                by_number(member.participant_number),
+                verbatim_text(member.name),
+                labels.get(member.stakeholder_id) if member.stakeholder_id else None,
+            )
+            for member in members
+            if member.person_id != ctx.person_id
+        ),
+        *(Suggestion(stakeholder.name, labels[stakeholder.id]) for stakeholder in stakeholders),
+    )
+    blank_label = Text("Choose a member") if field.required else Text("No change")
+    return replace(field, field_type=FieldType.PEOPLE, choices=choices, value=value, hint=None, blank_label=blank_label)
+
+
 def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
     """Show an action item's current values. Emptying an optional one removes it."""
     form = customize_action_item_form(ctx, arguments, form)
@@ -76,10 +115,7 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     if item.series is None:
         form = form.remove_fields("skip", "pause", "starts", "unskip")
     values = {"text": item.text, "workstream": item.label, "each": "yes" if item.is_for_each else "no"}
-    names = join_list(assignee.name for assignee in item.assignees)
-    if form.is_full and len(names) <= _MAX_NAMES_LENGTH and all(assignee.membership for assignee in item.assignees):
-        values["who"] = names
-    else:
+    if not form.is_full:
         form = form.update_field("who", hint=Text("Leave blank to keep the assignees."))
     if decision := selectors.find_decision(ctx, item):
         values["decision"] = decision.short_id
@@ -89,7 +125,10 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
         values["poll"] = item.poll_short_id
         form = form.update_field("poll", field_type=FieldType.TEXT)
     if not form.get_value("due"):
-        form = form.update_field("due", value=due_dates.format_due_field(ctx, item), initial_datetime=item.due_at)
+        shown = (
+            local_to_utc(datetime.combine(item.due_day, time(12)), ctx.locale.timezone) if item.due_day else item.due_at
+        )
+        form = form.update_field("due", value=due_dates.format_due_field(ctx, item), initial_datetime=shown)
     form = form.update_field("text", required=True).update_field("each", required=True).with_initial_values(values)
     return replace(form, subtitle=format_recurrence(item, ctx.now) or form.subtitle)
 

@@ -181,7 +181,9 @@ def _to_schemas(ctx: Context, rows: Sequence[ActionItem]) -> list[schemas.Action
             assignees=[people[number] for number in row.assignee_numbers],
             is_for_each=row.is_for_each,
             done_count=len(row.done_times),
-            days_overdue=domain.count_days_overdue(missed_at, ctx.now, ctx.locale.timezone) if missed_at else None,
+            days_overdue=domain.count_days_overdue(missed_at, ctx.now, row.due_timezone or ctx.locale.timezone)
+            if missed_at
+            else None,
             recurrence=series.recurrence.rule if series else None,
             breaks=make_breaks(series.breaks if series else ()),
             recurrence_label=ctx.localize_optional(cards.format_recurrence(row, ctx.now)),
@@ -192,6 +194,7 @@ def _to_schemas(ctx: Context, rows: Sequence[ActionItem]) -> list[schemas.Action
             message_url=None if ctx.sees_only_public_content else row.link,
             created_at=row.created_at,
             due_at=row.due_at,
+            due_timezone=row.due_timezone if row.due_day else None,
             ended_at=row.ended_at,
             actions=[make_action(button, ctx.localize) for button in buttons],
         )

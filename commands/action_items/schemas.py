@@ -49,7 +49,7 @@ class ActionItem(Listable):
     done_count: int
     """The number of assignees who have marked their own part as done."""
     days_overdue: int | None
-    """Calendar days since the due date, in the viewer's time zone. Null unless it is overdue."""
+    """Calendar days since the due date. Null unless it is overdue."""
     recurrence: str | None
     """How it repeats, as an RFC 5545 rule. Only the newest action item of a series has one."""
     breaks: list[Break]
@@ -64,6 +64,8 @@ class ActionItem(Listable):
     """The chat message that it was created from. Null for viewers outside the group."""
     created_at: AwareDatetime
     due_at: AwareDatetime | None
+    due_timezone: str | None
+    """If it is due on a day, the time zone in which `due_at` ends that day. Otherwise null."""
     ended_at: AwareDatetime | None
     actions: list[Action]
     """What the viewer may do with it, the most common action first."""

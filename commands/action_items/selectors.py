@@ -7,7 +7,14 @@ from itertools import chain
 
 from bot.contracts.arguments import join_list, split_list
 from bot.contracts.interactions import Suggestion
-from bot.errors import CommandError, invalid_argument_error, not_found_error, permission_denied_error
+from bot.errors import (
+    CommandError,
+    ErrorCode,
+    FieldError,
+    invalid_argument_error,
+    not_found_error,
+    permission_denied_error,
+)
 from bot.framework.feature import SuggestionFilter, accept_all_entities
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Code, Text, verbatim_text
@@ -16,6 +23,7 @@ from bot.ids import ParticipantNumber
 from bot.parse.member_names import format_ambiguous_name, format_unknown_name
 from bot.parse.resolver import NOBODY_KEYWORDS
 from bot.parse.tokenizer import parse_short_id_number
+from bot.rendering.phrases import join_sentences
 from commands.action_items import permissions
 from commands.action_items.commands import NOBODY, AddActionItem, AssignedMembers
 from commands.action_items.views import cards
@@ -92,7 +100,7 @@ def resolve_assignees(ctx: Context, text: str, *, is_key: bool) -> AssignedMembe
     """
     if normalize_name(text) in NOBODY_KEYWORDS:
         return AssignedMembers()
-    named = tuple(entry for name in split_list(text) for entry in _resolve_name(ctx, name))
+    named = tuple(entry for name in split_list(text) if name != NOBODY for entry in _resolve_name(ctx, name))
     members = {member.participant_number: member for entry in named for member in _list_members(ctx, entry)}
     assignees = AssignedMembers(tuple(members.values()), named)
     if not assignees:
@@ -156,8 +164,18 @@ def _resolve_name(ctx: Context, name: str) -> tuple[Member | StakeholderGroup, .
         display_name = (
             ctx.request.platform_info.get_display_name(row.account) if row.account and not row.person_id else row.name
         )
-        raise not_found_error(Text("{name} is not a member of {group}.", name=display_name, group=group.name))
+        raise _make_non_member_error(ctx, display_name, name)
     return (member,)
+
+
+def _make_non_member_error(ctx: Context, name: str, mention: str) -> CommandError:
+    """Build the error that says how somebody can join. Its buttons keep the rest of the command."""
+    remedy = Text("Ask them to use {command}, or choose someone else.", command=Code("/join"))
+    if ctx.is_coordinator:
+        remedy = Text("Add them with {command}, or choose someone else.", command=Code(f"/member add {mention}"))
+    text = join_sentences(Text("{name} is not a member of {group}.", name=name, group=ctx.group.name), remedy)
+    choices = (Text("Me"), "me"), (Text("Unassigned"), NOBODY)
+    return CommandError(text, ErrorCode.NOT_FOUND, (FieldError("who", text, choices, offers_edit=True),))
 
 
 def _resolve_collective_name(ctx: Context, name: str) -> tuple[Member | StakeholderGroup, ...]:

@@ -44,6 +44,16 @@ class AudienceKeyword(StrEnum):
     GROUP = "group"
 
 
+class Repeat(StrEnum):
+    """The schedules that the form offers."""
+
+    NEVER = "never"
+    WEEKDAYS = "weekdays"
+    WEEKLY = "weekly"
+    FORTNIGHTLY = "fortnightly"
+    MONTHLY = "monthly"
+
+
 NEW_TIME_PARAM = DateTimeParam(
     description=Text("the date or time"),
     label=Text("Date and time"),
@@ -53,13 +63,13 @@ NEW_TIME_PARAM = DateTimeParam(
 """Another time for a reminder: "15:00" keeps its day, and "friday" keeps its time."""
 _TEXT_PARAM = LongTextParam(
     description=Text("the text of the reminder"),
-    label=Text("Subject"),
+    label=Text("About", context="reminder"),
     other_names=("message", "content", "what"),
     max_length=300,
 )
 _SCHEDULE_PARAM = TextParam(
     description=Text("the time or schedule, such as friday 15:00 or every tuesday"),
-    label=Text("Date and time"),
+    label=Text("When"),
     max_length=150,
     other_names=("time", "date"),
     syntax=ValueSyntax.SCHEDULE,
@@ -69,7 +79,7 @@ AUDIENCE_KEYWORDS = ChoiceParam(
     description=_AUDIENCE_DESCRIPTION,
     choices=AudienceKeyword,
     labels=(
-        (AudienceKeyword.ME, Text("Only me")),
+        (AudienceKeyword.ME, Text("Me")),
         (AudienceKeyword.GROUP, Text("Everyone in this channel")),
     ),
     aliases=(
@@ -86,7 +96,7 @@ AUDIENCE_KEYWORDS = ChoiceParam(
 _AUDIENCE_PARAM = EntityParam(
     "audience",
     description=_AUDIENCE_DESCRIPTION,
-    label=Text("Who?"),
+    label=Text("Remind", context="whom"),
     syntax=ValueSyntax.PEOPLE,
     keywords=AUDIENCE_KEYWORDS,
     other_names=("who", "user", "channel"),
@@ -102,7 +112,7 @@ class AddReminder(Command):
     allows_api_tokens = True
     scope = GroupScope.GROUP_OR_ALL_OWN_GROUPS
     example = Text('/reminder add "Send the agenda" "every tuesday 14:00" to:group')
-    form = FormSpec(Text("Set reminder"), ("text", "when", "to"))
+    form = FormSpec(Text("Set reminder"), ("to", "text", "when", "repeat"))
     entry_points = (
         SlashCommand("remind"),
         Shortcut(
@@ -125,6 +135,22 @@ class AddReminder(Command):
     text: Annotated[str, _TEXT_PARAM]
     when: Annotated[str, _SCHEDULE_PARAM]
     to: Annotated[Audience, _AUDIENCE_PARAM, PickerOption()] = AUTHOR
+    repeat: Annotated[
+        Repeat,
+        ChoiceParam(
+            description=Text("how often it repeats from that time on"),
+            label=Text("Repeat", context="how often"),
+            choices=Repeat,
+            labels=(
+                (Repeat.NEVER, Text("Never")),
+                (Repeat.WEEKDAYS, Text("Every working day")),
+                (Repeat.WEEKLY, Text("Every week")),
+                (Repeat.FORTNIGHTLY, Text("Every two weeks")),
+                (Repeat.MONTHLY, Text("Every month")),
+            ),
+            is_keyword_only=True,
+        ),
+    ] = Repeat.NEVER
 
     @classmethod
     def is_personal(cls, arguments: Mapping[str, str]) -> bool:

@@ -7,8 +7,10 @@ from dataclasses import replace
 from typing import Any
 
 from bot.contracts.interactions import FieldType, Form, FormField, RequestSource, Suggestion
+from bot.dates.timezones import get_timezone
 from bot.framework.series import SERIES_FIELDS, add_series_subtitle
 from bot.i18n import Text
+from bot.parse.schedule import parse_schedule
 from bot.rendering.truncation import truncate_text
 from commands.common.context import Context
 from commands.common.delivery import policies
@@ -19,17 +21,23 @@ from storage.reminders import Reminder
 
 
 def customize_add_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Fit a message into the subject, and add a date picker to a short form. A full one has its own."""
+    """Fit a message into the subject, and propose tomorrow morning."""
 
     def customize_field(field: FormField) -> FormField:
         if field.name == "text" and ctx.request.platform_info.permalink and not field.value:
             return replace(field, value=ctx.localize(Text("Follow up on this message")))
         if field.name == "text" and ctx.request.source is RequestSource.SHORTCUT:
             return replace(field, value=truncate_text(field.value, field.max_length))
-        if field.name == "when" and not field.value and not form.is_full:
-            return replace(field, field_type=FieldType.DATETIME)
-        return field
+        if field.name == "when" and not field.value:
+            due_at = parse_schedule(ctx, "tomorrow", ctx.locale.timezone).due_at
+            value = f"{due_at.astimezone(get_timezone(ctx.locale.timezone)):%Y-%m-%d %H:%M}"
+            field_type = field.field_type if form.is_full else FieldType.DATETIME
+            return replace(field, field_type=field_type, value=value, initial_datetime=due_at)
+        return replace(field, field_type=FieldType.SELECT) if field.name == "repeat" else field
 
+    # A page's control has its own schedules, and a typed time may be one.
+    if (form.is_full or "when" in arguments) and "repeat" not in arguments:
+        form = form.remove_fields("repeat")
     return _customize_audience_field(ctx, form).map_fields(customize_field)
 
 

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 
-from bot.blocks import Button
+from bot.blocks import Button, ButtonRow, ListItem, StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError, FormRequired
 from bot.framework.buttons import undo_expired_error
+from bot.framework.calls import undo_buttons_for
 from bot.framework.commands import Command
 from bot.framework.error_replies import no_group_error
 from bot.framework.payloads import ENTITY_KEY_PREFIX
@@ -42,7 +44,12 @@ def add_reminder(ctx: Context, command: AddReminder) -> Reply:
     """Add a reminder, and say when it will reach whom."""
     ctx = _choose_group(ctx, command)
     reminder = services.add_reminder(ctx, command)
-    return views.render_added(reminder, ctx.now).followed_by(notifications.render_delivery_notes(ctx, reminder))
+    undo = undo_buttons_for(partial(CancelReminder, reminder=reminder), reminder.group_id)
+    return Reply.from_parts(
+        notifications.render_confirmation(ctx, reminder),
+        ButtonRow((*undo, views.make_edit_button(reminder))),
+        list_item=ListItem(reminder.short_id, verbatim_text(reminder.text), Text("Reminder"), ctx.now),
+    )
 
 
 def _choose_group(ctx: Context, command: AddReminder) -> Context:
@@ -83,8 +90,7 @@ def undo_reminder_change(ctx: Context, saved: ReminderChange) -> Reply:
     reminder = services.undo_change(ctx, saved)
     if reminder.due_at is None:
         return Reply.from_text(Text("“{text}” will not be sent again.", text=reminder.text))
-    reply = views.render_next_due_time(reminder, ctx.now)
-    return reply.followed_by(notifications.render_delivery_notes(ctx, reminder))
+    return Reply.from_parts(notifications.render_confirmation(ctx, reminder))
 
 
 def _offer_undo(ctx: Context, command: Command, change: ReminderChange | None) -> tuple[Button, ...]:
@@ -105,8 +111,12 @@ def edit_reminder(ctx: Context, command: EditReminder) -> Reply:
     if ctx.is_typed_command and command == EditReminder(reminder=reminder):
         raise FormRequired(EditReminder.path, {"reminder": ENTITY_KEY_PREFIX + reminder.key})
     change = services.edit_reminder(ctx, command)
-    reply = views.render_edited(reminder, change.before, ctx.now, _offer_undo(ctx, command, change))
-    return reply.followed_by(notifications.render_delivery_notes(ctx, reminder))
+    has_ended_series = change.before.series is not None and reminder.series is None
+    return Reply.from_parts(
+        notifications.render_confirmation(ctx, reminder),
+        StatusLine(None, Text("This reminder no longer repeats."), Tone.WARNING) if has_ended_series else None,
+        ButtonRow((*_offer_undo(ctx, command, change), views.make_edit_button(reminder))),
+    )
 
 
 @router.command(guards={"reminder": permissions.require_can_edit}, undo=undo_reminder_change)
@@ -118,8 +128,9 @@ def snooze_reminder(ctx: Context, command: SnoozeReminder) -> Reply:
     """
     reminder = command.reminder
     change = services.snooze_reminder(ctx, reminder, command.until)
-    reply = views.render_next_due_time(reminder, ctx.now, _offer_undo(ctx, command, change))
-    return reply.followed_by(notifications.render_delivery_notes(ctx, reminder))
+    return Reply.from_parts(
+        notifications.render_confirmation(ctx, reminder), ButtonRow(_offer_undo(ctx, command, change))
+    )
 
 
 @router.command(guards={"reminder": permissions.require_can_edit_or_receive}, undo=undo_reminder_change)
@@ -150,7 +161,7 @@ def cancel_reminder(ctx: Context, command: CancelReminder) -> Reply:
         raise undo_expired_error(Text("This cannot be undone, because the reminder has already been sent."))
     change = services.cancel_reminder(ctx, reminder, command.reason)
     undo = _offer_undo(ctx, command, change)
-    return Reply(render_undoable_change(Text("Cancelled:"), verbatim_text(reminder.text), command.reason, undo))
+    return Reply(render_undoable_change(Text("Cancelled:"), verbatim_text(reminder.text), buttons=undo))
 
 
 @router.command(guards={"reminder": permissions.require_recipient})

@@ -8,6 +8,7 @@ from typing import Final
 
 from bot.dates.predicates import is_time_only
 from bot.dates.series import find_break
+from bot.dates.timezones import get_timezone
 from bot.domain.delivery_log import DeliveryReason, NotificationKind
 from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.framework.params import CLEARED
@@ -21,7 +22,7 @@ from bot.rendering.reply_json import serialize_text
 from commands.common import moderation
 from commands.common.context import Context
 from commands.reminders import domain, permissions, views
-from commands.reminders.commands import NEW_TIME_PARAM, AddReminder, EditReminder
+from commands.reminders.commands import NEW_TIME_PARAM, AddReminder, EditReminder, Repeat
 from commands.reminders.domain import Audience
 from commands.reminders.selectors import audiences
 from storage import audit, reminders
@@ -62,6 +63,11 @@ def add_reminder(ctx: Context, command: AddReminder) -> Reminder:
     """
     timezone = ctx.group.timezone if command.to.kind is AudienceKind.GROUP else ctx.locale.timezone
     schedule = parse_schedule(ctx, command.when, timezone)
+    if command.repeat is not Repeat.NEVER:
+        if schedule.series is not None:
+            raise invalid_argument_error("repeat", Text("Two schedules were given. Remove one of them."))
+        first = schedule.due_at.astimezone(get_timezone(timezone))
+        schedule = parse_schedule(ctx, f"{command.repeat} at {first:%H:%M} starting {first:%Y-%m-%d}", timezone)
     reminder = Reminder(
         key=ctx.generate_key(),
         group_id=ctx.group.id,

@@ -7,16 +7,27 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Footnote, Heading, ListItem, Paragraph, Part, StatusLine
+from bot.blocks import (
+    Block,
+    Button,
+    ButtonRow,
+    ButtonStyle,
+    Footnote,
+    Heading,
+    Paragraph,
+    Part,
+    StatusLine,
+    Tone,
+)
 from bot.contracts.interactions import ChannelAlert, Reply
 from bot.dates.timezones import get_timezone
-from bot.framework.calls import button_for, undo_buttons_for, unparsed
+from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
 from bot.i18n import (
+    Bold,
     LazyText,
     Link,
-    RelativeTime,
     ShortDateTime,
     StakeholderName,
     Text,
@@ -25,7 +36,12 @@ from bot.i18n import (
     verbatim_text,
 )
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
-from bot.rendering.phrases import join_lines, join_with_overflow_count, with_group_name, with_label
+from bot.rendering.phrases import (
+    ensure_full_stop,
+    join_lines,
+    join_sentences,
+    join_with_overflow_count,
+)
 from commands.common.delivery import policies
 from commands.reminders.commands import (
     CancelReminder,
@@ -36,18 +52,12 @@ from commands.reminders.commands import (
     MuteReminder,
     SnoozeReminder,
 )
-from storage.reminders import Reminder, ReminderSnapshot
+from storage.reminders import Reminder
 
 MAX_REMINDERS_PER_MESSAGE = 8
 """The maximum number of reminders in one message. Discord allows 40 components in a message."""
 LATE_DELIVERY_THRESHOLD = timedelta(hours=1)
 """The delay after which a message mentions when the reminder was due."""
-CANNOT_MESSAGE_AUTHOR_WARNING = Paragraph(
-    Text(
-        "Convenor cannot currently send you direct messages. If the reminder does not arrive, check your"
-        " Convenor inbox."
-    )
-)
 
 
 def make_edit_button(reminder: Reminder) -> Button:
@@ -96,70 +106,36 @@ def format_schedule(reminder: Reminder, now: datetime) -> LazyText:
 
 def _format_next_time(reminder: Reminder) -> LazyText:
     assert reminder.due_at is not None, "only upcoming reminders are described"
-    return Text("{due}", due=RelativeTime(reminder.due_at))
+    return Text("{due}", due=ShortDateTime(reminder.due_at))
 
 
 def _render_next_occurrence(reminder: Reminder) -> Footnote | None:
     if reminder.series is None or reminder.due_at is None:
         return None
-    return Footnote(Text("The next reminder is due {due}.", due=RelativeTime(reminder.due_at)))
-
-
-def _format_message_link(url: str) -> LazyText:
-    return Text("{link}", link=Link(Text("Original message"), url, fallback=verbatim_text(url)))
+    return Footnote(Text("The next reminder is due {due}.", due=ShortDateTime(reminder.due_at)))
 
 
 def _render_message_link(reminder: Reminder) -> Footnote | None:
-    return Footnote(_format_message_link(reminder.message_url)) if reminder.message_url else None
+    url = reminder.message_url
+    return Footnote(to_text(Link(Text("Original message"), url, fallback=verbatim_text(url)))) if url else None
 
 
-def render_added(reminder: Reminder, now: datetime) -> Reply:
-    """Render the confirmation of a new reminder, whose Undo button cancels it."""
-    undo = undo_buttons_for(partial(CancelReminder, reminder=reminder), reminder.group_id)
-    return Reply.from_parts(
-        _render_schedule(reminder, now, undo),
-        list_item=ListItem(reminder.short_id, verbatim_text(reminder.text), Text("Reminder"), now),
-    )
-
-
-def render_edited(reminder: Reminder, before: ReminderSnapshot, now: datetime, undo: Sequence[Button]) -> Reply:
-    """Render the confirmation of an edit, which points out if it has ended a series."""
-    warning = None
-    if before.series is not None and reminder.series is None:
-        warning = Text("This reminder no longer repeats.")
-    return Reply.from_parts(warning, _render_schedule(reminder, now, undo))
-
-
-def _render_schedule(reminder: Reminder, now: datetime, undo: Sequence[Button]) -> list[Part]:
-    return [
-        _render_confirmation(reminder, format_schedule(reminder, now)),
-        _render_message_link(reminder),
-        _render_next_occurrence(reminder),
-        ButtonRow([*undo, make_edit_button(reminder)]),
-    ]
-
-
-def render_next_due_time(reminder: Reminder, now: datetime, undo: Sequence[Button] = ()) -> Reply:
-    """Render the due time of a snoozed or restored reminder, and its series if it has one."""
-    repetition = None
+def format_confirmation(reminder: Reminder, now: datetime) -> LazyText:
+    """Say when a reminder is next sent, and how it repeats. It ends with the reminder's text."""
+    due = _format_next_time(reminder)
     if reminder.series is not None:
-        repetition = Footnote(Text("Repeats {recurrence}.", recurrence=format_schedule(reminder, now)))
-    return Reply.from_parts(_render_confirmation(reminder, _format_next_time(reminder)), repetition, ButtonRow(undo))
-
-
-def _render_confirmation(reminder: Reminder, due: LazyText) -> Paragraph:
+        due = Text("{due}, then {recurrence}", due=due, recurrence=format_schedule(reminder, now))
+    text = Bold(ensure_full_stop(reminder.text) if reminder.is_for_others or reminder.alert else reminder.text)
     if reminder.is_for_group:
-        return Paragraph(Text("The group will be reminded {due}: “{text}”", due=due, text=reminder.text))
-    if reminder.is_for_others:
-        return Paragraph(Text("Your reminder is set for {due}: “{text}”", due=due, text=reminder.text))
-    return Paragraph(Text("You will be reminded {due}: “{text}”", due=due, text=reminder.text))
+        return Text("Group reminder set for {due}: {text}", due=due, text=text)
+    return Text("Reminder set for {due}: {text}", due=due, text=text)
 
 
 def render_completed(reminder: Reminder, undo: Sequence[Button] = ()) -> Reply:
     """Render the confirmation that a reminder has been marked as done, and when its series continues."""
-    return Reply.from_parts(
-        StatusLine(Text("Completed:"), reminder.text), _render_next_occurrence(reminder), ButtonRow(undo)
-    )
+    following = _render_next_occurrence(reminder)
+    text = join_sentences(ensure_full_stop(reminder.text), following.text) if following else reminder.text
+    return Reply.from_parts(StatusLine(Text("Completed:"), text), ButtonRow(undo))
 
 
 def render_due_reminders(reminders: Sequence[Reminder], now: datetime) -> tuple[Block, ...]:
@@ -181,47 +157,42 @@ def render_due_reminders(reminders: Sequence[Reminder], now: datetime) -> tuple[
 
 def make_inbox_item(reminder: Reminder, lifetime: timedelta) -> InboxItem:
     """Build the inbox item for a reminder that could not be delivered."""
-    text: LazyText = with_label(Text("Reminder:"), reminder.text)
-    if reminder.message_url:
-        text = join_lines(text, _format_message_link(reminder.message_url))
-    details = button_for(Text("Details"), ListReminders, reminder.group_id)
+    buttons = _make_response_buttons(reminder).buttons
     return InboxItem(
-        text,
-        _make_response_buttons(reminder).buttons,
+        verbatim_text(reminder.text),
+        buttons,
+        lead=Text("Reminder"),
+        note=_render_message_link(reminder),
+        row_button=buttons[0],
+        open_button=button_for(Text("Details"), ListReminders, reminder.group_id),
         key=reminder.key,
         group_id=reminder.group_id,
         version="undelivered",
         due_at=reminder.fired_at,
         expires_at=reminder.fired_at and reminder.fired_at + lifetime,
-        public_line=Text("A reminder that you set is due."),
-        policy=policies.INBOX_ONLY,
-        web_link_target=details,
+        policy=replace(policies.INBOX_ONLY, label=Text("A reminder that you set is due")),
     )
 
 
-def make_received_inbox_item(reminder: Reminder, group_name: str, now: datetime) -> InboxItem:
-    """Build a recipient's inbox item for a reminder that has fired. `group_name` is empty for the current group."""
+def make_received_inbox_item(reminder: Reminder, now: datetime) -> InboxItem:
+    """Build a recipient's inbox item for a reminder that has fired."""
     assert reminder.fired_at is not None
-    text: LazyText = Text(
-        "{name} asked Convenor to remind you: “{text}”", name=reminder.author.name, text=reminder.text
-    )
-    if reminder.message_url:
-        text = join_lines(text, _format_message_link(reminder.message_url))
-    if now - reminder.fired_at > LATE_DELIVERY_THRESHOLD:
-        text = join_lines(text, Text("This reminder was due {due}.", due=ShortDateTime(reminder.fired_at)))
+    lead = Text("Reminder from {name}", name=reminder.author.name)
+    is_late = now - reminder.fired_at > LATE_DELIVERY_THRESHOLD
+    done = button_for(Text("Mark as done"), partial(DismissReminder, reminder=reminder), reminder.group_id)
     return InboxItem(
-        with_group_name(group_name, text),
-        (
-            button_for(Text("Mark as done"), partial(DismissReminder, reminder=reminder), reminder.group_id),
-            make_mute_button(reminder),
-        ),
+        verbatim_text(reminder.text),
+        (done, make_mute_button(reminder)),
+        lead=lead,
+        news=Text("It was due {due}.", due=ShortDateTime(reminder.fired_at)) if is_late else None,
+        note=_render_message_link(reminder),
+        row_button=done,
+        open_button=button_for(Text("Details"), ListReminders, reminder.group_id),
         key=reminder.key,
         group_id=reminder.group_id,
         version=reminder.fired_at.isoformat(),
-        policy=policies.REMINDER,
+        policy=replace(policies.REMINDER, label=lead),
         sender_number=reminder.author_number,
-        public_line=Text("You have a reminder from {name}.", name=reminder.author.name),
-        web_link_target=button_for(Text("Details"), ListReminders, reminder.group_id),
     )
 
 
@@ -287,20 +258,18 @@ def format_holder(role: str) -> Text:
     return Text("whoever is {role} at the time", role=role)
 
 
-def render_alert_note(reminder: Reminder) -> Footnote:
-    """Say whom a reminder to @here or @channel will alert."""
-    if reminder.alert_address is None:
-        return Footnote(
-            Text(
-                "It will be posted, but will not alert anyone. An alert must be set in the group’s channel."
-                " On Slack, you must be an administrator. On Discord, you and Convenor must be allowed to mention"
-                " everyone."
-            )
-        )
+def render_alert_confirmation(reminder: Reminder, line: LazyText) -> Part:
+    """Follow a confirmation with whom a reminder to @here or @channel will alert."""
     channel = reminder.alert_address
+    if channel is None:
+        warning = Text(
+            "It will not alert anyone. For that, set it in the group’s channel, as a Slack administrator or with"
+            " Discord’s permission to mention everyone, which Convenor needs too."
+        )
+        return line, StatusLine(None, warning, Tone.WARNING)
     if reminder.alert is ChannelAlert.HERE:
-        return Footnote(Text("It will alert everyone who is online in {channel}.", channel=channel))
-    return Footnote(Text("It will alert everyone in {channel}.", channel=channel))
+        return join_sentences(line, Text("It will alert everyone who is online in {channel}.", channel=channel))
+    return join_sentences(line, Text("It will alert everyone in {channel}.", channel=channel))
 
 
 def format_time_field(reminder: Reminder, timezone: str) -> str:

@@ -14,7 +14,7 @@ from bot.framework.events import (
 )
 from bot.framework.summaries import GroupSeries
 from bot.i18n import LazyText, Text
-from bot.rendering.phrases import join_lines
+from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.rotation import notifications
 from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
@@ -44,7 +44,7 @@ def replan_turns_for_changed_members(ctx: Context, event: MembersChanged | Membe
         holders = (holder for holder in turn.holders if holder.participant_number in changed)
         if turn.is_unfinished and all(holder.state == AssigneeStatus.AWAY for holder in holders):
             takeover = notices.format_turn_takeover(turn, ctx.now, is_own=is_own)
-            return join_lines(takeover, *notifications.make_cover_forecast(ctx, turn).format_lines())
+            return join_sentences(takeover, *notifications.make_cover_forecast(ctx, turn).format_warnings())
     return None
 
 

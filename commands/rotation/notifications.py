@@ -18,7 +18,6 @@ from bot.framework.inbox import InboxItem, make_version
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text, join_and
 from bot.ids import ParticipantNumber
-from bot.rendering.phrases import with_group_name
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
 from commands.rotation.commands import RotationSection, ShowRotation, SyncPlatformRole
@@ -26,6 +25,7 @@ from commands.rotation.domain import confirmation, roster
 from commands.rotation.domain.confirmation import DAY, TurnOfferKind
 from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.domain.roster import Roster
+from commands.rotation.selectors.plans import get_meeting_title
 from commands.rotation.views import notices
 from storage.account import delivery_log, linking, notifications, reach
 from storage.engine import outbox
@@ -54,10 +54,8 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         member = ctx.membership_or_none
         if member is None or ctx.group.id != turn.group_id:
             member = memberships.find_latest_for_person(ctx.tx, turn.group_id, ctx.person_id)
-        item = _find_inbox_item(ctx, turn, member) if member else None
-        if item is not None:
-            group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, turn.group_id)
-            yield replace(item, title=with_group_name(group_name, item.text))
+        if member and (item := _find_inbox_item(ctx, turn, member)):
+            yield item
 
 
 def _find_inbox_item(ctx: Context, turn: Turn, member: MemberAccess) -> InboxItem | None:
@@ -65,15 +63,19 @@ def _find_inbox_item(ctx: Context, turn: Turn, member: MemberAccess) -> InboxIte
     number = member.participant_number
     kind = confirmation.find_turn_offer_kind(turn, number, ctx.now)
     if kind is TurnOfferKind.SWAP:
-        return notices.make_swap_request_inbox_item(
-            turn, turns.get_by_id(ctx.tx, turn.swap_turn_id) if turn.swap_turn_id else None
+        return notices.make_swap_request(
+            turn,
+            get_meeting_title(ctx, turn),
+            turns.get_by_id(ctx.tx, turn.swap_turn_id) if turn.swap_turn_id else None,
         )
     if kind is TurnOfferKind.BACKUP:
-        return notices.make_backup_takeover_inbox_item(turn, ctx.now)
+        return notices.make_cover_request(turn, get_meeting_title(ctx, turn), ctx.now)
     holder = turn.find_holder(number)
     is_asked = holder is not None and holder.state == AssigneeStatus.AWAITING_CONFIRMATION
     if member.is_coordinator and not is_asked and confirmation.needs_coordinator(turn, ctx.now):
-        return notices.make_vacancy_notice(turn, ctx.now, partial(_can_learn_of_turn, ctx, turn))
+        return notices.make_vacancy_notice(
+            turn, get_meeting_title(ctx, turn), ctx.now, partial(_can_learn_of_turn, ctx, turn)
+        )
     if holder is not None:
         return _find_holder_item(ctx, turn, holder)
     return _find_loss_notice(ctx, turn, number)
@@ -102,7 +104,8 @@ def _find_holder_item(ctx: Context, turn: Turn, holder: TurnAssignment) -> Inbox
         has_read = holder.state == AssigneeStatus.CONFIRMED and holder.changed_at > max(
             turn.starts_at, turn.rescheduled_at or turn.starts_at
         )
-        if ctx.now >= expires_at:
+        starts_with_meeting = turn.rotation.follows_meetings and holder.changed_at < turn.starts_at
+        if ctx.now >= expires_at or starts_with_meeting:
             return None
         speed = Speed.DIGEST if has_read else Speed.AT_ONCE
         return replace(
@@ -110,13 +113,15 @@ def _find_holder_item(ctx: Context, turn: Turn, holder: TurnAssignment) -> Inbox
         )
     if holder.state == AssigneeStatus.AWAITING_CONFIRMATION:
         speed = Speed.AT_ONCE if turn.former_holder else Speed.DAILY  # A successor is asked for cover.
-        return notices.make_turn_confirmation_inbox_item(turn).with_speed(speed)
+        return notices.make_offer(turn, get_meeting_title(ctx, turn)).with_speed(speed)
     changed_at = None
     if turn.rescheduled_at is not None and turn.rescheduled_at >= holder.changed_at:
         changed_at = turn.rescheduled_at
     elif turn.former_holder is not None and turn.former_holder.state == AssigneeStatus.SWAPPED:
         changed_at = holder.changed_at
-    reminder = notices.make_turn_reminder(turn).with_speed(Speed.DAILY if changed_at else Speed.DIGEST)
+    reminder = notices.make_turn_reminder(turn, get_meeting_title(ctx, turn)).with_speed(
+        Speed.DAILY if changed_at else Speed.DIGEST
+    )
     is_soon = ctx.now >= confirmation.get_working_day_before(
         turn.starts_at, 1, ctx.locale.timezone, turn.group.holidays
     )
@@ -136,7 +141,6 @@ def _make_start_notice(ctx: Context, turn: Turn) -> InboxItem:
     items = ctx.registry.list_summary_items(SummarySection.HANDOVER, ctx.make_summary_context(group))
     return notices.make_handover_notice(
         turn,
-        group.name,
         [holder for holder in previous if not turn.find_holder(holder.participant_number)],
         [item.text for item in items[:MAX_HANDOVER_ITEMS]],
         roster.find_next_facilitator_turn(nearby),
@@ -149,14 +153,18 @@ def _find_loss_notice(ctx: Context, turn: Turn, number: ParticipantNumber) -> In
     if assignment is None:
         return None
     if assignment.state in _ANNOUNCED_LOSSES:
-        return _keep_while_recent(ctx, notices.make_holder_replaced_notice(turn), assignment.changed_at)
+        return _keep_while_recent(
+            ctx, notices.make_holder_replaced_notice(turn, get_meeting_title(ctx, turn)), assignment.changed_at
+        )
     if not (turn.is_called_off and turn.rescheduled_at and assignment.holds_turn):
         return None
     # Somebody who had an offer only between two daily messages hears of neither change.
     was_only_offered = assignment.state == AssigneeStatus.AWAITING_CONFIRMATION and turn.changed_at < turn.starts_at
     if was_only_offered and not _has_heard(ctx, turn):
         return None
-    return _keep_while_recent(ctx, notices.make_called_off_notice(turn), turn.rescheduled_at)
+    return _keep_while_recent(
+        ctx, notices.make_called_off_notice(turn, get_meeting_title(ctx, turn)), turn.rescheduled_at
+    )
 
 
 def _has_heard(ctx: Context, turn: Turn) -> bool:
@@ -177,20 +185,12 @@ def list_role_sync_failure_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         for rotation in rotations.list_failed_role_syncs(ctx.tx, group.group_id):
             role = rotation.platform_role
             assert role is not None
-            text = Text(
-                "Convenor cannot assign the {role} role. In the server settings, move Convenor’s own role"
-                " above it in the list of roles.",
-                role=role.name,
+            remedy = Text(
+                "In the server settings, move Convenor’s own role above it in the list of roles. Convenor also needs"
+                " the Manage Roles permission."
             )
             if scope := ctx.tx.capabilities.get(role.address).role_assignment_oauth_scope:
-                text = Text(
-                    "Convenor cannot assign the {role} role. Grant Convenor these permissions: {permissions}.",
-                    role=role.name,
-                    permissions=scope,
-                )
-            else:
-                text = Text("{problem} Convenor also needs the Manage Roles permission.", problem=text)
-            group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, group.group_id)
+                remedy = Text("Grant Convenor these permissions: {permissions}.", permissions=scope)
             retry = button_for(Text("Try again"), partial(SyncPlatformRole, rotation=rotation), group.group_id)
             details = button_for(
                 Text("Details"),
@@ -198,13 +198,14 @@ def list_role_sync_failure_inbox_items(ctx: Context) -> Iterable[InboxItem]:
                 group.group_id,
             )
             yield InboxItem(
-                with_group_name(group_name, text),
+                Text("Convenor cannot assign the {role} role", role=role.name),
                 (retry,),
                 key=f"badge {rotation.key}",
                 group_id=group.group_id,
                 version=make_version(role.name),
                 policy=policies.PROBLEM,
-                web_link_target=details,
+                news=remedy,
+                open_button=details,
             )
 
 

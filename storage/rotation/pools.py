@@ -67,6 +67,8 @@ class PoolMember(NamedTuple):
     """Whether they must choose a stakeholder group before they get further turns."""
     is_in_pool: bool = True
     """False if the rotation is limited to other people or stakeholder groups."""
+    is_invitee: bool = False
+    """Whether they have yet to accept their invitation."""
 
     @property
     def is_taking_part(self) -> bool:
@@ -144,6 +146,7 @@ def _read_members(
             col(Membership.name),
             col(Membership.stakeholder_id),
             col(Membership.region),
+            col(Membership.invitation_status),
             col(RotationOptOut.rotation_id),
             sa.case((IS_UNREACHABLE_CONDITION, sa.false()), else_=sa.true()),  # Only CASE skips needless subqueries.
             sa.case((is_new_member_condition(now - NEW_MEMBER_PERIOD), col(Membership.joined_at))),
@@ -162,7 +165,7 @@ def _read_members(
     members = {}
     opt_outs = defaultdict[int, list[ParticipantNumber]](list)
     for row in session.exec(query).all():
-        number, name, stakeholder_id, region, left_rotation_id, is_reachable, new_since, has_stakeholders = row
+        number, name, stakeholder_id, region, invited, left_rotation_id, is_reachable, new_since, has_stakeholders = row
         lacks_stakeholder_group = has_stakeholders and stakeholder_id is None
         members[number] = PoolMember(
             number,
@@ -170,6 +173,7 @@ def _read_members(
             stakeholder_id,
             region,
             is_reachable=is_reachable,
+            is_invitee=invited is not None,
             # Newcomers wait, because a turn can come with the permissions of a facilitator.
             waits_until=new_since + NEW_MEMBER_PERIOD if new_since else None,
             lacks_stakeholder_group=lacks_stakeholder_group,

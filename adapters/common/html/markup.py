@@ -198,7 +198,7 @@ class EmailSubjectMarkup(PlainMarkup):
 
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Format a date without its time of day."""
-        return format_short_date(date if isinstance(date, DueDate) else ShortDay(date.instant), locale)
+        return format_short_date(date if isinstance(date, DueDate | ShortDay) else ShortDay(date.instant), locale)
 
 
 def _render_time(instant: datetime, text: str, day: datetime | None = None) -> str:

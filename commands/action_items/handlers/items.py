@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from bot.blocks import Button
+from bot.blocks import Button, ButtonRow
 from bot.contracts.interactions import Reply, RequestSource
 from bot.domain.delivery_log import Speed
 from bot.errors import FormRequired, invalid_argument_error, require_change
@@ -12,9 +12,11 @@ from bot.framework.calls import page_button_for, undo_buttons_for, unparsed
 from bot.framework.commands import Command
 from bot.framework.feature import passes_guard
 from bot.framework.params import get_edited_value
+from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter, guard_for
+from bot.framework.signature import get_signature
 from bot.framework.undo import make_undo_buttons
-from bot.i18n import Text
+from bot.i18n import Bold, Text
 from commands.action_items import forms, notifications, permissions, selectors
 from commands.action_items.commands import (
     NOBODY,
@@ -36,6 +38,7 @@ from commands.action_items.services import due_dates, lifecycle
 from commands.action_items.services.lifecycle import added_in_meeting_hook
 from commands.action_items.views import cards
 from commands.common.context import Context
+from commands.common.delivery import forecast, policies
 from storage import action_items
 from storage.action_items import ActionItem, ActionItemStatus
 from storage.audit_kinds import ActionItemAudit
@@ -66,7 +69,11 @@ def show_own_action_items(ctx: Context) -> Reply | None:
     )
     if not items:
         return None
-    return Reply(cards.render_chat_list(items, ListFilter.OPEN, ctx.group.id, ctx.now, next_page=None))
+    return Reply(cards.render_chat_list(items, ListFilter.OPEN, ctx.group.id, ctx.now, None, can_add=_can_add(ctx)))
+
+
+def _can_add(ctx: Context) -> bool:
+    return can_use_command(ctx, get_signature(AddActionItem))
 
 
 @router.command(
@@ -80,7 +87,7 @@ def show_own_action_items(ctx: Context) -> Reply | None:
 def add_action_item(ctx: Context, command: AddActionItem) -> Reply:
     """Add an action item, which is the caller's own unless `who` is given."""
     item = lifecycle.add_item(ctx, command)
-    reply = cards.render_added(item, ctx.now).followed_by(notifications.render_delivery_notes(ctx, item))
+    reply = cards.render_added(item, notifications.forecast_assignment(ctx, item), ctx.now)
     if command.meeting:
         for render_meeting in ctx.registry.get_hooks(added_in_meeting_hook):
             reply = reply.followed_by(render_meeting(ctx, command.meeting))
@@ -99,7 +106,7 @@ def show_action_item(ctx: Context, command: ShowActionItem) -> Reply:
         ctx.now,
         is_public=ctx.sees_only_public_content,
     )
-    return Reply(details, list_item=cards.make_web_list_item(item, ctx.now))
+    return Reply(details, list_item=cards.make_web_list_item(item))
 
 
 @router.command()
@@ -128,7 +135,11 @@ def list_action_items(ctx: Context, command: ListActionItems) -> Reply:
             partial(ListActionItems, state=command.state, who=unparsed(who), page=command.page + 1),
             ctx.group.id,
         )
-    return Reply(cards.render_chat_list(matches[:CHAT_PAGE_SIZE], command.state, ctx.group.id, ctx.now, next_page))
+    return Reply(
+        cards.render_chat_list(
+            matches[:CHAT_PAGE_SIZE], command.state, ctx.group.id, ctx.now, next_page, can_add=_can_add(ctx)
+        )
+    )
 
 
 def undo_item_change(ctx: Context, saved: ItemChange) -> Reply:
@@ -136,7 +147,7 @@ def undo_item_change(ctx: Context, saved: ItemChange) -> Reply:
     item = selectors.get_action_item(ctx, saved.item_key, is_key=True)
     ctx = permissions.make_item_context(ctx, item)
     lifecycle.undo_change(ctx, item, saved)
-    return cards.render_updated(item, ctx.now).followed_by(notifications.render_delivery_notes(ctx, item))
+    return Reply(notifications.forecast_assignment(ctx, item).confirm(cards.format_item_summary(item)))
 
 
 def _offer_undo(ctx: Context, command: type[Command], item: ActionItem, before: ItemSnapshot) -> tuple[Button, ...]:
@@ -164,11 +175,12 @@ def edit_action_item(ctx: Context, command: EditActionItem) -> Reply:
 
     before = ItemSnapshot.from_item(item)
     lifecycle.edit_item(ctx, command)
-    reply = cards.render_edited(item, before, ctx.now, _offer_undo(ctx, EditActionItem, item, before))
-    if item.assignee_numbers != before.assignees:
-        reply = reply.followed_by(notifications.render_delivery_notes(ctx, item))
-    return reply.followed_by(
-        notifications.render_change_warnings(ctx, item, set(before.assignees) - set(item.done_times))
+    line = cards.format_edit(item, before, ctx.now)
+    is_reassigned = item.assignee_numbers != before.assignees
+    return Reply.from_parts(
+        notifications.forecast_assignment(ctx, item).confirm(line) if is_reassigned else line,
+        notifications.render_change_warnings(ctx, item, set(before.assignees) - set(item.done_times)),
+        ButtonRow(_offer_undo(ctx, EditActionItem, item, before)),
     )
 
 
@@ -188,11 +200,11 @@ def complete_action_item(ctx: Context, command: CompleteActionItem) -> Reply:
         before = ItemSnapshot.from_item(item)
         lifecycle.end_item(ctx, item, ActionItemStatus.DONE, note)
         undo = _offer_undo(ctx, CompleteActionItem, item, before)
-        return cards.render_confirmation(Text("Completed:"), cards.format_quoted_text(item), undo, note)
+        return cards.render_confirmation(Text("Result saved:"), item, undo)
 
-    permissions.require_open(item)
+    permissions.require_open(ctx, item)
     lifecycle.complete_item(ctx, item, note, is_for_everyone=command.everyone)
-    return _confirm_end(ctx, item) if item.ended_at else cards.render_part_done(item, note)
+    return _confirm_end(ctx, item) if item.ended_at else cards.render_part_done(item)
 
 
 @router.command(guards={"action": permissions.require_can_cancel})
@@ -207,7 +219,7 @@ def cancel_action_item(ctx: Context, command: CancelActionItem) -> Reply:
 def _confirm_end(ctx: Context, item: ActionItem) -> Reply:
     concerned = [item.creator_number, *(assignee.number for assignee in item.pending_assignees)]
     following = action_items.find_next_occurrence(ctx.tx, item.id) if item.occurrence_at else None
-    return cards.render_ended(item, following).followed_by(notifications.render_change_warnings(ctx, item, concerned))
+    return cards.render_ended(item, following, notifications.render_change_warnings(ctx, item, concerned))
 
 
 @router.command(guards={"action": permissions.require_can_reopen}, undo=undo_item_change)
@@ -217,7 +229,8 @@ def reopen_action_item(ctx: Context, command: ReopenActionItem) -> Reply:
     before = ItemSnapshot.from_item(item)
     lifecycle.reopen_item(ctx, item)
     undo = _offer_undo(ctx, ReopenActionItem, item, before)
-    return cards.render_reopened(item, undo).followed_by(notifications.render_delivery_notes(ctx, item))
+    line = Text("{title} is open again.", title=Bold(cards.shorten_item_text(item)))
+    return Reply(notifications.forecast_assignment(ctx, item).confirm(line, undo))
 
 
 @router.command(
@@ -231,10 +244,10 @@ def assign_action_item(ctx: Context, command: AssignActionItem) -> Reply:
     ctx = permissions.make_item_context(ctx, item)
     before = ItemSnapshot.from_item(item)
     lifecycle.edit_item(ctx, EditActionItem(action=item, who=command.who))
-    undo = _offer_undo(ctx, AssignActionItem, item, before)
-    return cards.render_updated(item, ctx.now, undo).followed_by(
-        notifications.render_delivery_notes(ctx, item),
+    return Reply.from_parts(
+        notifications.forecast_assignment(ctx, item).confirm(cards.format_assignment(item)),
         notifications.render_change_warnings(ctx, item, set(before.assignees) - set(item.assignee_numbers)),
+        ButtonRow(_offer_undo(ctx, AssignActionItem, item, before)),
     )
 
 
@@ -244,7 +257,7 @@ def take_action_item(ctx: Context, command: TakeActionItem) -> Reply:
     item = command.action
     lifecycle.set_assignees(ctx, item, [ctx.membership.participant_number], ActionItemAudit.TAKEN)
     undo = undo_buttons_for(partial(AssignActionItem, action=item, who=unparsed(NOBODY)), item.group_id)
-    return cards.render_updated(item, ctx.now, undo)
+    return Reply.from_text(cards.format_assignment(item), *undo)
 
 
 @router.command(guards={"action": permissions.require_can_decline}, undo=undo_item_change)
@@ -258,13 +271,9 @@ def decline_action_item(ctx: Context, command: DeclineActionItem) -> Reply:
     before = ItemSnapshot.from_item(item)
     lifecycle.remove_assignee(ctx, item, ctx.membership.participant_number)
     undo = _offer_undo(ctx, DeclineActionItem, item, before)
-    if item.state is ActionItemStatus.CANCELLED:
-        return cards.render_confirmation(Text("Cancelled:"), cards.format_quoted_text(item), undo)
-    if len(before.assignees) == 1 and item.assignees:
-        return cards.render_returned(item, undo).followed_by(
-            notifications.render_delivery_notes(ctx, item, speed=Speed.DAILY)
-        )
-    return cards.render_updated(item, ctx.now, undo)
+    if len(before.assignees) > 1 or item.ended_at:
+        return Reply.from_text(cards.format_assignment(item), *undo)
+    return Reply(notifications.forecast_assignment(ctx, item, Speed.DAILY).confirm(cards.format_assignment(item), undo))
 
 
 @router.command(guards={"action": permissions.require_can_remind_assignees})
@@ -272,6 +281,5 @@ def remind_assignees(ctx: Context, command: RemindAssignees) -> Reply:
     """Remind the assignees of an action item, without waiting for their regular message."""
     item = command.action
     person_ids = lifecycle.remind_assignees(ctx, item, command.who)
-    return cards.render_reminded(item).followed_by(
-        notifications.render_delivery_notes(ctx, item, reminded_ids=person_ids)
-    )
+    planned = forecast.make_forecast(ctx, person_ids, policies.ASSIGNMENT, deadline=item.due_at)
+    return Reply(planned.confirm(Text("Reminder requested.")))

@@ -7,8 +7,8 @@ from functools import partial
 from bot.contracts.interactions import Reply
 from bot.framework.calls import undo_buttons_for
 from bot.framework.router import CommandRouter
-from bot.framework.undo import make_undo_buttons, render_undoable_change, undo_conflict_error
-from bot.i18n import Text, verbatim_text
+from bot.framework.undo import make_undo_buttons, undo_conflict_error
+from bot.i18n import Text
 from commands.action_items import forms, notifications, permissions, selectors
 from commands.action_items.commands import AddProgressNote, DeleteProgressNote, EditProgressNote, HideProgressNote
 from commands.action_items.domain import EditedNote, RemovedNote
@@ -29,8 +29,8 @@ def add_progress_note(ctx: Context, command: AddProgressNote) -> Reply:
     item = command.action
     note = notes.add_note(ctx, item, command.text)
     undo = undo_buttons_for(partial(DeleteProgressNote, action=item, note=note.number), item.group_id)
-    reply = cards.render_confirmation(Text("Note added:"), cards.format_quoted_text(item), undo, note=note.text)
-    return reply.followed_by(notifications.render_change_warnings(ctx, item, notes.list_note_recipients(item, note)))
+    warnings = notifications.render_change_warnings(ctx, item, notes.list_note_recipients(item, note))
+    return cards.render_confirmation(Text("Note added:"), item, undo, warnings)
 
 
 def undo_edit_note(ctx: Context, saved: EditedNote) -> Reply:
@@ -42,7 +42,7 @@ def undo_edit_note(ctx: Context, saved: EditedNote) -> Reply:
 
 
 @router.command(
-    guards={"action": lambda ctx, item: permissions.require_open(item)},
+    guards={"action": permissions.require_open},
     customize_form=forms.customize_note_form,
     undo=undo_edit_note,
 )
@@ -53,7 +53,7 @@ def edit_progress_note(ctx: Context, command: EditProgressNote) -> Reply:
     saved = EditedNote(item.key, note.number, note.text, command.text)
     notes.edit_note(ctx, item, note, command.text)
     undo = make_undo_buttons(ctx, EditProgressNote, saved)
-    return cards.render_confirmation(Text("Updated:"), cards.format_quoted_text(item), undo, note=command.text)
+    return cards.render_confirmation(Text("Note updated:"), item, undo)
 
 
 def undo_delete_note(ctx: Context, saved: RemovedNote) -> Reply:
@@ -74,7 +74,7 @@ def delete_progress_note(ctx: Context, command: DeleteProgressNote) -> Reply:
     note = selectors.get_own_note(ctx, item, command.note)
     notes.delete_note(ctx, item, note)
     undo = make_undo_buttons(ctx, DeleteProgressNote, RemovedNote(item.key, note.id))
-    return Reply(render_undoable_change(Text("Progress note deleted:"), verbatim_text(note.text), buttons=undo))
+    return cards.render_confirmation(Text("Note deleted:"), item, undo)
 
 
 def undo_hide_note(ctx: Context, saved: RemovedNote) -> Reply:
@@ -97,5 +97,4 @@ def hide_progress_note(ctx: Context, command: HideProgressNote) -> Reply:
     note = selectors.get_unhidden_note(item, command.note)
     notes.hide_note(ctx, item, note, command.reason)
     undo = make_undo_buttons(ctx, HideProgressNote, RemovedNote(item.key, note.id))
-    subject = Text("Note {number} by {name} on “{title}”", number=note.number, name=note.author.name, title=item.text)
-    return Reply(render_undoable_change(Text("Hidden:"), subject, command.reason, undo))
+    return cards.render_confirmation(Text("Note hidden:"), item, undo)

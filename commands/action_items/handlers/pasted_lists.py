@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import ButtonRow, ButtonStyle, StatusLine
+from bot.blocks import ButtonRow, ButtonStyle, Heading
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError, FormRequired
 from bot.framework import drafts
@@ -18,7 +18,6 @@ from bot.framework.steps import BATCH_SIZE, StepRunner, StepsRequired
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Plural, Text
-from bot.rendering.phrases import join_lines
 from commands.action_items import forms, selectors
 from commands.action_items.commands import ImportActionItems
 from commands.action_items.domain import PastedItem
@@ -90,16 +89,11 @@ def _finish_import(ctx: Context, lines: list[PastedItem], keys: list[str]) -> Re
     if ctx.request.draft_key:
         _require_unused_preview(ctx)
         ctx.tx.store_reply(f"import {ctx.request.draft_key}", ctx.now, "")
-    items = [selectors.get_action_item(ctx, key, is_key=True) for key in keys]
     person_ids = {member.person_id for line in lines for member in line.command.who or ()}
-    deadline = min((item.due_at for item in items if item.due_at), default=None)
+    deadline = min((line.dates.due_at for line in lines if line.dates.due_at), default=None)
     planned = forecast.make_forecast(ctx, sorted(person_ids), policies.ASSIGNMENT, deadline=deadline)
-    return Reply.from_parts(
-        StatusLine(Text("Added:"), Plural("{n} action item", "{n} action items", n=len(items))),
-        join_lines(*map(cards.format_menu_label, items)),
-        ButtonRow(make_undo_buttons(ctx, ImportActionItems, ImportedItems(keys))),
-        planned.render(),
-    )
+    line = Plural("{n} action item added.", "{n} action items added.", n=len(keys))
+    return Reply(planned.confirm(line, make_undo_buttons(ctx, ImportActionItems, ImportedItems(keys))))
 
 
 def _require_unused_preview(ctx: Context) -> None:
@@ -118,12 +112,11 @@ def _make_preview(
         GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}",
     }
     key = drafts.save_draft(ctx, signature, arguments, [(SKIP_CONFIRMATION_PARAM, f"{ENTITY_KEY_PREFIX}yes")])
-    label = Plural("Add {n} action item", "Add {n} action items", n=len(lines))
-    add = make_continue_button(label, key, style=ButtonStyle.PRIMARY)
-    edit = make_edit_draft_button(Text("Edit"), drafts.save_draft(ctx, signature, arguments))
+    add = make_continue_button(Text("Add all"), key, style=ButtonStyle.PRIMARY)
+    edit = make_edit_draft_button(Text("Keep editing"), drafts.save_draft(ctx, signature, arguments))
     return Reply.from_parts(
-        Text("Check the list. Nothing has been saved yet."),
-        join_lines(*(cards.format_pasted_item(line, ctx.now) for line in lines)),
+        Heading(Plural("Add {n} action item?", "Add {n} action items?", n=len(lines))),
+        cards.render_pasted_items(lines, ctx.now),
         [*pasted.describe_ignored()],
         ButtonRow((add, edit)),
     )

@@ -9,7 +9,7 @@ from bot.dates.recurrence import Recurrence
 from bot.dates.rrule import Frequency
 from bot.dates.series import Series
 from bot.dates.series_phrase import SeriesPhrase
-from bot.dates.timezones import end_of_day, get_timezone, to_local_date
+from bot.dates.timezones import end_of_day, get_timezone, is_end_of_day, to_local_date
 from bot.errors import invalid_argument_error
 from bot.framework.params import CLEARED
 from bot.i18n import Code, Text
@@ -29,6 +29,13 @@ def get_due_timezone(ctx: Context, assignees: list[ParticipantNumber]) -> str:
     if assignees == [ctx.membership.participant_number]:
         return ctx.locale.timezone
     return ctx.group.timezone
+
+
+def find_due_day_timezone(ctx: Context, dates: DueDates | ActionItem) -> str | None:
+    """Return the time zone in which a new due date ends a day, or None if it is a time of day."""
+    of_series = dates.series.recurrence.parsed_rule.timezone if dates.series else None
+    timezones = filter(None, (of_series, ctx.group.timezone, ctx.locale.timezone))
+    return next((timezone for timezone in timezones if dates.due_at and is_end_of_day(dates.due_at, timezone)), None)
 
 
 def make_due_dates(ctx: Context, command: AddActionItem, assignees: list[ParticipantNumber]) -> DueDates:
@@ -78,7 +85,7 @@ def edit_due_dates(ctx: Context, command: EditActionItem, assignees: list[Partic
 
 def format_due_field(ctx: Context, item: ActionItem) -> str:
     """Return the day with which the edit form opens. Submitting it changes nothing, even if it has passed."""
-    return str(to_local_date(item.due_at, ctx.locale.timezone)) if item.due_at else ""
+    return str(item.due_day or to_local_date(item.due_at, ctx.locale.timezone)) if item.due_at else ""
 
 
 def _find_phrase(ctx: Context, command: AddActionItem | EditActionItem) -> SeriesPhrase | None:

@@ -163,9 +163,8 @@ def _make_item(ctx: Context, arguments: dict[str, str], earlier: list[PastedItem
     members = command.who or AssignedMembers()
     assigned = sum(any(member.person_id != ctx.person_id for member in item.command.who or ()) for item in earlier)
     permissions.require_can_assign_to(ctx, members, is_mediation=False, unsaved_count=assigned)
-    return PastedItem(
-        arguments, command, due_dates.make_due_dates(ctx, command, [member.participant_number for member in members])
-    )
+    dates = due_dates.make_due_dates(ctx, command, [member.participant_number for member in members])
+    return PastedItem(arguments, command, dates, due_dates.find_due_day_timezone(ctx, dates))
 
 
 def _bind_cells(pasted: PastedActionItems, row: Row) -> dict[str, str]:

@@ -16,7 +16,7 @@ from bot.framework.events import ActionItemChanged
 from bot.framework.hooks import ExtensionPoint
 from bot.framework.params import CLEARED, get_edited_value
 from bot.framework.undo import UNDO_PERIOD, undo_conflict_error
-from bot.i18n import DueDate, Text
+from bot.i18n import Text
 from bot.ids import ParticipantNumber, PersonId
 from bot.rendering.reply_json import serialize_text
 from commands.action_items import domain, permissions, selectors
@@ -28,7 +28,7 @@ from commands.action_items.domain import (
     ItemChange,
     ItemSnapshot,
 )
-from commands.action_items.notifications import render_delivery_notes
+from commands.action_items.notifications import forecast_assignment
 from commands.action_items.services import due_dates, notes, recording
 from commands.action_items.services.recording import LOSS_AUDIT_KINDS, REPEAT_JOB
 from commands.action_items.views import cards
@@ -104,12 +104,13 @@ def add_mediation(
     """
     task = AddActionItem(text=command.text, who=command.who, due=command.due, each=False)
     item = add_item(ctx, task, mediated_decision_id=decision_id, mediated_objection_id=objection_id)
-    return cards.render_added(item, ctx.now).followed_by(render_delivery_notes(ctx, item))
+    return cards.render_added(item, forecast_assignment(ctx, item), ctx.now)
 
 
 def _save_new_item(
     ctx: Context, item: ActionItem, assignees: Sequence[ParticipantNumber], informed: Collection[ParticipantNumber] = ()
 ) -> None:
+    item.due_timezone = due_dates.find_due_day_timezone(ctx, item)
     action_items.set_assignees(ctx.tx, item, assignees)
     ctx.tx.save(item)
     facts: dict[str, AuditValue] = {**_make_facts(ctx, item), "assignees": [*assignees]}
@@ -264,11 +265,12 @@ def _set_due_date(ctx: Context, item: ActionItem, due_at: datetime | None) -> No
     facts = audit.make_affected_facts(ctx, [item.creator_number, *recording.list_responsible(item)])
     if item.due_at is not None:
         facts["from"] = format_timestamp(item.due_at)
+    item.due_at = due_at
+    item.due_timezone = due_dates.find_due_day_timezone(ctx, item) or item.due_timezone
     headline = Text("“{text}” no longer has a due date.", text=item.text)
     if due_at is not None:
         facts["to"] = format_timestamp(due_at)
-        headline = Text("“{text}” is now due {due}.", text=item.text, due=DueDate(due_at))
-    item.due_at = due_at
+        headline = Text("“{text}” is now due {due}.", text=item.text, due=item.due)
     audit_seq = audit.log_event(ctx, ActionItemAudit.RESCHEDULED, item, facts)
     recording.notify_of_edit(ctx, item, audit_seq, serialize_text(headline))
     recording.reschedule_reminders_and_refresh_card(ctx, item)
@@ -480,6 +482,7 @@ def add_next_occurrence(ctx: Context, item: ActionItem) -> None:
         series=item.series,
         occurrence_at=due_at,
         previous_id=item.id,
+        first_id=item.first_id or item.id,
         is_for_each=item.is_for_each,
         poll_id=item.poll_id,
         suspending_decision_id=item.suspending_decision_id,
@@ -512,4 +515,5 @@ def _take_back_series(ctx: Context, item: ActionItem) -> None:
         item.series = following.series
         following.series = None
         following.previous_id = None
+        following.first_id = None
         end_item(ctx, following, ActionItemStatus.CANCELLED, is_automatic=True)

@@ -19,16 +19,36 @@ from bot.blocks import (
     Part,
     Select,
     StatusLine,
+    Table,
     to_blocks,
 )
 from bot.contracts.interactions import Reply
 from bot.dates.series import Series
-from bot.dates.timezones import get_timezone
+from bot.dates.timezones import format_due_date, to_local_date
 from bot.domain.members import MemberAccess
 from bot.framework.calls import SELECTED, button_for, select_for, undo_buttons_for, unparsed
 from bot.framework.params import CLEARED
-from bot.i18n import Bold, Code, DueDate, LazyText, Plural, ShortDay, Text, join_and, verbatim_text
-from bot.rendering.phrases import ensure_full_stop, format_hiding_notice, format_saved_notice, join_lines, with_label
+from bot.i18n import (
+    Badge,
+    Bold,
+    Code,
+    LazyText,
+    Plural,
+    ShortDateTime,
+    ShortDay,
+    Text,
+    join_and,
+    verbatim_text,
+)
+from bot.rendering.delivery_log import MAX_LISTED_NAMES
+from bot.rendering.phrases import (
+    ensure_full_stop,
+    format_hiding_notice,
+    join_lines,
+    join_sentences,
+    join_with_overflow_count,
+    with_label,
+)
 from commands.action_items.commands import (
     AddActionItem,
     AddProgressNote,
@@ -48,6 +68,7 @@ from commands.action_items.commands import (
     TakeActionItem,
 )
 from commands.action_items.domain import DAY, WEEK, Access, ItemSnapshot, PastedItem
+from commands.common.delivery.forecast import Forecast
 from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
 
 _MAX_NOTES_IN_CHAT = 5
@@ -94,20 +115,20 @@ def format_status(item: ActionItem) -> LazyText:
         case ActionItemStatus.OPEN if item.due_at is None:
             return Text("Assigned to {assignees}.", assignees=assignees)
         case ActionItemStatus.OPEN:
-            return Text("Assigned to {assignees}, due {due}.", assignees=assignees, due=DueDate(item.due_at))
+            return Text("Assigned to {assignees}, due {due}.", assignees=assignees, due=item.due)
 
 
 def format_item_summary(item: ActionItem) -> LazyText:
     """Say in one sentence who has to do an action item by when, or when it was closed."""
     text = shorten_item_text(item)
     if item.ended_at is None:
-        return describe_task(text, item.assignee_names, DueDate(item.due_at) if item.due_at else None)
+        return describe_task(text, item.assignee_names, item.due if item.due_at else None)
     if item.state is ActionItemStatus.DONE:
         return Text("“{text}” was completed on {day}.", text=text, day=ShortDay(item.ended_at))
     return Text("“{text}” was cancelled on {day}.", text=text, day=ShortDay(item.ended_at))
 
 
-def describe_task(text: str, names: str, due: DueDate | ShortDay | None) -> LazyText:
+def describe_task(text: str, names: str, due: ShortDateTime | ShortDay | None) -> LazyText:
     """Say who has to do what, and by when."""
     if not names and due is None:
         return Text("“{text}” is unassigned and has no due date.", text=text)
@@ -130,12 +151,15 @@ def format_series(series: Series | None, now: datetime, timezone: str | None = N
     return Text("Repeats {recurrence}.", recurrence=series.describe(now.date(), timezone)) if series else None
 
 
-def format_pasted_item(line: PastedItem, now: datetime) -> LazyText:
-    """Say what a line of a pasted list would add."""
-    names = ", ".join(member.name for member in line.command.who or ())
-    task = describe_task(line.command.text, names, DueDate(line.dates.due_at) if line.dates.due_at else None)
-    recurrence = format_series(line.dates.series, now)
-    return join_lines(task, recurrence) if recurrence else task
+def render_pasted_items(lines: Sequence[PastedItem], now: datetime) -> Table:
+    """Render what the lines of a pasted list would add."""
+    rows = []
+    for line in lines:
+        names = ", ".join(member.name for member in line.command.who or ())
+        due = format_due_date(line.dates.due_at, line.due_timezone) if line.dates.due_at else "–"
+        recurrence = format_series(line.dates.series, now)
+        rows.append((Bold(line.command.text), names or Badge(Text("Unassigned")), join_lines(due, recurrence)))
+    return Table((Text("Action item"), Text("Assignee"), Text("Due")), rows)
 
 
 def _format_sharing(item: ActionItem) -> Text | None:
@@ -223,30 +247,23 @@ def render_chat_list(
     group_id: int,
     now: datetime,
     next_page: Button | None,
+    *,
+    can_add: bool,
 ) -> tuple[Block, ...]:
     """Render a list of action items for chat, with a menu to open one and a button to add one."""
     add = button_for(Text("Add action item"), AddActionItem, group_id)
-    buttons = ButtonRow((next_page, add, make_paste_button(group_id)))
+    buttons = ButtonRow((next_page, add, make_paste_button(group_id)) if can_add else (next_page,))
     if not items:
         if status is ListFilter.OPEN:
-            return Paragraph(Text("There are no open action items.")), buttons
-        return Paragraph(Text("No matching action items were found.")), buttons
+            return to_blocks((Text("There are no open action items."), buttons))
+        return to_blocks((Text("No matching action items were found."), buttons))
     lines = join_lines(*(_format_list_line(item, now) for item in items))
-    return Heading(_LIST_TITLES[status]), Paragraph(lines), _make_item_menu(items), buttons
+    return to_blocks((Heading(_LIST_TITLES[status]), lines, _make_item_menu(items), buttons))
 
 
-def make_web_list_item(item: ActionItem, now: datetime) -> ListItem:
-    """Build an action item's entry for a list on a web page."""
-    when = item.ended_at or item.due_at
-    assignees = item.assignee_label
-    text: LazyText = Text("{names}", names=assignees)
-    if item.is_overdue(now) and when is not None:
-        text = with_label(Text("Overdue since {day}:", day=ShortDay(when)), assignees)
-    elif item.ended_at is not None:
-        text = format_status(item)
-    elif when is not None:
-        text = with_label(Text("Due {day}:", day=ShortDay(when)), assignees)
-    return ListItem(item.short_id, verbatim_text(shorten_item_text(item)), text, item.created_at)
+def make_web_list_item(item: ActionItem) -> ListItem:
+    """Build the entry by which a reply leads to an action item's page."""
+    return ListItem(item.short_id, verbatim_text(shorten_item_text(item)), format_status(item), item.created_at)
 
 
 def render_details(
@@ -289,7 +306,7 @@ def render_details(
     if not (is_public or access.can_edit or access.can_take):
         parts.append(Footnote(format_who_can_edit(item)))
     if shows_progress and item.due_at is not None:
-        parts.append(Footnote(Text("Due {due}.", due=DueDate(item.due_at)), item.short_id))
+        parts.append(Footnote(Text("Due {due}.", due=item.due), item.short_id))
     return to_blocks(parts)
 
 
@@ -354,7 +371,7 @@ def format_who_can_edit(item: ActionItem) -> LazyText:
 
 def render_due_date_extension_buttons(item: ActionItem, timezone: str, now: datetime) -> tuple[Block, ...]:
     """Render buttons that extend the due date, counted from now if it has passed or is not set."""
-    start = max(item.due_at or now, now).astimezone(get_timezone(timezone))
+    start = max(item.due_day or to_local_date(item.due_at or now, timezone), to_local_date(now, timezone))
     extensions = ((Text("1 day"), DAY), (Text("3 days"), 3 * DAY), (Text("1 week"), WEEK))
     dates = [
         button_for(
@@ -366,102 +383,89 @@ def render_due_date_extension_buttons(item: ActionItem, timezone: str, now: date
     return Paragraph(Text("How much more time is needed?")), ButtonRow((*dates, other))
 
 
-def render_confirmation(label: LazyText, text: LazyText, buttons: Sequence[Button] = (), note: str = "") -> Reply:
-    """Render a confirmation such as "Completed: “Book the room”", followed by the caller's note and buttons."""
-    return Reply.from_parts(StatusLine(label, text), format_saved_notice(note) if note else None, ButtonRow(buttons))
+def render_confirmation(label: LazyText, item: ActionItem, buttons: Sequence[Button], warnings: Part = None) -> Reply:
+    """Render a confirmation such as "Completed: “Book the room”"."""
+    return Reply.from_parts(StatusLine(label, format_quoted_text(item)), warnings, ButtonRow(buttons))
 
 
-def render_added(item: ActionItem, now: datetime) -> Reply:
-    """Render the confirmation of a new action item, with buttons to undo it and to edit or date it."""
-    buttons = list(undo_buttons_for(partial(CancelActionItem, action=item), item.group_id))
-    if item.due_at is None:
-        buttons.append(_make_date_button(item, Text("Set due date")))
-    else:
-        buttons.append(button_for(Text("Edit"), partial(EditActionItem, action=item), item.group_id))
-    return Reply.from_parts(
-        StatusLine(Text("Added:"), format_item_summary(item)),
-        _format_sharing(item),
-        format_recurrence(item, now),
-        ButtonRow(buttons),
-        list_item=make_web_list_item(item, now),
+def render_added(item: ActionItem, planned: Forecast, now: datetime) -> Reply:
+    """Render the confirmation of a new action item, with Undo and the likeliest next step."""
+    title = Bold(shorten_item_text(item))
+    sentence = Text("{title} was added, with no due date.", title=title)
+    next_step = _make_date_button(item, Text("Set due date"))
+    if item.due_at is not None:
+        sentence = Text("{title} is due {due}.", title=title, due=item.due)
+        next_step = button_for(Text("Edit"), partial(EditActionItem, action=item), item.group_id)
+    if planned.misses_anybody:
+        next_step = make_reassign_button(item)
+    sharing = _format_sharing(item) if item.assignees else Text("It is unassigned.")
+    line = join_sentences(sentence, sharing, format_recurrence(item, now))
+    undo = undo_buttons_for(partial(CancelActionItem, action=item), item.group_id)
+    return Reply(planned.confirm(line, (*undo, next_step)), list_item=make_web_list_item(item))
+
+
+def format_assignment(item: ActionItem) -> LazyText:
+    """Say who has an action item after a change of assignees, which may also have ended it."""
+    title = Bold(shorten_item_text(item))
+    if item.ended_at is not None:
+        return format_item_summary(item)
+    if not item.assignees:
+        return Text("{title} is now unassigned.", title=title)
+    return Text("{title} is now assigned to {assignees}.", title=title, assignees=item.assignee_names)
+
+
+def format_edit(item: ActionItem, before: ItemSnapshot, now: datetime) -> LazyText:
+    """Say how an edit has changed who has to do an action item, and when."""
+    title = Bold(shorten_item_text(item))
+    is_reassigned = item.assignee_numbers != before.assignees
+    sentence = format_assignment(item) if is_reassigned else Text("{title} was updated.", title=title)
+    if item.due_at != before.dates.due_at:
+        is_only_moved = item.due_at is not None and not is_reassigned
+        sentence = (
+            Text("{title} is now due {due}.", title=title, due=item.due) if is_only_moved else format_item_summary(item)
+        )
+    recurrence = format_recurrence(item, now) or Text("It no longer repeats.")
+    return join_sentences(
+        sentence,
+        _format_sharing(item) if item.is_for_each != before.is_for_each else None,
+        recurrence if item.series != before.dates.series and item.ended_at is None else None,
     )
 
 
-def render_updated(item: ActionItem, now: datetime, undo: Sequence[Button] = ()) -> Reply:
-    """Render the confirmation of a change with the action item's new state."""
-    return Reply.from_parts(
-        StatusLine(Text("Updated:"), format_item_summary(item)),
-        _format_sharing(item),
-        format_recurrence(item, now),
-        ButtonRow(undo),
-    )
-
-
-def render_edited(item: ActionItem, before: ItemSnapshot, now: datetime, undo: Sequence[Button]) -> Reply:
-    """Render the confirmation of an edit, including the changes that the summary does not show."""
-    rescheduled = replace(before, dates=replace(before.dates, due_at=item.due_at))
-    if item.due_at is not None and rescheduled == ItemSnapshot.from_item(item):
-        summary = Text("“{text}” is now due {due}.", text=shorten_item_text(item), due=DueDate(item.due_at))
-        return render_confirmation(Text("Updated:"), summary, undo)
-    parts: list[Part] = [render_updated(item, now).blocks]
-    if before.dates.series and not (item.series or item.ended_at):
-        parts.append(Text("It no longer repeats."))
-    if item.label != before.label:
-        parts.append(Text("Its label is now “{label}”.", label=item.label) if item.label else Text("It has no label."))
-    if item.poll_id != before.poll_id:
-        parts.append(Text("Its source has been changed.") if item.poll_id else Text("It no longer follows up a poll."))
-    return Reply.from_parts(parts, ButtonRow(undo))
-
-
-def render_part_done(item: ActionItem, note: str) -> Reply:
+def render_part_done(item: ActionItem) -> Reply:
     """Render the confirmation that the caller's part is done, while others still have to do theirs."""
-    return Reply.from_parts(
-        render_confirmation(Text("Your part is done:"), format_quoted_text(item), note=note).blocks,
-        _format_progress(item),
-        ButtonRow(undo_buttons_for(partial(ReopenActionItem, action=item), item.group_id)),
+    text = Text(
+        "Your part of {title} is done. Still to do: {names}.",
+        title=Bold(shorten_item_text(item)),
+        names=join_with_overflow_count([person.name for person in item.pending_assignees], MAX_LISTED_NAMES),
     )
+    return Reply.from_text(text, *undo_buttons_for(partial(ReopenActionItem, action=item), item.group_id))
 
 
-def render_reopened(item: ActionItem, undo: Sequence[Button]) -> Reply:
-    """Render the confirmation that an action item is open again."""
-    return render_confirmation(Text("Reopened:", context="done"), format_item_summary(item), undo)
-
-
-def render_reminded(item: ActionItem) -> Reply:
-    """Render the confirmation that the assignees will be reminded."""
-    return render_confirmation(Text("Reminder:"), format_item_summary(item))
-
-
-def render_returned(item: ActionItem, undo: Sequence[Button]) -> Reply:
-    """Render the reply that names the member to whom a declined action item has returned."""
-    return Reply.from_parts(
-        Text(
-            "The action item has been returned to {assignees}, who can assign it to someone else.",
-            assignees=item.assignee_names,
-        ),
-        ButtonRow(undo),
-    )
-
-
-def render_ended(item: ActionItem, following: ActionItem | None) -> Reply:
-    """Render the confirmation that an action item is done or cancelled, with its result or reason."""
+def render_ended(item: ActionItem, following: ActionItem | None, warnings: Part) -> Reply:
+    """Render the confirmation that an action item is done or cancelled, and how its series continues."""
     is_done = item.state is ActionItemStatus.DONE
     buttons = list(undo_buttons_for(partial(ReopenActionItem, action=item), item.group_id))
     if is_done and not item.result:
         add_result = partial(CompleteActionItem, action=item)
         buttons.append(button_for(Text("Add result"), add_result, item.group_id, open_form=True))
-    label = Text("Completed:") if is_done else Text("Cancelled:")
-    parts: list[Part] = [render_confirmation(label, format_quoted_text(item), note=item.result).blocks]
+    text = format_quoted_text(item)
     if following is not None and following.ended_at is None and following.due_at is not None:
-        parts.append(Text("The next one, {id}, is due {due}.", id=following.short_id, due=DueDate(following.due_at)))
+        text = Text("{title}. The next one is due {due}.", title=text, due=following.due)
     elif item.series is not None:
-        parts.append(Text("It no longer repeats."))
-    return Reply.from_parts(parts, ButtonRow(buttons))
+        text = Text("{title}. It no longer repeats.", title=text)
+    label = Text("Completed:") if is_done else Text("Cancelled:")
+    return Reply.from_parts(StatusLine(label, text), warnings, ButtonRow(buttons))
+
+
+def make_reassign_button(item: ActionItem) -> Button:
+    """Build the button that asks for other assignees."""
+    return button_for(Text("Reassign"), partial(AssignActionItem, action=item), item.group_id)
 
 
 def make_remind_and_reassign_buttons(item: ActionItem) -> tuple[Button, ...]:
     """Build a coordinator's buttons for an overdue action item: remind the assignees, or reassign it."""
-    reassign = button_for(Text("Reassign"), partial(AssignActionItem, action=item), item.group_id)
+    reassign = make_reassign_button(item)
     return (_make_remind_button(item), reassign) if item.assignees else (reassign,)
 
 

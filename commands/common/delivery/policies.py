@@ -52,6 +52,7 @@ TIME_POLL = replace(DRAFT, rank=Rank.TIME_POLL, is_mentioned=True)
 
 MEETING = replace(DRAFT, rank=Rank.MEETING, needs_deadline_reminder=True)
 MOVED_MEETING = replace(MEETING, speed=Speed.AT_ONCE, rank=Rank.MOVED_MEETING, is_mentioned=True)
+CANCELLED_MEETING = replace(MOVED_MEETING, rank=Rank.RESULT, needs_deadline_reminder=False)
 CHOSEN_TIME = replace(MEETING, rank=Rank.NOTICE)
 ASSIGNMENT = replace(
     PUBLIC_REQUEST,

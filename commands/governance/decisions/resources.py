@@ -228,6 +228,7 @@ def _make_follow_ups(ctx: Context, items: Sequence[ActionItem]) -> list[schemas.
             text=ctx.localize(verbatim_text(item.text)),
             assignee_names=ctx.localize(Text("{names}", names=item.assignee_label)),
             due_at=item.due_at,
+            due_timezone=item.due_timezone if item.due_day else None,
             is_overdue=item.is_overdue(ctx.now),
         )
         for item in items

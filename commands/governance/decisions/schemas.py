@@ -145,6 +145,8 @@ class FollowUp(Schema):
     text: str
     assignee_names: str
     due_at: AwareDatetime | None
+    due_timezone: str | None
+    """If it is due on a day, the time zone in which `due_at` ends that day. Otherwise null."""
     is_overdue: bool
 
 

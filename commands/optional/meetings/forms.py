@@ -1,4 +1,4 @@
-"""Customisers of the forms that edit or cancel a meeting, or strike a note."""
+"""Customisers of the forms that edit or cancel a meeting, change its agenda, or strike a note."""
 
 from __future__ import annotations
 
@@ -9,11 +9,15 @@ from typing import Any, Final
 from bot.contracts.interactions import FieldType, Form, Suggestion
 from bot.dates.timezones import get_timezone
 from bot.errors import CommandError
+from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.framework.series import add_series_subtitle
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.optional.meetings.selectors import minutes
-from commands.optional.meetings.views import confirmations, minutes_text
+from commands.optional.meetings import permissions
+from commands.optional.meetings.commands import EditAgendaItem
+from commands.optional.meetings.selectors import agenda, minutes
+from commands.optional.meetings.views import cards, confirmations, minutes_text
+from storage.db.normalize import normalize_name
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
 
 MAX_NOTES_IN_STRIKE_MENU: Final = 25
@@ -46,6 +50,41 @@ def customize_cancel_form(ctx: Context, arguments: Mapping[str, Any], form: Form
     has_later = meeting.series is not None and meeting.state != MeetingStatus.ENDED
     fields = tuple(field for field in form.fields if has_later or field.name == "reason")
     return replace(form, fields=fields, subtitle=confirmations.format_cancel_question(meeting, ctx.group.name))
+
+
+def customize_agenda_item_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    """Offer the items that the caller may change. An edit first asks which, and then shows its values."""
+    meeting: Meeting | None = arguments.get("meeting")
+    if meeting is None:
+        return form
+    can_manage = permissions.can_manage_meeting(ctx, meeting)
+    items = {
+        str(number): item
+        for number, entry in enumerate(agenda.list_agenda_entries(ctx.registry, ctx.tx, ctx.group, meeting, ctx.now), 1)
+        if (item := entry.stored_item)
+        and item.author_number
+        and (can_manage or item.author_number == ctx.membership.participant_number)
+    }
+    if not items:
+        raise CommandError(Text("There are no agenda items that you can change."))
+    reference = normalize_name(arguments.get("item", ""))
+    items = {
+        number: item for number, item in items.items() if reference in (number, normalize_name(item.text))
+    } or items
+    choices = tuple(Suggestion(number, cards.format_item_title(item)) for number, item in items.items())
+    form = form.update_field(
+        "item", field_type=FieldType.SELECT, choices=choices[:MAX_MENU_OPTIONS], hint=None, value=""
+    )
+    if len(items) > 1:
+        form = form.remove_fields(*{"text", "minutes", "position"}.difference(arguments))
+        return (
+            replace(form, submit_label=Text("Continue"))
+            if len(form.fields) == 1 and form.path == EditAgendaItem.path
+            else form
+        )
+    ((number, item),) = items.items()
+    values = {"item": number, "text": item.text, "minutes": str(item.duration_minutes or ""), "position": number}
+    return (form if can_manage else form.remove_fields("position")).with_initial_values(values)
 
 
 def customize_strike_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:

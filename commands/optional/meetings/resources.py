@@ -90,7 +90,7 @@ def _describe_planned(ctx: Context, meeting: Meeting) -> dict[str, object]:
     fields: dict[str, object] = {
         "facilitator_names": [ctx.localize(verbatim_text(name)) for name in view.facilitator_names],
         "agenda": [
-            *(_make_planned_item(ctx, entry) for entry in entries),
+            *(_make_planned_item(ctx, meeting, number, entry) for number, entry in enumerate(entries, 1)),
             _make_generated_item(ctx, cards.ANY_OTHER_BUSINESS_TITLE),
         ],
         "attending_count": sum(row.rsvp == RsvpResponse.ATTENDING for row in rsvps),
@@ -185,9 +185,11 @@ def _make_section(ctx: Context, part: LazyText, title: LazyText | None = None) -
     )
 
 
-def _make_planned_item(ctx: Context, entry: AgendaEntry) -> schemas.AgendaItem:
+def _make_planned_item(ctx: Context, meeting: Meeting, number: int, entry: AgendaEntry) -> schemas.AgendaItem:
     if entry.stored_item:
-        return _make_stored_item(ctx, entry.stored_item)
+        can_change = entry.stored_item.author_number and agenda.can_change_agenda_items(ctx, meeting, [entry])
+        actions = list_allowed_actions(ctx, cards.make_item_buttons(meeting, str(number)) if can_change else ())
+        return _make_stored_item(ctx, entry.stored_item).model_copy(update={"actions": actions})
     if not agenda.is_item_visible(ctx, entry.related_short_ids, None):
         return _make_generated_item(ctx, cards.HIDDEN_AGENDA_ITEM_PLACEHOLDER)
     if not entry.suggested_item_title:

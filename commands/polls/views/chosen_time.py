@@ -56,6 +56,7 @@ def make_calendar_event(poll: Poll) -> CalendarEvent:
     assert poll.event_updated_at is not None
     event = CalendarEvent(
         uid=f"{poll.key}-time",
+        group_id=poll.group_id,
         short_id=poll.short_id,
         sequence=poll.event_revision - 1,
         title=verbatim_text(poll.question),

@@ -8,6 +8,7 @@ Of those who are still due in a round, the one whose last turn was longest ago i
 
 Nobody makes up for rounds that they missed. Absent members and waiting newcomers cannot serve. Members who have
 another role at the time serve only if nobody else can, and so do those who were relieved of the previous turn.
+An invitee who has not accepted serves only if no other member of their stakeholder group can.
 
 If a coordinator has listed people, each round follows that list instead of rules 1 to 3.
 """
@@ -244,6 +245,7 @@ class _Planner:
             group: {region: _get_numbers(in_region) for region, in_region in regions.items()}
             for group, regions in by_group.items()
         }
+        self._invitees = _get_numbers(member for member in self._members.values() if member.is_invitee)
         self._by_lot: dict[frozenset[ParticipantNumber], list[ParticipantNumber]] = {}
 
     def assign(self, turn: FutureTurn, context: _TurnContext) -> PlannedAssignment:
@@ -316,8 +318,9 @@ class _Planner:
             return self._members[number].as_turn_holder
         served = [*context.served, *((starts_at, holder) for holder in chosen)]
         group = self._choose_group(available, context, _get_stakeholder_ids(chosen), served)
-        region = self._choose_region(group, available[group], context, served)
-        return TurnHolder(self._choose_member(group, region, available[group], context, served), group, region)
+        candidates = available[group] - self._invitees or available[group]
+        region = self._choose_region(group, candidates, context, served)
+        return TurnHolder(self._choose_member(group, region, candidates, context, served), group, region)
 
     def _would_stall_list(self, free: AvailableNumbersByStakeholder, context: _TurnContext) -> bool:
         """Return whether avoiding busy members would leave a chosen order with only the previous holders."""

@@ -44,6 +44,6 @@ def create_rotation(ctx: Context, command: CreateRotation) -> Reply:
     lifecycle.start_rotation(ctx, rotation, immediate, command.pool)
     first_turns = turns.list_for_rotation(ctx.tx, rotation.id)[:PREVIEW_TURN_COUNT]
     has_stakeholders = not rotation.participants and bool(groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id))
-    reply = overview.render_rotation_started(rotation, first_turns, has_stakeholders=has_stakeholders)
     holder_numbers = {number for turn in first_turns for number in turn.holder_numbers}
-    return reply.followed_by(notifications.render_holder_warnings(ctx, holder_numbers))
+    warnings = notifications.render_holder_warnings(ctx, holder_numbers)
+    return overview.render_rotation_started(rotation, first_turns, warnings, has_stakeholders=has_stakeholders)

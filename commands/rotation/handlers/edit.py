@@ -12,7 +12,8 @@ from bot.framework.feature import passes_guard
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
-from bot.i18n import Text
+from bot.i18n import LazyText, Text, join_and
+from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.common.delivery import forecast
 from commands.rotation import forms, permissions
@@ -33,7 +34,7 @@ router = CommandRouter(Rotation)
 
 def undo_edit(ctx: Context, saved: RotationEdit) -> Reply:
     """Restore the settings that an edit has replaced."""
-    return _confirm_edit(ctx, editing.undo_edit(ctx, saved))
+    return _confirm_edit(ctx, editing.undo_edit(ctx, saved), saved)
 
 
 @router.command(
@@ -78,14 +79,20 @@ def sync_platform_role(ctx: Context, command: SyncPlatformRole) -> Reply:
     )
 
 
-def _confirm_edit(ctx: Context, rotation: Rotation, edit: RotationEdit | None = None) -> Reply:
-    """Show a rotation's settings and next turns. With an `edit`, offer to undo it."""
-    return overview.render_rotation_edited(
-        rotation,
-        plans.describe_schedule(ctx, rotation),
-        plans.list_pool_names(ctx, rotation),
-        plans.list_remaining_turns(ctx.tx, rotation),
-        make_undo_buttons(ctx, EditRotation, edit) if edit else (),
+def _confirm_edit(ctx: Context, rotation: Rotation, edit: RotationEdit) -> Reply:
+    """State the schedule or the participants if they have changed, and otherwise who serves next."""
+    changed = edit.after.get_differences(edit.before).keys()
+    sentences: list[LazyText] = []
+    if changed & {"series", "follows_meetings"}:
+        sentences.append(plans.describe_schedule(ctx, rotation))
+    if changed & {"participant_numbers", "stakeholder_group_ids"} and (pool := plans.list_pool_names(ctx, rotation)):
+        sentences.append(Text("Participants: {names}.", names=join_and(*pool)))
+    if not sentences:
+        sentences.append(overview.format_next_holders(plans.list_remaining_turns(ctx.tx, rotation)))
+    return Reply.from_text(
+        join_sentences(Text("Rotation updated."), *sentences),
+        *make_undo_buttons(ctx, EditRotation, edit),
+        overview.make_turns_button(rotation),
     )
 
 

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from bot.blocks import ButtonRow, StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
-from bot.framework.undo import make_undo_buttons, render_undoable_change
-from bot.i18n import Text, verbatim_text
+from bot.framework.undo import make_undo_buttons
+from bot.i18n import Text
 from commands.common.context import Context
 from commands.common.delivery import forecast
 from commands.rotation import permissions
@@ -29,12 +30,10 @@ def end_rotation(ctx: Context, command: EndRotation) -> Reply:
     """End a rotation, and name the holders who will not hear of it."""
     rotation = command.rotation
     ending = lifecycle.end_rotation(ctx, rotation, command.reason)
-    warning = overview.format_reminder_warning(rotation) if ctx.person_id in ending.reminder_author_ids else None
-    if ctx.is_undo:
-        return Reply.from_parts(Text("This rotation has ended."), warning)
-    undo = make_undo_buttons(ctx, EndRotation, ending.saved)
+    warning = StatusLine(None, overview.format_reminder_warning(rotation), Tone.WARNING)
     return Reply.from_parts(
-        render_undoable_change(Text("Rotation ended:"), verbatim_text(rotation.role), command.reason, undo),
-        warning,
-        forecast.render_warnings(ctx, ending.relieved_person_ids),
+        Text("This rotation has ended.") if ctx.is_undo else StatusLine(Text("Rotation ended:"), rotation.role),
+        warning if ctx.person_id in ending.reminder_author_ids else None,
+        None if ctx.is_undo else forecast.render_warnings(ctx, ending.relieved_person_ids),
+        ButtonRow(make_undo_buttons(ctx, EndRotation, ending.saved)),
     )

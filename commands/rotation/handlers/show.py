@@ -7,11 +7,9 @@ from collections.abc import Sequence
 from bot.blocks import Block, Button
 from bot.contracts.interactions import Reply
 from bot.domain.members import Role
-from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter
 from bot.i18n import ShortDay, Text
 from commands.common.context import Context
-from commands.rotation import permissions
 from commands.rotation.commands import RotationSection, ShowRotation
 from commands.rotation.domain.confirmation import TurnOfferKind, find_turn_offer_kind
 from commands.rotation.selectors import plans
@@ -81,16 +79,7 @@ def _explain_turn_order(ctx: Context, target: Rotation | Turn) -> Reply:
     """
     turn = target if isinstance(target, Turn) else None
     state, next_turn = plans.load_state_with_next_turn(ctx, target.rotation if isinstance(target, Turn) else target)
-    own_turn = None
-    if ctx.membership_or_none is not None:
-        own_turn = next(
-            (
-                candidate
-                for candidate in state.upcoming_turns
-                if passes_guard(permissions.require_can_swap, ctx, candidate)
-            ),
-            None,
-        )
+    own_buttons = _list_buttons_for_next_duty(ctx, [turn, *state.turns] if turn else state.turns)
     explanation = plans.explain_order(ctx, state)
     if next_turn:
         explanation.append(labels.format_next_turn(next_turn))
@@ -104,7 +93,7 @@ def _explain_turn_order(ctx: Context, target: Rotation | Turn) -> Reply:
         plans.count_served_turns(ctx, state),
         explanation,
         schedule,
-        own_turn,
+        own_buttons,
     )
     item = overview.make_turn_list_item(turn) if turn else overview.make_rotation_list_item(state.rotation, schedule)
     return Reply(blocks, list_item=item)

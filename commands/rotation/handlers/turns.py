@@ -18,9 +18,10 @@ from commands.rotation.domain.changes import SkippedPeriod
 from commands.rotation.domain.confirmation import TurnOfferKind, find_turn_offer_kind
 from commands.rotation.domain.schedule import TurnPeriod
 from commands.rotation.selectors import entities
+from commands.rotation.selectors.plans import get_meeting_title
 from commands.rotation.services import answers, editing, participation, swaps
 from commands.rotation.services.participation import TurnOverride
-from commands.rotation.views import notices, overview
+from commands.rotation.views import labels, notices, overview
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
 
@@ -35,12 +36,12 @@ def confirm_turn(ctx: Context, command: ConfirmTurn) -> Reply:
     turn = command.turn
     kind = _get_offer_kind(ctx, turn)
     if kind is TurnOfferKind.SWAP:
-        return notices.render_swap_accepted(turn, swaps.accept_swap(ctx, turn))
+        return notices.render_swap_accepted(turn, get_meeting_title(ctx, turn), swaps.accept_swap(ctx, turn))
     if holder := turn.find_holder(ctx.membership.participant_number):
         answers.confirm_own_turn(ctx, turn, holder)
     else:
         answers.take_over_turn(ctx, turn, kind)
-    return notices.render_turn_confirmed(turn, ctx.now, is_undo=ctx.is_undo)
+    return notices.render_turn_confirmed(turn, get_meeting_title(ctx, turn))
 
 
 def _get_offer_kind(ctx: Context, turn: Turn) -> TurnOfferKind:
@@ -61,12 +62,11 @@ def decline_turn(ctx: Context, command: DeclineTurn) -> Reply:
     kind = _get_offer_kind(ctx, turn)
     answers.decline_turn(ctx, turn, kind, command.reason)
     if kind is TurnOfferKind.OWN_TURN:
-        reply = notices.render_turn_declined(turn, command.reason)
-    else:
-        reply = Reply.from_text(notices.format_swap_or_backup_declined(turn))
+        return notices.render_turn_declined(turn, notifications.make_cover_forecast(ctx, turn))
+    line = notices.format_swap_or_backup_declined(turn)
     if kind is TurnOfferKind.SWAP:
-        return reply
-    return reply.followed_by(notifications.make_cover_forecast(ctx, turn).render())
+        return Reply.from_text(line)
+    return Reply(notifications.make_cover_forecast(ctx, turn).confirm(line))
 
 
 @router.command(
@@ -86,16 +86,14 @@ def swap_turn(ctx: Context, command: SwapTurn) -> Reply:
     planned = forecast.make_participant_forecast(
         ctx, [partner.participant_number], policies.COVER_REQUEST, deadline=turn.starts_at
     )
-    return Reply.from_parts(
-        notices.format_swap_requested(partner.name, is_exchange=turn.swap_turn_id is not None), planned.render()
-    )
+    return Reply(planned.confirm(Text("You keep your turn until {name} accepts.", name=partner.name)))
 
 
 def undo_override(ctx: Context, saved: TurnOverride) -> Reply:
     """Give a turn back to those who had it."""
     turn = participation.undo_override(ctx, saved)
     return Reply.from_parts(
-        notices.format_override_confirmation(turn) if turn.holders else Text("The turn is vacant again."),
+        labels.format_turn(turn) if turn.holders else Text("The turn is vacant again."),
         notifications.render_holder_warnings(ctx, {saved.new_number, *turn.holder_numbers}),
     )
 
@@ -110,13 +108,13 @@ def override_turn(ctx: Context, command: OverrideTurn) -> Reply:
     turn = command.turn
     if command.who is None:
         skipped = editing.skip_period(ctx, turn.rotation, TurnPeriod(turn.starts_at, turn.ends_at), command.reason)
-        return _confirm_skip(ctx, skipped, command.reason)
+        return _confirm_skip(ctx, skipped)
     previous = turn.holder_numbers
     override = participation.override_turn(ctx, turn, command.who, command.replaces, command.reason)
     return Reply.from_parts(
-        notices.format_override_confirmation(turn),
-        ButtonRow(make_undo_buttons(ctx, OverrideTurn, override)),
+        labels.format_turn(turn),
         notifications.render_holder_warnings(ctx, {*previous, *turn.holder_numbers}),
+        ButtonRow(make_undo_buttons(ctx, OverrideTurn, override)),
     )
 
 
@@ -131,12 +129,13 @@ def skip_turn(ctx: Context, command: SkipTurn) -> Reply:
         CommandError: The rotation has ended, or has no running or future turn on that day.
     """
     period = editing.get_period_to_skip(ctx, command.rotation, command.date)
-    return _confirm_skip(ctx, editing.skip_period(ctx, command.rotation, period, command.reason), command.reason)
+    return _confirm_skip(ctx, editing.skip_period(ctx, command.rotation, period, command.reason))
 
 
-def _confirm_skip(ctx: Context, skipped: SkippedPeriod, reason: str) -> Reply:
+def _confirm_skip(ctx: Context, skipped: SkippedPeriod) -> Reply:
     """Confirm that a turn is skipped, and name the holders who will not hear of it."""
-    reply = overview.render_skipped(
-        skipped, ctx.group.timezone, reason, make_undo_buttons(ctx, EditRotation, skipped.edit)
+    return Reply.from_parts(
+        overview.format_skipped(skipped, ctx.group.timezone),
+        notifications.render_holder_warnings(ctx, skipped.holder_numbers),
+        ButtonRow(make_undo_buttons(ctx, EditRotation, skipped.edit)),
     )
-    return reply.followed_by(notifications.render_holder_warnings(ctx, skipped.holder_numbers))

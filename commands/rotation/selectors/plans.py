@@ -66,6 +66,12 @@ def load_active_states(ctx: Reader) -> list[RotationState]:
     return load_states(ctx, ctx.group, [rotation for rotation in existing if not rotation.has_ended])
 
 
+def get_meeting_title(ctx: Context, turn: Turn) -> str:
+    """Return the title of the meeting that a turn is for, or "" if it has none."""
+    get_title = ctx.registry.find_hook(hooks.meeting_title_hook) if turn.rotation.follows_meetings else None
+    return get_title(ctx.tx, turn.group_id, turn.meeting_number) if get_title else ""
+
+
 def get_turns_by_rotation(tx: UnitOfWork, group_id: int) -> defaultdict[int, list[Turn]]:
     """Return all of a group's turns by rotation id, earliest first."""
     by_rotation = defaultdict[int, list[Turn]](list)

@@ -43,12 +43,20 @@ def format_role_label(role: str) -> LazyText:
     return Text("Facilitator") if role == FACILITATOR_ROLE_NAME else verbatim_text(role.capitalize())
 
 
-def format_own_turn(turn: Turn) -> LazyText:
-    """Format the sentence that tells the viewer on which day their turn starts."""
+def format_role(role: str) -> LazyText:
+    """Format a role's name for use in a sentence."""
+    return Text("facilitator") if role == FACILITATOR_ROLE_NAME else verbatim_text(role)
+
+
+def format_own_turn(turn: Turn, meeting: str = "") -> LazyText:
+    """Tell the viewer when their turn starts or, once it is running, ends. `meeting` is the title of its meeting."""
+    role = format_role(turn.rotation.role)
     day = ShortDay(turn.starts_at)
-    if turn.rotation.role == FACILITATOR_ROLE_NAME:
-        return Text("Your turn as facilitator starts on {day}.", day=day)
-    return Text("Your turn as {role} starts on {day}.", role=turn.rotation.role, day=day)
+    if turn.state == TurnStatus.RUNNING:
+        return Text("You are now {role}, until {day}.", role=role, day=ShortDay(get_last_day(turn)))
+    if meeting:
+        return Text("You are {role} at {meeting} on {day}.", role=role, meeting=meeting, day=day)
+    return Text("Your turn as {role} starts on {day}.", role=role, day=day)
 
 
 def format_next_turn(turn: NextTurn, timezone: str = "") -> Text:
@@ -90,7 +98,7 @@ def format_holders_or_vacancy(turn: Turn) -> LazyText:
 
 def format_turn(turn: Turn) -> LazyText:
     """Say who has a turn, and until or from when."""
-    role = Text("facilitator") if turn.rotation.role == FACILITATOR_ROLE_NAME else verbatim_text(turn.rotation.role)
+    role = format_role(turn.rotation.role)
     name = format_names(turn.holders) if turn.holders else Text("No one")
     n = max(len(turn.holders), 1)
     if turn.state == TurnStatus.RUNNING:
@@ -143,7 +151,7 @@ def format_inability(holder: TurnAssignment) -> LazyText:
     name = format_names([holder])
     match holder.state:
         case AssigneeStatus.AWAITING_CONFIRMATION:
-            return Text("There has been no response from {name}.", name=name)
+            return Text("{name} has not confirmed.", name=name)
         case AssigneeStatus.AWAY:
             return Text("{name} is away.", name=name)
         case _:

@@ -7,22 +7,20 @@ from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
-from bot.blocks import Button, ButtonRow, ButtonStyle, Footnote, Heading, Part, to_blocks
+from bot.blocks import Button, ButtonRow, ButtonStyle, Footnote, to_blocks
 from bot.contracts.interactions import Reply
 from bot.domain.delivery_log import Speed
 from bot.framework.calls import button_for, undo_buttons_for
-from bot.framework.inbox import InboxItem, make_version
-from bot.framework.undo import render_undoable_change
-from bot.i18n import Bold, LazyText, Plural, ShortDay, Text
+from bot.framework.inbox import InboxItem, NotificationPolicy, make_version
+from bot.i18n import Bold, LazyText, Plural, ShortDateTime, ShortDay, Text
 from bot.ids import ParticipantNumber
-from bot.rendering.phrases import join_lines, split_lines
+from bot.rendering.phrases import join_lines, join_sentences
 from commands.common.delivery import policies
-from commands.community.account.commands import ShowHelp
+from commands.common.delivery.forecast import Forecast
 from commands.polls.commands.opening import OpenPoll
-from commands.rotation.commands import ConfirmTurn, OverrideTurn
+from commands.rotation.commands import ConfirmTurn, OverrideTurn, ShowRotation
 from commands.rotation.domain import confirmation
 from commands.rotation.domain.changes import AcceptedSwap
-from commands.rotation.domain.confirmation import DAY
 from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.domain.schedule import get_last_day
 from commands.rotation.views import labels
@@ -30,52 +28,81 @@ from storage.groups.tables import Participant
 from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnStatus
 
 
-def make_turn_confirmation_inbox_item(turn: Turn) -> InboxItem:
-    """Build the inbox item that asks a holder to confirm their turn."""
-    item = _make_inbox_item(
-        turn,
-        make_version("offer", turn.starts_at),
-        Text("{text}", text=Bold(_format_request(turn))),
-        *labels.make_answer_buttons(turn, Text("Decline")),
-    )
-    return replace(item, policy=policies.TURN_OFFER, public_line=_format_request(turn))
-
-
-def _make_inbox_item(turn: Turn, version: str, text: LazyText, *buttons: Button) -> InboxItem:
+def _make_item(
+    turn: Turn,
+    title: LazyText,
+    version: str,
+    policy: NotificationPolicy,
+    *buttons: Button,
+    news: LazyText | None = None,
+) -> InboxItem:
+    view = button_for(Text("View"), partial(ShowRotation, rotation=turn.rotation), turn.group_id)
     return InboxItem(
-        text,
-        buttons,
+        title,
+        buttons or (view,),
+        news=news,
+        row_button=buttons[0] if buttons else view,
+        open_button=view,
+        short_id=turn.short_id,
         key=turn.key,
         group_id=turn.group_id,
         version=version,
         due_at=turn.starts_at,
         expires_at=turn.ends_at,
-        policy=policies.TURN_NOTICE,
-        public_line=split_lines(text)[0],  # Every member can see who has which turn.
-        web_link_target=turn.short_id,
+        policy=policy,
     )
 
 
-def _format_request(turn: Turn) -> LazyText:
-    """Format the question whether the viewer can take the turn, or the rest of a running one."""
-    if turn.state == TurnStatus.RUNNING:
-        day = ShortDay(get_last_day(turn))
-        if turn.rotation.role == FACILITATOR_ROLE_NAME:
-            return Text("Can you serve as facilitator until {day}?", day=day)
-        return Text("Can you serve as {role} until {day}?", role=turn.rotation.role, day=day)
+def _make_request(turn: Turn, meeting: str, version: str, policy: NotificationPolicy, news: LazyText) -> InboxItem:
+    """Build an item that asks the reader to take a turn. `meeting` is the title of the turn's meeting, or ""."""
+    accept, decline = labels.make_answer_buttons(turn, Text("Decline"))
+    accept = replace(accept, style=ButtonStyle.PRIMARY)
+    news = join_lines(_format_period(turn), news)
+    item = _make_item(turn, _format_request(turn, meeting), version, policy, accept, decline, news=news)
+    respond = labels.make_explain_button(turn.group_id, Text("Respond"), turn.key)
+    return replace(item, row_button=respond, open_button=respond)
+
+
+def _format_request(turn: Turn, meeting: str) -> LazyText:
+    role = labels.format_role(turn.rotation.role)
     day = ShortDay(turn.starts_at)
+    if turn.state == TurnStatus.RUNNING:
+        return Text("Can you take over as {role} now?", role=role)
+    if meeting:
+        return Text("Can you be {role} at {meeting}?", role=role, meeting=meeting)
+    if turn.rotation.follows_meetings:
+        return Text("Can you be {role} at a meeting?", role=role)
     if turn.rotation.role == FACILITATOR_ROLE_NAME:
-        return Text("Can you serve as facilitator from {day}?", day=day)
-    return Text("Can you serve as {role} from {day}?", role=turn.rotation.role, day=day)
+        return Text("Can you facilitate from {day}?", day=day)
+    return Text("Can you be {role} from {day}?", role=role, day=day)
 
 
-def make_backup_takeover_inbox_item(turn: Turn, now: datetime) -> InboxItem:
+def _format_title(turn: Turn, meeting: str) -> LazyText:
+    role = labels.format_role_label(turn.rotation.role)
+    day = ShortDay(turn.starts_at)
+    if meeting:
+        return Text("{role} at {meeting} on {day}", role=role, meeting=meeting, day=day)
+    return Text("{role} from {day}", role=role, day=day)
+
+
+def _format_period(turn: Turn) -> LazyText:
+    if turn.rotation.follows_meetings and turn.is_upcoming:
+        return Text("{starts}.", starts=ShortDateTime(turn.starts_at))
+    return Text("Until {day}.", day=ShortDay(get_last_day(turn)))
+
+
+def make_offer(turn: Turn, meeting: str) -> InboxItem:
+    """Build the inbox item that asks a holder to confirm their turn."""
+    news = Text("The turn is yours unless you decline or someone takes over.")
+    item = _make_request(turn, meeting, make_version("offer", turn.starts_at), policies.TURN_OFFER, news)
+    return replace(item, buttons=(*item.buttons, labels.make_explain_button(turn.group_id, Text("Why me?"), turn.key)))
+
+
+def make_cover_request(turn: Turn, meeting: str, now: datetime) -> InboxItem:
     """Build the inbox item that asks the backup to take a turn that needs cover."""
-    text = Text("{reason} {request}", reason=Bold(_format_cover_reason(turn, now)), request=_format_request(turn))
-    item = _make_inbox_item(
-        turn, f"cover {_identify_cover_need(turn, now)}", text, *labels.make_answer_buttons(turn, Text("No"))
-    )
-    return replace(item, policy=policies.COVER_REQUEST, public_line=_format_request(turn))
+    version = f"cover {_identify_cover_need(turn, now)}"
+    item = _make_request(turn, meeting, version, policies.COVER_REQUEST, Text("You are the backup."))
+    return replace(item, note=Footnote(_format_cover_reason(turn, now)))
 
 
 def _find_holder_to_cover(turn: Turn, now: datetime) -> TurnAssignment | None:
@@ -92,33 +119,20 @@ def _format_cover_reason(turn: Turn, now: datetime) -> LazyText:
 
 
 def make_handover_notice(
-    turn: Turn,
-    group_name: str,
-    predecessors: Sequence[TurnAssignment],
-    pending: Sequence[LazyText],
-    next_turn: Turn | None,
+    turn: Turn, predecessors: Sequence[TurnAssignment], pending: Sequence[LazyText], next_turn: Turn | None
 ) -> InboxItem:
     """Build the inbox item that tells a new facilitator whom they follow, what is `pending`, and who is next."""
-    day = ShortDay(get_last_day(turn))
-    lines = list(pending)
-    if predecessors:
-        lines.insert(0, Text("You take over from {name}.", name=labels.format_names(predecessors)))
-    successor = labels.format_next_facilitator(next_turn) if next_turn else None
-    buttons = (button_for(Text("New poll"), OpenPoll, turn.group_id), labels.make_swap_button(turn))
-    card: list[Part] = [
-        Heading(Text("You facilitate {group} until {day}", group=group_name, day=day)),
-        lines,
-        ButtonRow((replace(buttons[0], style=ButtonStyle.PRIMARY), buttons[1])),
-    ]
-    if successor is not None:
-        card.append(Footnote(successor))
-    headline = Text("You are now the facilitator until {day}.", day=day)
-    text = join_lines(Bold(headline), *lines, successor)
-    return replace(
-        _make_inbox_item(turn, f"until {turn.ends_at:%Y-%m-%d}", text, *buttons),
-        card=to_blocks(card),
-        push_notification_text=headline,
+    item = _make_item(
+        turn,
+        Text("You facilitate until {day}", day=ShortDay(get_last_day(turn))),
+        f"until {turn.ends_at:%Y-%m-%d}",
+        policies.TURN_NOTICE,
+        button_for(Text("New poll"), OpenPoll, turn.group_id),
+        labels.make_swap_button(turn),
+        news=Text("You take over from {name}.", name=labels.format_names(predecessors)) if predecessors else None,
     )
+    successor = labels.format_next_facilitator(next_turn) if next_turn else None
+    return replace(item, detail=to_blocks(pending), small_print=successor)
 
 
 def format_handover(turn: Turn) -> LazyText:
@@ -138,170 +152,83 @@ def _identify_cover_need(turn: Turn, now: datetime) -> str:
     return f"{turn.state} {turn.rescheduled_at} {holder.changed_at if holder else None}"
 
 
-def _make_notice(turn: Turn, text: LazyText, version: str) -> InboxItem:
-    """Build an item that needs no answer."""
-    item = _make_inbox_item(
-        turn, version, text, labels.make_explain_button(turn.group_id, Text("Explain turn order"), turn.key)
-    )
+def _make_loss_notice(turn: Turn, meeting: str, version: str, lead: LazyText, news: LazyText) -> InboxItem:
     speed = Speed.AT_ONCE if turn.starts_at <= turn.changed_at else Speed.DAILY
-    return item.with_speed(speed)
+    explain = labels.make_explain_button(turn.group_id, Text("Explain turn order"), turn.key)
+    item = _make_item(turn, _format_title(turn, meeting), version, policies.TURN_NOTICE.with_speed(speed), explain)
+    return replace(item, lead=lead, news=news)
 
 
-def make_called_off_notice(turn: Turn) -> InboxItem:
+def make_called_off_notice(turn: Turn, meeting: str) -> InboxItem:
     """Build the inbox item that tells the holders that a turn is skipped or cancelled."""
-    text = Text(
-        "{role} from {day}: this turn has been called off, so you are not needed.",
-        role=labels.format_role_label(turn.rotation.role),
-        day=ShortDay(turn.starts_at),
-    )
-    return _make_notice(turn, text, f"called off {turn.rescheduled_at}")
+    version = f"called off {turn.rescheduled_at}"
+    return _make_loss_notice(turn, meeting, version, Text("Turn called off"), Text("You are not needed."))
 
 
-def make_vacancy_notice(turn: Turn, now: datetime, is_notified: Callable[[ParticipantNumber], bool]) -> InboxItem:
+def make_holder_replaced_notice(turn: Turn, meeting: str) -> InboxItem:
+    """Build the inbox item that tells a former holder who has their turn now."""
+    news = Text("It is now assigned to {name}.", name=labels.format_names(turn.holders))
+    return _make_loss_notice(turn, meeting, "replaced", Text("No longer your turn"), news)
+
+
+def make_vacancy_notice(
+    turn: Turn, meeting: str, now: datetime, is_notified: Callable[[ParticipantNumber], bool]
+) -> InboxItem:
     """Build the inbox item that asks a coordinator to choose a holder for a turn.
 
     `is_notified` says whether the participant with a given number hears of the turn.
     """
-    text = Text("No one is available to serve as facilitator from {day}.", day=ShortDay(turn.starts_at))
-    if turn.rotation.role != FACILITATOR_ROLE_NAME:
-        text = Text(
-            "No one is available to serve as {role} from {day}.", role=turn.rotation.role, day=ShortDay(turn.starts_at)
-        )
-    if turn.state == TurnStatus.RUNNING:
-        text = Text("No one is currently serving as facilitator.")
-        if turn.rotation.role != FACILITATOR_ROLE_NAME:
-            text = Text("No one is currently serving as {role}.", role=turn.rotation.role)
-    if turn.holders:
-        reason = _format_cover_reason(turn, now)
-        holder = _find_holder_to_cover(turn, now)
-        if (
-            holder
-            and holder.state == AssigneeStatus.AWAITING_CONFIRMATION
-            and not is_notified(holder.participant_number)
-        ):
-            reason = Plural(
-                "{names} cannot be reached.", "{names} cannot be reached.", n=1, names=labels.format_names([holder])
-            )
-        text = Text("{turn} {reason} No one has taken over yet.", turn=labels.format_turn(turn), reason=reason)
+    reason = _format_cover_reason(turn, now) if turn.holders or turn.backup else Text("No one is available.")
+    holder = _find_holder_to_cover(turn, now)
+    if holder and holder.state == AssigneeStatus.AWAITING_CONFIRMATION and not is_notified(holder.participant_number):
+        reason = Text("{name} cannot be reached.", name=holder.participant.name)
     if turn.backup:
-        request = _format_cover_request(turn)
-        if not is_notified(turn.backup.number):
-            request = Text("The backup, {name}, cannot be reached.", name=turn.backup.name)
-        text = Text("{reason} {request}", reason=text, request=request)
-    title = Text("{turn}: this turn needs cover.", turn=labels.format_role_and_day(turn))
+        unreached = Text("The backup, {name}, cannot be reached.", name=turn.backup.name)
+        reason = join_sentences(reason, _format_cover_request(turn) if is_notified(turn.backup.number) else unreached)
     assign = button_for(Text("Assign turn"), partial(OverrideTurn, turn=turn), turn.group_id)
     version = f"vacancy {_identify_cover_need(turn, now)} {bool(turn.backup_number)}"
-    return replace(
-        _make_inbox_item(turn, version, join_lines(Bold(title), text), assign),
-        public_line=title,
-        policy=policies.COVER_REQUEST,
-    )
+    item = _make_item(turn, _format_title(turn, meeting), version, policies.COVER_REQUEST, assign)
+    return replace(item, lead=Text("Needs cover"), note=Footnote(reason))
 
 
 def make_turn_started_notice(turn: Turn) -> InboxItem:
     """Build the inbox item that tells a holder that their turn has started."""
-    version = make_version("started", turn.ends_at)
-    day = ShortDay(get_last_day(turn))
-    if turn.rotation.role != FACILITATOR_ROLE_NAME:
-        explain = labels.make_explain_button(turn.group_id, Text("Why was I chosen?"), turn.key)
-        return _make_inbox_item(
-            turn,
-            version,
-            Text("You are now serving as {role} until {day}.", day=day, role=Bold(turn.rotation.role)),
-            explain,
-        )
-    headline = Bold(Text("You are now the facilitator until {day}.", day=day))
-    new_poll = button_for(Text("New poll"), OpenPoll, turn.group_id)
-    return _make_inbox_item(
-        turn,
-        version,
-        Text("{now} You can create polls during your turn.", now=headline),
-        new_poll,
-        button_for(Text("View help"), ShowHelp),
-    )
+    title = Text("You are {role} until {day}", role=turn.rotation.role, day=ShortDay(get_last_day(turn)))
+    return _make_item(turn, title, make_version("started", turn.ends_at), policies.TURN_NOTICE)
 
 
-def make_turn_reminder(turn: Turn) -> InboxItem:
+def make_turn_reminder(turn: Turn, meeting: str) -> InboxItem:
     """Build the inbox item that reminds a holder of a confirmed turn, the day before or after a swap."""
-    day = ShortDay(turn.starts_at)
-    end = ShortDay(get_last_day(turn))
-    text = Text("Your turn as facilitator runs from {day} to {until}.", day=day, until=end)
-    if turn.rotation.role != FACILITATOR_ROLE_NAME:
-        text = Text("Your turn as {role} runs from {day} to {until}.", day=day, until=end, role=turn.rotation.role)
     version = make_version("confirmed", turn.starts_at, turn.ends_at)
-    return replace(
-        _make_inbox_item(turn, version, Text("{text}", text=Bold(text)), labels.make_swap_button(turn)),
-        policy=policies.TURN_REMINDER,
+    item = _make_item(
+        turn, _format_title(turn, meeting), version, policies.TURN_REMINDER, labels.make_swap_button(turn)
     )
+    return replace(item, lead=Text("Your turn"), news=_format_period(turn))
 
 
-def make_holder_replaced_notice(turn: Turn) -> InboxItem:
-    """Build the inbox item that tells a former holder who has their turn now."""
-    text = Text("{turn} This turn is no longer assigned to you.", turn=Bold(labels.format_turn(turn)))
-    return _make_notice(turn, text, "replaced")
-
-
-def make_swap_request_inbox_item(turn: Turn, other: Turn | None) -> InboxItem:
+def make_swap_request(turn: Turn, meeting: str, other: Turn | None) -> InboxItem:
     """Build the inbox item that asks a member to take `turn`, in exchange for `other` if given."""
     assert turn.swap_requester is not None
     name = turn.swap_requester.name
-    headline = Bold(Text("{name} would like to swap turns with you.", name=name))
-    handover = Bold(Text("{name} would like to hand their turn over to you.", name=name))
-    text = Text("{reason} {request}", reason=handover, request=_format_request(turn))
+    news = Text("{name} would like to hand their turn over to you.", name=name)
     if other is not None:
-        text = Text("{request} {turns}", request=headline, turns=_format_exchange(turn, other, name))
+        news = Text("{name} would like to swap it for your turn from {day}.", name=name, day=ShortDay(other.starts_at))
     version = make_version("swap", turn.swap_requester_number, turn.starts_at, other.starts_at if other else None)
-    item = _make_inbox_item(turn, version, text, *labels.make_answer_buttons(turn, Text("No")))
-    return replace(item, policy=policies.COVER_REQUEST, sender_number=turn.swap_requester_number)
+    item = _make_request(turn, meeting, version, policies.COVER_REQUEST, news)
+    return replace(item, sender_number=turn.swap_requester_number)
 
 
-def _format_exchange(turn: Turn, other: Turn, name: str) -> LazyText:
-    """Format who would have which turn after a swap."""
-    day = ShortDay(turn.starts_at)
-    other_day = ShortDay(other.starts_at)
-    return Text(
-        "After the swap, your turn starts on {day}, and {name} starts on {other}.",
-        day=day,
-        name=name,
-        other=other_day,
-    )
+def render_turn_confirmed(turn: Turn, meeting: str) -> Reply:
+    """Render the reply to somebody who has accepted a turn."""
+    return Reply.from_text(labels.format_own_turn(turn, meeting), labels.make_swap_button(turn))
 
 
-def render_turn_confirmed(turn: Turn, now: datetime, *, is_undo: bool) -> Reply:
-    """Render the reply to a confirmation, promising a reminder if the turn is more than a day away."""
-    if turn.state == TurnStatus.RUNNING:
-        return _render_takeover(turn)
-    summary = labels.format_own_turn(turn)
-    if is_undo:
-        return Reply.from_parts(summary, summary_line=summary)
-    is_soon = turn.starts_at - now <= DAY
-    text = Text("Thank you.") if is_soon else Text("Thank you. You will be reminded before your turn starts.")
-    explain = labels.make_explain_button(turn.group_id, Text("Why was I chosen?"), turn.key)
-    return Reply.from_parts(text, ButtonRow([labels.make_swap_button(turn), explain]), summary_line=summary)
-
-
-def _render_takeover(turn: Turn) -> Reply:
-    notice = make_turn_started_notice(turn)
-    return Reply.from_parts(notice.text, ButtonRow(notice.buttons))
-
-
-def format_swap_requested(name: str, *, is_exchange: bool) -> Text:
-    """Say who has been asked to take the viewer's turn."""
-    if is_exchange:
-        return Text("{name} has been asked to swap. You keep your turn until they accept.", name=name)
-    return Text("{name} has been asked to take over. You keep your turn until they accept.", name=name)
-
-
-def render_swap_accepted(turn: Turn, swap: AcceptedSwap) -> Reply:
+def render_swap_accepted(turn: Turn, meeting: str, swap: AcceptedSwap) -> Reply:
     """Render the confirmation of a swap in which the viewer has taken `turn`."""
-    if turn.state == TurnStatus.RUNNING:
-        return _render_takeover(turn)
-    turns = labels.format_own_turn(turn)
+    other = None
     if swap.return_turn is not None:
-        turns = _format_exchange(turn, swap.return_turn, swap.requester.name)
-    return Reply.from_text(
-        Text("{confirmation} {turns}", confirmation=Bold(Text("Rotation turns swapped:")), turns=turns)
-    )
+        other = Text("{name} starts on {day}.", name=swap.requester.name, day=ShortDay(swap.return_turn.starts_at))
+    return Reply.from_text(join_sentences(labels.format_own_turn(turn, meeting), other))
 
 
 def format_turn_takeover(turn: Turn, now: datetime, *, is_own: bool) -> LazyText:
@@ -332,26 +259,19 @@ def _format_who_is_asked(successor: Participant | None) -> LazyText:
     return Text("{name} has been asked instead.", name=successor.name)
 
 
-def render_turn_declined(turn: Turn, reason: str) -> Reply:
+def render_turn_declined(turn: Turn, planned: Forecast) -> Reply:
     """Render the reply to a holder who has declined, saying who is asked next and offering Undo."""
-    successor = None if confirmation.has_vacancy(turn) else turn.holders[-1].participant
-    text = Text("Thank you for responding. {prompt}", prompt=_format_who_is_asked(successor))
+    text: LazyText = Text("You have declined the turn from {day}.", day=ShortDay(turn.starts_at))
+    request = _format_who_is_asked(None if confirmation.has_vacancy(turn) else turn.holders[-1].participant)
     if turn.state == TurnStatus.RUNNING:
-        text = Text("{request} You keep the role until someone accepts.", request=_format_cover_request(turn))
-    description = Text(
-        "{role} from {day}.", role=labels.format_role_label(turn.rotation.role), day=ShortDay(turn.starts_at)
-    )
+        text = Text("You keep the role until someone accepts.")
+        request = _format_cover_request(turn)
     undo = undo_buttons_for(partial(ConfirmTurn, turn=turn), turn.group_id)
-    return Reply.from_parts(text, render_undoable_change(Text("Rotation turn declined:"), description, reason, undo))
+    return Reply.from_parts(join_sentences(text, request), planned.render_warnings(), ButtonRow(undo))
 
 
 def format_swap_or_backup_declined(turn: Turn) -> LazyText:
     """Format the reply to a declined swap or backup request: who keeps the turn, or who is asked next."""
     if confirmation.has_vacancy(turn) or confirmation.list_unable_holders(turn):
-        return Text("Thank you for responding. {prompt}", prompt=_format_who_is_asked(turn.backup))
-    return Text("Thank you for responding. {name} will keep the turn.", name=labels.format_names(turn.holders))
-
-
-def format_override_confirmation(turn: Turn) -> LazyText:
-    """Format the confirmation of an override, given the turn after it."""
-    return Text("{confirmation} {turns}", confirmation=Bold(Text("Updated:")), turns=labels.format_turn(turn))
+        return _format_who_is_asked(turn.backup)
+    return Text("{name} will keep the turn.", name=labels.format_names(turn.holders))

@@ -18,17 +18,16 @@ from bot.blocks import (
     Footnote,
     Heading,
     ListItem,
-    Paragraph,
     Part,
     StatusLine,
+    Tone,
     to_blocks,
 )
 from bot.contracts.interactions import Reply
 from bot.dates.series import format_day
 from bot.framework.buttons import make_command_menu, make_continue_button, make_edit_draft_button
 from bot.framework.calls import button_for, by_number, undo_buttons_for
-from bot.framework.undo import render_undoable_change
-from bot.i18n import Bold, Code, LazyText, Plural, ShortDay, StakeholderName, Text, TextArg, join_and, verbatim_text
+from bot.i18n import Bold, LazyText, Plural, ShortDay, StakeholderName, Text, TextArg, join_and
 from bot.rendering.phrases import join_lines
 from commands.rotation.commands import DeclineTurn, EndRotation, OptOutOfRotation, OverrideTurn
 from commands.rotation.domain.changes import SkippedPeriod
@@ -45,10 +44,6 @@ from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
 MAX_TURNS_SHOWN: Final = 4
 """The number of turns that the overview of a rotation names."""
 _MAX_AVAILABILITY_NOTES: Final = 5
-_CHOSEN_ORDER_HINT = Text(
-    "They serve in the order of the list, unless you choose the balanced order with {option}.",
-    option=Code("balanced:yes"),
-)
 _OFFERED_TURNS_STAY = Text("Turns that have been offered or accepted keep their holders.")
 _NOBODY = Text("not yet assigned")
 
@@ -144,67 +139,55 @@ def format_title(role: str) -> LazyText:
     return Text("Facilitator rotation") if role == FACILITATOR_ROLE_NAME else labels.format_role_label(role)
 
 
-def render_rotation_started(rotation: Rotation, turns: Sequence[Turn], *, has_stakeholders: bool) -> Reply:
-    """Render the confirmation of a new rotation, naming its first holders.
-
-    If nobody can serve yet and `has_stakeholders` is true, it explains that members must first choose a
-    stakeholder group.
-    """
-    label = Bold(Text("Rotation started:"))
-    (first, *rest) = turns
-    text = Text("{started} {turn}", started=label, turn=labels.format_turn(first))
-    has_several_holders = len({holder.participant_number for turn in turns for holder in turn.holders}) > 1
-    if has_several_holders and (successors := _format_successors(rest)):
-        text = Text("{text} Next: {next}.", text=text, next=successors)
+def format_next_holders(turns: Sequence[Turn]) -> LazyText:
+    """Say who has the first of a rotation's remaining turns, and who follows."""
+    turns = turns[:MAX_TURNS_SHOWN]
     if not any(turn.holders for turn in turns):
-        text = Text("{started} No one is available to take a turn yet.", started=label)
-        if has_stakeholders:
-            text = Text("{started} Members must first choose a stakeholder group.", started=text)
-    if rotation.has_chosen_order and has_several_holders:
-        text = Text("{text} {hint}", text=text, hint=_CHOSEN_ORDER_HINT)
-    list_item = ListItem(
-        rotation.short_id, verbatim_text(rotation.role), labels.describe_recurrence(rotation), rotation.created_at
-    )
-    return Reply.from_parts(
-        text,
-        ButtonRow(undo_buttons_for(partial(EndRotation, rotation=rotation), rotation.group_id)),
-        list_item=list_item,
+        return Text("No one is available to take a turn yet.")
+    first, *rest = turns
+    successors = _format_successors(rest)
+    if successors is None or all(turn.holder_numbers == first.holder_numbers for turn in rest):
+        return labels.format_turn(first)
+    return Plural(
+        "{name} is {role} from {day}, then {next}.",
+        "{name} serve as {role} from {day}, then {next}.",
+        n=max(len(first.holders), 1),
+        name=labels.format_names(first.holders) if first.holders else Text("No one"),
+        role=Bold(labels.format_role(first.rotation.role)),
+        day=ShortDay(first.starts_at),
+        next=successors,
     )
 
 
-def render_rotation_edited(
-    rotation: Rotation, schedule: LazyText, pool: Sequence[TextArg], turns: Sequence[Turn], undo: tuple[Button, ...]
+def make_turns_button(rotation: Rotation) -> Button:
+    """Build the button that lists a rotation's next turns."""
+    return labels.make_explain_button(rotation.group_id, Text("View turns"), rotation.key)
+
+
+def render_rotation_started(
+    rotation: Rotation, turns: Sequence[Turn], warnings: Part, *, has_stakeholders: bool
 ) -> Reply:
-    """Render the confirmation of an edit, with the running and upcoming `turns`. An empty `pool` is not named."""
-    lines = [schedule]
-    if pool:
-        lines.append(Text("Participants: {names}.", names=join_and(*pool)))
-    if rotation.has_chosen_order and len(pool) > 1:
-        lines.append(_CHOSEN_ORDER_HINT)
-    if not rotation.announces_handovers:
-        lines.append(Text("New facilitators are not announced in the channel."))
-    blocks: list[Block] = [StatusLine(Text("Updated:"), format_title(rotation.role)), Paragraph(join_lines(*lines))]
-    if turns:
-        blocks.append(_render_turn_list(turns[:MAX_TURNS_SHOWN]))
-    if any(turn.state != TurnStatus.PLANNED for turn in turns):
-        blocks.append(Footnote(_OFFERED_TURNS_STAY, rotation.short_id))
-    return Reply.from_parts(blocks, ButtonRow(undo))
+    """Render the confirmation of a new rotation. `has_stakeholders` says whether its members need one to serve."""
+    if has_stakeholders and not any(turn.holders for turn in turns):
+        warnings = StatusLine(None, Text("Members must first choose a stakeholder group."), Tone.WARNING)
+    undo = undo_buttons_for(partial(EndRotation, rotation=rotation), rotation.group_id)
+    return Reply.from_parts(
+        format_next_holders(turns),
+        warnings,
+        ButtonRow((*undo, make_turns_button(rotation))),
+        list_item=make_rotation_list_item(rotation, labels.describe_recurrence(rotation)),
+    )
 
 
-def _render_turn_list(turns: Sequence[Turn]) -> FieldList:
-    return FieldList((ShortDay(turn.starts_at), _format_holder_details(turn)) for turn in turns)
-
-
-def render_skipped(skipped: SkippedPeriod, timezone: str, reason: str, undo: tuple[Button, ...]) -> Reply:
-    """Render the confirmation of a skipped turn."""
-    text = Text(
+def format_skipped(skipped: SkippedPeriod, timezone: str) -> Text:
+    """Format the confirmation of a skipped turn."""
+    if skipped.turn_count > 1:
+        return Text("All turns that start on {day} will be skipped.", day=format_day(skipped.day))
+    return Text(
         "The turn from {day} to {until} will be skipped.",
         day=ShortDay(skipped.period.starts_at),
         until=ShortDay(skipped.period.get_last_day(timezone)),
     )
-    if skipped.turn_count > 1:
-        text = Text("All turns that start on {day} will be skipped.", day=format_day(skipped.day))
-    return Reply(render_undoable_change(Text("Updated:"), text, reason, undo))
 
 
 def format_reminder_warning(rotation: Rotation) -> Text:
@@ -267,6 +250,10 @@ def _list_balancing_rules(state: RotationState) -> list[LazyText]:
                 " often. Members without a region count as one region."
             )
         )
+    if any(member.is_invitee for member in state.reachable_pool_members):
+        rules.append(
+            Text("An invitee who has not accepted serves only if no other member of their stakeholder group can.")
+        )
     rules.append(
         Text("Among the members who are due, the one who has waited longest goes next. Ties are broken by lot.")
     )
@@ -311,7 +298,7 @@ def render_order_explanation(
     served_counts: Sequence[tuple[str, int]],
     explanation: Sequence[LazyText],
     schedule: LazyText,
-    own_turn: Turn | None,
+    own_buttons: Sequence[Button],
 ) -> tuple[Block, ...]:
     """Render the rule behind a rotation's order, the turns served so far and the upcoming turns.
 
@@ -321,40 +308,29 @@ def render_order_explanation(
         served_counts: Each stakeholder group's name and number of turns. Empty if there are no groups.
         explanation: The sentences that explain the order.
         schedule: The sentence that says when turns start.
-        own_turn: The viewer's next turn, which gets a Swap button.
+        own_buttons: The buttons with which the viewer answers for a turn.
     """
-    blocks: list[Block] = [Heading(Text("Explain turn order"))]
-    blocks.append(Paragraph(join_lines(*explanation)))
-    if served_counts:
-        counts = tuple((Text("{name}", name=StakeholderName(name)), (count,)) for name, count in served_counts)
-        blocks.append(Breakdown((Text("turns"),), counts))
-    if upcoming:
-        blocks.append(_render_turn_list(upcoming))
-    if own_turn is not None:
-        blocks.append(ButtonRow((labels.make_swap_button(own_turn),)))
-    blocks.append(Footnote(schedule, rotation.short_id))
-    return tuple(blocks)
+    counts = tuple((Text("{name}", name=StakeholderName(name)), (count,)) for name, count in served_counts)
+    return to_blocks(
+        (
+            Heading(format_title(rotation.role)),
+            join_lines(*explanation),
+            Breakdown((Text("turns"),), counts) if counts else None,
+            FieldList((ShortDay(turn.starts_at), _format_holder_details(turn)) for turn in upcoming),
+            ButtonRow(own_buttons),
+            Footnote(schedule, rotation.short_id),
+        )
+    )
 
 
 def _format_holder_details(turn: Turn) -> LazyText:
     """Format a turn's holders with their stakeholder groups, and whether all have confirmed."""
     if not turn.holders:
         return _NOBODY
-    names = join_and(
-        *(
-            Text(
-                "{name} ({stakeholder})",
-                name=holder.participant.name,
-                stakeholder=StakeholderName(holder.stakeholder.name),
-            )
-            if holder.stakeholder
-            else verbatim_text(holder.participant.name)
-            for holder in turn.holders
-        )
-    )
+    names = labels.format_holders_with_stakeholders(turn)
     if all(holder.state == AssigneeStatus.CONFIRMED for holder in turn.holders):
         return Text("{name}, confirmed", name=names)
-    return Text("{name}", name=names)
+    return names
 
 
 def explain_choice_of_holders(turn: Turn, reason: str) -> LazyText:
@@ -413,11 +389,12 @@ def render_opt_out(
         undo = partial(
             OptOutOfRotation, rotation=rotation, rejoin=not is_returning, who=by_number(other.participant_number)
         )
-    yield ButtonRow(undo_buttons_for(undo, rotation.group_id))
-    if continuing is None:
-        return
-    yield Text("The current turn continues. {turn}", turn=labels.format_turn(continuing))
-    if other is None:
-        yield ButtonRow([button_for(Text("Decline"), partial(DeclineTurn, turn=continuing), rotation.group_id)])
-    else:
-        yield ButtonRow([button_for(Text("Assign turn"), partial(OverrideTurn, turn=continuing), rotation.group_id)])
+    end_turn = None
+    if continuing is not None:
+        yield StatusLine(
+            None, Text("The current turn continues. {turn}", turn=labels.format_turn(continuing)), Tone.WARNING
+        )
+        end_turn = button_for(Text("Decline"), partial(DeclineTurn, turn=continuing), rotation.group_id)
+        if other is not None:
+            end_turn = button_for(Text("Assign turn"), partial(OverrideTurn, turn=continuing), rotation.group_id)
+    yield ButtonRow((*undo_buttons_for(undo, rotation.group_id), end_turn))

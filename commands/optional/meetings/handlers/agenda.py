@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from bot.blocks import Paragraph, StatusLine
+from bot.blocks import StatusLine
 from bot.contracts.interactions import Reply
+from bot.errors import FormRequired
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, render_undoable_change
 from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
-from commands.optional.meetings import commands, permissions
-from commands.optional.meetings.selectors import details
+from commands.optional.meetings import commands, forms, permissions
 from commands.optional.meetings.services import agenda
 from commands.optional.meetings.services.agenda import RemovedAgendaItem
+from commands.optional.meetings.views import cards
 from storage.optional.meetings.meetings import Meeting
 
 router = CommandRouter(Meeting)
@@ -24,11 +25,17 @@ def add_agenda_item(ctx: Context, command: commands.AddAgendaItem) -> Reply:
     return Reply((StatusLine(Text("Added to the agenda:"), verbatim_text(command.text)),))
 
 
-@router.command(guards={"meeting": permissions.require_agenda_editable}, is_implied_target=permissions.is_in_session)
+@router.command(
+    guards={"meeting": permissions.require_agenda_editable},
+    is_implied_target=permissions.is_in_session,
+    customize_form=forms.customize_agenda_item_form,
+)
 def edit_agenda_item(ctx: Context, command: commands.EditAgendaItem) -> Reply:
-    """Change the text, duration or position of an agenda item."""
+    """Change the text, duration or position of an agenda item. Without any, ask for them."""
+    if not (command.text or command.minutes or command.position):
+        raise FormRequired(commands.EditAgendaItem.path)
     agenda.edit_agenda_item(ctx, command)
-    return Reply((Paragraph(Text("Agenda item updated")), *details.describe_meeting(ctx, command.meeting).blocks))
+    return Reply.from_text(Text("Agenda item updated."), cards.make_details_button(command.meeting))
 
 
 def undo_remove_item(ctx: Context, saved: RemovedAgendaItem) -> Reply:
@@ -40,12 +47,11 @@ def undo_remove_item(ctx: Context, saved: RemovedAgendaItem) -> Reply:
 @router.command(
     guards={"meeting": permissions.require_agenda_editable},
     undo=undo_remove_item,
+    customize_form=forms.customize_agenda_item_form,
     is_implied_target=permissions.is_in_session,
 )
 def remove_agenda_item(ctx: Context, command: commands.RemoveAgendaItem) -> Reply:
     """Remove an item from the agenda, and offer Undo."""
     item, saved = agenda.remove_agenda_item(ctx, command)
     undo = make_undo_buttons(ctx, commands.RemoveAgendaItem, saved)
-    return Reply(
-        render_undoable_change(Text("Removed from the agenda:"), verbatim_text(item.text), command.reason, undo)
-    )
+    return Reply(render_undoable_change(Text("Removed from the agenda:"), verbatim_text(item.text), buttons=undo))

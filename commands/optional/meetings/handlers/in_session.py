@@ -5,14 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Paragraph
+from bot.blocks import ButtonRow, Paragraph
 from bot.contracts.interactions import Reply, RequestSource
 from bot.errors import CommandError, ErrorCode
 from bot.framework.calls import undo_buttons_for
 from bot.framework.params import PersonRef
 from bot.framework.router import CommandRouter
 from bot.i18n import Code, Text
-from bot.rendering.phrases import join_lines
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
 from commands.optional.meetings import commands, permissions
@@ -142,11 +141,8 @@ def _confirm_adjournment(ctx: Context, meeting: Meeting) -> Reply:
         )
     readers = people.list_email_only_person_ids(ctx.tx, meeting.group_id)
     planned = forecast.make_forecast(ctx, readers, policies.REPORT, start=ctx.now + proceedings.MINUTES_EMAIL_DELAY)
-    return Reply.from_text(
-        join_lines(
-            Text("The meeting has been adjourned. Members will receive the minutes by email."),
-            *planned.format_warnings(),
-        ),
-        minutes_text.make_read_minutes_button(meeting),
-        *resume,
-    ).followed_by(*forecast.render_warnings(ctx, readers))
+    return Reply.from_parts(
+        Text("The meeting has been adjourned. Members will receive the minutes by email."),
+        planned.render_warnings(),
+        ButtonRow((*resume, minutes_text.make_read_minutes_button(meeting))),
+    )

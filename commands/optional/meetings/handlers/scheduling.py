@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import datetime
 
-from bot.blocks import Block, Paragraph, StatusLine
+from bot.blocks import Paragraph, StatusLine
 from bot.contracts.interactions import Reply
-from bot.domain.delivery_log import MAX_REMINDER_LEAD_TIME, Speed
 from bot.errors import FormRequired
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.router import CommandRouter
@@ -22,9 +20,9 @@ from commands.optional.meetings.selectors.meetings import find_overlap
 from commands.optional.meetings.services import cancellation, rescheduling, scheduling, start_times, undoing
 from commands.optional.meetings.services.undoing import MeetingChange
 from commands.optional.meetings.views import cards, confirmations
-from storage.members import people
+from storage.members import memberships
 from storage.optional.meetings import meetings
-from storage.optional.meetings.meetings import Meeting, MeetingStatus
+from storage.optional.meetings.meetings import Meeting
 
 router = CommandRouter(Meeting)
 
@@ -50,11 +48,13 @@ def schedule_meeting(ctx: Context, command: commands.ScheduleMeeting) -> Reply:
         reply = start_times.open_scheduling_poll(ctx, command, times, notifications.find_permitted_event_address(ctx))
         return reply.followed_by(notifications.render_no_event_notice(ctx))
     meeting = scheduling.schedule_meeting(ctx, command)
-    confirmation = confirmations.render_scheduling_confirmation(meeting, ctx.group, find_overlap(ctx.tx, meeting))
-    return Reply(
-        (*confirmation, *_render_planned_emails(ctx, meeting)),
-        list_item=cards.render_list_item(meeting, ctx.group.name),
-    ).followed_by(notifications.render_no_event_notice(ctx))
+    person_ids = memberships.list_active_person_ids(ctx.tx, ctx.group.id) if meeting.starts_at > ctx.now else []
+    planned = forecast.make_forecast(ctx, person_ids, policies.MEETING, deadline=meeting.starts_at)
+    warnings = (
+        confirmations.render_overlap_warning(find_overlap(ctx.tx, meeting)),
+        notifications.render_no_event_notice(ctx),
+    )
+    return confirmations.render_scheduled(meeting, ctx.group, forecast.address_to_group(ctx, planned), warnings)
 
 
 def undo_meeting_change(ctx: Context, saved: MeetingChange) -> Reply:
@@ -68,8 +68,7 @@ def undo_meeting_change(ctx: Context, saved: MeetingChange) -> Reply:
 )
 def edit_meeting(ctx: Context, command: commands.EditMeeting) -> Reply:
     """Change a meeting's time, title, link or duration. A new time asks members to respond again."""
-    change, notified_count = rescheduling.edit_meeting(ctx, command)
-    return _confirm_edit(ctx, command.meeting, change, notified_count, command.reason)
+    return _confirm_edit(ctx, command.meeting, rescheduling.edit_meeting(ctx, command))
 
 
 @router.command(guards={"meeting": permissions.require_can_edit_series}, customize_form=forms.customize_series_form)
@@ -77,8 +76,7 @@ def edit_meeting_series(ctx: Context, command: commands.EditMeetingSeries) -> Re
     """Change, skip or pause the dates of a recurring meeting."""
     if ctx.is_typed_command and not command.edited_series_fields:
         raise FormRequired(commands.EditMeetingSeries.path, {"meeting": ENTITY_KEY_PREFIX + command.meeting.key})
-    change, notified_count = rescheduling.edit_meeting_series(ctx, command)
-    return _confirm_edit(ctx, command.meeting, change, notified_count)
+    return _confirm_edit(ctx, command.meeting, rescheduling.edit_meeting_series(ctx, command))
 
 
 @router.command(
@@ -93,10 +91,8 @@ def cancel_meeting(ctx: Context, command: commands.CancelMeeting) -> Reply:
     meeting = command.meeting
     change, upcoming = cancellation.cancel_meeting(ctx, command)
     undo = make_undo_buttons(ctx, commands.CancelMeeting, change)
-    blocks = confirmations.render_cancellation_confirmation(meeting, ctx.group.name, upcoming, command.reason, undo)
-    if change.before.state != MeetingStatus.PLANNED:
-        return Reply(blocks)
-    return Reply.from_parts(*blocks, *_render_change_forecast(ctx, meeting, meeting.starts_at))
+    planned = _forecast_change(ctx, meeting, change)
+    return Reply(confirmations.render_cancelled(meeting, ctx.group.name, upcoming, planned, undo))
 
 
 @router.command(guards={"meeting": permissions.require_can_change_planned_meeting})
@@ -107,29 +103,18 @@ def confirm_meeting_with_empty_agenda(ctx: Context, command: commands.ConfirmMee
     return Reply((StatusLine(Text("Meeting confirmed:"), cards.format_title_and_time(meeting, ctx.group.name)),))
 
 
-def _confirm_edit(
-    ctx: Context, meeting: Meeting, change: MeetingChange, notified_count: int, reason: str = ""
-) -> Reply:
-    overlap = find_overlap(ctx.tx, meeting)
+def _confirm_edit(ctx: Context, meeting: Meeting, change: MeetingChange) -> Reply:
+    line = confirmations.format_edit(change.before, meeting, ctx.group)
     undo = make_undo_buttons(ctx, commands.EditMeeting, change)
-    blocks = confirmations.render_edit_confirmation(
-        change.before, meeting, ctx.group, reason, notified_count, overlap, undo
+    *lines, buttons = _forecast_change(ctx, meeting, change).confirm(line, undo)
+    return Reply.from_parts(lines, confirmations.render_overlap_warning(find_overlap(ctx.tx, meeting)), buttons)
+
+
+def _forecast_change(ctx: Context, meeting: Meeting, change: MeetingChange) -> forecast.Forecast:
+    """Work out when those who expect a meeting hear that it has moved or is cancelled."""
+    is_announced = change.cleared_rsvps is not None
+    person_ids = meetings.list_person_ids_with_blank_rsvp(ctx.tx, meeting.group_id, meeting.id) if is_announced else []
+    deadline = min(change.before.starts_at, meeting.starts_at)
+    return forecast.address_to_group(
+        ctx, forecast.make_forecast(ctx, person_ids, policies.MOVED_MEETING, deadline=deadline)
     )
-    if notified_count:
-        blocks += _render_change_forecast(ctx, meeting, min(change.before.starts_at, meeting.starts_at))
-    return Reply(blocks)
-
-
-def _render_planned_emails(ctx: Context, meeting: Meeting) -> tuple[Block, ...]:
-    """Say when the members without a chat hear of a new meeting."""
-    person_ids = people.list_email_only_person_ids(ctx.tx, ctx.group.id)
-    start = max(ctx.now, meeting.starts_at - MAX_REMINDER_LEAD_TIME)
-    return forecast.make_forecast(ctx, person_ids, policies.MEETING, deadline=meeting.starts_at, start=start).render()
-
-
-def _render_change_forecast(ctx: Context, meeting: Meeting, deadline: datetime) -> tuple[Block, ...]:
-    """Say when those who expect a meeting hear that it has moved or is cancelled."""
-    person_ids = meetings.list_person_ids_with_blank_rsvp(ctx.tx, meeting.group_id, meeting.id)
-    return forecast.make_forecast(
-        ctx, person_ids, policies.MEETING.with_speed(Speed.AT_ONCE), deadline=deadline
-    ).render()

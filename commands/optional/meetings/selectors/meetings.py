@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
+from datetime import datetime
 
 from bot.blocks import Button, ListItem
 from bot.contracts.interactions import Suggestion
+from bot.domain.audit_chain import format_timestamp
 from bot.errors import not_found_error
 from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
@@ -19,8 +22,11 @@ from commands.optional.meetings.domain import timing
 from commands.optional.meetings.views import cards
 from commands.polls.domain.time_slots import OfferedTime, parse_offered_time
 from commands.polls.selectors.agreed_times import AgreedMeetingTime, find_agreed_time, list_offered_times
+from storage import audit
 from storage.db.normalize import filter_matches
-from storage.optional.meetings import meetings
+from storage.members.memberships import list_participants
+from storage.optional.audit_kinds import MeetingAudit
+from storage.optional.meetings import agenda_items, meetings
 from storage.optional.meetings.meetings import Meeting, SchedulingPoll
 from storage.polls.polls import Poll
 from storage.rotation import turns
@@ -28,6 +34,7 @@ from storage.rotation.turns import Turn
 from storage.session import UnitOfWork
 
 _MAX_MEETINGS_READ = 100
+_MAX_ENTRIES_READ = 200
 
 
 def get_meeting(ctx: Context, text: str, *, is_key: bool) -> Meeting:
@@ -58,6 +65,28 @@ def suggest_meetings(ctx: Context, text: str, is_suitable: SuggestionFilter) -> 
     candidates = (*upcoming, *meetings.list_past(ctx.tx, ctx.group.id, MAX_MENU_OPTIONS))
     matches = filter_matches(candidates, text, is_suitable, lambda meeting: f"{meeting.short_id} {meeting.title}")
     return [Suggestion(meeting.short_id, cards.format_menu_label(meeting)) for meeting in matches[:MAX_MENU_OPTIONS]]
+
+
+def get_title(tx: UnitOfWork, group_id: int, number: int | None) -> str:
+    """Return a meeting's title, or "". One that has no number yet takes that of the group's only series."""
+    if number is not None and (meeting := meetings.find_by_number(tx, group_id, number)):
+        return meeting.title
+    titles = {other.title for other in meetings.list_upcoming(tx, group_id, _MAX_MEETINGS_READ) if other.series}
+    return titles.pop() if len(titles) == 1 else ""
+
+
+def load_change(tx: UnitOfWork, meeting: Meeting) -> cards.ScheduleChange:
+    """Read from the audit log who last moved or cancelled a meeting, from when, and why."""
+    entries = audit.list_latest_entries(tx, meeting.group_id, meeting.short_id, limit=_MAX_ENTRIES_READ)
+    kinds = MeetingAudit.EDITED, MeetingAudit.CANCELLED
+    number = next((entry.actor_number for entry in entries if entry.kind in kinds), None)
+    starts = (json.loads(entry.body).get("facts", {}).get("starts") for entry in entries)
+    former = next((start for start in starts if start not in (None, format_timestamp(meeting.starts_at))), None)
+    return cards.ScheduleChange(
+        list_participants(tx, meeting.group_id, [number])[0] if number else None,
+        datetime.fromisoformat(former) if former else None,
+        agenda_items.get_meeting_change_reason(tx, meeting),
+    )
 
 
 def find_overlap(tx: UnitOfWork, meeting: Meeting) -> Meeting | None:

@@ -9,7 +9,7 @@ from bot.domain.audit_chain import AuditValue
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
 from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen
-from bot.i18n import Code, Text
+from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.optional.meetings import permissions
@@ -68,10 +68,6 @@ def edit_agenda_item(ctx: Context, command: EditAgendaItem) -> None:
     tx = ctx.tx
     meeting = command.meeting
     item = _get_editable_item(ctx, meeting, command.item)
-    if not (command.text or command.minutes or command.position):
-        raise invalid_argument_error(
-            "text", Text("Enter what you want to change, for example {example}.", example=Code("minutes:20"))
-        )
     if command.position and not permissions.can_manage_meeting(ctx, meeting):
         raise permission_denied_error(Text("Only a facilitator or coordinator can do this."))
     items = list(agenda_items.list_for_meeting(tx, meeting.id))

@@ -137,6 +137,8 @@ def replace_short_dates_with_full_dates(parts: Sequence[LazyText]) -> tuple[Lazy
     """Replace short and relative dates in the minutes by full dates, which remain clear a year later."""
 
     def expand(arg: TextArg) -> TextArg:
+        if isinstance(arg, ShortDay) and arg.timezone:  # A due day is the same in every zone.
+            return arg
         return LongDate(arg.instant) if isinstance(arg, RelativeTime | ShortDateTime | ShortDay | DueDate) else arg
 
     return tuple(map_text_args(part, expand) for part in parts)

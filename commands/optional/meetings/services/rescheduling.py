@@ -21,8 +21,8 @@ from storage.optional.meetings import meetings
 from storage.optional.meetings.meetings import Meeting, MeetingSnapshot, MeetingStatus
 
 
-def edit_meeting(ctx: Context, command: EditMeeting) -> tuple[MeetingChange, int]:
-    """Move a meeting or change its details. Return the change, and how many people are asked to respond again."""
+def edit_meeting(ctx: Context, command: EditMeeting) -> MeetingChange:
+    """Move a meeting or change its details."""
     meeting = command.meeting
     start_times.validate_meeting_link(command.link)
     after = MeetingSnapshot.model_validate(meeting)
@@ -53,7 +53,7 @@ def edit_meeting(ctx: Context, command: EditMeeting) -> tuple[MeetingChange, int
     return _apply_edit(ctx, meeting, after, command.reason)
 
 
-def edit_meeting_series(ctx: Context, command: EditMeetingSeries) -> tuple[MeetingChange, int]:
+def edit_meeting_series(ctx: Context, command: EditMeetingSeries) -> MeetingChange:
     """Edit a meeting's series. The meeting moves, with its agenda, only if the edit changes the next occurrence.
 
     Raises:
@@ -104,22 +104,22 @@ def move_to_timezone(ctx: Context, meeting: Meeting, old_timezone: str) -> None:
         save_edit(ctx, meeting, MeetingSnapshot.model_validate(meeting, update={"starts_at": meeting.occurrence_at}))
 
 
-def _apply_edit(ctx: Context, meeting: Meeting, after: MeetingSnapshot, reason: str = "") -> tuple[MeetingChange, int]:
+def _apply_edit(ctx: Context, meeting: Meeting, after: MeetingSnapshot, reason: str = "") -> MeetingChange:
     before = MeetingSnapshot.model_validate(meeting)
     require_change(before, after)
     rsvps = meetings.list_rsvps(ctx.tx, meeting.id) if after.starts_at != before.starts_at else None
-    notified_count = save_edit(ctx, meeting, after, reason)
-    return undoing.make_change(ctx, before, meeting, rsvps), notified_count
+    save_edit(ctx, meeting, after, reason)
+    return undoing.make_change(ctx, before, meeting, rsvps)
 
 
-def save_edit(ctx: Context, meeting: Meeting, after: MeetingSnapshot, reason: str = "") -> int:
-    """Store and log new values, and return how many people are asked to respond again."""
+def save_edit(ctx: Context, meeting: Meeting, after: MeetingSnapshot, reason: str = "") -> None:
+    """Store and log new values. A new time asks members to respond again."""
     is_moved = after.starts_at != meeting.starts_at
-    notified_count = notifications.notify_schedule_change(ctx, meeting, after.starts_at) if is_moved else 0
+    if is_moved:
+        notifications.notify_schedule_change(ctx, meeting, after.starts_at)
     if is_moved or after.series != meeting.series:
         ctx.emit_event(MeetingDatesChanged(meeting.group_id))
     meeting.sqlmodel_update(dict(after))
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
     audit.log_event(ctx, MeetingAudit.EDITED, meeting, scheduling.make_audit_facts(meeting), reason=reason)
     scheduling.announce_meeting_if_due(ctx, meeting)
-    return notified_count

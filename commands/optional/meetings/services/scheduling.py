@@ -23,6 +23,7 @@ from commands.optional.meetings.commands import ScheduleMeeting
 from commands.optional.meetings.domain import timing
 from commands.optional.meetings.services import start_times
 from storage import audit
+from storage.account import delivery_log
 from storage.db.short_ids import allocate_number
 from storage.engine import outbox
 from storage.engine.outbox import JobType
@@ -77,8 +78,9 @@ def add_meeting(
     series: Series | None,
     created_by: ParticipantNumber,
     event_address: ChannelRef | None,
+    continues_series: bool = False,
 ) -> Meeting:
-    """Store, log and announce a meeting, without any checks."""
+    """Store, log and announce a meeting, without any checks. Members are told of a series only once."""
     meeting = Meeting(
         key=ctx.generate_key(),
         group_id=group_id,
@@ -93,9 +95,12 @@ def add_meeting(
         event_address=event_address,
         planned_at=ctx.now,
         changed_at=ctx.now,
+        announced_at=None if continues_series else ctx.now,
     )
     ctx.tx.save(meeting)
     audit.log_event(ctx, MeetingAudit.SCHEDULED, meeting, make_audit_facts(meeting))
+    if not continues_series and starts_at > ctx.now + MAX_REMINDER_LEAD_TIME:  # Otherwise its reminder job is due.
+        delivery_log.schedule_member_notification_planning(ctx.tx, group_id, ctx.now)
     notifications.enqueue_platform_scheduled_event(ctx, meeting)
     return announce_meeting_if_due(ctx, meeting)
 
@@ -186,6 +191,7 @@ def continue_series(ctx: Context, meeting: Meeting, series: Series, after: datet
         series=series,
         created_by=meeting.creator_number,
         event_address=meeting.event_address,
+        continues_series=True,
     )
 
 

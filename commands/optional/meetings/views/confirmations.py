@@ -5,76 +5,52 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
+from bot.blocks import Block, Button, ButtonRow, Paragraph, Part, StatusLine, Tone
+from bot.contracts.interactions import Reply
 from bot.domain.members import GroupProfile
 from bot.framework.calls import button_for, by_number, undo_buttons_for
-from bot.framework.undo import render_undoable_change
-from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text
+from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text
 from bot.ids import ParticipantNumber
-from bot.rendering.phrases import format_name_or_placeholder
+from bot.rendering.phrases import format_name_or_placeholder, join_sentences
+from commands.common.delivery.forecast import Forecast
 from commands.optional.meetings.commands import DEFAULT_DURATION_MINUTES, CancelMeeting, SendRsvp
 from commands.optional.meetings.views import cards
 from storage.optional.meetings.meetings import Meeting, MeetingSnapshot, RsvpResponse
 
 
-def render_scheduling_confirmation(meeting: Meeting, group: GroupProfile, overlap: Meeting | None) -> tuple[Block, ...]:
-    """Render the confirmation that a meeting is scheduled, with a warning if it overlaps another."""
-    note: LazyText = Text("The meeting is in the group calendar.")
-    if not meeting.is_agenda_posted:
-        note = Text("The meeting is in the group calendar. The agenda will be posted a week in advance.")
-    if meeting.series is not None:
-        note = Text(
-            "Repeats {recurrence}. {more}",
-            recurrence=meeting.series.describe(meeting.changed_at.date(), group.timezone),
-            more=note,
-        )
-    buttons = (
-        *undo_buttons_for(partial(CancelMeeting, meeting=meeting, series=True), meeting.group_id),
-        cards.make_edit_button(meeting),
-        cards.make_add_item_button(meeting),
+def render_scheduled(meeting: Meeting, group: GroupProfile, planned: Forecast, warnings: Part) -> Reply:
+    """Render the confirmation that a meeting is scheduled."""
+    title = Bold(cards.format_meeting_title(meeting, group.name))
+    line = join_sentences(
+        Text("{title} is {starts}.", title=title, starts=ShortDateTime(meeting.starts_at)),
+        _format_duration(meeting) if meeting.duration_minutes != DEFAULT_DURATION_MINUTES else None,
+        _format_series(meeting, group),
+        Text("Its card appears a week before.") if planned.unmentioned and not meeting.is_agenda_posted else None,
     )
-    state = StatusLine(Text("Scheduled:"), cards.format_title_and_time(meeting, group.name))
-    length = (Paragraph(_format_duration(meeting)),) if meeting.duration_minutes != DEFAULT_DURATION_MINUTES else ()
-    return state, *length, *_render_overlap_warning(overlap), Paragraph(note), ButtonRow(buttons)
+    undo = undo_buttons_for(partial(CancelMeeting, meeting=meeting, series=True), meeting.group_id)
+    *lines, buttons = planned.confirm(line, (*undo, cards.make_edit_button(meeting)))
+    return Reply.from_parts(lines, warnings, buttons, list_item=cards.render_list_item(meeting, group.name))
 
 
-def render_edit_confirmation(
-    before: MeetingSnapshot,
-    meeting: Meeting,
-    group: GroupProfile,
-    reason: str,
-    notified_count: int,
-    overlap: Meeting | None,
-    undo: Sequence[Button],
-) -> tuple[Block, ...]:
-    """Render the confirmation of an edit. `notified_count` is how many people are asked to respond again."""
-    notes: list[LazyText] = []
-    if before.starts_at != meeting.starts_at:
-        notes.append(Text("Previously scheduled for {starts}.", starts=ShortDateTime(before.starts_at)))
-        if meeting.series is not None and before.series == meeting.series:
-            command = Code(f"/meeting series {meeting.short_id}")
-            notes.append(Text("Only this meeting has moved. To change the series, use {command}", command=command))
-    if before.duration_minutes != meeting.duration_minutes:
-        notes.append(_format_duration(meeting))
-    if meeting.series is not None and before.series != meeting.series:
-        recurrence = meeting.series.describe(meeting.changed_at.date(), group.timezone)
-        notes.append(
-            Text(
-                "Repeats {recurrence}. {more}",
-                recurrence=recurrence,
-                more=Text("The meeting is in the group calendar."),
-            )
-        )
-    if notified_count:
-        notes.append(
-            Plural(
-                "{n} person will be asked again whether they can attend.",
-                "{n} people will be asked again whether they can attend.",
-                n=notified_count,
-            )
-        )
-    confirmation = render_undoable_change(Text("Updated:"), cards.format_title_and_time(meeting, group.name), reason)
-    return *confirmation, *_render_overlap_warning(overlap), *map(Paragraph, notes), ButtonRow(tuple(undo))
+def format_edit(before: MeetingSnapshot, meeting: Meeting, group: GroupProfile) -> LazyText:
+    """Say how an edit has changed the time of a meeting."""
+    title = Bold(cards.format_meeting_title(meeting, group.name))
+    starts = ShortDateTime(meeting.starts_at)
+    sentence = Text("{title} moved to {starts}.", title=title, starts=starts)
+    if before.starts_at == meeting.starts_at:
+        sentence = Text("{title} on {starts} was updated.", title=title, starts=starts)
+    elif meeting.series is not None and before.series == meeting.series:
+        sentence = Text("{title} moved to {starts}, this time only.", title=title, starts=starts)
+    return join_sentences(
+        sentence,
+        _format_duration(meeting) if before.duration_minutes != meeting.duration_minutes else None,
+        _format_series(meeting, group) if before.series != meeting.series else None,
+    )
+
+
+def _format_series(meeting: Meeting, group: GroupProfile) -> Text | None:
+    recurrence = meeting.series.describe(meeting.changed_at.date(), group.timezone) if meeting.series else None
+    return Text("Repeats {recurrence}.", recurrence=recurrence) if recurrence else None
 
 
 def _format_duration(meeting: Meeting) -> LazyText:
@@ -86,25 +62,25 @@ def format_cancel_question(meeting: Meeting, group_name: str) -> LazyText:
     return Text("Cancel this meeting? {meeting}", meeting=cards.format_title_and_time(meeting, group_name))
 
 
-def render_cancellation_confirmation(
-    meeting: Meeting, group_name: str, next_meeting: Meeting | None, reason: str, undo: Sequence[Button]
+def render_cancelled(
+    meeting: Meeting, group_name: str, next_meeting: Meeting | None, planned: Forecast, undo: Sequence[Button]
 ) -> tuple[Block, ...]:
     """Render the confirmation of a cancellation, with the next meeting of the series if there is one."""
-    confirmed = render_undoable_change(Text("Cancelled:"), cards.format_title_and_time(meeting, group_name), reason)
+    line = Text("{title} is cancelled.", title=Bold(cards.format_meeting_title(meeting, group_name)))
     if next_meeting is None:
-        return *confirmed, ButtonRow((*undo, cards.make_schedule_again_button(meeting)))
+        return planned.confirm(line, (*undo, cards.make_schedule_again_button(meeting)))
     stop = button_for(
         Text("Cancel whole series"), partial(CancelMeeting, meeting=next_meeting, series=True), next_meeting.group_id
     )
-    upcoming = Paragraph(
-        Text("The next meeting in the series is on {starts}.", starts=ShortDateTime(next_meeting.starts_at))
-    )
-    return *confirmed, upcoming, ButtonRow((*undo, stop))
+    upcoming = Text("The next one is {starts}.", starts=ShortDateTime(next_meeting.starts_at))
+    return planned.confirm(join_sentences(line, upcoming), (*undo, stop))
 
 
-def _render_overlap_warning(overlap: Meeting | None) -> Iterator[Block]:
+def render_overlap_warning(overlap: Meeting | None) -> Iterator[Block]:
+    """Warn of another meeting at the same time, if there is one."""
     if overlap is not None:
-        yield Paragraph(Text("This meeting overlaps with “{other}”.", other=overlap.title or overlap.short_id))
+        text = Text("This meeting overlaps with “{other}”.", other=overlap.title or overlap.short_id)
+        yield StatusLine(None, text, Tone.WARNING)
 
 
 def render_rsvp_saved(meeting: Meeting, response: RsvpResponse, name: str) -> tuple[Block, ...]:

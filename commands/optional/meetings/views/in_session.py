@@ -13,7 +13,7 @@ from bot.framework.calls import Call, button_for, by_number, undo_buttons_for
 from bot.framework.inbox import ONLY_VERSION, InboxItem
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
-from bot.rendering.phrases import format_name_or_placeholder, join_lines, with_badge, with_label
+from bot.rendering.phrases import format_name_or_placeholder, join_lines, join_sentences, with_badge, with_label
 from bot.rendering.role_labels import capitalize_first
 from commands.action_items.commands import AddActionItem, ListActionItems
 from commands.common.delivery import policies
@@ -294,7 +294,7 @@ def render_queue_joined(
     meeting: Meeting, speech: Speech, name: str, *, is_next: bool, is_public: bool, was_queued: bool
 ) -> tuple[Block, ...]:
     """Render the confirmation of a request to speak. `name` is empty for the caller's own."""
-    status = Text("You are in the speaker queue. The meeting post shows who is next.")
+    status = Text("You are in the speaker queue.")
     if name:
         status = Text("{name} is in the speaker queue.", name=format_name_or_placeholder(name))
     elif speech.is_point_of_order:
@@ -302,17 +302,16 @@ def render_queue_joined(
     elif is_next:
         status = Text("You are next to speak.")
     elif was_queued:
-        status = Text("You are already in the speaker queue and will keep your position.")
+        status = Text("You keep your position in the queue.")
     notice = Text("Anyone who asks to speak is named in the minutes.")
     if is_public:
         notice = Text("Anyone who asks to speak is named in the minutes, which are public.")
-    subject = (Text("Subject: {text}", text=speech.subject),) if speech.subject else ()
     if not speech.is_point_of_order:
         who = by_number(speech.speaker_number) if name else None
         undo = undo_buttons_for(partial(commands.RequestToSpeak, meeting=meeting, who=who), meeting.group_id)
     else:
         undo = undo_buttons_for(partial(commands.RaisePointOfOrder, meeting=meeting), meeting.group_id)
-    return Paragraph(join_lines(status, *subject, notice)), ButtonRow(undo)
+    return Paragraph(join_sentences(status, notice)), ButtonRow(undo)
 
 
 def render_queue_left(name: str) -> tuple[Block, ...]:
@@ -324,11 +323,8 @@ def render_queue_left(name: str) -> tuple[Block, ...]:
 
 def render_chair_inbox_item(meeting: Meeting) -> InboxItem:
     """Render the inbox item that tells the caller that they chair a meeting in progress."""
-    text = Text("You are chairing a meeting that is now in progress.")
-    if meeting.title:
-        text = Text("You are chairing “{meeting}”, which is now in progress.", meeting=meeting.title)
     return InboxItem(
-        text,
+        verbatim_text(meeting.title) if meeting.title else Text("Meeting"),
         (button_for(Text("Go to meeting"), partial(commands.ShowMeeting, meeting=meeting), meeting.group_id),),
         key=f"{meeting.key} chair",
         group_id=meeting.group_id,
@@ -336,5 +332,7 @@ def render_chair_inbox_item(meeting: Meeting) -> InboxItem:
         due_at=meeting.ends_at,
         expires_at=meeting.ends_at,
         policy=policies.INBOX_ONLY,
-        web_link_target=meeting.short_id,
+        short_id=meeting.short_id,
+        lead=Text("In progress", context="meeting"),
+        news=Text("You are chairing it."),
     )
