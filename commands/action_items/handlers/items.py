@@ -12,9 +12,7 @@ from bot.framework.calls import page_button_for, undo_buttons_for, unparsed
 from bot.framework.commands import Command
 from bot.framework.feature import passes_guard
 from bot.framework.params import get_edited_value
-from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter, guard_for
-from bot.framework.signature import get_signature
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Bold, Text
 from commands.action_items import forms, notifications, permissions, selectors
@@ -69,11 +67,7 @@ def show_own_action_items(ctx: Context) -> Reply | None:
     )
     if not items:
         return None
-    return Reply(cards.render_chat_list(items, ListFilter.OPEN, ctx.group.id, ctx.now, None, can_add=_can_add(ctx)))
-
-
-def _can_add(ctx: Context) -> bool:
-    return can_use_command(ctx, get_signature(AddActionItem))
+    return Reply(cards.render_chat_list(items, ListFilter.OPEN, ctx.group.id, ctx.now, next_page=None))
 
 
 @router.command(
@@ -135,11 +129,7 @@ def list_action_items(ctx: Context, command: ListActionItems) -> Reply:
             partial(ListActionItems, state=command.state, who=unparsed(who), page=command.page + 1),
             ctx.group.id,
         )
-    return Reply(
-        cards.render_chat_list(
-            matches[:CHAT_PAGE_SIZE], command.state, ctx.group.id, ctx.now, next_page, can_add=_can_add(ctx)
-        )
-    )
+    return Reply(cards.render_chat_list(matches[:CHAT_PAGE_SIZE], command.state, ctx.group.id, ctx.now, next_page))
 
 
 def undo_item_change(ctx: Context, saved: ItemChange) -> Reply:

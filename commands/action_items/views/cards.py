@@ -247,12 +247,10 @@ def render_chat_list(
     group_id: int,
     now: datetime,
     next_page: Button | None,
-    *,
-    can_add: bool,
 ) -> tuple[Block, ...]:
     """Render a list of action items for chat, with a menu to open one and a button to add one."""
     add = button_for(Text("Add action item"), AddActionItem, group_id)
-    buttons = ButtonRow((next_page, add, make_paste_button(group_id)) if can_add else (next_page,))
+    buttons = ButtonRow((next_page, add, make_paste_button(group_id)))
     if not items:
         if status is ListFilter.OPEN:
             return to_blocks((Text("There are no open action items."), buttons))

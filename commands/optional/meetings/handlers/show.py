@@ -7,15 +7,12 @@ from functools import partial
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError, FormRequired
 from bot.framework.calls import button_for
-from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
-from bot.framework.signature import get_signature
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.optional.meetings.commands import (
     AddAgendaItem,
     ListMeetings,
-    ScheduleMeeting,
     ShowAgenda,
     ShowLatestMinutes,
     ShowMeeting,
@@ -74,6 +71,5 @@ def show_meeting_list(ctx: Context, command: ListMeetings) -> Reply:
             past[:MEETINGS_PER_PAGE],
             cancelled[:MEETINGS_PER_PAGE],
             next_page=next_page,
-            can_schedule=can_use_command(ctx, get_signature(ScheduleMeeting)),
         )
     )
