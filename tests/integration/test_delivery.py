@@ -808,22 +808,6 @@ async def test_settings_show_the_latest_ten_delivery_log_entries(tea: ChatAndEma
     assert "Reminder about P-1: not sent (no longer needed)" in (await tea.send("ben", "/settings")).text
 
 
-async def test_a_coordinator_sees_counts_but_no_names_in_the_details_of_a_poll(
-    tea: ChatAndEmailWorld,
-) -> None:
-    for name in ("cleo", "dan", "eve"):
-        await tea.send(name, '/member join "government"')
-    await tea.send("cleo", '/away until:"20 december"')
-    await tea.send("dan", "/settings messages:off")
-    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
-    await tea.send("eve", "/poll vote P-1 yes")
-    await advance_to(tea, 3, 10)
-    details = (await tea.send("ana", "/poll show P-1")).text
-    assert "Individual reminders: 2 reminded, 1 away and 1 unreachable." in details
-    assert "cleo" not in details
-    assert "reminded" not in (await tea.send("ben", "/poll show P-1")).text
-
-
 async def test_delivery_log_is_purged_after_thirty_days_except_held_entries(tea: ChatAndEmailWorld) -> None:
     await tea.send("ben", '/remind "Agenda" wednesday')
     await tea.send("ben", '/remind "Slides" "1 march 2027"')

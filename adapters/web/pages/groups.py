@@ -15,11 +15,17 @@ PAGES = (
             "rules": "rules",
             "turns": "rotations/current",
             "polls": "polls/open",
+            "drafts": "polls/drafts",
             "chosen_times": "polls/times",
             "action_items": "actions",
             "decisions": "decisions/recent",
         },
         {"inbox": "inbox", "meetings": "meetings/upcoming", "related": "subgroups", "turnout": "reports/turnout"},
+    ),
+    Page(
+        GROUP + "/welcome",
+        "group/welcome.html",
+        {"coordinators": "members/coordinators", "inbox": "inbox", "polls": "polls/open", "drafts": "polls/drafts"},
     ),
     Page(
         GROUP + "/members",

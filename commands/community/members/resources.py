@@ -11,7 +11,7 @@ from bot.blocks import Button, ButtonStyle
 from bot.domain.disclosures import DisclosureQuestion
 from bot.domain.members import Role
 from bot.domain.notifications import MemberState
-from bot.domain.schemas import PAGE_SIZE, CursorPage
+from bot.domain.schemas import PAGE_SIZE, CursorPage, PersonRef, SinglePage
 from bot.errors import not_found_error, permission_denied_error
 from bot.framework.calls import button_for, by_number
 from bot.framework.permissions import list_allowed_actions
@@ -33,7 +33,7 @@ from storage.db.normalize import normalize_name
 from storage.groups import groups
 from storage.members import alternates, memberships
 from storage.members.memberships import Member
-from storage.members.references import get_stakeholder_group_refs
+from storage.members.references import get_person_refs, get_stakeholder_group_refs
 from storage.polls import voter_rolls
 
 
@@ -57,6 +57,12 @@ def list_members(
         matches = [member for member in matches if filters.notifications.matches(states[member.person_id])]
     items = _to_schemas(ctx, matches[: PAGE_SIZE + 1])
     return CursorPage[schemas.Member].from_items(items, lambda member: member.id)
+
+
+def list_coordinators(ctx: Context, command: commands.ListMembers) -> SinglePage[PersonRef]:
+    """List the group's coordinators."""
+    numbers = [member.participant_number for member in memberships.list_coordinators(ctx.tx, ctx.group.id)]
+    return SinglePage[PersonRef](items=[*get_person_refs(ctx, numbers).values()])
 
 
 def summarize_members(ctx: Context, command: commands.ListMembers) -> schemas.MemberSummary:
@@ -245,6 +251,7 @@ def _to_schemas(ctx: Context, members: Sequence[Member]) -> list[schemas.Member]
 
 RESOURCES = (
     Query("members", commands.ListMembers, list_members, schemas.MemberFilters),
+    Query("members/coordinators", commands.ListMembers, list_coordinators),
     Query("members/summary", commands.ListMembers, summarize_members),
     Query("members/{member}", commands.ShowMember, get_member, schemas.MemberKey),
     Query("members/me", commands.ShowMember, get_own_member),

@@ -23,6 +23,7 @@ from bot.framework.params import (
     TextParam,
 )
 from bot.i18n import Text
+from commands.polls.commands.params import TextDigestParam
 from storage.objections.objections import CommentOpinion, Objection, ObjectionStatus, ResponseDisposition
 from storage.polls.polls import Poll
 
@@ -315,6 +316,14 @@ class HideComment(ObjectionCommand):
     text: HideReasonParam
 
 
+class ConsentChoice(StrEnum):
+    """The votes that an objector can cast while resolving their objection."""
+
+    AGREE = "agree"
+    STAND_ASIDE = "aside"
+    """Shortened, so that a button's payload also has room for the digest."""
+
+
 class ResolveObjection(ObjectionCommand):
     path = "objection resolve"
     survives_role_loss = True
@@ -324,6 +333,12 @@ class ResolveObjection(ObjectionCommand):
     allows_api_tokens = True
     example = "/objection resolve O-1"
     confirm = Confirm(when=ConfirmWhen.BATCH)
+
+    vote: Annotated[
+        ConsentChoice | None,
+        ChoiceParam(description=Text("the vote that replaces your objection"), choices=ConsentChoice, hidden=True),
+    ] = None
+    hash: TextDigestParam = ""
 
 
 class MaintainObjection(ObjectionCommand):

@@ -40,8 +40,9 @@ from commands.governance.objections.views import public_comments
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.details import is_quick_poll
 from commands.polls.selectors.own_vote import find_own_voter
-from commands.polls.selectors.read_models import make_vote
+from commands.polls.selectors.read_models import convert_passages, make_vote
 from commands.polls.selectors.timeline import PollEvent, TimelineEntry, list_timeline
+from commands.polls.selectors.versions import list_changes_since_objection
 from storage.groups.tables import Participant
 from storage.members.references import StakeholderGroupIndex
 from storage.objections import comments, objections
@@ -208,7 +209,7 @@ def _make_read_model(
     groups: StakeholderGroupIndex,
     row: Objection,
     supporters: Sequence[ObjectionSupporter] = (),
-    buttons: Iterable[Button] = (),
+    buttons: Sequence[Button] = (),
     replies: Sequence[Objection] = (),
 ) -> schemas.Objection:
     def make_statement(author: Participant | None, text: str) -> schemas.Statement | None:
@@ -252,9 +253,20 @@ def _make_read_model(
         ruling=make_statement(row.ruled_by, row.ruling)
         if row.state in (ObjectionStatus.OVERRULED, ObjectionStatus.HIDDEN)
         else None,
+        review=_find_review(ctx, row) if buttons else None,
         actions=_list_actions(ctx, row, buttons),
     )
     return converted.model_copy(update=_REMOVED_CONTENT) if row.is_removed else converted
+
+
+def _find_review(ctx: Context, row: Objection) -> schemas.ObjectorReview | None:
+    if row.is_comment or not permissions.is_author(ctx, row):
+        return None
+    changes = list_changes_since_objection(ctx.tx, row)
+    if not changes and row.state != ObjectionStatus.ANSWERED:
+        return None
+    answers = [make_action(button, ctx.localize) for button in available_buttons.list_objector_answers(ctx, row)]
+    return schemas.ObjectorReview(changes=convert_passages(ctx, changes), answers=answers)
 
 
 def _list_actions(ctx: Context, row: Objection, buttons: Iterable[Button]) -> list[Action]:

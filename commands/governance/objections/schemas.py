@@ -8,7 +8,7 @@ from typing import Literal
 from pydantic import AwareDatetime, Field
 
 from bot.domain.schemas import Action, CursorPage, Schema, StakeholderGroupRef, Tabular
-from commands.polls.schemas import Vote
+from commands.polls.schemas import TextSegment, Vote
 
 
 class Statement(Schema):
@@ -22,6 +22,14 @@ class HiddenComments(Statement):
     """Comments that a facilitator has hidden together, and why."""
 
     count: int
+
+
+class ObjectorReview(Schema):
+    """What an objector reads before saying whether their objection is resolved."""
+
+    changes: list[list[TextSegment]]
+    """The lines of the proposal that have changed since they objected."""
+    answers: list[Action]
 
 
 class Objection(Schema):
@@ -66,6 +74,8 @@ class Objection(Schema):
     """Whether the response promises to change the text. Null without a published response."""
     ruling: Statement | None
     """Why it was overruled or hidden."""
+    review: ObjectorReview | None
+    """Null except for the author of an unresolved objection, after a response or an edit."""
     actions: list[Action]
 
 

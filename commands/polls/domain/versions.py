@@ -19,6 +19,8 @@ CONTEXT_WORDS = 8
 """How many unchanged words are shown on each side of a change."""
 _WORD = re.compile(r"[^\s。，、；！？]*[。，、；！？]|\S+|\n")
 """A word or a line break. Chinese and Japanese have no spaces, so they are compared by clause."""
+_MARKDOWN = re.compile(r"^#{1,6} |(\*{1,3})(?P<text>[^*\s][^*\n]*)(?<!\s)\1", re.MULTILINE)
+"""The mark of a heading, or emphasised text. Links stay as typed, so that a changed address is seen."""
 
 
 @frozen
@@ -42,7 +44,8 @@ class Wording:
 
     def compare_with(self, old: Wording) -> tuple[Passage, ...]:
         """Return how the question, the background and the link differ from an earlier wording."""
-        pairs = ((old.question, self.question), (old.text, self.text), (old.link, self.link))
+        old_text, new_text = (_MARKDOWN.sub(r"\g<text>", text) for text in (old.text, self.text))
+        pairs = ((old.question, self.question), (old_text, new_text), (old.link, self.link))
         return tuple(passage for before, after in pairs for passage in compare_texts(before, after))
 
 

@@ -23,7 +23,6 @@ from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
 from commands.polls.selectors import sections, voter_lists
 from commands.polls.selectors.agreed_times import find_calendar_url
 from commands.polls.selectors.details import build_poll_details
-from commands.polls.selectors.forecasts import count_reminder_deliveries
 from commands.polls.selectors.outcome import get_outcomes_by_poll_id
 from commands.polls.selectors.own_vote import find_own_voter, get_caller_vote, get_own_voters
 from commands.polls.selectors.reach import get_live_turnout
@@ -37,7 +36,6 @@ from commands.polls.views import details as views
 from commands.polls.views.closing import make_stop_series_button
 from commands.polls.views.heard import render_heard
 from commands.polls.views.labels import make_follow_up_poll_button, make_read_button, make_section_button
-from commands.polls.views.managing import render_reminder_deliveries
 from commands.polls.views.receipts import make_proxy_vote_buttons
 from commands.polls.views.requests import render_ballot
 from commands.polls.views.vote_controls import render_vote_controls
@@ -110,7 +108,6 @@ def _show_details(ctx: Context, poll: Poll) -> Reply:
         next_round=next_round,
         heard=render_heard(poll, turnout.rows, turnout.last_call_until, follow_ups),
         item_blocks=_render_items_and_controls(ctx, poll),
-        reminders=render_reminder_deliveries(count_reminder_deliveries(ctx, poll)) if ctx.is_coordinator else None,
     )
     list_item = lists.make_poll_list_item(poll, details.outcome)
     return Reply(blocks, modal_title=verbatim_text(poll.question), list_item=list_item)

@@ -26,6 +26,7 @@ from commands.polls.schemas import PollFilters
 RESOURCES = (
     Query("polls", ListPolls, lists.list_polls, PollFilters),
     Query("polls/open", ListPolls, lists.list_open_polls),
+    Query("polls/drafts", ListPolls, lists.list_drafts),
     Query("polls/times", ListPolls, chosen_time.list_chosen_times),
     Query("polls/summary", ListPolls, lists.count_polls),
     Query("polls/{poll}", ShowPoll, detail.get_poll),

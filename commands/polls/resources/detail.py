@@ -20,17 +20,15 @@ from bot.rendering.phrases import format_name_or_placeholder, format_text_or_era
 from commands.common.context import Context
 from commands.polls import permissions, schemas
 from commands.polls.commands.closing import CancelPoll, ClosePoll
-from commands.polls.commands.editing import ExtendPoll
+from commands.polls.commands.editing import EditPoll, ExtendPoll
 from commands.polls.commands.managing import RemindVoters
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.commands.voting import CastVote
 from commands.polls.domain.ballots import list_choices
 from commands.polls.domain.details import CallerVote, PollDetails
-from commands.polls.domain.versions import Passage
 from commands.polls.resources import items, results, votes
 from commands.polls.selectors import read_models
 from commands.polls.selectors.details import build_poll_details
-from commands.polls.selectors.forecasts import count_reminder_deliveries
 from commands.polls.selectors.own_vote import find_own_voter, get_caller_choice, get_caller_vote
 from commands.polls.selectors.reach import get_live_turnout
 from commands.polls.selectors.read_models import make_ballot
@@ -48,7 +46,6 @@ from commands.polls.views.disclosure import explain_disclosure
 from commands.polls.views.elections import format_withdrawn_candidates
 from commands.polls.views.heard import FollowUp
 from commands.polls.views.labels import format_option
-from commands.polls.views.managing import render_reminder_deliveries
 from commands.polls.views.quorum import describe_proxy_votes
 from commands.polls.views.receipts import make_proxy_vote_buttons
 from commands.polls.views.versions import format_note, make_keep_button
@@ -111,7 +108,7 @@ def get_poll(ctx: Context, command: ShowPoll) -> schemas.Poll:
         draw=_make_draw(ctx, details),
         rule=ctx.localize(views.describe_poll_rules(details)) if is_vote else "",
         charter_version=details.charter_version or None,
-        conditions=[*results.iter_conditions(groups, details)],
+        conditions=results.list_conditions(ctx, groups, details),
         result=results.make_result(ctx, groups, details),
         disclosure_note=ctx.localize_optional(disclosure_note),
         ballot_paper=votes.make_ballot_paper(ctx, details, own),
@@ -189,6 +186,8 @@ def _list_manage_actions(ctx: Context, poll: Poll, buttons: list[Button], next_r
     """List a manager's actions, then those that an open poll refuses at the moment, and cancelling last."""
     if next_round and permissions.can_manage_poll(ctx, poll):
         buttons.append(make_stop_series_button(poll.group_id, next_round.key))
+    # On the poll's page, the button is beside the question.
+    buttons = [replace(button, label=Text("Edit")) if button.path == EditPoll.path else button for button in buttons]
     actions = [
         make_action(button, ctx.localize, ButtonStyle.DANGER if button.path == CancelPoll.path else ButtonStyle.PLAIN)
         for button in buttons
@@ -283,8 +282,6 @@ def _iter_notes(ctx: Context, details: PollDetails) -> Iterator[LazyText]:
             yield withdrawn
     yield from _list_texts(edit_notices.render_corrections(details.changes))
     yield from _list_texts(conflicts.render_recusal_and_interest_summary(details))
-    if ctx.is_coordinator and (reminders := render_reminder_deliveries(count_reminder_deliveries(ctx, details.poll))):
-        yield from _list_texts([reminders])
 
 
 def _list_buttons(ctx: Context, details: PollDetails, related: RelatedDetails) -> list[Button]:
@@ -379,7 +376,7 @@ def list_versions(ctx: Context, poll: Poll) -> list[schemas.PollVersion]:
             background=ctx.localize_optional(version.wording.text),
             link=ctx.localize_optional(version.wording.link),
             options=[ctx.localize(to_text(format_option(option))) for option in version.wording.options],
-            changes=_convert_passages(ctx, version.passages),
+            changes=read_models.convert_passages(ctx, version.passages),
         )
         for version in islice(iter_versions(ctx, poll), MAX_VERSIONS_LISTED)
     ]
@@ -393,14 +390,7 @@ def find_vote_to_confirm(ctx: Context, poll: Poll, voter: Voter | None) -> schem
     return schemas.VoteToConfirm(
         ballot=make_ballot(poll, voter.choice),
         label=ctx.localize(to_text(format_vote(poll, voter.choice))),
-        changes=_convert_passages(ctx, amendment.passages),
+        changes=read_models.convert_passages(ctx, amendment.passages),
         notes=[ctx.localize(format_note(change)) for change in amendment.edits if change.reason],
         keep=make_action(make_keep_button(poll), ctx.localize),
     )
-
-
-def _convert_passages(ctx: Context, passages: Iterable[Passage]) -> list[list[schemas.TextSegment]]:
-    return [
-        [schemas.TextSegment(kind=kind, text=ctx.localize(to_text(text))) for kind, text in passage]
-        for passage in passages
-    ]

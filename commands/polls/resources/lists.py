@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.blocks import ButtonStyle
-from bot.domain.schemas import PAGE_SIZE, CursorPage
+from bot.domain.schemas import PAGE_SIZE, CursorPage, SinglePage
 from bot.framework.calls import button_for
 from bot.framework.permissions import can_use_command
 from bot.framework.resources import make_action
@@ -14,7 +14,10 @@ from commands.polls import schemas
 from commands.polls.commands.opening import OpenPoll
 from commands.polls.commands.viewing import ListPolls, ShowPoll
 from commands.polls.schemas import PollSummary
-from commands.polls.selectors.read_models import STATES, summarize_polls
+from commands.polls.selectors.reach import LiveTurnout
+from commands.polls.selectors.read_models import STATES, make_summary, summarize_polls
+from storage.members.references import StakeholderGroupIndex
+from storage.objections import comments, objections
 from storage.polls import polls
 from storage.polls.states import PollStatus
 
@@ -34,11 +37,34 @@ def list_polls(ctx: Context, command: ListPolls, filters: schemas.PollFilters) -
     return CursorPage[PollSummary].from_items(summarize_polls(ctx, rows), lambda poll: poll.id.removeprefix("P-"))
 
 
-def list_open_polls(ctx: Context, command: ListPolls) -> CursorPage[PollSummary]:
+def list_open_polls(ctx: Context, command: ListPolls) -> CursorPage[schemas.OpenPollSummary]:
     """List the newest open polls on a single page, earliest deadline first."""
     rows = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, PAGE_SIZE, since=ctx.visible_since)
     rows.sort(key=lambda poll: (poll.closes_at, poll.number))
-    return CursorPage[PollSummary](items=summarize_polls(ctx, rows), next_cursor=None)
+    by_poll = objections.summarize_objections_by_poll(ctx.tx, rows) if rows else {}
+    items = [
+        schemas.OpenPollSummary(**dict(summary), open_objection_count=len(by_poll[poll.id].open_short_ids))
+        for poll, summary in zip(rows, summarize_polls(ctx, rows), strict=True)
+    ]
+    return CursorPage[schemas.OpenPollSummary](items=items, next_cursor=None)
+
+
+def list_drafts(ctx: Context, command: ListPolls) -> SinglePage[schemas.DraftSummary]:
+    """List the newest drafts that are open for comments."""
+    scheduled = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.SCHEDULED, PAGE_SIZE, since=ctx.visible_since)
+    groups = StakeholderGroupIndex(ctx)
+    own_number = ctx.membership.participant_number if ctx.membership_or_none else None
+    return SinglePage[schemas.DraftSummary](
+        items=[
+            schemas.DraftSummary(
+                **dict(make_summary(ctx, groups, poll, None, LiveTurnout(()))),
+                comment_count=comments.count_comments(ctx.tx, poll.id).comment_count,
+                viewer_is_proposer=poll.proposer_number == own_number,
+            )
+            for poll in scheduled
+            if poll.is_draft
+        ]
+    )
 
 
 def count_polls(ctx: Context, command: ListPolls) -> schemas.PollCounts:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import partial
 from itertools import starmap
 from typing import Literal
@@ -19,7 +20,7 @@ from bot.errors import not_found_error
 from bot.framework.calls import button_for
 from bot.framework.feature import passes_guard
 from bot.framework.permissions import list_allowed_actions
-from bot.i18n import Text
+from bot.i18n import LazyText, Plural, Text
 from commands.common.context import Context
 from commands.polls import schemas
 from commands.polls.commands.closing import ChoosePollTime
@@ -33,10 +34,12 @@ from commands.polls.schemas import Condition, ConditionKind, Position
 from commands.polls.selectors.counts import find_ballot_export
 from commands.polls.selectors.details import find_visible_result
 from commands.polls.selectors.outcome import get_outcome
+from commands.polls.selectors.quorum import estimate_draft_quorum
 from commands.polls.selectors.read_models import make_choice
 from commands.polls.selectors.voter_lists import can_see_votes
 from commands.polls.tally.outcomes import PairwiseMatrix, PairwiseResult, RoundAction, TransferRound
 from commands.polls.views import labels
+from commands.polls.views.decision_rule import format_house_thresholds, format_threshold_phrase
 from storage.members.references import StakeholderGroupIndex
 from storage.polls import ballots
 from storage.polls.polls import Poll
@@ -137,27 +140,45 @@ def _find_position(result: PollResult, row: ResultRow) -> Position | None:
 # Conditions for passing
 
 
-def iter_conditions(groups: StakeholderGroupIndex, details: PollDetails) -> Iterator[Condition]:
-    """Yield the requirements for passing. While the votes are hidden, only those on turnout have numbers."""
+def list_conditions(ctx: Context, groups: StakeholderGroupIndex, details: PollDetails) -> list[Condition]:
+    """List the requirements for passing. While the votes are hidden, only those on turnout have numbers.
+
+    A draft has those that would apply if voting started now.
+    """
     poll = details.poll
+    if poll.is_open_call or poll.is_check_in or poll.item_count:
+        return []
+    if poll.is_draft and poll.state == PollStatus.SCHEDULED:
+        expected = _iter_conditions(ctx, groups, replace(details, quorum=estimate_draft_quorum(ctx.tx, poll, ctx.now)))
+        return [condition.model_copy(update={"is_met": None, "actual": None}) for condition in expected]
+    return [*_iter_conditions(ctx, groups, details)] if poll.state in (PollStatus.OPEN, PollStatus.CLOSED) else []
+
+
+def _iter_conditions(ctx: Context, groups: StakeholderGroupIndex, details: PollDetails) -> Iterator[Condition]:
     rules = details.rules
     result = details.result
-    if poll.state not in (PollStatus.OPEN, PollStatus.CLOSED) or poll.is_open_call or poll.is_check_in:
-        return
-    if poll.item_count:
-        return
+
+    def describe(condition: Condition, label: LazyText, *, is_majority: bool = False) -> Condition:
+        return condition.model_copy(update={"threshold_label": ctx.localize(label), "is_simple_majority": is_majority})
+
     yield from _iter_turnout_conditions(groups, details)
+    label: LazyText = Plural("At least {n} agrees", "At least {n} agree", n=rules.min_votes_in_favor)
     if rules.threshold and not rules.is_determined_by_facilitator:
+        share = format_threshold_phrase(rules.threshold)
+        label = Text("Overall: {share}", share=share)
+        if rules.min_votes_in_favor > 1:
+            label = Text("Overall: {share}, and at least {n} in favour", share=share, n=rules.min_votes_in_favor)
         is_majority = rules.threshold == MAJORITY and rules.min_votes_in_favor <= 1
-        yield _make_threshold_condition(details).model_copy(update={"is_simple_majority": is_majority})
+        yield describe(_make_threshold_condition(details), label, is_majority=is_majority)
     elif rules.min_votes_in_favor and not rules.is_determined_by_facilitator:
-        yield _infer_condition(details, ConditionKind.THRESHOLD, ResultReason.BELOW_THRESHOLD)
+        yield describe(_infer_condition(details, ConditionKind.THRESHOLD, ResultReason.BELOW_THRESHOLD), label)
     if rules.house_thresholds:
-        yield _infer_condition(details, ConditionKind.STAKEHOLDER_GROUP_THRESHOLD, ResultReason.GROUPS_AGAINST)
+        houses = _infer_condition(details, ConditionKind.STAKEHOLDER_GROUP_THRESHOLD, ResultReason.GROUPS_AGAINST)
+        yield describe(houses, Text("In favour: {share}", share=format_house_thresholds(rules.house_thresholds)))
     yield from _iter_ceiling_conditions(details)
-    if rules.stakeholder_threshold:
-        is_majority = rules.stakeholder_threshold == MAJORITY
-        yield _make_group_threshold_condition(groups, details).model_copy(update={"is_simple_majority": is_majority})
+    if threshold := rules.stakeholder_threshold:
+        label = Text("In each stakeholder group that votes: {share}", share=format_threshold_phrase(threshold))
+        yield describe(_make_group_threshold_condition(groups, details), label, is_majority=threshold == MAJORITY)
     if OBJECT in rules.method.traits.blocking_choices and not rules.is_determined_by_facilitator:
         count = len(details.objection_summary.open_short_ids)
         if result and details.has_ended:
@@ -170,7 +191,7 @@ def _iter_turnout_conditions(groups: StakeholderGroupIndex, details: PollDetails
     if quorum := details.quorum:
         voted = details.vote_count - details.proxy_count
         yield Condition(kind=ConditionKind.QUORUM, is_met=voted >= quorum, actual=voted, required=quorum)
-    if any(row.combined_names for row in details.turnout_rows):
+    if details.poll.is_draft or any(row.combined_names for row in details.turnout_rows):
         if rules.min_stakeholder_groups:
             yield _infer_condition(details, ConditionKind.STAKEHOLDER_GROUPS_VOTING, ResultReason.TOO_FEW_GROUPS)
         if rules.stakeholder_quorum_share:

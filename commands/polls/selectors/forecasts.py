@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterable
 from dataclasses import replace
 
 from bot.blocks import Block
-from bot.domain.delivery_log import DeliveryReason, DeliveryState, Speed
+from bot.domain.delivery_log import Speed
 from bot.domain.polls.methods import VotingMethod
 from bot.framework.inbox import NotificationPolicy
 from bot.i18n import TextArg
@@ -17,7 +16,6 @@ from commands.common.delivery import forecast, policies
 from commands.polls.domain.changes import AffectedVoters, NotEmailed
 from commands.polls.domain.periods import MIN_POLL_DURATION_FOR_REMINDER
 from commands.polls.views.opening import render_audience
-from storage.account import delivery_log
 from storage.groups import groups
 from storage.members import people
 from storage.polls import participation, voter_rolls
@@ -85,21 +83,6 @@ def make_opening_forecast(ctx: Context, poll: Poll, voter_ids: Iterable[PersonId
     start = max(ctx.now, poll.opens_at)
     planned = forecast.make_forecast(ctx, voter_ids, get_opening_policy(poll), deadline=poll.closes_at, start=start)
     return replace(planned, is_for_group=True)
-
-
-def count_reminder_deliveries(ctx: Context, poll: Poll) -> Counter[str]:
-    """Count a poll's private reminders by their `DeliveryState` or, if they were held back, `DeliveryReason`."""
-    counts = Counter[str]()
-    for state, reason, count in delivery_log.count_latest_outcomes(ctx.tx, poll.key):
-        if state in (DeliveryState.SENT, DeliveryState.QUEUED):
-            counts[state] += count
-        elif reason in (DeliveryReason.DOWNTIME, DeliveryReason.OUTAGE):
-            counts[DeliveryReason.OUTAGE] += count
-        elif reason in (DeliveryReason.AWAY, DeliveryReason.INVITATION_LIMIT):
-            counts[reason] += count
-        else:
-            counts[DeliveryState.FAILED] += count
-    return counts
 
 
 def render_opening_forecast(ctx: Context, poll: Poll) -> tuple[Block, ...]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Literal
 
 from bot.blocks import Tone
@@ -18,6 +18,7 @@ from commands.polls import schemas
 from commands.polls.domain.counting.silence import list_silent_rows
 from commands.polls.domain.details import has_ended
 from commands.polls.domain.outcome import PollOutcome, Silence
+from commands.polls.domain.versions import Passage
 from commands.polls.permissions import can_vote
 from commands.polls.schemas import Choice, OutcomeTone, PollState, PollSummary, Side
 from commands.polls.selectors.counts import count_votes_by_poll, make_turnout_rows
@@ -233,3 +234,11 @@ def make_ballot(poll: Poll, stored: str) -> schemas.Ballot | None:
         scale = RATING_SCALES[method]
         return schemas.AvailabilityBallot(availability={key: scale[score] for key, score in scores.items()})
     return schemas.ScoresBallot(scores=scores)
+
+
+def convert_passages(ctx: Context, passages: Iterable[Passage]) -> list[list[schemas.TextSegment]]:
+    """Convert the changed lines of a text."""
+    return [
+        [schemas.TextSegment(kind=kind, text=ctx.localize(verbatim_text(text))) for kind, text in passage]
+        for passage in passages
+    ]

@@ -72,20 +72,27 @@ def find_amendment(tx: UnitOfWork, poll: Poll, voter: Voter | None) -> Amendment
 def find_change_since_resolution(tx: UnitOfWork, objection: Objection) -> Amendment | None:
     """Return how a text has changed since an objection was resolved or withdrawn. An item includes its heading."""
     kind = _AUDIT_KIND_BY_STATUS.get(objection.state)
-    if kind is None:
+    if kind is None or (objection.poll.version_number == 1 and not objection.poll.parent_id):
         return None
-    poll = objection.poll
+    # There is no such entry if a coordinator has voided it.
+    resolution = audit.find_latest_of_kind(tx, objection.group_id, objection.short_id, kind)
+    return _find_change_since(tx, objection.poll, resolution.seq) if resolution else None
+
+
+def list_changes_since_objection(tx: UnitOfWork, objection: Objection) -> tuple[Passage, ...]:
+    """List the lines of a proposal that differ from the text to which somebody objected."""
+    raised = audit.find_latest_of_kind(tx, objection.group_id, objection.short_id, ObjectionAudit.RAISED)
+    amendment = _find_change_since(tx, objection.poll, raised.seq if raised else objection.text_seq)
+    return amendment.passages if amendment else ()
+
+
+def _find_change_since(tx: UnitOfWork, poll: Poll, seq: int) -> Amendment | None:
     parts = [polls.get_parent_poll(tx, poll), poll] if poll.parent_id else [poll]
     edited_parts = [part for part in parts if part.version_number > 1]
-    if not edited_parts:
-        return None
-    resolution = audit.find_latest_of_kind(tx, poll.group_id, objection.short_id, kind)
-    if resolution is None:  # A coordinator has voided it.
-        return None
     passages: list[Passage] = []
     edits: list[PollChange] = []
     for part in edited_parts:
-        changes = [change for change in poll_changes.list_changes(tx, part.id) if change.seq > resolution.seq]
+        changes = [change for change in poll_changes.list_changes(tx, part.id) if change.seq > seq]
         passages += compare_since(part, changes)
         edits += list_rewordings(part, changes)
     edits.sort(key=lambda change: change.seq)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 
 from bot.blocks import Button
 from bot.domain.notifications import MemberState
@@ -112,8 +112,7 @@ def list_follow_ups(
     can_name = can_name_non_voters(ctx.tx, poll)
     follow_ups: list[heard.FollowUp] = []
     if turnout.reach and ctx.is_coordinator:
-        personal = _iter_personal_follow_ups(poll, turnout.reach, omits_voted=can_name)
-        follow_ups += sorted(personal, key=lambda entry: not entry.is_unreached)[:MAX_VOTERS_FOLLOWED_UP]
+        follow_ups += _list_personal_follow_ups(poll, turnout.reach, omits_voted=can_name)
     if remind:
         names: list[str] = []
         if can_name:
@@ -123,12 +122,16 @@ def list_follow_ups(
     return follow_ups
 
 
-def _iter_personal_follow_ups(poll: Poll, reach: RollReach, *, omits_voted: bool) -> Iterator[heard.FollowUp]:
+def _list_personal_follow_ups(poll: Poll, reach: RollReach, *, omits_voted: bool) -> list[heard.FollowUp]:
+    unreached = []
+    invitee_count = 0
     for voter in reach.voters:
         member = reach.doubtful.get(voter.person_id)
         if member is None or (omits_voted and voter.has_taken_part):
             continue
         if member.state is MemberState.INVITED:
-            yield heard.make_invitee_follow_up(poll, voter)
+            invitee_count += 1
         elif not (voter.is_notified or member.state.is_notified):
-            yield heard.make_unreached_follow_up(poll, voter, member.reason)
+            unreached.append(heard.make_unreached_follow_up(poll, voter, member.reason))
+    invitees = [heard.make_invitees_follow_up(poll, invitee_count)] if invitee_count else []
+    return unreached[:MAX_VOTERS_FOLLOWED_UP] + invitees

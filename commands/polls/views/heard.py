@@ -17,7 +17,7 @@ from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, ShortDay, StakeholderName, Text, TextArg, join_and, to_text
 from bot.rendering.phrases import join_sentences, join_with_overflow_count
 from bot.rendering.role_labels import capitalize_first
-from commands.community.members.commands import ReinviteMember
+from commands.community.members.commands import ListMembers, ReinviteMember
 from commands.polls.domain.counting.silence import list_silent_groups, list_silent_rows
 from commands.polls.domain.outcome import PollOutcome, Silence
 from commands.polls.views import charts
@@ -186,13 +186,10 @@ def make_unreached_follow_up(poll: Poll, voter: RollContact, reason: DeliveryRea
     return FollowUp(Text("{name} was not reached", name=voter.name), detail, button, is_unreached=True)
 
 
-def make_invitee_follow_up(poll: Poll, voter: RollContact) -> FollowUp:
-    """Offer to invite a voter again."""
-    return FollowUp(
-        Text("{name} has not joined yet", name=voter.name),
-        Text("Notified of this poll by email.") if voter.is_notified else None,
-        button_for(Text("Resend invitation"), partial(ReinviteMember, who=by_number(voter.number)), poll.group_id),
-    )
+def make_invitees_follow_up(poll: Poll, count: int) -> FollowUp:
+    """Count the voters who have not accepted their invitation. The member list names them."""
+    title = Plural("{n} invitee has not joined", "{n} invitees have not joined", n=count)
+    return FollowUp(title, None, button_for(Text("View members"), ListMembers, poll.group_id))
 
 
 def make_reminder_follow_up(

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Sequence
 from datetime import datetime
 
-from bot.blocks import Button, ButtonRow, Footnote
+from bot.blocks import Button, ButtonRow
 from bot.contracts.interactions import Reply
-from bot.domain.delivery_log import DeliveryReason, DeliveryState
-from bot.i18n import LazyText, Plural, RelativeTime, ShortDateTime, Text, join_and
+from bot.i18n import LazyText, RelativeTime, ShortDateTime, Text
 from bot.rendering.phrases import join_sentences
 from commands.common.delivery.forecast import Forecast
 from commands.polls.commands.editing import ExtendPoll
@@ -106,25 +104,3 @@ def render_recusal(objection_notice: LazyText | None, alternate: AvailableAltern
         Text("Your alternate, {name}, will vote instead.", name=alternate.name) if alternate else None,
     )
     return Reply.from_text(line)
-
-
-def render_reminder_deliveries(counts: Counter[str]) -> Footnote | None:
-    """Say what became of a poll's private reminders. Naming anybody would reveal who has not voted."""
-    phrases = (
-        Plural("{n} reminded", "{n} reminded", n=counts[DeliveryState.SENT]),
-        Plural("{n} queued", "{n} queued", n=counts[DeliveryState.QUEUED]),
-        Plural("{n} away", "{n} away", n=counts[DeliveryReason.AWAY]),
-        Plural("{n} unreachable", "{n} unreachable", n=counts[DeliveryState.FAILED]),
-        Plural(
-            "{n} not reminded because of an outage",
-            "{n} not reminded because of an outage",
-            n=counts[DeliveryReason.OUTAGE],
-        ),
-        Plural(
-            "{n} not reminded because of the limit for invitees",
-            "{n} not reminded because of the limit for invitees",
-            n=counts[DeliveryReason.INVITATION_LIMIT],
-        ),
-    )
-    shown = [phrase for phrase in phrases if phrase.n]
-    return Footnote(Text("Individual reminders: {counts}.", counts=join_and(*shown))) if shown else None

@@ -54,7 +54,7 @@ async def test_checklist_follows_the_group_until_it_is_complete(site: Site) -> N
     await founder.send('/poll "Green tea?"')
     page = await ana.get("/~1")
     assert "3 of 4 done" in page.visible_text
-    assert "Open polls" in page.text
+    assert "/P-1" in page.text
 
     await founder.send("/rotation create facilitator every:monday")
     assert "Get started" not in (await ana.get("/~1")).text

@@ -56,7 +56,7 @@ async def test_menu_explains_an_unavailable_action_and_cancelling_can_be_undone(
     ana: WebClient, browser: Browser, *, scripts: bool
 ) -> None:
     async with open_journey(browser, ana, "/harmattan/P-1", scripts=scripts, width=375, dark=True) as journey:
-        await journey.press("Manage poll")
+        await journey.press("More actions")
         unavailable = journey.page.get_by_role("button", name="Close", disabled=True)
         await expect(unavailable.locator("small")).to_be_visible()
         await journey.check_page()

@@ -17,7 +17,7 @@ from pathlib import Path
 
 from playwright.async_api import Locator, Page, expect
 
-from adapters.web.demo.history import HISTORY_END
+from adapters.web.demo.history import COORDINATOR, GROUP_PATH, HISTORY_END
 from bot.contracts.interactions import UserLocale
 from bot.dates import DayBoundary
 from bot.frozen import frozen
@@ -61,10 +61,17 @@ def list_tasks(guide: Path) -> list[Task]:
     return tasks
 
 
+async def open_overview_as_amina(page: Page, demo_url: str) -> None:
+    """Open the page on which the guides' steps begin, with the demo's tour and chat closed."""
+    for control in ("tour", "tab", "user"):
+        await page.request.post(f"{demo_url}/demo/{control}", form={"user": COORDINATOR}, max_redirects=0)
+    await page.goto(demo_url + GROUP_PATH)
+
+
 async def follow_step(page: Page, step: Step) -> None:
     """Carry out a step in the open dialog or menu, or else on the page, and wait for the response."""
     scope = page.locator("dialog[open], :popover-open, body:not(:has(dialog[open], :popover-open))")
-    name = re.compile(rf"^\s*{re.escape(step.label.replace('⋯', 'Options for'))}(?!\w)")
+    name = re.compile(rf"^\s*{re.escape(step.label).replace('⋯', '(Options for|More actions)')}(?!\w)")
     if step.value is not None:
         await _fill_field(scope.get_by_label(name).and_(page.locator("input, textarea, select")), step.value)
         return

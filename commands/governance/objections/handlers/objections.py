@@ -5,8 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Button
+from bot.blocks import Button, ButtonRow
 from bot.contracts.interactions import Reply
+from bot.domain.polls.methods import AGREE, STAND_ASIDE
 from bot.errors import CommandError, require_change
 from bot.framework.calls import button_for
 from bot.framework.feature import passes_guard
@@ -20,6 +21,7 @@ from commands.governance.objections import forms, permissions
 from commands.governance.objections.commands import (
     JOIN_GROUP_TO_OBJECT_PROMPT,
     AcceptAmendment,
+    ConsentChoice,
     MaintainObjection,
     OverruleObjection,
     RaiseObjection,
@@ -34,7 +36,12 @@ from commands.governance.objections.domain import Settlement
 from commands.governance.objections.selectors import items
 from commands.governance.objections.services import amendments, anonymous, raising, responding, settling
 from commands.governance.objections.views import cards, confirmations, public_comments
+from commands.polls.commands.viewing import ShowPoll
+from commands.polls.commands.voting import CastVote
 from commands.polls.selectors.forecasts import render_opening_forecast
+from commands.polls.services.voting import casting
+from commands.polls.views.confirmations import format_vote
+from commands.polls.views.disclosure import summarize_ballot_privacy
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls import voters
 from storage.polls.polls import Poll
@@ -109,11 +116,22 @@ def undo_objection_settlement(ctx: Context, saved: Settlement) -> Reply:
     is_caller_anonymous=anonymous.is_callers_anonymous_objection,
 )
 def resolve_objection(ctx: Context, command: ResolveObjection) -> Reply:
-    """Mark the caller's objection as resolved, withdraw their objecting vote, and invite them to vote again."""
+    """Mark the caller's objection as resolved, and replace their objecting vote or invite them to vote again."""
     objection = command.objection
-    settlement = settling.resolve_objection(ctx, objection)
-    vote_buttons = settling.release_vote(ctx, objection)
-    return confirmations.render_resolved(vote_buttons, _make_author_undo_buttons(ctx, command, settlement))
+    poll = objection.poll
+    if not poll.is_current_text(command.hash):
+        read = button_for(Text("Read the changes"), partial(ShowPoll, poll=poll), poll.group_id)
+        raise CommandError(Text("The proposal has changed again, so your objection is still open."), buttons=(read,))
+    if command.vote and not permissions.can_vote_while_resolving(ctx, objection):
+        raise CommandError(Text("You cannot vote in the same step. Mark your objection as resolved first."))
+    undo = _make_author_undo_buttons(ctx, command, settling.resolve_objection(ctx, objection))
+    if command.vote is None:
+        return confirmations.render_resolved(settling.release_vote(ctx, objection), undo)
+    choice = AGREE if command.vote is ConsentChoice.AGREE else STAND_ASIDE
+    casting.submit_vote(ctx, CastVote(poll=poll, choice=choice, hash=command.hash))
+    vote = Text("Your vote: {choice}.", choice=format_vote(poll, choice))
+    privacy = summarize_ballot_privacy(poll, ctx.group)
+    return Reply.from_parts(join_sentences(Text("Objection resolved."), vote, privacy), ButtonRow(undo))
 
 
 @router.command(

@@ -17,11 +17,14 @@ from commands.governance.objections.commands import (
     UNRESOLVED_STATUSES,
     AcceptAmendment,
     ConfirmEmailedComment,
+    ConsentChoice,
     DeleteComment,
     EditComment,
     EscalateCommentToObjection,
     HideComment,
+    MaintainObjection,
     OverruleObjection,
+    ResolveObjection,
     RespondToObjection,
     SupportObjection,
     VoteOnAmendments,
@@ -67,6 +70,22 @@ def list_objection_buttons(ctx: Context, objection: Objection) -> list[Button]:
         if is_facilitator or ctx.membership.participant_number in parties:
             buttons.append(cards.make_mediator_button(objection))
     offer(Text("Withdraw"), WithdrawObjection, permissions.require_can_withdraw)
+    return buttons
+
+
+def list_objector_answers(ctx: Context, objection: Objection) -> list[Button]:
+    """List an author's answers to "Does this resolve your objection?". They hold only for the current text."""
+    group_id = objection.group_id
+    resolve = partial(ResolveObjection, objection=objection, hash=objection.poll.current_text_digest)
+    buttons = [button_for(Text("Mark as resolved"), resolve, group_id)]
+    if permissions.can_vote_while_resolving(ctx, objection):
+        buttons = [
+            button_for(Text("Yes, I agree"), partial(resolve, vote=ConsentChoice.AGREE), group_id),
+            button_for(Text("Yes, I stand aside"), partial(resolve, vote=ConsentChoice.STAND_ASIDE), group_id),
+        ]
+    if objection.state == ObjectionStatus.ANSWERED:
+        maintain = partial(MaintainObjection, objection=objection)
+        buttons.append(button_for(Text("No, keep my objection"), maintain, group_id))
     return buttons
 
 
