@@ -18,7 +18,7 @@ from adapters.discord.manifest import LINE_COMMAND, OptionKind
 from bot.frozen import frozen
 from tests.adapters.discord.native_commands import get_manifest
 from tests.support.docs.documents import DEMO_DOCUMENTS, TASK, read_prose
-from tests.support.docs.guide_tasks import GUIDES, follow_step, list_tasks
+from tests.support.docs.guide_tasks import GUIDES, follow_step, list_tasks, open_overview_as_amina
 from tests.support.web.browser import Browser
 
 _INSTRUCTION = re.compile(r"`(/[^`]+)`|switch to ([A-Z]\w+)")
@@ -74,8 +74,14 @@ class Visitor:
 async def visitor(demo_url: str, caplog: pytest.LogCaptureFixture) -> AsyncIterator[Visitor]:
     caplog.set_level(logging.INFO, "bot.engine.dispatcher")
     async with ClientSession(demo_url, cookie_jar=CookieJar(unsafe=True)) as client:
-        await (await client.get("/", allow_redirects=False)).read()
+        await (await client.post("/demo/user", data={"user": "Amina"}, allow_redirects=False)).read()
         yield Visitor(client, caplog)
+
+
+async def test_lines_of_the_readme_work_for_whoever_opens_the_demo(visitor: Visitor) -> None:
+    visitor.client.cookie_jar.clear()
+    await (await visitor.client.get("/", allow_redirects=False)).read()
+    await visitor.follow_document(DEMO_DOCUMENTS[0])
 
 
 async def test_examples_work_from_the_readme_to_the_last_guide(visitor: Visitor) -> None:
@@ -109,7 +115,7 @@ async def test_commands_for_discord_are_carried_out(visitor: Visitor) -> None:
 async def test_browser_steps_succeed(guide: Path, demo_url: str, browser: Browser) -> None:
     async with browser.open_page(width=1440) as page:
         for task in list_tasks(guide):
-            await page.goto(demo_url)
+            await open_overview_as_amina(page, demo_url)
             for step in task.steps:
                 await follow_step(page, step)
             await expect(page.locator("dialog[open], #failure, #error, .error"), task.slack).to_have_count(0)

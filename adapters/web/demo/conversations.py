@@ -30,7 +30,6 @@ class ChatMessage:
     form: Form | None = None
     only_for: str | None = None
     """The user name of the only member who sees it, or None if the whole conversation does."""
-    is_pinned: bool = False
 
     @property
     def short_id(self) -> str | None:
@@ -47,7 +46,6 @@ class StoredMessage(BaseModel):
     line: str
     blocks: str
     """The output of `serialize_reply`."""
-    is_pinned: bool
 
 
 class DemoChat:
@@ -66,7 +64,6 @@ class DemoChat:
                     stored.author,
                     stored.line,
                     deserialize_reply(stored.blocks).blocks,
-                    is_pinned=stored.is_pinned,
                 )
             )
 
@@ -79,7 +76,6 @@ class DemoChat:
                 author=message.author,
                 line=message.line,
                 blocks=serialize_reply(Reply(message.blocks)),
-                is_pinned=message.is_pinned,
             )
             for message in self.messages.values()
             if message.only_for is None
@@ -131,7 +127,7 @@ class DemoChat:
     async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
         """Add a message of the bot. If a command has just created its subject here, everyone sees that above it."""
         ref = MessageRef(channel, content.nonce)
-        message = ChatMessage(ref, self._clock.now(), blocks=content.blocks, is_pinned=content.is_pinned)
+        message = ChatMessage(ref, self._clock.now(), blocks=content.blocks)
         command = self._commands_by_short_id.get(message.short_id) if message.short_id and content.is_card else None
         if command and (command.ref.channel, command.posted_at) == (channel, message.posted_at):
             self._append(replace(command, only_for=None))

@@ -25,9 +25,13 @@ DIGESTS_START: Final = datetime(2027, 1, 11, 10, tzinfo=UTC)
 """The time of the first digest, for the same reason."""
 HISTORY_END: Final = datetime(2027, 1, 12, 10, tzinfo=UTC)
 """The time at which the visitor arrives."""
+CHANNEL_START: Final = datetime(2027, 1, 12, 9, 10, tzinfo=UTC)
+"""The time of the first message that the channel shows, which opens the tour's poll."""
 GROUP_ADDRESS: Final = "rural-access"
 GROUP_PATH: Final = f"/{GROUP_ADDRESS}"
 COORDINATOR: Final = "Amina"
+VISITOR: Final = "Ada"
+"""The member as whom the demo opens. She is a coordinator too, so that she can try every command."""
 CHANNEL: Final = make_console_channel(COORDINATOR, f"#{GROUP_ADDRESS}")
 FULL_NAMES: Final = {
     name.split()[0]: name

@@ -6,7 +6,7 @@ The demo has one visitor, so its clock, tour and panel are shared by all browser
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextvars import ContextVar
 from dataclasses import field, replace
 from datetime import timedelta
@@ -17,6 +17,7 @@ from urllib.parse import parse_qsl, quote, urlencode
 import fastapi
 from fastapi import APIRouter, Depends, HTTPException
 from fastapi.responses import FileResponse, HTMLResponse
+from pydantic import BaseModel
 
 from adapters.common.html.renderer import Html
 from adapters.common.http import get_body, get_path, get_query
@@ -26,33 +27,42 @@ from adapters.common.links.signing import LinkSigner
 from adapters.console.simulation import advance_clock
 from adapters.console.users import DM_CHANNEL, ConsoleUsers, make_console_channel
 from adapters.web.demo.conversations import ChatMessage, DemoChat
-from adapters.web.demo.history import CHANNEL, COORDINATOR, FULL_NAMES, GROUP_ADDRESS, GROUP_PATH, make_web_account
+from adapters.web.demo.history import (
+    CHANNEL,
+    CHANNEL_START,
+    COORDINATOR,
+    FULL_NAMES,
+    GROUP_ADDRESS,
+    GROUP_PATH,
+    VISITOR,
+    make_web_account,
+)
 from adapters.web.demo.mailbox import DemoMailbox, StoredEmail
-from adapters.web.demo.tour import TOUR_POLL, TOUR_POLL_PATH, TOUR_STEPS, TourStep
+from adapters.web.demo.tour import TOUR_POLL_PATH, TOUR_STEPS, TourStep
 from adapters.web.demo.views import CHAT_PATH, Conversation, format_day, list_picker_commands, render_bot_message
 from adapters.web.http.server import SECURITY_HEADERS
 from adapters.web.routes.guides import API_GUIDE_URL_PATH, SERVER_SETUP_GUIDE_URL_PATH
 from adapters.web.routing import LOCAL_PATH, create_page_router, make_redirect, parse_timezone_cookie
 from adapters.web.views.forms import add_form_errors, parse_submission
 from adapters.web.views.layout import STATIC_DIR, PageLayout
-from bot.addresses import ChannelRef, MessageRef
+from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.contracts.interactions import Form, Reply, Request, Response, UserLocale
-from bot.domain.members import MemberAccess, Role
+from bot.domain.members import MemberAccess
 from bot.engine.platform import PlatformServices
-from bot.engine.queries import make_viewer, run_queries
 from bot.framework.buttons import EDIT_DRAFT_PATH
 from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
 from bot.jobs.scheduler import Scheduler
 from bot.parse.command_finder import ROOT_COMMAND
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_reply
-from bot.rendering.role_labels import format_role
 from bot.system import VirtualClock
 
 _MAX_LOOKAHEAD: Final = timedelta(days=31)
 """How far "Next event" moves the clock at most."""
 _TIME_PER_REQUEST: Final = timedelta(milliseconds=100)
 """Rate limits and signing out would never expire on a clock that stands still."""
+_RESET_PATH: Final = "/demo/reset"
+_USER_NAMES: Final = {make_web_account(name): name for name in FULL_NAMES}
 _EMAIL_HEADERS: Final = {
     "Cache-Control": "no-store",
     "Content-Security-Policy": SECURITY_HEADERS["Content-Security-Policy"].replace(
@@ -61,29 +71,37 @@ _EMAIL_HEADERS: Final = {
 }
 
 
+class DemoControls(BaseModel):
+    """The state of the tour and the panel, which lasts until the demo is reset."""
+
+    tour_position: int | None = 0
+    """The index of the current step, or None if the tour is closed."""
+    conversation: Conversation | None = Conversation.CHANNEL
+    """None if the panel is closed."""
+    chat_path: str = TOUR_POLL_PATH
+    """The page on which the panel was last used. A narrow screen omits it from others, to which links lead."""
+    api_token: str | None = None
+
+
 @frozen(kw_only=True)
 class Visit:
     """What the bar and the panel show in response to one request."""
 
+    account: AccountRef | None = None
+    """The account as which the visitor acts, or None for the public."""
     user_name: str = ""
-    """The member whom the visitor acts as, or "" for the public."""
+    """Their name in the chat, or "" if they do not use it."""
     return_path: str = GROUP_PATH
     """The page that is shown again after a control has been used."""
     memberships: Mapping[str, MemberAccess | None] = field(default_factory=dict)
     """By user name."""
     stakeholder_names: Sequence[str] = ()
-    open_poll_count: int = 0
+    invitee_names: Mapping[AccountRef, str] = field(default_factory=dict)
     commands: Sequence[tuple[str, CommandSignature]] = ()
     messages: Sequence[ChatMessage] = ()
     """Those of the open conversation."""
     unread_count: int = 0
     """The number of direct messages that the member has not seen."""
-
-    @property
-    def facilitator(self) -> str | None:
-        """The user name of the member whose turn it is."""
-        members = self.memberships.items()
-        return next((name for name, member in members if member and member.temporary_role is Role.FACILITATOR), None)
 
     def get_stakeholder_position(self, name: str) -> int:
         """Return the position of a member's stakeholder group, from 1. Members without one come last."""
@@ -121,28 +139,29 @@ class DemoPages:
         links: LinkSigner,
         chat: DemoChat,
         mailbox: DemoMailbox[Any],
+        *,
+        controls: DemoControls,
+        get_invitee_names: Callable[[Any], Mapping[AccountRef, str]],
+        save: Callable[[], Awaitable[None]],
     ) -> None:
         self.layout = PageLayout(demo=self)
         self.clock = clock
         self.url = links.url
-        self.conversation = Conversation.CHANNEL
-        self.tour_position = 0
-        """The index of the current step. After the last one, the tour is complete."""
-        self.is_vote_requested = False
-        """Whether the visitor has tried to leave a step without the vote that it waits for."""
-        self.api_token = ""
+        self.controls = controls
+        self._get_invitee_names = get_invitee_names
+        self._save = save
         self._engine = services.engine
         self._scheduler = scheduler
         self._chat = chat
         self._mailbox = mailbox
         self._sessions = SessionCookies(links, services.engine.store, services.vault, clock)
         self._users = ConsoleUsers(full_names=FULL_NAMES)
-        self._read_messages: set[MessageRef] = set()
+        self._read_messages: set[MessageRef] = set(chat.messages)
         self._is_line_sent = False
         """Whether the visitor has sent a command during the tour's current step."""
         self._lock = asyncio.Lock()
 
-    async def create_api_token(self) -> None:
+    async def _create_api_token(self) -> None:
         """Create the token that the API tab shows, with the command that members use."""
         reply = await self._engine.handle(
             self._make_command_request(COORDINATOR, '/token add "Demo" scope:write days:365')
@@ -150,7 +169,7 @@ class DemoPages:
         assert isinstance(reply, Reply), "the command is complete"
         words = render_plain_reply(reply, reply.locale).split()
         now = self.clock.now()
-        self.api_token = await self._engine.store.read(
+        self.controls.api_token = await self._engine.store.read(
             lambda tx: next(word for word in words if tx.find_token_grant(word, now))
         )
 
@@ -159,7 +178,7 @@ class DemoPages:
 
         async def reset_demo() -> fastapi.Response:
             await reset()
-            return make_redirect("/")
+            return self._redirect_as(None, "/")
 
         controls = create_page_router()
         controls.get("/")(self._start_visit)
@@ -173,57 +192,58 @@ class DemoPages:
             (CHAT_PATH, self._send_to_chat),
         ):
             controls.post(path)(handler)
-        controls.post("/demo/reset")(reset_demo)
-        router = APIRouter(dependencies=[Depends(self._prepare_request)])
+        controls.post(_RESET_PATH)(reset_demo)
+        router = APIRouter(dependencies=[Depends(self._prepare_request, scope="function")])
         router.include_router(controls, dependencies=[Depends(_reject_cross_site_submissions)])
         router.include_router(site)
         return router
 
-    async def _prepare_request(self, http_request: fastapi.Request) -> None:
-        """Deliver pending messages, and load what the bar and the panel show."""
+    async def _prepare_request(self, http_request: fastapi.Request) -> AsyncIterator[None]:
+        """Load what the bar and the panel show, and save the demo before a change is confirmed."""
         path = get_path(http_request)
         if path.endswith((".css", ".js", ".svg", ".webp")):
+            yield
             return
         async with self._lock:
             await advance_clock(self.clock, self._scheduler, _TIME_PER_REQUEST)
         session = await self._sessions.find_session(http_request.headers)
-        names = (name for name in FULL_NAMES if session and session.account == make_web_account(name))
         query = urlencode({name: value for name, value in get_query(http_request).items() if name != "flash"})
         can_return = http_request.method == "GET" and not path.startswith("/in/")
-        visit = Visit(
-            user_name=next(names, ""), return_path=f"{quote(path)}?{query}".rstrip("?") if can_return else GROUP_PATH
-        )
+        visit = Visit(return_path=f"{quote(path)}?{query}".rstrip("?") if can_return else GROUP_PATH)
+        if session:
+            visit = replace(visit, account=session.account, user_name=_USER_NAMES.get(session.account, ""))
         if not path.startswith("/demo/"):  # The controls only redirect.
             visit = self._read_conversation(await self._engine.store.read(partial(self._load_group, visit)))
         _visit.set(visit)
-        self.is_vote_requested = self.is_vote_requested and await self._is_vote_missing()
+        try:
+            yield
+        finally:
+            if http_request.method not in ("GET", "HEAD") and path != _RESET_PATH:
+                async with self._lock:
+                    await self._scheduler.run_until_idle()
+                await self._save()
 
     @property
     def _tour_step(self) -> TourStep | None:
-        return TOUR_STEPS[self.tour_position] if self.tour_position < len(TOUR_STEPS) else None
-
-    async def _is_vote_missing(self) -> bool:
-        """Return whether the tour's current step waits for a vote that can still be cast."""
-        if self._tour_step is None or not self._tour_step.waits_for_vote:
-            return False
-        request = self._make_command_request(self._tour_step.user_name, "")
-        path = "polls/{poll}"
-        _, models = await run_queries(self._engine, replace(request, arguments={"poll": TOUR_POLL}), [path], [path])
-        poll: Any = models[path]  # An adapter cannot import a feature's read model.
-        return poll is not None and poll.ballot_paper is not None and poll.own_vote.ballot is None
+        position = self.controls.tour_position
+        return None if position is None else TOUR_STEPS[position]
 
     def _load_group(self, visit: Visit, tx: Any) -> Visit:
         contexts = {
             name: self._engine.make_context(tx, self._make_command_request(name, ""), {}) for name in FULL_NAMES
         }
-        visit = replace(visit, memberships={name: ctx.membership_or_none for name, ctx in contexts.items()})
+        invitees = self._get_invitee_names(tx)
+        visit = replace(
+            visit,
+            memberships={name: ctx.membership_or_none for name, ctx in contexts.items()},
+            invitee_names={account: name for account, name in invitees.items() if account not in _USER_NAMES},
+        )
         ctx = contexts.get(visit.user_name)
         if ctx is None or ctx.group_or_none is None:
             return visit
         return replace(
             visit,
             stakeholder_names=[name for _, name in tx.list_joinable_stakeholders(ctx.group.id)],
-            open_poll_count=make_viewer(ctx).open_poll_count,
             commands=list_picker_commands(ctx, self._engine.signatures),
         )
 
@@ -231,12 +251,14 @@ class DemoPages:
         """Add the messages of the open conversation to a visit, and mark them as read."""
         name = visit.user_name
         messages = self._chat.list_messages(name, self._get_channel(name))
+        if self.controls.conversation is Conversation.CHANNEL:
+            messages = [message for message in messages if message.posted_at >= CHANNEL_START]
         self._read_messages.update(message.ref for message in messages)
         direct = {message.ref for message in self._chat.list_messages(name, make_console_channel(name, DM_CHANNEL))}
         return replace(visit, messages=messages, unread_count=len(direct - self._read_messages))
 
     def _get_channel(self, name: str) -> ChannelRef:
-        return make_console_channel(name, DM_CHANNEL) if self.conversation is Conversation.DIRECT else CHANNEL
+        return make_console_channel(name, DM_CHANNEL) if self.controls.conversation is Conversation.DIRECT else CHANNEL
 
     def _make_command_request(self, name: str, line: str) -> Request:
         return self._users.make_command_request(name, line, CHANNEL)
@@ -254,14 +276,13 @@ class DemoPages:
         step = self._tour_step
         if step is None or self._is_line_sent:
             return ""
-        return step.line if (step.user_name, step.conversation) == (self.visit.user_name, self.conversation) else ""
+        return step.line if step.conversation is self.controls.conversation else ""
 
     @property
     def emails(self) -> list[StoredEmail]:
         """The latest emails to all members, newest first."""
         return list(reversed(self._mailbox.emails))
 
-    format_role = staticmethod(format_role)
     format_day = staticmethod(format_day)
 
     def render_message(self, message: ChatMessage, locale: UserLocale) -> Html:
@@ -280,18 +301,47 @@ class DemoPages:
     # Handlers
 
     async def _start_visit(self) -> fastapi.Response:
-        return self._redirect_as(self.visit.user_name or COORDINATOR, GROUP_PATH)
+        path = self._tour_step.path if self._tour_step else GROUP_PATH
+        self.controls.chat_path = path
+        return self._redirect_as(self.visit.account or make_web_account(VISITOR), path)
+
+    async def _switch_user(self, fields: FormFields) -> fastapi.Response:
+        """Act as the member with a user name, as the invitee with an account key, or else as the public."""
+        user = dict(fields).get("user", "")
+        if user in FULL_NAMES:
+            return self._redirect_as(make_web_account(user), _get_next_path(fields))
+        invitees = await self._engine.store.read(self._get_invitee_names)
+        return self._redirect_as(
+            next((account for account in invitees if account.user == user), None), _get_next_path(fields)
+        )
+
+    async def _select_conversation(self, fields: FormFields) -> fastapi.Response:
+        """Open a conversation, or close the panel if none is named."""
+        controls = self.controls
+        controls.conversation = next((tab for tab in Conversation if tab == dict(fields).get("tab")), None)
+        controls.chat_path = _get_next_path(fields)
+        if controls.conversation is Conversation.API and controls.api_token is None:
+            await self._create_api_token()
+        return make_redirect(controls.chat_path)
+
+    async def _start_tour_step(self, fields: FormFields) -> fastapi.Response:
+        """Start the step with an index, or close the tour if there is no such step."""
+        positions = {str(position): position for position in range(len(TOUR_STEPS))}
+        self.controls.tour_position = positions.get(dict(fields).get("step", ""))
+        step = self._tour_step
+        if step is None:
+            return make_redirect(_get_next_path(fields))
+        self._is_line_sent = False
+        self.controls.chat_path = step.path
+        if self.controls.conversation is not None:
+            self.controls.conversation = step.conversation
+        async with self._lock:
+            await advance_clock(self.clock, self._scheduler, max(step.starts_at - self.clock.now(), timedelta(0)))
+        return self._redirect_as(make_web_account(VISITOR), step.path)
 
     async def _show_email(self, key: str) -> fastapi.Response:
         email = next((email for email in self._mailbox.emails if email.key == key), None)
         return HTMLResponse(email.html, headers=_EMAIL_HEADERS) if email else make_redirect(GROUP_PATH)
-
-    async def _switch_user(self, fields: FormFields) -> fastapi.Response:
-        return self._redirect_as(dict(fields).get("user", ""), _get_next_path(fields))
-
-    async def _select_conversation(self, fields: FormFields) -> fastapi.Response:
-        self.conversation = next((tab for tab in Conversation if tab == dict(fields).get("tab")), Conversation.CHANNEL)
-        return make_redirect(f"{_get_next_path(fields)}#panel")
 
     async def _move_clock(self, fields: FormFields) -> fastapi.Response:
         async with self._lock:
@@ -299,7 +349,7 @@ class DemoPages:
                 await self._advance_to_next_post()
             else:
                 await advance_clock(self.clock, self._scheduler, timedelta(days=1))
-        return self._redirect_as(self.visit.user_name, _get_next_path(fields))  # This renews the session.
+        return self._redirect_as(self.visit.account, _get_next_path(fields))  # This renews the session.
 
     async def _advance_to_next_post(self) -> None:
         """Run scheduled jobs until one of them posts in the channel."""
@@ -309,21 +359,6 @@ class DemoPages:
             await advance_clock(self.clock, self._scheduler, due_at - self.clock.now())
             if any(not ref.channel.is_private for ref in self._chat.messages.keys() - known):
                 return
-
-    async def _start_tour_step(self, fields: FormFields) -> fastapi.Response:
-        self.is_vote_requested = await self._is_vote_missing()
-        if self.is_vote_requested:
-            return self._redirect_as(TOUR_STEPS[self.tour_position].user_name, TOUR_POLL_PATH)
-        positions = {str(position): position for position in range(len(TOUR_STEPS))}
-        self.tour_position = positions.get(dict(fields).get("step", ""), len(TOUR_STEPS))
-        if self.tour_position == len(TOUR_STEPS):
-            return make_redirect(_get_next_path(fields))
-        step = TOUR_STEPS[self.tour_position]
-        self._is_line_sent = False
-        self.conversation = step.conversation
-        async with self._lock:
-            await advance_clock(self.clock, self._scheduler, max(step.starts_at - self.clock.now(), timedelta(0)))
-        return self._redirect_as(step.user_name, step.path)
 
     async def _send_to_chat(self, http_request: fastapi.Request, fields: FormFields) -> fastapi.Response:
         """Send a message, a command, a button click or a form as the current member."""
@@ -344,6 +379,7 @@ class DemoPages:
             if request.line:
                 self._is_line_sent = True
                 path = self._find_tour_page(response) or path
+        self.controls.chat_path = path
         return make_redirect(f"{path}#chat-line")
 
     def _find_tour_page(self, response: Response) -> str | None:
@@ -385,11 +421,11 @@ class DemoPages:
                         return add_form_errors(form, response.field_errors)
         return response
 
-    def _redirect_as(self, name: str, path: str) -> fastapi.Response:
-        """Sign in as a member, or sign out for any other name, and redirect."""
-        if name not in FULL_NAMES:
+    def _redirect_as(self, account: AccountRef | None, path: str) -> fastapi.Response:
+        """Sign in to an account, or sign out for None, and redirect."""
+        if account is None:
             return make_redirect(path, headers={"Set-Cookie": self._sessions.make_sign_out_headers()["Set-Cookie"]})
-        claims = SessionClaims(make_web_account(name).user, is_verified_sign_in=True)
+        claims = SessionClaims(account.user, is_verified_sign_in=True)
         return make_redirect(path, headers=self._sessions.make_sign_in_headers(claims))
 
 

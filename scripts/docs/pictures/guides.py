@@ -14,7 +14,7 @@ from playwright.async_api import Page, async_playwright
 
 from bot.app.demo import DemoSite, get_or_seed_demo
 from scripts.docs.pictures.web import REMOVE_DEMO_CONTROLS, fit_viewport, save_screenshots
-from tests.support.docs.guide_tasks import GUIDES, Task, follow_step, list_tasks
+from tests.support.docs.guide_tasks import GUIDES, Task, follow_step, list_tasks, open_overview_as_amina
 from tests.support.processes.program import get_free_port
 from tests.support.web.browser import Browser, run_chromium
 
@@ -49,7 +49,7 @@ async def _take_screenshots(chromium_url: str, folder: Path) -> None:
                 tasks.pop()
             async with DemoSite(seed, get_free_port()) as demo, browser.open_page() as page:
                 for task in tasks:
-                    await page.goto(demo.url)
+                    await open_overview_as_amina(page, demo.url)
                     await _picture_task(page, task)
 
 

@@ -16,16 +16,14 @@ from playwright.async_api import Page, async_playwright
 from adapters.web.demo.history import GROUP_PATH
 from bot.app.demo import DemoSite, seed_demo
 from scripts.docs.pictures.terminal import PICTURES_DIR
+from tests.support.docs.guide_tasks import open_overview_as_amina
 from tests.support.processes.program import get_free_port
 from tests.support.scenarios.web_members import create_web_group, join_by_email
 from tests.support.web.browser import Browser, run_chromium
 from tests.support.web.site import Site, get_email_link, open_site
 
 DECISION_PATH = f"{GROUP_PATH}/D-5"
-REMOVE_DEMO_CONTROLS = """
-for (const element of document.querySelectorAll(".demo-bar, .tour, #panel")) element.remove();
-document.querySelector(".app").classList.remove("demo");
-"""
+REMOVE_DEMO_CONTROLS = 'document.querySelector(".demo-bar")?.remove()'
 _WEBP_QUALITY = 70
 """The lowest quality at which text has no visible compression artefacts."""
 
@@ -37,10 +35,12 @@ async def _take_screenshots(chromium_url: str, folder: Path) -> None:
         seed.mkdir()
         await seed_demo(seed)
         async with DemoSite(seed, get_free_port()) as demo:
-            await take_screenshots(browser, "demo", demo.url, width=1440, max_height=900)
-            await take_screenshots(
-                browser, "dashboard", demo.url, width=1280, max_height=1295, script=REMOVE_DEMO_CONTROLS
-            )
+            await take_screenshots(browser, "demo", demo.url, width=1366, max_height=800)
+            async with browser.open_page() as page:
+                await open_overview_as_amina(page, demo.url)
+                await page.evaluate(REMOVE_DEMO_CONTROLS)
+                await fit_viewport(page, 1280, 1295)
+                await save_screenshots(page, "dashboard")
             for name, path, height in (("register", GROUP_PATH, 960), ("decision", DECISION_PATH, 1170)):
                 # Only the demo's home page signs a visitor in, so these are the public's pages.
                 await take_screenshots(browser, name, demo.url + path, max_height=height, script=REMOVE_DEMO_CONTROLS)
