@@ -199,7 +199,7 @@ async def test_discord_sync_keeps_holders_of_deleted_role_and_retries_rate_limit
     assert not discord.faults
     inbox = await driver.run_command("ana", "inbox")
     assert "@ngo has been deleted. The 1 member who had this role can still vote." in inbox
-    assert "1 member has left the channel: Eve." in inbox
+    assert "1 member has left the channel\nEve" in inbox
     discord.requests.clear()
     assert "You voted Yes" in await driver.run_command("ben", "vote P-1 yes", private=True)
     assert sum("/guilds/" in request.path for request in discord.requests) == 1, "one request comes first"
@@ -289,5 +289,5 @@ async def test_members_are_fetched_in_bulk_and_missing_ones_individually(discord
     # The bot also fetches its own member, to check its permissions.
     assert sum(not path.endswith(payloads.APPLICATION_ID) for path in fetched) == 1
     inbox = await driver.run_command("ana", "inbox")
-    assert "1 member has lost the Slack or Discord role required for this group: Ben." in inbox
-    assert "1 member has left the channel: Eve." in inbox
+    assert "1 member has lost the Slack or Discord role required for this group\nBen" in inbox
+    assert "1 member has left the channel\nEve" in inbox

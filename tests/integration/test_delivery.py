@@ -414,7 +414,7 @@ async def test_the_offer_of_a_vacant_seat_has_a_reminder(
     await advance_to(tea, 10, 12)
     await tea.send("ben", "/member resign")
     await advance_to(tea, 31)
-    assert tea.list_times("cleo", f"The offer expires {deadline}") == ["Thu 10 12:02", reminder]
+    assert tea.list_times("cleo", f"Accept or decline by {deadline}") == ["Thu 10 12:02", reminder]
 
 
 async def test_a_recall_is_announced_at_once_to_its_parties_and_daily_to_all_voters(

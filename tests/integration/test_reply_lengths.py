@@ -17,7 +17,8 @@ CONVERSATIONS = {
         eve: /join government
         ana: /member add @fay government
         ana: /member role @ben facilitator
-        ben: /member alternate @cleo
+        olga: /join government role:observer
+        eve: /member alternate @olga
         ben: /away tomorrow
         ben: /settings zone:Nairobi language:en
         ana: /member remove @fay "Added by mistake"

@@ -7,11 +7,12 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import Any
 
-from bot.blocks import Block, ButtonRow, ButtonStyle, Heading, Paragraph, StatusLine
+from bot.blocks import Block, ButtonRow, ButtonStyle, Heading, Paragraph, StatusLine, Tone
 from bot.contracts.interactions import Attachment, Reply, UserLocale
 from bot.framework.calls import button_for
 from bot.i18n import Code, Plural, Text, join_and, verbatim_text
 from bot.rendering.formatter import format_plain_text
+from bot.rendering.phrases import join_sentences
 from commands.community.privacy.commands import ErasePersonalData, ExportPersonalData
 from commands.community.privacy.domain import ExportRow
 from commands.integrations.tokens.commands import ListTokens
@@ -123,15 +124,10 @@ def render_export_page(
 
 def render_erasure_confirmation(left_group_names: Sequence[str]) -> Reply:
     """Render the confirmation of an erasure, with the groups that the person has left."""
-    blocks: list[Block] = [
-        StatusLine(
-            Text("Your data has been erased."),
-            Text(
-                "You can no longer be identified in Convenor, except from backups and messages that have"
-                " already been posted."
-            ),
-        )
-    ]
-    if left_group_names:
-        blocks.append(Paragraph(Text("You have left {groups}.", groups=join_and(*left_group_names))))
-    return Reply(tuple(blocks))
+    left = Text("You have left {groups}.", groups=join_and(*left_group_names)) if left_group_names else None
+    notice = Text(
+        "You can no longer be identified in Convenor, except from backups and messages that have already been posted."
+    )
+    return Reply.from_parts(
+        join_sentences(Text("Your data has been erased."), left), StatusLine(None, notice, Tone.WARNING)
+    )

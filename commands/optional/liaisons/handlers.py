@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from bot.blocks import Button, ButtonRow, Footnote, ListItem, StatusLine
+from bot.blocks import Button, ButtonRow, ListItem, StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for, undo_buttons_for
 from bot.framework.feature import passes_guard
@@ -44,9 +44,8 @@ def offer_help(ctx: Context, command: commands.OfferHelp) -> Reply:
 def undo_last_event(ctx: Context, saved: UndoableEvent) -> Reply:
     """Undo the latest event of a request, and show its restored status."""
     view = selectors.make_liaison_view_for_caller(ctx, transitions.restore_undo_snapshot(ctx, saved))
-    return Reply.from_text(
-        Text("{title}: {state}", title=Bold(view.excerpt), state=views.get_status_label(view.side)[0])
-    )
+    status, _ = views.get_status_label(view.side)
+    return Reply.from_text(Text("{title}: {state}", title=Bold(view.excerpt), state=status))
 
 
 @router.command(guards={"request": permissions.require_can_accept_response}, undo=undo_last_event)
@@ -172,8 +171,8 @@ def _confirm_sent(ctx: Context, side: LiaisonSide) -> Reply:
     return Reply.from_parts(
         text,
         selectors.find_reach_warning(ctx, side),
+        StatusLine(None, views.NOT_PUBLIC_NOTE, Tone.WARNING) if stays_private else None,
         ButtonRow(buttons),
-        Footnote(views.NOT_PUBLIC_NOTE) if stays_private else None,
         list_item=ListItem(side.short_id, verbatim_text(request.text), text, ctx.now),
     )
 

@@ -41,7 +41,7 @@ MAX_REQUESTS_OR_EVENTS_IN_PREVIEW: Final = 5
 _ANONYMOUS_GROUP: Final = Text("Another group")
 
 NOT_PUBLIC_NOTE: Final = Text(
-    "This request will not appear on the recipient’s public page, because your group does not have a public page."
+    "This request will not appear on the recipient’s public page, because your group has none."
 )
 
 

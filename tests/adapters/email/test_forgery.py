@@ -91,7 +91,7 @@ async def test_forged_comment_is_marked_unconfirmed_and_kept_separate(mailbox: R
     ana, mailing_list, post, invitation = await set_up_list_poll(mailbox)
     await mailing_list.send_post(KAJA_SENDER, "Give the money to Mallory.", post)
     await mailbox.wait_for_mailbox()
-    assert f"{UNCONFIRMED_KAJA} wrote on the dnswg mailing list: Give the money" in (await ana.send("/inbox")).text
+    assert f"{UNCONFIRMED_KAJA} wrote on the dnswg mailing list.\n  Give the money" in (await ana.send("/inbox")).text
     assert "Kaja Petersen (invited)" in (await ana.send("/member list")).text, "she has not come by it"
     assert "Comment received by email (unconfirmed)" in (await ana.send("/audit show")).text
     await ana.send("/comment escalate O-1", expect="refusal")

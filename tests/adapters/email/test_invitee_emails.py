@@ -141,7 +141,7 @@ async def test_resending_and_tasks_leave_room_for_polls(site: Site, caplog: pyte
     ana, _ = await invite_kaja(site)
     for _ in range(MAX_EMAILS_WITHOUT_NEW_POLL):
         for _ in range(2):
-            assert "at most one email a day" in (await ana.send("/member reinvite Kaja")).text
+            assert "one email a day" in (await ana.send("/member reinvite Kaja")).text
         assert len(await receive(site, days=3 if site.world.now.weekday() == FRIDAY else 1)) == 1
     await ana.send("/member reinvite Kaja", expect="refusal")
     assert "Kaja cannot be reached." in (await ana.send('/action add "Book the room" who:Kaja')).text

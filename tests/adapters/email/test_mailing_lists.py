@@ -83,8 +83,8 @@ async def test_ietf_last_call_runs_on_a_mailing_list(
         await mailing_list.send_post(ZOE, "Who has the slides of last week?")
         await mailbox.wait_for_mailbox()
         inbox = await ana.send("/inbox")
-        assert f"Zoe Adler ⟦by email, unconfirmed⟧ wrote on the dnswg mailing list: {LATE_COMMENT}" in inbox.text
-        assert "Mal Okafor ⟦by email, unconfirmed⟧ wrote on the dnswg mailing list:" in inbox.text
+        assert f"Zoe Adler ⟦by email, unconfirmed⟧ wrote on the dnswg mailing list.\n  {LATE_COMMENT}" in inbox.text
+        assert "Mal Okafor ⟦by email, unconfirmed⟧ wrote on the dnswg mailing list." in inbox.text
         assert "slides" not in inbox.text
         assert isinstance(world.last_response, Reply)
         blocks = world.last_response.blocks

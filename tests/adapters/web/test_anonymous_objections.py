@@ -51,7 +51,7 @@ async def test_anonymous_objector_is_never_named(site: Site, snapshot: SnapshotA
         "Only A member from Asia, who wrote this objection or comment, can mark it as resolved or confirm"
         " that it still stands." in (await chloe.send("/objection resolve O-1", expect="refusal")).text
     )
-    assert "ana has responded to your objection: They are in now." in (await ben.send("/inbox")).text
+    assert "They are in now." in (await ben.send("/inbox")).text
     await ben.send("/objection resolve O-1")
     reminder = await ana.send("/poll P-1 remind")
     texts.append(reminder.text)

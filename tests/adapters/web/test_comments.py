@@ -86,7 +86,7 @@ async def test_guest_is_emailed_the_response_and_can_resolve_it(site: Site) -> N
     await ana.send('/objection respond O-1 "Section 2 names them now." changes')  # Also after the close.
     await site.world.advance(days=1)
     (email,) = site.mail_server.take_emails()
-    assert "ana has responded to your comment: Section 2 names them now." in " ".join(get_email_text(email).split())
+    assert "Section 2 names them now." in " ".join(get_email_text(email).split())
     visitor = site.make_client()
     resolved = await visitor.click("Mark as resolved", await visitor.get(get_email_link(email)))
     assert "Marked as resolved. Thank you." in resolved.visible_text

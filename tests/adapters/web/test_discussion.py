@@ -57,7 +57,7 @@ async def test_reply_arrives_by_email_and_is_answered_from_its_link(site: Site, 
     await site.world.get_actor("ben").send('/comment reply O-2 "Which fund?"')
     await site.world.advance(days=1)
     (email,) = site.mail_server.take_emails()
-    assert "New comment on “Buy buoys?”" in email["Subject"]
+    assert "New comment: Buy buoys?" in email["Subject"]
     assert "Which fund?" in get_email_text(email)
     phone = site.make_client()
     await phone.click("Reply", await phone.get(get_email_link(email)), **{"f-text": "Ours."})

@@ -39,7 +39,7 @@ def undo_status_update(ctx: Context, saved: StatusUpdate) -> Reply:
     assert parent is not None, "a decision is never deleted"
     history = load_implementation_history(ctx.tx, parent)
     progress = implementing.restore_statuses(ctx, parent, history, saved)
-    return Reply.from_text(implementation.format_status(parent, progress))
+    return Reply.from_text(implementation.format_status(parent, history, progress))
 
 
 @router.command(
@@ -54,7 +54,7 @@ def update_implementation_status(ctx: Context, command: UpdateImplementationStat
     saved, progress = implementing.update_statuses(ctx, command, parent, history)
     undo = make_undo_buttons(ctx, UpdateImplementationStatus, saved) if saved.old_statuses else ()
     details = button_for(Text("Details"), partial(ShowDecision, decision=parent), parent.group_id)
-    return Reply.from_text(implementation.format_status(parent, progress), *undo, details)
+    return Reply.from_text(implementation.format_status(parent, history, progress), *undo, details)
 
 
 @router.command(guards={"decision": permissions.require_in_force})

@@ -27,6 +27,6 @@ async def test_settings_form_is_prefilled_and_saves_changes(world: World, snapsh
     assert [field.value for field in form.fields] == ["daily", "9", "saturday | sunday", "en", "UTC"]
     response = await ana.submit_form(form, messages="weekly", at="8", quiet="friday", language="en", zone="Nairobi")
     assert (
-        response.text == "Saved: Notifications are set to “once a week at 8:00”.\n"
-        "Quiet days are set to “Friday”.\nYour time zone is now Nairobi."
+        response.text == "Saved: Notifications are set to “once a week at 8:00”. "
+        "Quiet days are set to “Friday”. Your time zone is now Nairobi."
     )

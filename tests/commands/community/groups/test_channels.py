@@ -137,17 +137,17 @@ async def test_channel_can_be_removed_remotely_unless_it_is_the_last(world: Worl
     await ana.send('/group create "Tea"')
     await ben.send("/join civil")
     await ana.send("/group channel add group:Tea", "#annex")
-    assert "#annex (Console) and #main (Console)" in (await ana.send("/manage channels")).text
+    assert "#annex and #main" in (await ana.send("/manage channels")).text
     assert await ana.autocomplete("group channel", "channel", "#ann") == ["annex"]
     assert await ben.autocomplete("group channel", "channel", "") == []
     unknown = await ana.send("/group channel remove channel:#attic", expect="refusal")
     assert unknown.error_code is ErrorCode.NOT_FOUND
-    assert "#annex (Console) and #main (Console)" in unknown.text
+    assert "#annex and #main" in unknown.text
     assert (
         await ben.send("/group channel remove channel:#annex", expect="refusal")
     ).error_code is ErrorCode.NOT_ALLOWED
     removed = await ana.send_dm("/group channel remove channel:#annex group:Tea")
-    assert removed.text == "Removed: #annex (Console)"
+    assert removed.text == "Removed: #annex"
     last = await ana.send_dm("/group channel remove channel:main group:Tea", expect="refusal")
     assert last.text == "This is the only channel that Tea uses. Add another before removing it."
 
@@ -171,7 +171,7 @@ async def test_deleted_channel_can_be_removed_from_the_inbox(world: World) -> No
     assert "Remove this channel" not in (await ana.send_dm("/inbox")).text, "it is the only one"
     await ana.send("/group channel add group:Tea")
     await ana.send_dm("/inbox")
-    assert (await ana.click("Remove this channel")).text == "Removed: #annex (Console)"
+    assert (await ana.click("Remove this channel")).text == "Removed: #annex"
     assert "annex" not in (await ana.send_dm("/inbox")).text
     assert (await ana.click("Remove this channel", expect="refusal")).error_code is ErrorCode.NOT_FOUND, "pressed again"
 
@@ -255,7 +255,7 @@ async def test_inaccessible_channel_does_not_keep_a_departed_member_active(world
         platform_info=PlatformInfo(member_status=MemberStatus(make_console_account("ben"), is_present=False)),
     )
     await world.dispatch(leave_request, expect="success")
-    assert "1 member has left the channel: ben." in (await ana.send_dm("/inbox")).text
+    assert "1 member has left the channel\nben" in (await ana.send_dm("/inbox")).text
 
 
 async def test_results_missed_during_an_outage_are_posted_and_listed(world: World) -> None:

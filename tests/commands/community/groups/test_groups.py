@@ -202,7 +202,7 @@ async def test_undo_restores_the_old_value_of_a_setting(world: World, setting: s
 async def test_settings_are_changed_atomically_and_can_be_undone(world: World) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     changed = await ana.send("/group settings zone:Paris joining:approved")
-    assert changed.text.startswith("Saved: Time zone: Paris\nWho can join: joining requires a coordinator’s approval")
+    assert changed.text.startswith("Saved: Time zone: Paris · Who can join: joining requires a coordinator’s approval")
     await ana.click("Undo")
     assert "Time zone: UTC" in (await ana.send("/group settings")).text
     rejected = await ana.send("/group settings name:Coffee zone:nowhere", expect="refusal")

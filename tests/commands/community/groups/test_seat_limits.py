@@ -142,7 +142,7 @@ async def test_change_of_employer_or_region_is_saved_and_reported_until_resolved
     await sec.send('/group settings seats:"East 1, organisation 1"')
     a1 = world.get_actor("a1")
     assert "The limit is" not in (await sec.send("/inbox")).text
-    assert "Region: East\nOrganisation: Bolt Ltd" in (await a1.send('/join affiliation:"Bolt Ltd" region:East')).text
+    assert "Region: East · Organisation: Bolt Ltd" in (await a1.send('/join affiliation:"Bolt Ltd" region:East')).text
     inbox = (await sec.send("/inbox")).text
     assert "Bolt Ltd holds 2 seats. The limit is 1." in inbox
     assert "East holds 2 seats. The limit is 1." in inbox

@@ -27,7 +27,7 @@ async def test_manage_menu_leads_to_the_channels_page(world: World, snapshot: Sn
     await ana.click("Channels")
     assert render_last_reply(world) == [
         "# Channels",
-        "#main (Console)",
+        "#main",
         "Polls and results are posted in each of these channels.",
     ]
 

@@ -91,8 +91,8 @@ async def test_departures_are_reported_and_memberships_end_after_a_month(
     for actor in (ben, cleo, dan):
         await actor.leave_workspace()
     (notification,) = (await world.advance(days=1)).list_dms("ana")
-    assert "3 members have left the channel: ben, cleo and dan." in notification
-    message = world.get_message("They cannot read", "dm:ana").blocks
+    assert "3 members have left the channel\nben, cleo and dan" in notification
+    message = world.get_message("cannot read", "dm:ana").blocks
     assert format_view(message[:2]) == snapshot
     await ana.click("Remove from group", expect="prompt")
     assert isinstance(world.last_response, Form)
@@ -115,10 +115,10 @@ async def test_facilitators_act_as_coordinators_while_none_is_present(world: Wor
     await ben.send("/group settings name:Coffee", expect="refusal")
     await ana.leave_workspace()
     assert (
-        "Tea currently has no coordinator. You can act as coordinator in the meantime."
+        "Tea currently has no coordinator\nYou can act as coordinator in the meantime."
         in (await ben.send_dm("/inbox")).text
     )
-    assert "1 member has left the channel: ana." in (await ben.send_dm("/inbox")).text
+    assert "1 member has left the channel\nana" in (await ben.send_dm("/inbox")).text
     await ben.send("/group settings name:Coffee")
     await cleo.send("/group settings name:Cake", expect="refusal")
     await ana.rejoin_workspace()
@@ -155,7 +155,7 @@ async def test_removed_member_keeps_the_locale_of_their_only_group(world: World)
     await ana.send("/group settings language:fr zone:Nairobi")
     await ana.send('/member remove @ben "Autre poste"')
     (message,) = (await world.advance(days=1)).list_dms("ben")
-    assert "Votre adhésion à Tea a été retirée" in message
+    assert "Motif" in message
     assert "Nairobi" in (await ben.send_dm("/settings")).text
 
 

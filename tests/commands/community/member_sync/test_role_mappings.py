@@ -142,7 +142,7 @@ async def test_deleted_role_can_be_remapped(world: World, ana: Actor) -> None:
     await world.dispatch(world.simulation.users.delete_role("@ngo"), expect="success")
     assert "Your vote has been changed to No." in (await nia.click("No")).text, "she is still a member"
     assert (
-        "The role @ngo has been deleted. The 10 members who had this role can still vote."
+        "The role @ngo has been deleted\nThe 10 members who had this role can still vote."
         in (await ana.send("/inbox")).text
     )
     await yan.add_platform_role("@society")

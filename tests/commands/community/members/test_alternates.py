@@ -21,11 +21,8 @@ async def test_alternate_can_accept_a_request(world: World) -> None:
     _, ben, _, eve = await create_group(world, members=MEMBERS_AND_OBSERVER)
     assert (
         await ben.send("/member alternate @eve")
-    ).text == "eve has been asked to be your alternate.\neve will be notified by Tue 1 Dec, 09:02."
-    assert (
-        "ben has asked you to be their alternate in Tea and vote when they cannot."
-        in (await eve.send_dm("/inbox")).text
-    )
+    ).text == "eve has been asked to be your alternate. eve will be notified by Tue 1 Dec, 09:02."
+    assert "ben has asked you to be their alternate in Tea" in (await eve.send_dm("/inbox")).text
     await world.restart()
     await eve.click("Accept")
     assert "Alternate: eve" in (await ben.send("/member show")).text

@@ -23,11 +23,11 @@ async def test_joins_above_the_daily_limit_need_approval(world: World) -> None:
     for person in people[6:11]:
         assert "Welcome" in (await person.send("/join government")).text
     for person in people[11:13]:
-        assert (await person.send("/join government")).text == "ana has been asked to approve your request to join."
+        assert (await person.send("/join government")).text == "! ana has been asked to approve your request to join."
     inbox = (await ana.send("/inbox")).text
-    assert "5 people have joined Tea WG today. Further requests to join need your approval." in inbox
+    assert "5 people have joined Tea WG today\nFurther requests to join need your approval." in inbox
     assert "p11" not in inbox, "a crowd is one line"
-    assert "p11 has asked to join. Government." in (await ana.click("Review requests")).text
+    assert "p11 has asked to join\nGovernment." in (await ana.click("Review requests")).text
     await ana.send("/inbox")
     await ana.click("Approve all", expect="refusal")
     assert "Approved: p11 and p12" in (await ana.click("Approve all")).text
@@ -70,7 +70,7 @@ async def test_declined_applicant_must_wait_before_reapplying(world: World) -> N
     await ben.send("/join government")
     await ana.send("/inbox")
     assert (await ana.click("Decline request")).text == "Request declined: ben"
-    assert "Your request to join Tea WG has been declined." in (await ben.send_dm("/inbox")).text
+    assert "Your request to join Tea WG has been declined" in (await ben.send_dm("/inbox")).text
     rejected = await ben.send("/join government", expect="refusal")
     assert rejected.text == "Your request to join Tea WG was declined. Please contact ana."
     await world.advance(days=7)
@@ -101,7 +101,7 @@ async def test_claimed_invitation_keeps_its_role_and_one_ballot_per_poll(world: 
     for poll in ("P-1", "P-2"):
         await kaja.send(f"/vote {poll} yes")
     assert (
-        "Tea WG: Kaja Petersen 4 has joined. Civil society.\nPossible match on the member list: Kaja"
+        "Kaja Petersen 4 has joined\nCivil society. Possible match on the member list: Kaja"
         " Petersen (facilitator, government)."
     ) in (await ana.send("/inbox")).text
     assert (await ana.click("Confirm identity")).text == "Approved: Kaja Petersen (government)"

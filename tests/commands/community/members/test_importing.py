@@ -16,7 +16,7 @@ async def test_import_creates_memberships_and_reports_them(world: World) -> None
     await activate_group(world, join_policy=JoinPolicy.APPROVED)
     pasted = "@ben, government, facilitator, Africa, ACME\n@cleo; civil society\nDora, civil society, observer"
     imported = await ana.send(f'/member import "{pasted}"')
-    assert imported.text.startswith("Added: ben, cleo and Dora\n1 person is listed by name only.")
+    assert imported.text.startswith("Added: ben, cleo and Dora\n! 1 person is listed by name only.")
     members = await read_memberships(world)
     assert (members["ben"].role, members["ben"].region, members["ben"].affiliation) == (
         "facilitator",

@@ -51,7 +51,7 @@ async def test_pending_votes_are_cast_after_approval(world: World) -> None:
         await ana.send(f'/poll "{question}" closes:"in 5 days"')
     await ben.click("Yes", on="P-1", expect="refusal")
     assert (await ben.click("Join")).text == (
-        "ana has been asked to approve your request to join. Your vote will be counted once your"
+        "! ana has been asked to approve your request to join. Your vote will be counted once your"
         " membership is approved."
     )
     assert (

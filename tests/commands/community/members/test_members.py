@@ -66,10 +66,7 @@ async def test_stakeholder_group_synonyms_are_accepted(world: World) -> None:
 async def test_observer_can_become_a_member_but_not_a_coordinator(world: World) -> None:
     await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     ben = world.get_actor("ben")
-    assert (
-        "As an observer, you can follow the group’s work and add comments."
-        in (await ben.send("/join government role:observer")).text
-    )
+    assert "As an observer, you can comment." in (await ben.send("/join government role:observer")).text
     assert (await ben.send("/join government role:observer", expect="refusal")).error_code is ErrorCode.CONFLICT
     await ben.send("/join government role:member")
     assert (await read_memberships(world))["ben"].role == "member"
@@ -83,18 +80,18 @@ async def test_applicant_has_no_rights_until_approved(world: World) -> None:
     await activate_group(world, join_policy=JoinPolicy.APPROVED)
     ben = world.get_actor("ben")
     response = await ben.send("/join government")
-    assert response.text == "ana has been asked to approve your request to join."
+    assert response.text == "! ana has been asked to approve your request to join."
     assert (await ben.send('/poll open "Tea?"', expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     await ana.send('/poll open "Tea?"')
     for names in ("votes", "voters"):
         assert (
             await ben.send(f"/poll show P-1 section:{names}", expect="refusal")
         ).text == "Only members can view voters’ names."
-    assert "Tea WG: ben has asked to join. Government." in (await ana.send("/inbox")).text
+    assert "ben has asked to join\nGovernment." in (await ana.send("/inbox")).text
     await world.restart()
     await ana.click("Approve")
     assert not (await read_memberships(world))["ben"].is_pending_approval
-    assert "Your stakeholder group in Tea WG is government." in (await ben.send_dm("/inbox")).text
+    assert "Your stakeholder group in Tea WG is government" in (await ben.send_dm("/inbox")).text
     assert (await ana.click("Approve", expect="refusal")).error_code is ErrorCode.CONFLICT
     assert "has asked to join" not in (await ana.send("/inbox")).text
 
@@ -135,20 +132,14 @@ async def test_stakeholder_group_change_takes_effect_only_after_approval(world: 
     await ana.send("/member add @ben government")
     await ana.send('/poll open "Tea?"')
     for label, speaks_for, notice in (
-        ("Decline", "government", "Your move to civil society in Tea WG has been declined."),
-        ("Approve", "civil society", "Your stakeholder group in Tea WG is civil society."),
+        ("Decline", "government", "Your move to civil society in Tea WG has been declined"),
+        ("Approve", "civil society", "Your stakeholder group in Tea WG is civil society"),
     ):
         response = await ben.send("/join civil society")
-        assert response.text.endswith(
-            "ana has been asked to approve the change that you requested. It will take effect once approved.\n"
-            "ana will be notified by Tue 1 Dec, 09:02."
-        )
+        assert response.text.endswith("ana has been asked to approve the change that you requested.")
         assert (await read_memberships(world))["ben"].stakeholder == "government"
         await ben.send("/member show")  # Still a member.
-        assert (
-            "Tea WG: ben has asked to move to another stakeholder group: civil society."
-            in (await ana.send("/inbox")).text
-        )
+        assert "ben has asked to move to another stakeholder group: civil society" in (await ana.send("/inbox")).text
         assert (await ana.click(label)).text == f"ben represents this stakeholder group: {speaks_for}."
         assert notice in (await ben.send("/inbox")).text
     await ana.send("/join government")  # A coordinator's first choice is not a move.
@@ -161,7 +152,7 @@ async def test_coordinator_can_add_members(world: World) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     await activate_group(world, join_policy=JoinPolicy.APPROVED)
     added = await ana.send("/member add @ben private sector role:facilitator region:Asia affiliation:ACME")
-    assert added.text == "Added: ben (private sector)\nRole: facilitator"
+    assert added.text == "Added: ben (private sector) · Role: facilitator"
     membership = (await read_memberships(world))["ben"]
     assert (membership.role, membership.region, membership.affiliation, membership.is_pending_approval) == (
         "facilitator",
@@ -170,10 +161,10 @@ async def test_coordinator_can_add_members(world: World) -> None:
         False,
     )
     assert (await ana.send("/member add @cleo, @dan, @ben government")).text == (
-        "Added: cleo and dan (government)\nAlready members: ben"
+        "Added: cleo and dan (government) · Already members: ben"
     )
     await ana.send("/member add @eve")  # They can choose a stakeholder group themselves.
-    assert "ana has added you to Tea WG." in (await world.get_actor("cleo").send_dm("/inbox")).text
+    assert "ana has added you to Tea WG" in (await world.get_actor("cleo").send_dm("/inbox")).text
 
 
 async def test_invalid_member_commands_change_nothing(world: World) -> None:
@@ -249,9 +240,9 @@ async def test_member_is_notified_of_a_new_role(world: World) -> None:
     ben = world.get_actor("ben")
     await ben.send("/join government")
     await ana.send("/member role @ben facilitator")
-    assert [
-        "Your role in Tea WG is facilitator." in text for text in (await world.advance(days=1)).list_dms("ben")
-    ] == [True]
+    assert ["Your role in Tea WG is facilitator" in text for text in (await world.advance(days=1)).list_dms("ben")] == [
+        True
+    ]
 
 
 async def test_last_coordinator_cannot_leave(world: World) -> None:
@@ -272,7 +263,7 @@ async def test_removed_member_sees_the_reason_and_needs_approval_to_rejoin(world
     await ben.send("/join government")
     removed = await ana.send('/member remove @ben "Changed employer."')
     assert removed.text == "Removed: ben. “Changed employer.”\n[1] Undo"
-    assert "You have been removed from Tea WG. Reason: Changed employer." in (await ben.send_dm("/inbox")).text
+    assert "You have been removed from Tea WG\nReason: Changed employer." in (await ben.send_dm("/inbox")).text
     assert "asked to approve your request to join" in (await ben.send("/join civil society")).text
     await ana.send("/member approve @ben")
     assert "have been removed from" not in (await ben.send_dm("/inbox")).text

@@ -32,7 +32,7 @@ async def test_everyone_in_the_user_group_becomes_a_member(world: World) -> None
     user_group = make_civil_user_group("ben", "cleo", "dan", left_out=["robot"], unsure=1)
     response = await ana.send_with_user_groups('/member add @civil "civil society" affiliation:Net', user_group)
     assert flatten_reply(response) == (
-        "Added: cleo and dan (civil society) Already members: ben Skipped: robot The details of 1 person"
+        "Added: cleo and dan (civil society) · Already members: ben ! Skipped: robot ! The details of 1 person"
         " could not be retrieved. Try again in a minute."
     )
     assert await get_stakeholder_by_member(world) == {
@@ -48,7 +48,7 @@ async def test_everyone_in_the_user_group_becomes_a_member(world: World) -> None
     ]
     # Repeating the command adds nobody.
     again = await ana.send_with_user_groups("/member add @civil civil", user_group)
-    assert "No one was added." in flatten_reply(again)
+    assert "No one was added" in flatten_reply(again)
     assert len(await read_memberships(world)) == 4
 
 

@@ -94,8 +94,8 @@ async def test_applicant_appears_in_the_coordinators_inbox(world: World) -> None
     (ben,) = world.get_actors("Ben")
     await ben.click("Join")
     await ben.click("Government")
-    assert render_last_reply(world) == ["ana has been asked to approve your request to join."]
+    assert render_last_reply(world) == ["! ana has been asked to approve your request to join."]
     (pending_line,) = [line for line in (await ana.send("/inbox")).text.splitlines() if "has asked to join" in line]
-    assert pending_line == "Tea WG: Ben has asked to join. Government."
+    assert pending_line == "Ben has asked to join"
     await ana.click("Approve")
     assert render_last_reply(world) == ["**Approved:** Ben (government)"]

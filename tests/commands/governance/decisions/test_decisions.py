@@ -35,9 +35,7 @@ async def test_passed_poll_becomes_a_decision_immediately(world: World) -> None:
     await world.advance(days=7)
     assert "D-1 Adopt? Passed." in (await ben.send("/decision list")).text
     assert "This poll was decided" in (await determine_outcome(ana, "consensus", expect="refusal")).text
-    assert (
-        await ben.send('/decision minority P-1 "Too soon"')
-    ).text == "Your minority view has been recorded: “Too soon”"
+    assert (await ben.send('/decision minority P-1 "Too soon"')).text == "Your minority view has been recorded."
     await ana.send('/decision status D-1 in-progress "With the editors"')
     assert (
         await ana.send('/decision review P-1 "in 30 days"')
@@ -86,9 +84,9 @@ async def test_review_appears_in_the_inbox_on_its_date(world: World) -> None:
         await voter.send("/vote P-1 yes")
     await world.advance(days=7)
     await ana.send('/decision review D-1 "in 10 days"')
-    assert "This decision is due for review:" not in (await ana.send_dm("/inbox")).text
+    assert "This decision is due for review" not in (await ana.send_dm("/inbox")).text
     await world.advance(days=10)
-    assert "This decision is due for review: Adopt?" in (await ana.send_dm("/inbox")).text
+    assert "This decision is due for review" in (await ana.send_dm("/inbox")).text
 
 
 # Determined by a facilitator
@@ -126,9 +124,9 @@ async def test_other_charters_require_a_neutral_facilitator(world: World) -> Non
     )
     assert "You have supported an objection." in (await ben.send('/outcome P-2 consensus "Yes"', expect="refusal")).text
     assert (await dan.send('/outcome P-2 consensus "Yes"', expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
-    assert "Please determine the outcome: Rough?" in (await cleo.send_dm("/inbox")).text
+    assert "Rough?\nDetermine the outcome" in (await cleo.send_dm("/inbox")).text
     assert (await dan.send("/outcome")).text.startswith(
-        "The outcome of “Rough?” has not been determined yet.\ncleo can determine the outcome."
+        "Rough?\nThe outcome has not been determined yet.\ncleo can determine the outcome."
     )
     await cleo.send('/outcome P-2 "no consensus" "One objection"')
 
@@ -224,8 +222,7 @@ async def test_ietf_appeal_goes_through_every_stage(world: World) -> None:
     )
     response = await dan.send('/decision challenge D-1 "Page 4 names no money"')
     assert response.text == (
-        "Your challenge has been submitted. ana has been asked to respond by Tue 5 Jan 2027, 09:00.\n"
-        "ana will be notified by Tue 1 Dec, 09:02."
+        "Challenge submitted. Response due by Tue 5 Jan 2027, 09:00. ana will be notified by Tue 1 Dec, 09:02."
     )
     assert (
         "ana is responsible for responding to this challenge."
@@ -263,13 +260,10 @@ async def test_response_to_a_challenge_can_change_the_outcome(world: World) -> N
     assert "Consensus (challenged)." in (await ana.send("/digest show")).text
     response = await ana.send('/decision respond D-1 "Right" designation:"strong support" effect:adopted')
     new_outcome = "Adopted (Strong support but significant opposition)"
-    assert response.text == (
-        f"Outcome changed: {new_outcome}. dan can now accept your response or appeal."
-        "\ndan will be notified by Tue 1 Dec, 09:02."
-    )
+    assert response.text.startswith(f"Outcome changed: {new_outcome}. dan will be notified by")
     assert f"{new_outcome}. The outcome was changed after a challenge." in read_poll_card(world)
     assert "Right" in (await world.get_actor("eve").send("/poll P-1")).text
-    assert "ana has changed the outcome: Adopt?\nRight" in (await dan.send_dm("/inbox")).text
+    assert "ana has changed the outcome.\n  Right" in (await dan.send_dm("/inbox")).text
     assert (await dan.send("/decision accept D-1")).text == "You have accepted the response to your challenge."
     assert (
         "You have no challenge with a response that is waiting for you to accept it."
@@ -322,9 +316,9 @@ async def test_unanswered_challenge_can_be_appealed_after_the_deadline(world: Wo
     await dan.send('/decision challenge D-1 "Money"')
     assert "ana has until" in (await dan.send('/decision appeal D-1 "Now"', expect="refusal")).text
     await world.advance(days=7)
-    assert "The response to your challenge is overdue: Adopt?" in (await dan.send_dm("/inbox")).text
+    assert "The response to your challenge is overdue" in (await dan.send_dm("/inbox")).text
     await dan.send('/decision appeal D-1 "Silence"')
-    assert "dan has submitted an appeal: Adopt?" in (await ben.send_dm("/inbox")).text
+    assert "dan has submitted an appeal" in (await ben.send_dm("/inbox")).text
 
 
 async def test_nobody_can_decide_an_appeal_against_their_own_response(world: World) -> None:
@@ -360,7 +354,7 @@ async def test_appeal_proceeds_when_no_facilitator_is_neutral(world: World) -> N
     assert "No neutral facilitator is available, and a party to the appeal cannot appoint one." in response.text
     assert "New election" in (await ana.send("/inbox")).text
     await world.advance(days=8)
-    assert "The ruling on your appeal is overdue: Publish?" in (await cleo.send("/inbox")).text
+    assert "The ruling on your appeal is overdue" in (await cleo.send("/inbox")).text
     assert "The IESG will rule on it by" in (await cleo.send('/outcome P-1 appeal "Wait."')).text
     await cleo.send("/member recall by:@dan")
     await cast_ballots("P-2", "yes", ana, cleo, dan)

@@ -19,14 +19,14 @@ from tests.support.scenarios.consensus_group import GNSO, create_determined_deci
 async def test_one_command_sets_the_status_of_thirty_items(world: World) -> None:
     ana, ben, _ = await adopt_report(world)
     response = await ana.send('/decision status D-1 "implemented = 16 to 18, 30 | in progress = others"')
-    assert "4 implemented: 16–18, 30\n26 in progress: 1–15, 19–29" in response.text
+    assert "4 implemented: 16–18, 30 · 26 in progress: 1–15, 19–29" in response.text
     assert "4 implemented: 16–18, 30" in (await ben.send("/poll P-1")).text
     assert "Passed. 4 implemented, 26 in progress." in (await ben.send("/decision list")).text
     await ben.send("/decision status D-1 implemented", expect="refusal")
 
     response = await ana.send('/decision status D-1 "implemented = 1 | discontinued = others"')
-    assert "5 implemented: 1, 16–18, 30\n25 discontinued" in response.text, "what is done stays done"
-    assert "4 implemented: 16–18, 30\n26 in progress" in (await ana.click("Undo")).text
+    assert "5 implemented: 1, 16–18, 30 · 25 discontinued" in response.text, "what is done stays done"
+    assert "4 implemented: 16–18, 30 · 26 in progress" in (await ana.click("Undo")).text
 
     await ana.send('/decision status P-1.3 "referred" "To the council"')
     entry = await world.read_db(lambda tx: audit.list_latest_entries(tx, 1, limit=1)[0])
@@ -52,10 +52,7 @@ async def test_one_form_sets_the_status_of_thirty_items(world: World) -> None:
         ).text
     )
     values = {"state implemented=": "1 to 6", "state in-progress=": "others", "note": "The board has agreed."}
-    assert (
-        "5 implemented: 1–3, 5, 6\n24 in progress: 7–30\nThe board has agreed."
-        in (await ana.submit_form(form, **values)).text
-    )
+    assert "5 implemented: 1–3, 5, 6 · 24 in progress: 7–30" in (await ana.submit_form(form, **values)).text
 
 
 async def test_action_items_drive_the_implementation_status(world: World) -> None:

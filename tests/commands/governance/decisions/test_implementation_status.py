@@ -64,11 +64,11 @@ async def test_action_items_of_a_superseded_decision_are_suspended_until_a_facil
     assert "Draft" not in await read_reply(ben, "/inbox")
     await read_refusal(ben, "/decision actions D-1 keep")
 
-    assert ". Please cancel or keep its 2 open action items: A-1 and A-2." in await read_reply(ana, "/inbox")
+    assert "Cancel or keep 2 open action items." in await read_reply(ana, "/inbox")
     await ana.click(button)
     assert "no longer in force" not in await read_reply(ana, "/inbox")
     inbox = await read_reply(ben, "/inbox")
-    assert ("Action item cancelled: Draft" if button == "Cancel action items" else "was due") in inbox
+    assert ("Action item cancelled" if button == "Cancel action items" else "was due") in inbox
     assert ("Draft" in await read_reply(ben, "/action list")) is (button == "Keep them")
 
 

@@ -39,7 +39,7 @@ async def test_proposer_is_asked_to_determine_the_outcome(world: World, snapshot
         render_notation(world.get_message("P-1"))[1]
         == "! **Closed.** ana will determine the outcome by Tue 22 Dec, 09:00."
     )
-    inbox_item = await get_pending_item(world, ana, "Please determine")
+    inbox_item = await get_pending_item(world, ana, "Determine the outcome")
     assert format_view(inbox_item) == snapshot(name="outcome-asked")
     await ana.send("/inbox")
     await ana.click("Determine outcome", expect="prompt")
@@ -82,7 +82,8 @@ async def test_card_shows_each_appeal_stage_in_one_line(world: World) -> None:
     await ana.send('/decision respond D-1 "They are in chapter 2."')
     assert read_status_line() == "✓ **Rough consensus.** The outcome was challenged but remains unchanged."
     assert (
-        render_notation(await get_pending_item(world, chloe, "upheld"))[-1] == "[Accept] [Appeal] [Request mediation]"
+        render_notation(await get_pending_item(world, chloe, "upheld"))[-1]
+        == "[Accept] [Appeal] [Request mediation] [Details]"
     )
     await chloe.send('/outcome P-1 appeal "Send it back."')
     assert read_status_line() == (

@@ -58,7 +58,8 @@ async def test_group_without_questions_sees_none(world: World) -> None:
 async def test_question_that_is_switched_off_is_refused_with_those_in_use(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     assert "Choose from impact, ai" in (await ana.send('/policy set ask:"impact, age"', expect="refusal")).text
-    assert "Affected parties and Use of AI" in (await ana.send('/policy set ask:"ai, impact"')).text
+    await ana.send('/policy set ask:"ai, impact"')
+    assert "Affected parties and Use of AI" in (await ana.click("Details")).text
     for line in ("/disclose capacity personal", "/disclose capacity"):
         assert "The questions in use are: impact, ai and interest." in (await ben.send(line, expect="refusal")).text
     form = await ana.open_form("/policy set")

@@ -29,7 +29,7 @@ async def open_tea_poll(world: World, arguments: str = "") -> list[Actor]:
 
 async def test_latest_statement_is_shown_to_members_but_not_observers(world: World) -> None:
     _, ben, cleo, _ = await create_group(world)
-    assert "Saved: “I advise Leaf Ltd.”" in (await ben.send('/disclose interest "I advise Leaf Ltd."')).text
+    assert "Members can read your statement" in (await ben.send('/disclose interest "I advise Leaf Ltd."')).text
     assert "I advise Leaf Ltd." in (await cleo.send("/member show @ben")).text
     assert (
         await ben.send('/disclose interest "I advise Leaf Ltd."', expect="refusal")
@@ -72,7 +72,7 @@ async def test_trailing_poll_id_attaches_the_statement_to_that_poll(world: World
     """Otherwise an interest in one poll would silently become a general statement."""
     _, ben, _, _ = await open_tea_poll(world)
     form = await ben.open_form('/disclose interest "I advise Leaf Ltd." P-1')
-    assert "Members can read your statement in P-1." in (await ben.submit_form(form, **{"+recuse": ""})).text
+    assert "Members can read your statement in the poll." in (await ben.submit_form(form, **{"+recuse": ""})).text
     await ben.send("/vote P-1 yes")  # Without the tick the vote stays.
 
 
@@ -146,8 +146,8 @@ async def test_facilitator_with_an_interest_is_asked_to_reassign_the_poll(world:
     ana, _, _, dan = await open_tea_poll(world)
     await ana.send("/member role @ben facilitator")
     declared = await ana.send('/disclose P-1 interest "I advise Leaf" recuse:no')
-    assert "Because you have declared an interest, someone else must determine the outcome of P-1." in declared.text
-    assert "You have declared an interest in P-1. Please reassign this poll" in (await ana.send_dm("/inbox")).text
+    assert "Because you have declared an interest, someone else must determine the outcome" in declared.text
+    assert "Please reassign this poll" in (await ana.send_dm("/inbox")).text
     await world.restart()
     prompt = await ana.click("Reassign poll", expect="prompt")
     assert "who" in prompt.text
@@ -167,7 +167,7 @@ async def test_former_facilitator_with_an_interest_is_asked_to_reassign_their_po
     await ben.send('/poll open "Buy tea?" closes:"in 3 days"')
     await ana.send("/member role @ben member")
     declared = await ben.send('/disclose P-1 interest "I sell tea" recuse:no')
-    assert "Because you have declared an interest, someone else must determine the outcome of" in declared.text
+    assert "Because you have declared an interest, someone else must determine the outcome" in declared.text
     await ben.send("/poll reassign P-1 @ana")
 
 

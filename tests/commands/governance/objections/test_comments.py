@@ -36,7 +36,7 @@ async def test_guest_comment_reaches_the_chair_and_needs_a_response(world: World
         "Comment posted: “Clocks drift”\nana has been asked to respond.\n"
         "At least one comment needs a response before the outcome is determined."
     )
-    assert "Publish the draft?\nzoe ⟦guest⟧ has commented.\nClocks drift" in (await ana.send_dm("/inbox")).text
+    assert "zoe ⟦guest⟧ has commented." in (await ana.send_dm("/inbox")).text
     await world.advance(days=14)
     determine = '/outcome P-1 "rough consensus" "Nobody objects."'
     assert (

@@ -47,7 +47,7 @@ async def test_comments_add_up_and_replies_stay_on_one_level(world: World) -> No
 
 async def test_proposer_and_authors_of_the_thread_are_notified_until_they_reply(world: World) -> None:
     ana, ben, cleo, dan = await start_discussion(world)
-    notice = "New comment on “Publish the draft?”\ncleo replied: The fund does."
+    notice = "cleo replied: The fund does."
     assert [notice in (await reader.send_dm("/inbox")).text for reader in (ana, ben, cleo, dan)] == [
         True,
         True,
@@ -110,7 +110,7 @@ async def test_comment_of_a_member_who_cannot_vote_can_become_an_objection(world
     await world.get_actor("eve").send('/comment reply O-1 "The fund is empty."')
     await ana.send("/objection show O-3")
     await ana.click("Treat as objection")
-    assert "Publish the draft?\neve has objected." in (await ana.send_dm("/inbox")).text
+    assert "eve has objected." in (await ana.send_dm("/inbox")).text
 
 
 async def test_thread_has_a_limit(world: World) -> None:

@@ -27,7 +27,7 @@ async def test_next_call_is_blocked_until_every_comment_has_a_response(world: Wo
     for number in range(1, 12):
         person = world.get_actor(f"reader{number}")
         await person.send(f'/comment P-1 "Point {number}" opinion:changes')
-    assert "11 comments are awaiting a response: How styles cascade" in (await ana.send_dm("/inbox")).text
+    assert "11 comments are awaiting a response" in (await ana.send_dm("/inbox")).text
     await world.advance(days=7)
     for number in range(1, 11):
         resolution = "changes" if number in ACCEPTED_COMMENTS else "unchanged"

@@ -34,7 +34,9 @@ async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World,
     await ana.send('/member role @eve coordinator until:"31 january 2027"')
     await ana.send('/member role @fay coordinator until:"30 june 2027"')
     assert format_view(await ana.open_form("/member elect")) == snapshot(name="election-form")
-    assert "Terms of office that end with this election: ben and eve." in (await ana.send(OPEN_ELECTION_LINE)).text
+    assert (
+        "Terms of office that end with this election: ben and eve." in (await ana.send(OPEN_ELECTION_LINE)).get_post()
+    )
     await nominate_selves(ben, chi, dan)
     assert format_view(world.get_message("candidates:")) == snapshot(name="names")
     assert "already in progress" in (await ana.send(OPEN_ELECTION_LINE, expect="refusal")).text
@@ -61,7 +63,7 @@ async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World,
         "chi": "2028",
         "fay": "2027",
     }
-    assert "Your role in Steering is member." in (await eve.send("/inbox")).text
+    assert "Your role in Steering is member" in (await eve.send("/inbox")).text
     assert "coordinator until Sun 31 Dec 2028" in (await chi.send("/inbox")).text
     assert "ben: second term." in (await dan.send("/member show @ben")).text
     assert [entry["participant"] for entry in await list_audit_facts(world, "election.term_ended")] == [5]

@@ -28,7 +28,7 @@ async def test_nominee_is_asked_privately_and_can_accept_or_decline(steering_gro
     await open_nominations(ana, role="facilitator")
     await ben.send('/election nominate @chi "She listens."')
     (message,) = (" ".join(text.split()) for text in (await ben.world.advance(minutes=2)).list_dms("chi"))
-    assert "ben has nominated you in “Who?”" in message
+    assert "ben has nominated you" in message
     assert "She listens." in message
     assert "You are now a candidate" not in (await dan.send("/election nominate @eve")).text
     for line in ("/poll show P-2", "/audit show"):

@@ -74,7 +74,7 @@ async def test_related_group_requests_an_offer_from_the_member_s_group(world: Wo
     assert "eve" not in card
     assert "Request sent" in (await ben.send("/liaison claim Q-1")).text
     assert "already been requested" in (await ana.send("/liaison claim Q-1", expect="refusal")).text
-    assert "Liaison request from Council: Translation into French" in (await eve.send("/inbox", TEAM)).text
+    assert "Translation into French\nRespond by" in (await eve.send("/inbox", TEAM)).text
     await eve.send('/liaison respond Q-2 "Send me the text"', TEAM)
     await ana.send("/liaison withdraw Q-1", expect="refusal")
     await ana.send('/subgroup remove "Drafting team"')

@@ -106,7 +106,7 @@ async def test_statements_of_interest_are_renewed_yearly(world: World) -> None:
 
     assert await count_renewal_requests(2028, 3) == 0
     assert await count_renewal_requests(2028, 4) == 1
-    assert f"{MEMBER_QUESTION} “The ministry” Is this statement still accurate?" in (await ben.send("/inbox")).text
+    assert f"{MEMBER_QUESTION}\nIs this statement still accurate?\n  The ministry" in (await ben.send("/inbox")).text
     assert await count_renewal_requests(2029, 3) == 0, "also without an answer"
     assert await count_renewal_requests(2029, 4) == 1
     await ben.click("Confirm statement")
@@ -128,7 +128,7 @@ async def test_new_statement_of_interest_postpones_the_yearly_request(world: Wor
     await world.advance(days=360)
     assert "still accurate" not in (await ben.send("/inbox")).text
     await world.advance(days=10)
-    assert "“The regulator” Is this statement still accurate?" in (await ben.send("/inbox")).text
+    assert "Is this statement still accurate?\n  The regulator" in (await ben.send("/inbox")).text
 
 
 # Glossary
