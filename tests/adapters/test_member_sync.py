@@ -146,7 +146,7 @@ async def test_user_group_sync_counts_members_once_and_does_not_readd_leavers(sl
     assert "You voted Yes (stakeholder group: ngo)." in await driver.vote_yes("ben", 1)
     set_user_group(slack, "ngo", deleted=True)
     await driver.advance(days=1)
-    assert "The role @ngo has been deleted. The 1 member who had this role can still vote." in await driver.run_command(
+    assert "The role @ngo has been deleted\nThe 1 member who had this role can still vote." in await driver.run_command(
         "ana", "inbox"
     )
 
@@ -198,7 +198,7 @@ async def test_discord_sync_keeps_holders_of_deleted_role_and_retries_rate_limit
     await driver.advance(days=1)
     assert not discord.faults
     inbox = await driver.run_command("ana", "inbox")
-    assert "@ngo has been deleted. The 1 member who had this role can still vote." in inbox
+    assert "@ngo has been deleted\nThe 1 member who had this role can still vote." in inbox
     assert "1 member has left the channel\nEve" in inbox
     discord.requests.clear()
     assert "You voted Yes" in await driver.run_command("ben", "vote P-1 yes", private=True)

@@ -14,9 +14,9 @@ async def read_messages(world: World, name: str) -> str:
 async def test_gain_and_loss_of_a_role_are_announced_once(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send("/member role @ben facilitator")
-    assert (await read_messages(world, "ben")).count("Your role in Tea is facilitator.") == 1
+    assert (await read_messages(world, "ben")).count("Your role in Tea is facilitator") == 1
     await ana.send("/member role @ben member")
-    assert (await read_messages(world, "ben")).count("Your role in Tea is member.") == 1
+    assert (await read_messages(world, "ben")).count("Your role in Tea is member") == 1
     assert not await read_messages(world, "ben")
 
 

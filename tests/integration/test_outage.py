@@ -62,7 +62,7 @@ async def test_outage_is_reported_and_messages_are_delivered_once_afterwards(wor
     )
     assert opened.text.startswith("Not yet posted: Meet weekly?")
     assert "Retrying in 2 seconds." in opened.text
-    assert "Console is not responding. Messages to that platform will be delayed." in (await ana.send("/inbox")).text
+    assert "Console is not responding\nMessages to that platform will be delayed." in (await ana.send("/inbox")).text
     await cleo.send("/poll vote P-1 yes")
     assert (await world.advance(hours=3)).posts == []
 

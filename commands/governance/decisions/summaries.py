@@ -8,7 +8,7 @@ from datetime import datetime
 
 from bot.contracts.calendar_event import CalendarEvent
 from bot.framework.summaries import DecisionSummary, MinutesLine, SummaryContext, SummaryItem
-from bot.i18n import RelativeTime, Text
+from bot.i18n import ShortDateTime, Text
 from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
 from bot.rendering.phrases import with_label
 from commands.common.context import Context
@@ -43,13 +43,13 @@ def list_deadline_digest_lines(context: SummaryContext[UnitOfWork]) -> Iterable[
         due_at = pending.due_at
         card = ("poll card", pending.poll.key)
         if due_at < context.until:
-            text = Text("The outcome of this poll is due to be determined {due}.", due=RelativeTime(due_at))
+            text = Text("The outcome of this poll is due to be determined {due}.", due=ShortDateTime(due_at))
             urgent = due_at <= context.now
             yield SummaryItem(due_at, text, is_urgent=urgent, title=pending.poll.question, card_kind_and_key=card)
     for decision in decisions.list_with_upcoming_challenge_or_review(context.tx, context.group.id, context.now):
         review_at = decision.review_at
         if review_at is not None and context.now < review_at < context.until and decision.is_in_force:
-            text = Text("Due for review {due}.", due=RelativeTime(review_at))
+            text = Text("Due for review {due}.", due=ShortDateTime(review_at))
             yield SummaryItem(
                 review_at, text, title=decision.poll.question, card_kind_and_key=("poll card", decision.poll.key)
             )
@@ -58,7 +58,7 @@ def list_deadline_digest_lines(context: SummaryContext[UnitOfWork]) -> Iterable[
 def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield agenda suggestions for polls without an outcome and decisions that are due for review."""
     for pending in pending_outcomes.list_for_group(context.tx, context.group.id):
-        text = Text("The outcome of this poll is due to be determined {due}.", due=RelativeTime(pending.due_at))
+        text = Text("The outcome of this poll is due to be determined {due}.", due=ShortDateTime(pending.due_at))
         yield SummaryItem(
             pending.pending_since, text, title=pending.poll.question, agenda_short_ids=(pending.poll.short_id,)
         )
@@ -67,7 +67,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
         if review_at is not None and review_at < context.until and decision.is_in_force:
             yield SummaryItem(
                 review_at,
-                Text("Due for review {due}.", due=RelativeTime(review_at)),
+                Text("Due for review {due}.", due=ShortDateTime(review_at)),
                 title=decision.poll.question,
                 agenda_short_ids=(decision.poll.short_id,),
             )

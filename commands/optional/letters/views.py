@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine, Tone
+from bot.blocks import Block, Button, ButtonRow, Footnote, Paragraph, StatusLine, Tone
 from bot.errors import CommandError, ErrorCode
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.inbox import InboxItem, make_version
 from bot.i18n import Bold, LazyText, Text, verbatim_text
+from bot.rendering.phrases import join_lines
 from commands.common.delivery import policies
 from commands.optional.letters.commands import VerifySignature
 from commands.polls.commands.viewing import ShowPoll
@@ -101,8 +102,7 @@ def make_sign_again_inbox_item(
         (sign, read_button, decline),
         lead=Text("The sign-on letter has changed"),
         news=prompt,
-        detail=tuple(map(Paragraph, edit_notices)),
-        row_button=read_button,
+        note=Footnote(join_lines(*edit_notices)) if edit_notices else None,  # No row offers to sign without it.
         open_button=read_button,
         key=f"sign {poll.key}",
         group_id=poll.group_id,

@@ -153,7 +153,7 @@ async def test_message_blocked_by_automod_is_reported(discord_bot: DiscordHarnes
 
 async def test_objection_is_saved_when_card_edit_fails(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     await ana.run_command("poll open", question="Shall we meet?")
-    assert "**Comment posted:** Fine" in (await ana.run_line('comment P-1 "Fine"')).text
+    assert "Comment posted." in (await ana.run_line('comment P-1 "Fine"')).text
     await discord_bot.run_pending()
     refused = {"message": "Missing Access", "code": 50001}
     discord_bot.server.faults.append(InjectedFault(MESSAGES_PATH, 403, body=refused, method="PATCH"))

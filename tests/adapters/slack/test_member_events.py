@@ -149,7 +149,7 @@ async def test_user_group_changes_update_voting_rights(slack: FakeSlack, rig: Sl
     deleted = {"id": "S0NGO", "handle": "ngo", "date_delete": 1796115600}
     await send_event(rig, ana, type="subteam_updated", subteam=deleted)
     assert (
-        "*The role @ngo has been deleted.* The 1 member who had this role can still vote."
+        "*The role @ngo has been deleted*\nThe 1 member who had this role can still vote."
         in (await ana.run_command("inbox")).block_text
     )
 

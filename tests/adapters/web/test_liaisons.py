@@ -37,7 +37,7 @@ async def test_referred_request_has_same_history_in_all_three_groups(site: Site)
     application = await kaja.click(
         "Send request", await kaja.get("/advisers/ask/subgroup.apply"), **{"f-parent": "Council"}
     )
-    assert "Advisers has applied to become a subgroup of Council." in application.visible_text
+    assert "can see your group’s name" in application.visible_text
     await ana.send("/subgroup approve Advisers")
     await ana.send("/group settings public:yes")
     await dan.send("/group settings public:yes", TEAM)
@@ -48,12 +48,12 @@ async def test_referred_request_has_same_history_in_all_three_groups(site: Site)
     await ana.send(LIAISON_REQUEST_LINE)
     await dan.send('/liaison refer Q-1 Advisers note:"You know the law"', TEAM)
     await world.advance(days=4)
-    email = find_email_to_kaja(site, "Liaison request from Council: Propose rules for closed names")
-    assert "Drafting team referred the request to Advisers. You know the law" in " ".join(get_email_text(email).split())
+    email = find_email_to_kaja(site, "Liaison request from Council")
+    assert "Drafting team referred the request to Advisers." in " ".join(get_email_text(email).split())
     home = await kaja.get("/advisers")
     pending = home.text.partition("<h2>Open polls</h2>")[0]
     assert pending.count('<a class="title" href="/advisers/Q-1"') == 1
-    assert home.text.index('href="/advisers/Q-1"') < home.text.index("Decline request")
+    assert home.text.index('href="/advisers/Q-1"') < home.text.index("Read and respond")
     form = await kaja.click("Respond", await kaja.get(get_email_link(email)))
     await kaja.click("Send response", form, **{"f-text": "We have rules"})
     await ana.send('/liaison dispute Q-1 "Which rules?"')

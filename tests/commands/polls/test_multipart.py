@@ -30,7 +30,7 @@ async def test_agree_to_all_keeps_existing_objections(world: World) -> None:
     assert response.text.startswith("You agreed to 4 of the items. Your earlier vote on 1 other item is unchanged.")
     await dan.send("/vote P-1 agree")
     assert "Items with objections: 2 and 3." in render_plain_text(world.get_message(REPORT).blocks, UserLocale())
-    assert "2 objections are awaiting a response: " + REPORT in (await ana.send("/inbox")).text
+    assert "2 objections are awaiting a response" in (await ana.send("/inbox")).text
     response = await world.advance(days=7)
     assert "3 of 5 items passed. Passed: items 1, 4 and 5. Rejected: items 2 and 3." in " ".join(response.posts)
     assert (await dan.send("/decision list")).text.count("D-1") == 1

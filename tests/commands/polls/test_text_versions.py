@@ -225,7 +225,7 @@ async def test_signature_counts_only_for_the_letter_that_was_read(world: World) 
     await ben.send('/signature add P-1 organisation "The Harbour Co-operative of the Northern Islands"')
     await ana.send('/poll P-1 edit "Keep the net open" spelling:yes')
     assert "Signed by 1 organisation" in (await ana.send("/poll P-1")).text
-    assert "“teh” changed to “the”.\nYour signature is still valid." in (await ben.send("/inbox")).text
+    assert "Your signature is still valid.\n“teh” changed to “the”." in (await ben.send("/inbox")).text
     zoe = world.get_actor("zoe")
     await zoe.click("Sign", on="P-1", expect="prompt")
     form = world.last_response

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.blocks import Block, ButtonRow, Paragraph
+from bot.blocks import Block
 from storage.session import UnitOfWork
 from tests.support.chat.notation import render_notation
 from tests.support.harness import Actor, World
@@ -14,7 +14,7 @@ async def get_pending_item(world: World, actor: Actor, text: str) -> tuple[Block
 
     def query(tx: UnitOfWork) -> list[tuple[Block, ...]]:
         ctx = engine.make_context(tx, actor.make_request("/inbox"), {})
-        return [(Paragraph(item.text), ButtonRow(item.buttons)) for item in engine.registry.list_inbox_items(ctx)]
+        return [item.render_alone(ctx.now) for item in engine.registry.list_inbox_items(ctx)]
 
     items = await world.read_db(query)
     (match,) = [blocks for blocks in items if text in "\n".join(render_notation(blocks))]

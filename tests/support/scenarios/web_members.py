@@ -52,14 +52,14 @@ async def approve_applicant(site: Site, email_address: str = AMINA_EMAIL) -> Non
     prompt = (await ana.send("/member approve")).text
     # A duplicate name gets a number appended.
     assert re.search(
-        rf"Amina Diallo( \d+)? has asked to join\. Civil society\. Email: {re.escape(email_address)}\.",
+        rf"Amina Diallo( \d+)? has asked to join\sCivil society\. Email: {re.escape(email_address)}\.",
         prompt,
     )
     await ana.click("Approve")
     await site.world.advance(minutes=2)
     (email,) = site.mail_server.take_emails()
     assert (email["Subject"], email["To"]) == (
-        "Your stakeholder group in Harmattan is civil society.",
+        "Your stakeholder group in Harmattan is civil society",
         email_address,
     )
 
