@@ -84,7 +84,9 @@ def _confirm(
 
 def render_voting_started(posted: PollPosted) -> Reply:
     """Confirm that a draft is now open for votes, and say who will hear of it."""
-    return _confirm(posted, Text("Voting has started."))
+    return _confirm(
+        posted, Text("Voting has started. It closes {closes}.", closes=ShortDateTime(posted.poll.closes_at))
+    )
 
 
 def render_call_posted(call: PollPosted, language: str) -> Reply:

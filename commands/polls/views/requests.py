@@ -13,7 +13,7 @@ from commands.polls.domain.details import CallToVote
 from commands.polls.domain.versions import Passage, compare_since
 from commands.polls.views import card, labels, versions
 from commands.polls.views.caching import cache_by_poll
-from commands.polls.views.disclosure import summarize_ballot_privacy
+from commands.polls.views.disclosure import format_inference_warning, summarize_ballot_privacy
 from commands.polls.views.edit_notices import format_edits_since, format_restore_notice
 from commands.polls.views.heard import format_silent_groups
 from commands.polls.views.vote_controls import (
@@ -128,6 +128,7 @@ def _format_news(request: CallToVote) -> LazyText:
     entered_by = request.entered_by_name
     events = [
         Text("{name} entered a vote on your behalf.", name=entered_by) if entered_by else None,
+        format_inference_warning(poll, request.group) if entered_by else None,  # They have seen no ballot.
         format_silent_groups(request.silent_names) if request.is_last_call else None,
         _format_edit(request),
         format_restore_notice(poll),
