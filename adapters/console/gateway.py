@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import cached_property
 
@@ -79,7 +79,9 @@ class RecordingGateway:
     async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
         """Record an edit, unless the blocks are unchanged."""
         previous = self.messages.get(message)
-        if previous is None or previous.content.blocks != content.blocks:
+        if previous and content.is_pinned and previous.text == replace(previous, content=content).text:
+            previous.content = content  # Only a link has changed, which a terminal does not show.
+        elif previous is None or previous.content.blocks != content.blocks:
             sequence = previous.sequence_number if previous else self.allocate_sequence_number()
             self._record(
                 RecordedMessage(

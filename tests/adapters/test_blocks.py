@@ -159,7 +159,7 @@ CASES = {
     "dots": RenderCase(
         (Chart((ChartRow(verbatim_text("Youth: 3 of 8"), 3, 8),), Text("Turnout"), is_head_count=True),),
         slack="context: Turnout\n●●●○○○○○ Youth: 3 of 8",
-        discord="text: -# Turnout\n-# ●●●○○○○○ Youth: 3 of 8",
+        discord="text: Turnout\n●●●○○○○○ Youth: 3 of 8",
         console="Turnout\nYouth: 3 of 8",
     ),
     "too many dots": RenderCase(

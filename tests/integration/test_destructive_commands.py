@@ -6,6 +6,7 @@ from datetime import timedelta
 
 import pytest
 
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds
@@ -84,7 +85,7 @@ async def test_removal_cannot_be_undone_after_an_hour(world: World) -> None:
 async def test_one_day_poll_runs_for_24_hours(world: World) -> None:
     ana, *_ = await create_group(world)
     await world.advance_to(world.now.replace(hour=23, minute=30))
-    assert "4 people can vote until" in (await ana.send('/poll "Adopt?" 1 day')).text
+    assert read_turnout((await ana.send('/poll "Adopt?" 1 day')).get_post()) == (0, 4)
     (opened,) = await list_audit_facts(world, "poll.opened")
     assert str(opened["closes"]).startswith(f"{world.now + timedelta(days=1):%Y-%m-%dT%H:%M}")
 

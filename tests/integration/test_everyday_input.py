@@ -75,7 +75,7 @@ async def test_a_role_may_follow_the_stakeholder_group(world: World) -> None:
     ("line", "button", "result"),
     [
         ("/vot P-1 yes", "vote P-1 yes", "You voted Yes"),
-        ('/pol open "Cake?"', 'poll open "Cake?"', "Posted: Cake?"),
+        ('/pol open "Cake?"', 'poll open "Cake?"', "poll posted"),
         ("/done 1", "action done 1", "Completed"),
         ('/poll "Cake?" closs:friday', "closes:friday", "Fri 4 Dec"),
         ('/remind "Post" mondays 10:00 CET for 2 weeks', "Paris", "10:00 Paris, until Mon 14 Dec"),

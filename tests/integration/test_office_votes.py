@@ -11,6 +11,7 @@ from bot.domain.members import Role
 from bot.ids import ParticipantNumber
 from storage.polls import polls, voter_rolls
 from storage.session import UnitOfWork
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor, World
 from tests.support.scenarios.new_groups import get_main_group_id, read_memberships
 from tests.support.scenarios.offices import (
@@ -43,7 +44,7 @@ async def test_recently_promoted_allies_cannot_vote(world: World, steering_group
     await world.advance(days=15)
     await send_batch(world, ((ana, f"/member role @{name} facilitator") for name in FRIENDS))
     card = (await ben.send("/member recall @ana")).get_post()
-    assert "0 of 7 voted." in card
+    assert read_turnout(card) == (0, 7)
     assert "at least 4 members" in card
     assert "You are not eligible to vote." in await read_refusal(world.get_actor("f0"), "/vote P-2 no")
     await cast_ballots("P-2", "yes", ben, *others[:3])
@@ -80,7 +81,7 @@ async def test_recently_disenfranchised_members_can_propose_vote_and_take_office
     await send_batch(world, ((ana, line.format(critic.name)) for critic in critics for line in lines))
     await world.advance(days=13)
     card = (await critics[0].send("/member recall @ana by:@chi")).get_post()
-    assert "0 of 7 voted." in card
+    assert read_turnout(card) == (0, 7)
     assert "at least 4 members" in card
     await cast_ballots("P-2", "yes", *critics[:4])
     await advance_past_poll(world)
@@ -157,7 +158,7 @@ async def test_departed_members_are_not_counted_but_can_vote_on_return(
     await chi.send("/member leave")
     await dan.leave_workspace()
     card = (await ben.send("/member recall @ana")).get_post()
-    assert "0 of 5 voted." in card
+    assert read_turnout(card) == (0, 5)
     assert "at least 3 members" in card
     await dan.rejoin_workspace()
     await dan.send("/vote P-2 yes")

@@ -10,6 +10,7 @@ from bot.app.restore import NotABackupError, restore_backup
 from storage.db.database import Database
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.polls.secret_keys import KEY_FILE_SUFFIX
+from tests.support.chat.cards import read_turnout
 from tests.support.database.postgres import DatabasePool
 from tests.support.database.verification import assert_verified
 from tests.support.harness import START, Actor, World
@@ -54,7 +55,7 @@ async def test_poll_that_closed_after_the_backup_resumes_and_its_voters_are_told
 
         assert tea.list_messages("#main", "Please check your vote in 1 open poll. Any result already announced")
         loss = "cast or changed between Tue 1 Dec, 09:00 and Fri 4 Dec, 10:00. Please check your vote."
-        assert any(loss in post and "Turnout: 4 of 5" in post for post in result.posts)
+        assert any(loss in post and read_turnout(post) == (4, 5) for post in result.posts)
         assert "A server failure erased" in await fetch_page_as(ben, "/tea/P-1")
         assert "until Wed 9 Dec, 10:00 to check" in (await ana.send("/poll close P-1", expect="refusal")).text
         await world.advance(days=2)

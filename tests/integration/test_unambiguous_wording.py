@@ -16,6 +16,7 @@ from bot.rendering.plain_text import render_plain_text
 from commands import FEATURES
 from commands.community.groups.commands import CharterPresetChoice
 from commands.governance.charters.selectors import load_presets
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import World
 from tests.support.scenarios.consensus_group import GNSO
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group
@@ -99,7 +100,7 @@ async def test_debian_rules_name_one_quorum(world: World) -> None:
         await person.send("/vote P-1 1 > 2")
     await world.advance(minutes=5)
     card = render_plain_text(world.get_message("P-1").blocks, UserLocale())
-    assert "Turnout: 5 of 17" in card
+    assert read_turnout(card) == (5, 17)
     assert "At least 7 voters" in card
     assert "quorum" not in card
     assert re.findall(r"At least (\d+)", (await people[0].send("/poll show P-1")).text) == ["7"]

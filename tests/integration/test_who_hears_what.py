@@ -240,4 +240,4 @@ async def test_a_poll_that_is_reassigned_back_is_announced_again(tea: ChatAndEma
     for hour, name in enumerate(("ben", "cleo", "ben"), 11):
         await tea.send("ana", f"/poll reassign P-1 @{name}")
         await advance_to(tea, 1, hour)
-    assert tea.list_times("ben", "reassigned to you") == ["Tue 1 10:02", "Tue 1 12:02"]
+    assert tea.list_times("ben", "Reassigned to you") == ["Tue 1 10:02", "Tue 1 12:02"]

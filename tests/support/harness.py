@@ -209,6 +209,11 @@ class Actor:
         """Click the newest visible button with a label, optionally only in messages with the short id `on`."""
         return InteractionResult(await self.world.simulation.click_button(self.name, label, on)).check(expect)
 
+    async def click_on_ballot(self, label: str, on: str = "", *, expect: Expectation = "success") -> InteractionResult:
+        """Click **Read and vote**, and then a button of the ballot."""
+        await self.click("Read and vote", on)
+        return await self.click(label, expect=expect)
+
     async def leave_workspace(self) -> InteractionResult:
         """Simulate this user leaving the workspace or server."""
         step = await self.world.simulation.set_workspace_presence(self.name, f"{self.name} leaves", is_present=False)

@@ -134,7 +134,7 @@ def _format_news(request: CallToVote) -> LazyText:
         format_restore_notice(poll),
     ]
     origin = None if any(events) else card.format_origin(poll, request.proposer_name)
-    return join_sentences(origin, *events, card.format_silence_warning(poll))
+    return join_sentences(origin, *events, card.format_silence_reminder(poll))
 
 
 def _format_edit(request: CallToVote) -> LazyText | None:

@@ -14,6 +14,7 @@ import pytest
 from adapters.console.script import ClickLine, CommandLine, RestartLine, ScriptLine, WaitLine, parse_script
 from adapters.console.users import parse_console_mentions
 from bot.errors import ErrorCode
+from tests.support.chat.cards import read_turnout
 from tests.support.processes.program import (
     PROGRAM_COMMAND,
     make_environment,
@@ -140,7 +141,7 @@ def test_messages_are_attached_to_the_step_that_caused_them(tmp_path: Path) -> N
     assert list(opened["posts"][0]) == ["channel", "text", "edited"]
     assert voted["said"] == 'press "Yes" on P-1'
     assert [(post["channel"], post["edited"]) for post in voted["posts"]] == [("#main", True)]
-    assert "Turnout: 1 of 3" in voted["posts"][0]["text"]
+    assert read_turnout(voted["posts"][0]["text"]) == (1, 3)
     assert sorted(post["channel"] for post in reminded["posts"]) == ["dm:ana", "dm:cleo"]
     assert {(post["channel"], post["edited"]) for post in closed["posts"]} == {
         ("#main", True),

@@ -65,7 +65,7 @@ async def test_held_message_is_posted_when_permission_is_restored(
 
     async def wait_for_cards(cards: int) -> None:
         await discord.wait_until(
-            lambda: cards == sum("0 of 1 voted" in get_text(message) for message in discord.messages.values())
+            lambda: cards == sum(": 0 of 1" in get_text(message) for message in discord.messages.values())
         )
 
     for number, question in enumerate(("Shall we meet?", "Shall we meet again?"), 1):
@@ -184,7 +184,7 @@ async def test_deleted_card_is_reposted_on_request(discord_bot: DiscordHarness, 
     assert "Someone has deleted a Convenor message" in told.text
     assert len(discord_bot.server.messages) == 1
     assert "Resending 1 message" in (await ana.click("Resend messages", told.data)).text
-    await discord_bot.wait_for_message("Turnout: 1 of 1")
+    await discord_bot.wait_for_message(": 1 of 1")
     assert "deleted" not in (await ana.run_command("inbox")).text
 
 
@@ -228,7 +228,7 @@ async def test_forum_polls_get_posts_with_status_tags(discord_bot: DiscordHarnes
     await discord.wait_until(lambda: get_posts()["a-post"].get("applied_tags") == ["1"])
     discord.threads.archived.add(POST)
     assert "You voted **Yes**." in (await ana.click("Yes", card)).text
-    await discord.wait_until(lambda: "Turnout: 1 of 1" in get_text(discord.messages[card["id"]]))
+    await discord.wait_until(lambda: ": 1 of 1" in get_text(discord.messages[card["id"]]))
 
     await ana.run_command("poll open", private=True, question="Adopt the draft?")
     await discord.wait_until(lambda: get_posts().get("Adopt the draft?", {}).get("applied_tags") == ["1"])

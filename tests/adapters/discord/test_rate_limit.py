@@ -80,7 +80,7 @@ async def test_rate_limited_channel_does_not_delay_others(
             and has_message(discord_bot, OTHER_CHANNEL_ID, "With milk?")
         )
     )
-    assert not has_message(discord_bot, payloads.CHANNEL_ID, "0 of 1 voted")
+    assert not has_message(discord_bot, payloads.CHANNEL_ID, ": 0 of 1")
     posts = [request.path for request in discord_bot.server.requests if request.method == "POST"]
     assert posts.count(f"/channels/{payloads.CHANNEL_ID}/messages") == 2, "no request during the rate limit"
 

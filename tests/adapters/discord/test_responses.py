@@ -12,6 +12,7 @@ from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import InjectedFault
 from tests.adapters.discord.harness import DiscordHarness
 from tests.adapters.discord.users import DiscordUser, get_buttons, get_text
+from tests.support.chat.cards import read_turnout
 
 pytestmark = [pytest.mark.threads, pytest.mark.sqlite]
 
@@ -136,13 +137,13 @@ async def test_button_acts_only_on_the_group_in_its_custom_id(discord_bot: Disco
     card = await discord_bot.wait_for_message("P-1")
     stranger = await ben.click("Yes", card)
     assert stranger.data["flags"] & 64
-    assert "**You are voting yes.** Which stakeholder group do you represent?" in stranger.text
+    assert "**You are voting Yes.** Which stakeholder group do you represent?" in stranger.text
     other_group_id = get_buttons(card)["Yes"].replace("group=1", "group=2")
     assert other_group_id != get_buttons(card)["Yes"]
     response = await ana.click_custom_id(other_group_id, card)
     assert response.data["flags"] & 64
     assert "Yes" not in response.text
-    assert "0 of 1 voted" in get_text(discord_bot.get_message("P-1"))
+    assert read_turnout(get_text(discord_bot.get_message("P-1"))) == (0, 1)
 
 
 @pytest.mark.logs_errors("answer_refused")

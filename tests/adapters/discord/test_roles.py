@@ -43,7 +43,7 @@ async def test_every_holder_is_an_ordinary_member_without_doing_anything(discord
     await ana.run_line(f'action add "Wash the cups" who:<@{cleo.user_id}>')
     assert "Wash the cups" in (await cleo.run_command("inbox")).text
     await ana.run_command("poll open", question="Adopt the charter?")
-    card = await discord_bot.wait_for_message("0 of 3 voted")
+    card = await discord_bot.wait_for_message(": 0 of 3")
     assert "You voted **Yes** (stakeholder group: delegates)." in (await ben.click("Yes", card)).text
     assert "can vote in this group." in (await discord_bot.add_user("zoe").click("Yes", card)).text
 

@@ -7,6 +7,7 @@ from typing import Any
 from tests.adapters.discord import payloads
 from tests.adapters.discord.harness import DiscordHarness
 from tests.adapters.discord.users import DiscordUser, get_select, get_text
+from tests.support.chat.cards import read_turnout
 
 
 async def test_redelivered_selection_after_restart_is_applied_once(
@@ -49,4 +50,4 @@ async def test_invalid_selection_gets_private_response(
         assert response.callback_type == 9 or response.data["flags"] & 64
     await ana.click_custom_id(custom_id, card)  # Send the select menu's custom id as a button click.
     assert "Traceback" not in caplog.text
-    assert "0 of 1 voted" in get_text(discord_bot.get_message("How?"))
+    assert read_turnout(get_text(discord_bot.get_message("How?"))) == (0, 1)

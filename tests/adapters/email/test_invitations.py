@@ -9,6 +9,7 @@ from syrupy.assertion import SnapshotAssertion
 from bot.ports.store import EmailQuota
 from storage.account import delivery_log
 from storage.session import UnitOfWork
+from tests.support.chat.cards import read_turnout
 from tests.support.chat.notation import format_view
 from tests.support.scenarios.invitations import (
     HLA,
@@ -71,7 +72,7 @@ async def test_imported_member_is_invited_and_can_vote(site: Site, snapshot: Sna
     assert "Kaja Petersen (invited)" not in listed
     assert "Hla (invited)" in listed
     await ana.click("Yes", on="P-1")
-    assert "Turnout: 2 of 3" in (await site.world.advance(minutes=1)).get_post()
+    assert read_turnout((await site.world.advance(minutes=1)).get_post()) == (2, 3)
     later = (await send_invitations(site, ana, "kofi@gov.example"))[1]["kofi@gov.example"]
     assert later["From"] == "Harmattan <bot@example.org>"
     assert later["Subject"] == "ana invites you to join Harmattan: please vote by Tue 8 Dec"
@@ -207,12 +208,12 @@ async def test_invitees_count_towards_the_quorum(site: Site) -> None:
         browser = site.make_client()
         await browser.click("Yes", await browser.get(get_email_link(email)))
     card = (await site.world.advance(minutes=1)).get_post()
-    assert "Turnout: 3 of 55" in card
+    assert read_turnout(card) == (3, 55)
     assert "at least 11 members" in card
     assert "the quorum drops to 11." in (await ana.send("/charter show")).text
     opened_poll = await ana.send('/poll open "Shall we meet?" quorum:1/2 closes:"in 9 days"')
     card = opened_poll.get_post()
-    assert "0 of 55 voted." in card
+    assert read_turnout(card) == (0, 55)
     assert "at least 28 members" in card
     assert (
         "Yes: 3. No: 0. The result is non-binding because the quorum of 11 was not met."

@@ -91,7 +91,7 @@ async def test_group_lifecycle_survives_a_crash(slack: FakeSlack, bot: BotProces
     view = await ana.open_modal("poll open")
     assert "poll posted" in (await ana.submit_modal(view, {"question": "Green <tea> & cake?"})).text
     poll_card = await wait_for_card(slack, "Green")
-    assert poll_card.text.startswith("Green &lt;tea&gt; &amp; cake? Voting closes ")
+    assert poll_card.text.startswith("Green &lt;tea&gt; &amp; cake? Vote by ")
     # Two users vote concurrently.
     replies = await asyncio.gather(ana.click_button("Yes", poll_card), ben.click_button("Yes", poll_card))
     assert all("You voted Yes." in message.text for message in replies)

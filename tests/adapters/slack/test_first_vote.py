@@ -41,7 +41,7 @@ async def test_first_vote_takes_six_clicks(slack: FakeSlack, bot: BotProcess) ->
     assert len(slack.list_calls("views.open")) == 2
 
     prompt = await ben.click_button("No", question)
-    assert "*You are voting no.* Which stakeholder group" in prompt.block_text
+    assert "*You are voting No.* Which stakeholder group" in prompt.block_text
     assert "You voted *No*" in (await ben.select_option("Civil society", prompt)).block_text, (
         "the vote counts after one more click"
     )

@@ -32,6 +32,7 @@ from tests.adapters.slack.users import (
     make_socket_transport,
     post_request,
 )
+from tests.support.chat.cards import read_turnout
 
 JSON, FORM = "application/json", "application/x-www-form-urlencoded"
 PRIVATE_TEXT = "what nobody may read in a log"
@@ -166,8 +167,8 @@ async def test_invalid_button_value_gets_a_private_error(slack: FakeSlack, bot: 
     for forged in ("1~poll.vote~group=1~poll=nothing~choice=yes", "1~poll.vote~group=99~poll=x~choice=yes"):
         assert (await click_with_value(forged)) != ""
     # A non-member clicks a valid button.
-    assert "You are voting yes. Which stakeholder group do you represent?" in await click_with_value(vote["value"])
-    assert "0 of 2 voted" in poll_card.block_text
+    assert "You are voting Yes. Which stakeholder group do you represent?" in await click_with_value(vote["value"])
+    assert read_turnout(poll_card.block_text) == (0, 2)
 
 
 async def test_redelivered_request_runs_once(slack: FakeSlack, bot: BotProcess) -> None:

@@ -14,6 +14,7 @@ from bot.system import VirtualClock
 from tests.adapters.slack.fake_server import BOT_TOKEN, BOT_USER, FakeMessage, FakeSlack, Json
 from tests.adapters.slack.harness import SlackRig
 from tests.adapters.slack.users import CHANNEL, SlackUser, add_slack_user, set_user_group
+from tests.support.chat.cards import read_turnout
 
 NEW_CHANNEL = "C0PARTNERS"
 
@@ -55,13 +56,13 @@ async def test_leaving_revokes_voting_only_in_private_channels(
     card = get_poll_card(slack, "Adopt?")
     left: Json = {"type": "member_left_channel", "channel": CHANNEL, "channel_type": "C"}
     await send_event(rig, eve, **left)
-    assert "0 of 3 voted" in card.block_text
+    assert read_turnout(card.block_text) == (0, 3)
     slack.private_channels = {CHANNEL}  # The event's channel type is not reliable.
     await send_event(rig, eve, **left)
-    assert "0 of 2 voted" in card.block_text
+    assert read_turnout(card.block_text) == (0, 2)
     assert "You are no longer in the channel for Tea." in (await eve.click_button("Yes", card)).block_text
     await send_event(rig, eve, **left | {"type": "member_joined_channel"})
-    assert "0 of 3 voted" in card.block_text
+    assert read_turnout(card.block_text) == (0, 3)
     assert "You voted *Yes*." in (await eve.click_button("Yes", card)).block_text
     deactivated = {**slack.users[eve.id], "deleted": True}
     await send_event(rig, eve, type="user_change", user=deactivated)
@@ -83,7 +84,7 @@ async def test_channel_id_change_keeps_group_cards_and_buttons(
     await send_event(rig, ana, type="channel_id_changed", old_channel_id=CHANNEL, new_channel_id=NEW_CHANNEL)
     assert "You voted *Yes*." in (await ben.click_button("Yes", card)).block_text
     await wait_for_card_edits(rig)
-    assert "Turnout: 2 of 3" in card.block_text
+    assert read_turnout(card.block_text) == (2, 3)
     assert "no longer in the channel" in (await eve.click_button("No", card)).block_text, (
         "the id change does not restore her access"
     )
@@ -108,9 +109,9 @@ async def test_migrated_users_keep_their_membership_and_one_vote(
     await eve.run_command("member join")  # This happens before the migration event arrives.
     await eve.click_button("No", card)
     await wait_for_card_edits(rig)
-    assert "Turnout: 3 of 4" in card.block_text
+    assert read_turnout(card.block_text) == (3, 4)
     await send_event(rig, ana, type="grid_migration_finished", enterprise_id="E0ALL")
-    assert "Turnout: 2 of 3" in card.block_text
+    assert read_turnout(card.block_text) == (2, 3)
     assert "Your vote has been changed to *No*" in (await ana.click_button("No", card)).block_text
     assert "You have already voted *No*." in (await eve.click_button("No", card)).block_text
     assert "You voted *Yes*." in (await ben.click_button("Yes", card)).block_text

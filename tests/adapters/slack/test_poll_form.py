@@ -44,7 +44,7 @@ def as_message(view: Json) -> FakeMessage:
 async def test_form_follows_the_method_and_keeps_hidden_values(rig: SlackRig, ana: SlackUser) -> None:
     view = await ana.open_modal("poll")
     assert [*get_inputs(view)] == ["question", "method", "passes", "closes", "votes"]
-    assert "2 members can vote. The poll is posted in #tea. This is a proposal." in as_message(view).block_text
+    assert "Binding. Passes with" in as_message(view).block_text
     offered = [option["text"]["text"] for option in get_inputs(view)["method"]["options"]]
     assert offered == ["Quick poll", "Proposal", "Find a time"]
     quick = await ana.change_form(view, {"question": "Where?", "method": "choice"})

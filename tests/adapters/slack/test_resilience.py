@@ -164,7 +164,8 @@ async def test_running_requests_finish_at_shutdown(
         bot.process.terminate()
     assert await bot.wait_for_exit() == 128 + 15
     assert any(
-        message.text.startswith(("Posted: Last?", "Not yet posted: Last?")) for message in ana.list_private_messages()
+        message.text.startswith(("Binding poll posted", "Not yet posted: Last?"))
+        for message in ana.list_private_messages()
     )
     await bot.start()
     await wait_for_card(slack, "Last?")

@@ -266,4 +266,4 @@ async def test_group_creation_pages_are_accessible(pooled_database_url: str, bro
         assert await page.locator("[name=f-closes]").input_value() == "2026-12-08T18:00"
         await page.locator("[name=f-question]").fill("Who takes notes?")
         await click("Post poll")
-        await expect(page.locator("#toast")).to_contain_text("Posted: Who takes notes?")
+        await expect(page.locator("#toast")).to_contain_text("posted")

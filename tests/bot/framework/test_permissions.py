@@ -13,6 +13,7 @@ from bot.framework.context import CommandContext
 from bot.framework.permissions import require_permission
 from bot.framework.signature import get_signature
 from storage.session import UnitOfWork
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import World
 
 ANYONE_PERMISSIONS = {Permission.ANYONE}
@@ -119,7 +120,7 @@ async def test_staff_can_coordinate_without_a_vote(world: World) -> None:
     turns = await sec.send('/rotation create "facilitator" "every monday"')
     assert turns.text.startswith("Rotation started:")
     assert "sec" not in turns.text
-    assert "2 people can vote" in (await sec.send('/poll "Tea?"')).text
+    assert read_turnout((await sec.send('/poll "Tea?"')).get_post()) == (0, 2)
     refused = await sec.click("Yes", expect="refusal")
     assert refused.text == "You do not have voting rights in this group, but you can add a comment.\n[1] Add a comment"
     assert (await sec.click("Add a comment", expect="prompt")).error_code is ErrorCode.INCOMPLETE

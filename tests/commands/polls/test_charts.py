@@ -44,23 +44,21 @@ def read_card(world: World) -> list[str]:
 )
 async def test_card_and_confirmation_state_the_rule(world: World, settings: str, rule: str) -> None:
     await hold_poll(world, settings, "")
-    assert read_card(world)[:-1] == [rule, "[Yes] [No] [Abstain] [Details]"]
-    assert rule in render_notation(world.last_response)
+    assert read_card(world)[1:3] == [rule, "[Yes] [No] [Abstain] [Details]"]
 
 
 async def test_bars_keep_the_ballots_order_until_there_is_a_winner(world: World) -> None:
     await hold_poll(world, "Geneva, Nairobi, Quito binding:no votes:live", "2 2 1 abstain")
-    assert read_card(world)[1:-1] == [
+    assert read_card(world)[:-1] == [
         "▰▰▰▱▱▱▱▱▱▱ Geneva: 1",
-        "▰▰▰▰▰▰▰▱▱▱ Nairobi: 2",
+        "▰▰▰▰▰▰▰▱▱▱ **Nairobi: 2**",
         "▱▱▱▱▱▱▱▱▱▱ Quito: 0",
         "[Geneva] [Nairobi] [Quito] [Details]",
-        "-# Turnout: 4 of 4",
     ]
     await world.get_actor("ana").send("/poll close P-1")
-    sentence, first, *_, footer = read_card(world)
-    assert (sentence, first) == ("**Nairobi** has the most votes.", "▰▰▰▰▰▰▰▱▱▱ **Nairobi: 2**")
-    assert footer == "-# 4 of 4 members voted. Abstained: 1. The result is non-binding. P-1"
+    first, *_, footer = read_card(world)
+    assert first == "▰▰▰▰▰▰▰▱▱▱ **Nairobi: 2**"
+    assert footer == "-# Abstained: 1. Non-binding. P-1"
 
 
 async def test_unanimous_result_has_no_chart(world: World) -> None:
@@ -74,7 +72,7 @@ async def test_withheld_result_has_no_chart_and_no_numbers(world: World) -> None
     await actors[0].send('/poll "Adopt?" votes:secret group_threshold:1/2')
     await click_vote_buttons(actors, "No", *["Yes"] * 9)
     assert (
-        "Adopt?\n✓ Passed. Vote totals are withheld to keep the ballot secret." in (await world.advance(days=7)).posts
+        "✓ Adopt?\nPassed. Vote totals are withheld to keep the ballot secret." in (await world.advance(days=7)).posts
     )
     assert read_card(world)[:-1] == ["✓ **Passed.** Vote totals are withheld to keep the ballot secret.", "[Details]"]
 
@@ -101,7 +99,7 @@ async def test_further_stakeholder_groups_are_added_up_unless_they_missed_the_th
     await supporters[0].send('/poll "Adopt?" group_threshold:1/2')
     for supporter in supporters:
         await supporter.send("/vote P-1 yes")
-    assert read_card(world)[-3:-1] == ["-# ● Region6: 1 of 1", "-# ●●○ 3 other stakeholder groups: 2 of 3"]
+    assert read_card(world)[-3:-1] == ["● Region6: 1 of 1", "●●○ 3 other stakeholder groups: 2 of 3"]
     await opponent.send("/vote P-1 no")
     await world.advance(days=7)
-    assert read_card(world)[-4:-2] == ["-# ○ **Region9: 0 of 1** ✗", "-# ●●● 3 other stakeholder groups: 3 of 3"]
+    assert read_card(world)[-4:-2] == ["○ **Region9: 0 of 1** ✗", "●●● 3 other stakeholder groups: 3 of 3"]

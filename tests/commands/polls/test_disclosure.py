@@ -123,8 +123,8 @@ async def test_ballot_says_what_the_public_will_see(world: World) -> None:
     for line in ("/inbox", "/vote", "/digest show"):
         assert PUBLIC_VIEW_NOTICE not in await read_reply(ana, line), line
     assert PUBLIC_VIEW_NOTICE not in await fetch_page_as(ana, "/tea")
-    assert "may infer your vote" in await read_reply(ana, "/vote P-1 yes")
-    assert "may infer your vote" not in await read_reply(ana, "/vote P-1 no")
+    assert "may infer it" in await read_reply(ana, "/vote P-1 yes")
+    assert "may infer it" not in await read_reply(ana, "/vote P-1 no")
 
 
 async def test_email_says_once_what_the_public_will_see(site: Site) -> None:
@@ -146,8 +146,7 @@ async def test_email_says_once_what_the_public_will_see(site: Site) -> None:
     await ana.send('/vote P-1 yes for:"Kaja Petersen"')
     assert "may infer your vote" in (await kaja.get("/inbox")).visible_text
     ben = await sign_in_as(site, "ben")
-    voted = await ben.click("Yes", await ben.get("/tea"))
-    assert "may infer your vote" in voted.text.partition('id="toast"')[2].partition("<details")[0]
+    assert "Read and vote" in (await ben.get("/tea")).visible_text, "a list leads to the ballot and its notice"
 
 
 async def test_ballot_of_a_private_group_mentions_no_public(world: World) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.contracts.interactions import Reply
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor, World, format_response
 
 
@@ -21,7 +22,7 @@ async def test_ballot_cannot_exceed_five_dots(world: World, votes: str) -> None:
     ana, ben = await open_poll(world, f"Access, Skills, Languages method:dots binding:yes votes:{votes}")
     assert "You have 5 dots to distribute" in format_response(Reply(world.get_message("Which topic?").blocks))
     assert "You have 5 dots and used 15." in (await ben.send("/vote 5, 5, 5", expect="prompt")).text
-    assert "0 of 2 voted" in format_response(Reply(world.get_message("Which topic?").blocks))
+    assert read_turnout(format_response(Reply(world.get_message("Which topic?").blocks))) == (0, 2)
     await ben.send("/vote 3, 2, 0")
     await ana.send("/vote P-1 Skills=4")
 

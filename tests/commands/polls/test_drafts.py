@@ -10,7 +10,7 @@ from tests.support.scenarios.groups import create_group
 async def test_draft_takes_only_comments_until_voting_starts(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     assert "Draft. Voting has not started." in (await ana.send('/poll open "Fund travel?" draft:yes')).get_post()
-    assert "A draft is open for comments" in (await world.advance(days=1)).list_dms("ben")[0]
+    assert "Draft for comments" in (await world.advance(days=1)).list_dms("ben")[0]
     await world.advance(days=8)
     for line in ("/vote P-1 yes", '/object P-1 "Too dear"'):
         assert "This is a draft" in (await ben.send(line, expect="refusal")).text
@@ -19,7 +19,7 @@ async def test_draft_takes_only_comments_until_voting_starts(world: World) -> No
     await ana.send('/poll cancel P-1 reason:"Not yet"')
     await ana.send("/poll reopen P-1")
     await ben.send("/poll start P-1", expect="refusal")
-    assert "4 people can vote until Thu 17 Dec" in (await ana.send("/poll start P-1")).text
+    assert "closes Thu 17 Dec" in (await ana.send("/poll start P-1")).text
     assert "already started" in (await ana.send("/poll start P-1", expect="refusal")).text
     assert "Add visas" in (await ben.send("/poll P-1")).text
     assert (await ben.click("Read version 1")).text.startswith("Fund travel?\nVersion 1 of 2")
@@ -31,7 +31,7 @@ async def test_stale_button_never_confirms_an_unseen_text(world: World) -> None:
     await ana.send('/poll open "Adopt?" text:"Run three pilots in May."')
     await ben.send('/vote P-1 no reason:"Too dear"')
     preview = await ana.send('/poll edit P-1 text:"Run two pilots in May."', expect="refusal")
-    assert "Run ⟦-three⟧ ⟦+two⟧ pilots in May.\n1 vote will not count until it is confirmed." in preview.text
+    assert "Run ⟦-three⟧ ⟦+two⟧ pilots in May.\n! 1 vote stops counting" in preview.text
     await ana.click("Publish")
     await world.advance(minutes=3)
     await ana.send('/poll edit P-1 text:"Run two pilots in June." confirmed:yes')
@@ -77,7 +77,7 @@ async def test_long_difference_is_read_before_the_vote_is_kept(world: World) -> 
     await ana.click("Publish")
     (message,) = (await world.advance(minutes=3)).list_dms("ben")
     assert "Keep my vote" not in message
-    await ben.click("Read the changes")
+    await ben.click("Read and vote")
     await ben.click("Keep my vote")
 
 
@@ -97,10 +97,10 @@ async def test_holiday_lengthens_the_vote_on_a_draft_once(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/group pause "3 dec to 4 dec"')
     await ana.send('/poll open "Fund travel?" draft:yes')
-    assert "until Thu 10 Dec" in (await ana.send("/poll start P-1")).text
+    assert "closes Thu 10 Dec" in (await ana.send("/poll start P-1")).text
 
 
 async def test_channel_is_told_when_a_quick_draft_opens(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll open "Where?" options:"Lima, Oslo" draft:yes')
-    assert "Voting on “Where?” (P-1) is open" in (await ana.send("/poll start P-1")).get_post()
+    assert "Where?\nVote by" in (await ana.send("/poll start P-1")).get_post()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor, InteractionResult, World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds
@@ -12,7 +13,7 @@ from tests.support.snapshot import cached_setup
 
 def has_only_routine_posts(response: InteractionResult) -> bool:
     """Return whether nothing was posted except the digest and the pinned card."""
-    return all(post.startswith(("Tea\n", "Your week")) for post in response.posts)
+    return all(post.startswith(("Tea\n", "Your week", "Adopt?\nNo result")) for post in response.posts)
 
 
 @cached_setup
@@ -27,7 +28,7 @@ async def test_edit_before_the_first_vote_just_replaces_the_question(world: Worl
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll open "Adopt?" text:first')
     response = await ana.send('/poll edit P-1 question:"Adopt it?" text:- confirmed:yes')
-    assert response.text == "Updated: Adopt it?"
+    assert response.text == "Poll updated."
     assert "Adopt it?" in response.get_post()
     assert "The question was edited" not in response.get_post()
     for voter in (ana, ben):
@@ -59,17 +60,15 @@ async def test_editing_the_question_requires_new_votes(world: World) -> None:
         '/poll edit P-1 question:"Adopt with annex?" reason:"the annex was missing" confirmed:yes'
     )
     assert response.text == (
-        "Updated: Adopt with annex?\n2 people must vote again.\nThose affected will be notified by Tue 1 Dec, 09:02."
+        "Poll updated. 2 people must vote again. Those affected will be notified by Tue 1 Dec, 09:02."
     )
-    assert "0 of 4 voted" in response.get_post()
+    assert read_turnout(response.get_post()) == (0, 4)
     assert "The question has changed since you voted. Please vote again." in (await ben.send("/poll P-1")).text
     await cleo.send("/poll vote P-1 no")
     assert "“too long”" in (await cleo.send("/poll P-1")).text, "the reason stays"
     await dan.send("/poll vote P-1 yes")
     messages = (await world.advance(days=7)).list_dms("ben")
-    assert ["only if you confirm it" in text for text in messages] == [True, True], (
-        "at once, and the day before it closes"
-    )
+    assert ["Confirm your vote" in text for text in messages] == [True, True], "at once, and the day before it closes"
     assert "Yes: 1. No: 1" in (await ana.send("/poll P-1")).text
     first, second = [(await list_audit_facts(world, kind))[0]["digest"] for kind in ("poll.opened", "poll.edited")]
     assert [vote["digest"] for vote in await list_audit_facts(world, "ballot.cast")] == [
@@ -88,10 +87,10 @@ async def test_editing_the_options_requires_new_votes(world: World) -> None:
     assert prompt.text.startswith("Change the options? Anyone who has already voted will be asked to vote again.")
     response = await ana.click("Change options")
     assert response.text == (
-        "Updated: Where?\n1 person must vote again.\nThose affected will be notified by Tue 1 Dec, 09:02."
+        "Poll updated. 1 person must vote again. Those affected will be notified by Tue 1 Dec, 09:02."
     )
     assert "[1] Nairobi  [2] Lima" in response.get_post()
-    assert "0 of 4 voted" in response.get_post()
+    assert read_turnout(response.get_post()) == (0, 4)
     await ben.send("/vote P-1 Lima")
     await ana.send('/poll "Adopt?" friday')
     response = await ana.send('/poll P-2 edit options:"A, B" confirmed:yes', expect="refusal")
@@ -144,7 +143,9 @@ async def test_edit_without_changes_is_explained(world: World) -> None:
 
 async def test_quorum_can_be_edited_until_the_first_vote(world: World) -> None:
     ana, ben, *_ = await open_one_poll(world)
-    assert (await ana.send("/poll edit P-1 quorum:1/2 confirmed:yes")).text == "Updated: At least 2 people must vote."
+    assert (
+        await ana.send("/poll edit P-1 quorum:1/2 confirmed:yes")
+    ).text == "Poll updated. At least 2 people must vote."
     assert "At least 2 people must vote." in (await ben.send("/poll P-1")).text
     await ben.send("/poll vote P-1 yes")
     assert (await ana.send("/poll edit P-1 quorum:1 confirmed:yes", expect="refusal")).error_code is ErrorCode.MALFORMED
@@ -157,7 +158,7 @@ async def test_editing_a_secret_poll_requires_new_votes(world: World) -> None:
     response = await ana.send("/poll edit P-1 question:Other? confirmed:yes")
     assert "1 person must vote again" in response.text
     assert "You have not voted yet" in (await ben.send("/poll P-1")).text
-    assert "0 of 4 voted" in response.get_post()
+    assert read_turnout(response.get_post()) == (0, 4)
 
 
 async def test_relative_dates_count_from_the_existing_date(world: World) -> None:
@@ -181,8 +182,8 @@ async def test_poll_can_be_extended_once_with_a_reason(world: World) -> None:
     assert (await ana.send('/poll extend P-1 "in 9 days"', expect="prompt")).error_code is ErrorCode.INCOMPLETE
     response = await ana.send('/poll extend P-1 "in 9 days" "the text came late"')
     assert "Thu 10 Dec, 09:00" in response.text
-    assert response.text.endswith("\nSaved: “the text came late”\n[1] Undo")
-    assert "Closes Thu 10 Dec, 09:00" in response.get_post()
+    assert response.text.endswith(" Saved: “the text came late”\n[1] Undo")
+    assert "by Thu 10 Dec, 09:00" in response.get_post()
     again = await ana.send('/poll extend P-1 "in 12 days" "even more time"', expect="refusal")
     assert again.text == "This poll has already been extended and cannot be extended again."
     await world.advance(days=8)
@@ -209,7 +210,7 @@ async def test_canceled_poll_is_tallied_in_the_audit_log_after_the_undo_period(w
     ana, ben, *_ = await open_one_poll(world)
     await ben.send("/poll vote P-1 no")
     response = await ana.send('/poll cancel P-1 reason:"asked too early"')
-    assert response.text == "Cancelled: Adopt?\nSaved: “asked too early”\n[1] Undo  [2] Repeat poll"
+    assert response.text == "Cancelled: Adopt? Saved: “asked too early”\n[1] Undo  [2] Repeat poll"
     assert response.get_poll_outcome() == "Cancelled. ana cancelled this poll.   ana: asked too early"
     assert "asked too early" in (await ben.send("/poll P-1")).text
     assert await list_audit_facts(world, "poll.cancelled") == [{}], "it can open again, so nobody may look"

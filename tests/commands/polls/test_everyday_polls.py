@@ -44,7 +44,7 @@ async def test_other_polls_keep_their_safeguards(world: World, settings: str) ->
     await ana.send("/poll close P-1", expect="refusal")
     await ana.send("/poll remove P-1 Pizza", expect="refusal")
     await ana.send("/poll add P-1 Soup", expect="success" if "never" in settings else "refusal")
-    assert "1 of 3" in get_card(world)
+    assert "Tapas: 1" in get_card(world)
 
 
 async def test_invalid_settings_are_explained(world: World) -> None:
@@ -116,7 +116,7 @@ async def test_removal_affects_only_those_who_chose_the_option(
     await chi.send(f"/vote P-1 {kept}")
     await ana.send("/poll add P-1 Soup")
     removal = await ana.send("/poll remove P-1 Noodles")
-    assert "1 voter will be asked" in removal.text
+    assert "1 person must vote" in removal.text
     assert count in get_card(world)
     later = await world.advance(days=1)
     assert "The option “Noodles” was removed." in "".join(removal.list_dms("ben") + later.list_dms("ben"))

@@ -33,16 +33,17 @@ def list_unavailable_choices(form: Form) -> list[str]:
 
 async def test_fields_follow_the_method(world: World) -> None:
     ana, *_ = await create_group(world)
-    assert list_visible_fields(await refresh_with_values(ana)) == ["question", "method", "passes", "closes", "votes"]
+    assert list_visible_fields(await refresh_with_values(ana)) == ["method", "question", "text", "closes", "votes"]
     assert "threshold" in list_visible_fields(await refresh_with_values(ana, passes="other"))
     assert list_visible_fields(await refresh_with_values(ana, method="consent")) == [
-        "question",
         "method",
+        "question",
+        "text",
         "closes",
         "votes",
     ]
     ranked = await refresh_with_values(ana, method="ranked")
-    assert list_visible_fields(ranked) == ["question", "method", "options", "closes", "votes"]
+    assert list_visible_fields(ranked) == ["method", "question", "options", "closes", "votes"]
     assert ranked.find_field("seats")
     assert not ranked.find_field("budget")
 

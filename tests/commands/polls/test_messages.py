@@ -171,6 +171,6 @@ async def test_last_call_goes_to_the_silent_group_unless_that_could_expose_someb
         await tea.world.advance(days=9)
         notified = {name for name in roll if tea.list_messages(name, "Last call, vote")}
         assert notified == {name for name, group in roll.items() if reason_to_hide or group == "youth"}
-        (post,) = tea.list_messages("main", "Read and vote")
+        (post,) = tea.list_messages("#main", "Read and vote")
         for message in (post, *tea.list_messages("y1", "Last call")):
             assert ("youth" in message.text.lower()) is (not reason_to_hide)

@@ -144,14 +144,14 @@ async def test_ranked_ballots_can_be_exported_for_a_recount(world: World) -> Non
 
 async def test_hum_without_options_uses_yes_and_no(world: World) -> None:
     ana, *_ = await add_five_members(world)
-    assert "Options: Yes and No." in (await ana.send('/poll "Adopt?" method:hum closes:friday')).text
+    assert "Yes, No" in (await ana.send('/poll "Adopt?" method:hum closes:friday')).get_post()
     await ana.send("/vote loud none")
 
 
 async def test_availability_poll_closes_before_its_earliest_slot(world: World) -> None:
     ana, *_ = await add_five_members(world)
     command = '/poll "When?" method:availability options:"4 december 14:00 | 5 december 14:00"'
-    assert "until Thu 3 Dec, 14:00." in (await ana.send(command)).text
+    assert "by Thu 3 Dec, 14:00." in (await ana.send(command)).get_post()
     for line in (f'{command} closes:"5 december" allow_duplicate:yes', '/poll P-1 extend "6 december" "late"'):
         assert "Some proposed meeting times are earlier than the poll’s deadline." in (await ana.send(line)).text
 

@@ -23,10 +23,10 @@ from tests.support.web.site import fetch_public_page
 
 async def test_agree_to_all_keeps_existing_objections(world: World) -> None:
     ana, ben, cleo, dan = await open_multipart_poll(world)
-    assert (await ben.click("Agree to all")).text.startswith("You agreed to all 5 items.")
+    assert (await ben.click_on_ballot("Agree to all")).text.startswith("You agreed to all 5 items.")
     await ben.send('/object P-1.2 "Two years are too long"')
     await cleo.send('/object P-1 "The islands are missing" item:3')
-    response = await cleo.click("Agree to all", on="P-1")
+    response = await cleo.click_on_ballot("Agree to all", on="P-1")
     assert response.text.startswith("You agreed to 4 of the items. Your earlier vote on 1 other item is unchanged.")
     await dan.send("/vote P-1 agree")
     assert "Items with objections: 2 and 3." in render_plain_text(world.get_message(REPORT).blocks, UserLocale())
@@ -40,7 +40,7 @@ async def test_agree_to_all_keeps_existing_objections(world: World) -> None:
 
 async def test_items_can_be_chosen_in_a_form_or_by_number(world: World) -> None:
     ana, ben, cleo, dan = await open_multipart_poll(world, f'/poll "{REPORT}" items:"{FIVE_ITEMS}"')
-    await ben.click("Choose", on="P-1", expect="prompt")
+    await ben.click_on_ballot("Choose", on="P-1", expect="prompt")
     assert isinstance(world.last_response, Form)
     yes, no, _ = world.last_response.fields
     assert [choice.value for choice in yes.choices] == ["1", "2", "3", "4", "5"]
@@ -62,8 +62,8 @@ async def test_editing_an_item_asks_only_its_voters_to_vote_again(world: World) 
     ana, ben, cleo, _ = await open_multipart_poll(world, f'/poll "{REPORT}" items:"{FIVE_ITEMS}"')
     await ben.send("/vote P-1 yes")
     await cleo.send("/vote P-1 yes 1 to 4")
-    assert "1 voter will be" in (await ana.send('/poll P-1.5 edit "Review each year" confirmed:yes')).text
-    assert "The poll has changed, so please vote again." in (await ben.send("/inbox")).text
+    assert "1 person must" in (await ana.send('/poll P-1.5 edit "Review each year" confirmed:yes')).text
+    assert "New text, vote by" in (await ben.send("/inbox")).text
     assert "The poll has changed" not in (await cleo.send("/inbox")).text
     await ben.send("/vote P-1 yes")
     assert "The poll has changed" not in (await ben.send("/inbox")).text
@@ -150,7 +150,7 @@ async def test_report_with_42_items_needs_one_card_one_form_and_one_page(world: 
     line = f'/call "Adopt the final report" closes:"in 14 days" items:"No.\tTopic\tText\n{topics}"'
     posts = (await ana.send(line)).step.posts
     for person in others:
-        await person.click("Agree to all", on="P-1")
+        await person.click_on_ballot("Agree to all", on="P-1")
     for line, name in (("/object P-1", "item"), ("/vote P-1", "choice agree=")):
         form = await ben.open_form(line)
         assert next(field for field in form.fields if field.name == name).field_type is FieldType.TEXT, (

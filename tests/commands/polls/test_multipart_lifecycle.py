@@ -29,10 +29,10 @@ async def test_editing_the_heading_requires_new_votes_on_all_items(world: World)
     for voter in (ana, ben, cleo):
         await voter.send("/vote P-1 yes")
     await dan.send("/vote P-1.2 yes")
-    assert "4 voters will be asked" in (await ana.send(f'/poll P-1 edit "{PUBLISH}" confirmed:yes')).text
+    assert "4 people must vote" in (await ana.send(f'/poll P-1 edit "{PUBLISH}" confirmed:yes')).text
     assert "⟦-Keep" in (await dan.send("/inbox")).text
     await ben.send("/vote P-1.1 yes")
-    assert "The poll has changed, so please vote again." in (await ben.send("/inbox")).text, "two parts still wait"
+    assert "New text, vote by" in (await ben.send("/inbox")).text, "two parts still wait"
     await world.advance(days=7)
     assert "No result" in read_poll_card(world)
     assert "D-1" not in (await ana.send("/decision list")).text
@@ -46,7 +46,7 @@ async def test_edited_item_loses_only_its_own_votes(world: World) -> None:
     await dan.send("/vote")
     response = await ana.send('/poll P-1.3 edit "Salaries" confirmed:yes')
     assert "Item 3 was edited" in response.get_post()
-    assert "Item 3 has changed." in (await ben.send("/inbox")).text
+    assert "on item 3 no longer count" in (await ben.send("/inbox")).text
     assert "has changed" not in (await cleo.send("/inbox")).text
     assert (await dan.click("Agree to all", expect="refusal")).error_code is ErrorCode.CONFLICT, (
         "he has not seen this part"
@@ -117,7 +117,7 @@ async def test_objection_survives_an_edit_and_agree_to_all(world: World) -> None
     await ben.send('/object P-1.2 "Too much"')
     for edit in ('/poll P-1.2 edit "Streets" confirmed:yes', f'/poll P-1 edit "{PUBLISH}" confirmed:yes'):
         await ana.send(edit)
-        response = await ben.click("Agree to all", on="P-1")
+        response = await ben.click_on_ballot("Agree to all", on="P-1")
         assert response.text.startswith("You agreed to 2 of the items. Your earlier vote on 1 other item is unchanged.")
         assert "Item with an objection: 2." in read_poll_card(world)
     await world.advance(days=7)
@@ -130,10 +130,7 @@ async def test_canceled_item_blocks_nothing_and_keeps_its_votes(world: World) ->
         await voter.send("/vote P-1 agree")
     await ben.send('/object P-1.2 "Too much"')
     canceled = await ana.send("/poll P-1.2 cancel")
-    assert (
-        "The other items are not affected. 1 objection to this item remains on record but no longer needs"
-        " a response." in canceled.text
-    )
+    assert "1 objection to this item remains on record but no longer needs a response." in canceled.text
     assert "Objection" not in read_poll_card(world)
     await dan.send("/vote P-1 agree")
     await ana.click("Undo")

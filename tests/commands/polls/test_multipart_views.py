@@ -22,7 +22,7 @@ async def open_call_with_objections(world: World, rules: str = "") -> list[Actor
         await ana.send(f"/charter propose {rules}")
     await ana.send(f'/call "{PROPOSAL}" items:"{ITEMS}"')
     for person, item in ((ben, 2), (chloe, 5)):
-        await person.click("Agree to all", on="P-1")
+        await person.click_on_ballot("Agree to all", on="P-1")
         await person.send(f'/object P-1.{item} "It is too long"')
     return people
 
@@ -31,9 +31,9 @@ async def test_multipart_call_matches_approved_views(world: World, snapshot: Sna
     ana, _, _, dan = await open_call_with_objections(world)
     assert format_view(await ana.open_form("/call")) == snapshot(name="call-form")
     assert format_view(world.get_message("P-1")) == snapshot(name="call-many")
-    await dan.click("Object to an item", on="P-1", expect="prompt")
+    await dan.click_on_ballot("Object to an item", on="P-1", expect="prompt")
     assert format_view(world.last_response) == snapshot(name="object-many")
-    await dan.click("Agree to all", on="P-1")
+    await dan.click_on_ballot("Agree to all", on="P-1")
     await world.advance(days=7)
     assert format_view(world.get_message("P-1")) == snapshot(name="closed-many")
 

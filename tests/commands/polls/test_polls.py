@@ -9,6 +9,7 @@ import pytest
 
 from bot.contracts.interactions import Reply
 from bot.errors import ErrorCode
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import World, format_response
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.poll_group import (
@@ -27,16 +28,16 @@ async def test_poll_runs_from_opening_to_result(world: World) -> None:
         "Passes with a majority, if at least 2 members vote.\n"
         "4 people can vote until Tue 8 Dec, 09:00."
     )
-    assert "0 of 4 voted" in opened.get_post()
+    assert read_turnout(opened.get_post()) == (0, 4)
     voted = await ben.click("Yes", on="P-1")
-    assert [(post.is_edited, "Turnout: 1 of 4" in post.text) for post in voted.step.posts] == [(True, True)]
+    assert [(post.is_edited, read_turnout(post.text) == (1, 4)) for post in voted.step.posts] == [(True, True)]
     for actor, line in ((cleo, "no"), (cleo, "oui"), (dan, "no")):
         await actor.send(f"/poll vote p1 {line}")
     *_, page, card, reply = (await world.advance(days=7)).step.posts
     assert "Adopt the draft?" not in page.text, "the pinned card looks ahead"
     assert card.is_edited
     assert "Passed. It needed a majority.\nYes: 2\nNo: 1" in card.text
-    assert reply.text == "Adopt the draft?\n✓ Passed, 2 to 1."
+    assert reply.text == "✓ Adopt the draft?\nPassed, 2 to 1."
     assert reply.parent_message_first_line.endswith("Adopt the draft?")
     assert await list_audit_kinds(world, "P-1") == ["poll.opened", *["ballot.cast"] * 4, "poll.closed"]
     assert "The audit log is intact (all 13 entries checked)" in (await ana.send("/audit verify")).text
@@ -47,7 +48,7 @@ async def test_quorum_counts_abstentions_and_excludes_absent_members(world: Worl
     await dan.send('/away until:"in 20 days"')
     opened = await ana.send('/poll open "Adopt?" quorum:1')
     card = opened.get_post()
-    assert "0 of 4 voted." in card
+    assert read_turnout(card) == (0, 4)
     assert "at least 3 members" in card
     await ana.send("/poll vote P-1 yes")
     await ben.send("/poll vote P-1 abstain")
@@ -79,13 +80,13 @@ async def test_absent_member_can_vote(world: World) -> None:
         (
             '"Where?" Geneva, Nairobi, Lima',
             ["2", "nairobi", "lima", "geneva"],
-            "Nairobi has the most votes. Nairobi: 2 Geneva: 1 Lima: 1",
+            "Nairobi: 2 Geneva: 1 Lima: 1",
         ),
         ('"Where?" Geneva, Nairobi', ["1", "2"], "Tie. Geneva 1, Nairobi 1."),
         (
             '"Which days?" Monday, Tuesday, Friday method:approval',
             ["monday, friday", '"2 | 3"', "abstain"],
-            "Friday has the most votes. Friday: 2 Monday: 1 Tuesday: 1",
+            "Friday: 2 Monday: 1 Tuesday: 1",
         ),
     ],
 )
@@ -161,7 +162,7 @@ async def test_concurrent_close_requests_close_the_poll_once(world: World) -> No
     responses = await asyncio.gather(*(world.dispatch(actors[0].make_request(line)) for line in lines))
     assert sum(isinstance(response, Reply) and response.is_successful for response in responses) == 1
     posts = [*(await world.advance(hours=0)).posts, *(await world.advance(days=8)).posts]
-    assert sum(post.startswith("Adopt?\n✓ Passed,") for post in posts) == 1
+    assert sum(post.startswith("✓ Adopt?\nPassed,") for post in posts) == 1
     assert (await list_audit_kinds(world, "P-1")).count("poll.closed") == 1
 
 
@@ -183,7 +184,7 @@ async def test_scheduled_poll_is_posted_and_gets_its_roll_at_opening(world: Worl
     assert (await ben.send("/poll vote P-1 yes", expect="refusal")).error_code is ErrorCode.CONFLICT
     eve = world.get_actor("eve")
     await eve.send("/member join government")
-    assert "0 of 5 voted" in (await world.advance(days=2)).get_post()
+    assert read_turnout((await world.advance(days=2)).get_post()) == (0, 5)
     for voter in (ana, ben, eve):
         await voter.send("/poll vote P-1 yes")
     assert (await world.advance(days=7)).get_poll_outcome().startswith("Passed")
@@ -240,11 +241,8 @@ async def test_facilitator_can_enter_a_vote_for_an_offline_member(world: World) 
     rejected = await ben.send("/vote P-1 yes for:Amina", expect="refusal")
     assert rejected.text == "Only facilitators can enter a vote on another member’s behalf."
     response = await ana.send("/vote P-1 yes for:Amina")
-    assert response.text == (
-        "Vote recorded for Amina: Yes.\nAmina can change the vote until Tue 8 Dec, 09:00.\n"
-        "Amina cannot be reached.\nAdopt the draft?"
-    )
-    assert "Turnout: 1 of 5" in response.get_post()
+    assert response.text == ("Vote recorded for Amina: Yes.\n! Amina cannot be reached.\nAdopt the draft?")
+    assert read_turnout(response.get_post()) == (1, 5)
     assert (await list_audit_kinds(world, "P-1"))[-1] == "ballot.entered"
     await ana.send("/vote P-1 no for:Amina")  # A slip can be mended.
     await ana.send('/poll "Who chairs?" Ben, Cleo votes:secret binding:yes')

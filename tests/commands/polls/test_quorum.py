@@ -9,6 +9,7 @@ import pytest
 from bot.contracts.interactions import FieldType, Form, UserLocale
 from bot.errors import ErrorCode
 from bot.rendering.formatter import PlainMarkup, format_text
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.poll_group import list_audit_facts, send_batch
@@ -144,7 +145,7 @@ async def test_card_and_details_show_the_same_quorum(world: World) -> None:
     await world.get_actor("zoe").send("/join")
     await ana.send(f'/poll "Adopt?" {CLOSES_IN_DAYS.format(7)}')
     card = (await world.get_actor("zoe").send("/vote P-2 yes")).get_post()
-    assert "Turnout: 1 of 13" in card
+    assert read_turnout(card) == (1, 13)
     assert "at least 4 members" in card
     assert "At least 4 people must vote." in (await ana.send("/poll P-2")).text
 
@@ -165,15 +166,12 @@ async def test_proposer_is_told_that_more_time_lowers_the_quorum(world: World) -
     people = await create_group(world, members=number_members(12), stakeholders="none")
     await close_first_poll(world)
     response = await people[0].send(f'/poll "Adopt?" {CLOSES_IN_AN_HOUR}')
-    assert (
-        "The full quorum of 6 applies because the voting period is short.\nIf the poll is extended to Fri"
-        " 4 Dec, the quorum drops to 3."
-    ) in response.text
+    assert ("Extending to Fri 4 Dec lowers the quorum from 6 to 3.") in response.text
     card = response.get_post()
-    assert "0 of 12 voted." in card
+    assert read_turnout(card) == (0, 12)
     assert "at least 6 members" in card
     card = (await people[0].click("Extend deadline")).get_post()
-    assert "0 of 12 voted." in card
+    assert read_turnout(card) == (0, 12)
     assert "at least 3 members" in card
     (extended,) = await list_audit_facts(world, "poll.extended")
     assert extended["closes"] == "2026-12-04T10:00:00.000000Z"
@@ -207,9 +205,8 @@ async def test_small_group_gets_no_quorum_notice(world: World) -> None:
     await close_first_poll(world)
     response = await people[0].send(f'/poll "Pizza tonight?" {CLOSES_IN_AN_HOUR}')
     assert (
-        response.text == "Posted: Pizza tonight?\nThis is a proposal. The result is binding.\n"
-        "Passes with a majority, if at least 3 members vote.\n"
-        "6 people can vote until Tue 1 Dec, 11:00.\n[1] Undo  [2] Edit\n5 people will be notified by Tue 1 Dec, 09:02."
+        response.text
+        == "Binding poll posted in #main. 5 people will be notified by Tue 1 Dec, 09:02.\n[1] Undo  [2] Edit"
     )
 
 
@@ -266,7 +263,7 @@ async def test_non_binding_result_is_never_worded_as_a_decision(world: World) ->
     for person, choice in zip(people, ("Pizza", "Pizza", "Sushi", "Pizza"), strict=False):
         await person.click(choice)
     response = await world.advance(hours=1)
-    assert response.get_poll_outcome() == "Pizza has the most votes. Pizza: 3 Sushi: 1"
+    assert response.get_poll_outcome() == "Pizza: 3 Sushi: 1"
     minutes = (await people[0].send("/poll P-2 minutes")).text
     assert (
         "The question put to the group was: “What do we eat?” Preferred option: Pizza. Pizza 3, Sushi 1."
@@ -313,7 +310,7 @@ async def test_coordinator_cannot_obstruct_a_charter_poll(world: World) -> None:
         "This poll cannot be closed early because its result is applied automatically."
     )
     await ben.send('/member remove @m1 "No"')
-    assert "Should the group adopt these decision rules: Consent?\n✓ Passed" in "\n".join(
+    assert "✓ Should the group adopt these decision rules: Consent?\nPassed" in "\n".join(
         (await world.advance(days=7)).posts
     )
     assert "Consent. Version 2" in (await ana.send("/charter show")).text
@@ -331,10 +328,10 @@ async def test_question_edited_late_needs_half_the_group(world: World) -> None:
     await world.advance(days=5)
     changed = await proposer.send('/poll P-2 edit "Give m1 the budget?" confirmed:yes')
     card = changed.get_post()
-    assert "0 of 9 voted." in card
+    assert read_turnout(card) == (0, 9)
     assert "at least 5 members" in card
     card = (await proposer.send('/poll P-2 until "in 5 days" "Time to read"')).get_post()
-    assert "0 of 9 voted." in card
+    assert read_turnout(card) == (0, 9)
     assert "at least 3 members" in card
     for actor in (proposer, *others[:2]):
         await actor.send("/vote P-2 yes")
@@ -393,10 +390,10 @@ async def test_imported_members_raise_the_quorum_except_for_a_recall(world: Worl
     await close_first_poll(world)
     await ana.send("/member import send:yes " + " | ".join(f"Nobody {n}" for n in range(50)))
     card = (await ben.send(f'/poll "Adopt?" {CLOSES_IN_DAYS.format(7)}')).get_post()
-    assert "0 of 55 voted." in card
+    assert read_turnout(card) == (0, 55)
     assert "at least 11 members" in card
     card = (await ben.send("/member recall @m1 by:@m2")).get_post()
-    assert "0 of 5 voted." in card
+    assert read_turnout(card) == (0, 5)
     assert "at least 3 members" in card
 
 
@@ -429,7 +426,7 @@ async def test_members_can_change_the_quorum_by_vote(world: World) -> None:
     assert "the quorum drops to 6." in rules
     assert "Change quorum" not in rules, "only coordinators can ask for that"
     card = (await ana.send(f'/poll "Adopt?" {CLOSES_IN_DAYS.format(7)}')).get_post()
-    assert "0 of 16 voted." in card
+    assert read_turnout(card) == (0, 16)
     assert "at least 6 members" in card
 
 

@@ -8,6 +8,7 @@ import pytest
 
 from bot.domain import audit_chain
 from bot.errors import ErrorCode
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.new_groups import activate_group
@@ -72,7 +73,7 @@ async def test_votes_of_illegitimate_members_are_removed_from_open_polls(world: 
         "ana has removed hal and ivo from this group because they were not eligible to join. Their votes"
         " in open polls will not be counted."
     )
-    assert "Turnout: 2 of 4" in removed.posts[0]
+    assert read_turnout(removed.posts[0]) == (2, 4)
     recounted = {fact.get("closes") for fact in await list_audit_facts(world, "poll.recounted")}
     assert recounted == {audit_chain.format_timestamp(closes), None}, "a short one gets more time"
     assert "Yes: 2. No: 0" in (await world.advance(days=1)).get_poll_outcome()

@@ -60,7 +60,7 @@ async def test_silent_group_gets_one_last_call_and_is_named_in_the_result(tea: C
 
     await tea.world.advance(days=6)
     assert tea.list_times("dan", "Last call") == ["Mon 7 09:00", "Tue 8 09:00"]
-    assert tea.list_times("gus", "Last call") == ["Tue 8 09:00"]
+    assert tea.list_times("gus", "Last call") == []
     note = "Youth did not vote. Of its 2 members, 1 was notified and 1 was not reached. The poll was extended once."
     await tea.world.advance(days=1)
     assert any(note in " ".join(email.text.split()) for email in tea.list_messages("eve"))
@@ -104,7 +104,7 @@ async def test_last_call_is_a_new_poll_for_an_invitee(tea: ChatAndEmailWorld) ->
     await tea.world.advance(days=11)
     emails = await tea.world.read_db(lambda tx: list(tx.exec(select(InviteeEmail))))
     assert sorted(email.queued_at.day for email in emails if email.has_new_poll) == [2, 9]
-    assert min(email.received_at.day for email in tea.received if "Last call: Vote by" in email.text) == 9
+    assert min(email.received_at.day for email in tea.received if "Last call, vote by" in email.text) == 9
 
 
 async def test_only_a_holiday_announced_before_the_poll_delays_it(tea: ChatAndEmailWorld) -> None:

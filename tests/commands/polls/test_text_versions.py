@@ -143,7 +143,7 @@ async def test_spelling_correction_keeps_votes_and_is_announced(world: World) ->
     form = world.last_response
     assert isinstance(form, Form)
     response = await ana.submit_form(form, **{"question": "Fire the auditor?", "+spelling": "spelling"})
-    assert "4 people have already responded. Their responses still count, and they will be notified." in response.text
+    assert "4 responses still count." in response.text
     assert "Spelling corrected on Tue 1 Dec. Existing votes still count." in response.get_post()
     assert (await ana.send("/poll P-1 close", expect="refusal")).text.startswith(
         "The spelling in this poll has been corrected. Voters have"

@@ -80,7 +80,7 @@ async def test_draw_is_reproducible_whoever_performs_it(
     order = repeat_draw_with_cli(["Amina", "Boris", "Chen"], tmp_path_factory.mktemp("draw"), capsys)
     winner = next(name for name in order if name != "Chen")
     assert response.text.startswith(f"✓ {winner}.")
-    assert f"Who speaks for us?\n✓ {winner}." in response.get_post()
+    assert f"✓ Who speaks for us?\n{winner}." in response.get_post()
     details = " ".join((await people["dan"].send("/poll P-1")).text.split())
     assert f"Order of the draw: {order[0]}, {order[1]} and {order[2]}" in details
     assert 'convenor draw --pool FILE --source "3 7 21 30" --source "9319.5" --pick 3' in details
@@ -174,7 +174,7 @@ async def test_sources_can_be_publicly_replaced_until_the_draw(world: World) -> 
 async def test_facilitators_are_asked_for_sources_and_then_numbers(world: World) -> None:
     people = await close_tied_poll(world)
     for name in ("ana", "ben"):
-        assert "This poll ended in a tie: Who speaks for us?" in (await people[name].send_dm("/inbox")).text
+        assert "This poll ended in a tie." in (await people[name].send_dm("/inbox")).text
     response = await people["ben"].click("Break tie", expect="prompt")
     assert "Name a source whose numbers no one can know yet, such as a future lottery draw." in " ".join(
         response.text.split()

@@ -117,7 +117,7 @@ async def test_consensus_call_card_matches_approved_view(
     people = twelve_members
     await people[0].send("/charter propose consent")
     await people[0].send(f'/call "{PROPOSAL}"')
-    assert "No one has agreed yet." in " ".join(render_notation(world.get_message("P-1")))
+    assert "Who has voted" in " ".join(render_notation(world.get_message("P-1")))
     await click_vote_buttons(people[1:], "Agree")
     assert format_view(world.get_message("P-1")) == snapshot
 
@@ -138,7 +138,7 @@ async def test_passed_card_matches_approved_view(
     await click_vote_buttons(people, *["Yes"] * 7, "No", "No", "Abstain")
     response = await world.advance(days=7)
     assert format_view(world.get_message("10 of 12")) == snapshot
-    assert response.get_post() == f"{DRAFT}\n✓ Passed, 7 to 2. Youth did not vote. Its 2 members were notified."
+    assert response.get_post() == f"✓ {DRAFT}\nPassed, 7 to 2. Youth did not vote."
 
 
 async def test_failed_result_post_matches_approved_view(

@@ -98,9 +98,9 @@ async def test_proposer_is_offered_to_close_when_everyone_has_voted(world: World
     for actor in (ana, ben, *others):
         assert "Everyone has voted" not in (await ana.send("/inbox")).text
         await actor.send("/poll vote P-1 yes")
-    assert "Everyone has voted: Adopt?" in (await ana.send("/inbox")).text
+    assert "Adopt?\nEveryone has voted" in (await ana.send("/inbox")).text
     response = await world.advance(days=1)
-    assert any("Everyone has voted: Adopt?" in message for message in response.list_dms("ana")), "and is told so"
+    assert any("Adopt?\nEveryone has voted" in message for message in response.list_dms("ana")), "and is told so"
     assert "Everyone has voted" not in (await ben.send("/inbox")).text
     prompt = await ana.click("Close now", expect="refusal")
     assert "Close this poll now? No further votes will be accepted." in prompt.text

@@ -6,6 +6,7 @@ from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
+from tests.support.chat.cards import read_turnout
 from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.twelve_members import DRAFT, VENUES
@@ -186,7 +187,7 @@ async def test_vote_can_be_retracted(twelve_members: list[Actor]) -> None:
     await ben.send("/poll P-1")
     retracted = await ben.click("Withdraw vote")
     assert retracted.text.startswith("Your vote has been withdrawn. You can vote again until")
-    assert "0 of 12 voted" in retracted.get_post()
+    assert read_turnout(retracted.get_post()) == (0, 12)
     assert (await ben.send("/vote P-1 none", expect="refusal")).text == "You have not voted in this poll yet."
 
 

@@ -107,7 +107,7 @@ async def test_no_mutual_guild_error_does_not_affect_membership(simulation: Simu
     await ben.click("Notify me privately", asked)
     ana, _ = simulation.members.values()
     await ana.run_command("poll open", question="Meet again?")
-    assert simulation.has_message("0 of 2 voted")
+    assert simulation.has_message(": 0 of 2")
     refuse_direct_message(ben, 50278)
     await assign_action_item(simulation, ben)
     assert was_refusal_sent(simulation)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from tests.adapters.discord.simulation import Simulation
 from tests.adapters.discord.users import get_text
+from tests.support.chat.cards import read_turnout
 
 
 async def test_first_vote_takes_five_clicks(simulation: Simulation) -> None:
@@ -16,12 +17,12 @@ async def test_first_vote_takes_five_clicks(simulation: Simulation) -> None:
     preview = await ana.submit_modal(poll, question="Do we meet on Tuesdays?")
     assert "poll posted" in (await ana.click("Post poll", preview.data)).text
     card = simulation.get_message("Do we meet on Tuesdays?")
-    assert "0 of 1 voted" in get_text(card)
+    assert read_turnout(get_text(card)) == (0, 1)
     assert "You voted **Yes**." in (await ana.click("Yes", card)).text
-    assert simulation.has_message("Turnout: 1 of 1")
+    assert simulation.has_message(": 1 of 1")
 
     asked = await ben.click("No", card)
-    assert "**You are voting no.** Which stakeholder group" in asked.text
+    assert "**You are voting No.** Which stakeholder group" in asked.text
     assert "You voted **No**" in (await ben.select_options("Civil society", on=asked.data)).text, (
         "the vote counts after one more click"
     )

@@ -222,7 +222,7 @@ async def test_proposer_can_extend_a_poll_whose_card_was_posted_late(world: Worl
     response = await world.advance(hours=1)
     assert "Adopt?" in response.get_post("#annex")
     (message,) = response.list_dms("ana")
-    assert "The poll “Adopt?” was posted late and closes Tue 1 Dec, 19:00 (in 142 minutes)." in message
+    assert "Closes Tue 1 Dec, 19:00. The poll was posted late." in message
     assert not response.list_dms("ben")
     await ana.click("Extend deadline", expect="prompt")
     assert isinstance(world.last_response, Form)

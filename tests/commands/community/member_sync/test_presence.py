@@ -6,6 +6,7 @@ import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Form
+from tests.support.chat.cards import read_turnout
 from tests.support.chat.notation import format_view
 from tests.support.harness import World
 from tests.support.scenarios.groups import GOVERNMENT, create_group
@@ -20,16 +21,16 @@ async def test_departure_lowers_the_quorum_and_keeps_the_ballot(world: World) ->
     ana, ben, cleo, dan, eve, fay, *_ = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
     await ana.send('/action add "Minutes" who:@eve due:friday')
     card = (await ana.send('/poll "Adopt?" quorum:2/3')).get_post()
-    assert "0 of 8 voted." in card
+    assert read_turnout(card) == (0, 8)
     assert "at least 6 members" in card
     await eve.click("Yes", on="P-1")
     assert not (await eve.leave_workspace()).posts, "she has voted"
     card = (await ben.leave_workspace()).get_post()
-    assert "Turnout: 1 of 7" in card
+    assert read_turnout(card) == (1, 7)
     assert "at least 5 members" in card
     await cleo.leave_workspace()
     card = (await dan.leave_workspace()).get_post()
-    assert "Turnout: 1 of 5" in card
+    assert read_turnout(card) == (1, 5)
     assert "at least 4 members" in card
     assert not (await fay.leave_workspace()).posts, "a poll needs at least two thirds of what it needed at first"
 
@@ -45,9 +46,9 @@ async def test_departure_lowers_the_quorum_and_keeps_the_ballot(world: World) ->
     assert "5 members left during the vote." in (await ana.click("Details", on="P-1")).text
 
     card = (await dan.rejoin_workspace()).get_post()
-    assert "Turnout: 1 of 6" in card
+    assert read_turnout(card) == (1, 6)
     assert "at least 4 members" in card
-    assert "Turnout: 2 of 6" in (await dan.click("No", on="P-1")).get_post()
+    assert read_turnout((await dan.click("No", on="P-1")).get_post()) == (2, 6)
     await eve.rejoin_workspace()
     assert "Your vote has been changed to No." in (await eve.click("No", on="P-1")).text
     assert (await list_audit_kinds(world, "#5"))[-2:] == [
@@ -62,7 +63,7 @@ async def test_early_close_ignores_departed_and_absent_members_and_keeps_the_quo
     ana, ben, cleo, dan, _, fay, gil, hana = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
     await hana.send('/away until:"in 30 days"')
     card = (await ana.send('/poll "Adopt?" quorum:all "in 9 days"')).get_post()
-    assert "0 of 8 voted." in card
+    assert read_turnout(card) == (0, 8)
     assert "at least 7 members" in card
     await ana.click("Yes")
     await ben.leave_workspace()
@@ -76,7 +77,7 @@ async def test_early_close_ignores_departed_and_absent_members_and_keeps_the_quo
         "he is back in time"
     )
     card = (await gil.click("Yes", on="P-1")).get_post()
-    assert "Turnout: 2 of 6" in card
+    assert read_turnout(card) == (2, 6)
     assert "at least 5 members" in card
     assert "Close" in (await ana.click("Details", on="P-1")).text
     assert "Everyone has voted." in (await ana.send("/poll remind P-1", expect="refusal")).text

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.contracts.interactions import Form
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor, World
 from tests.support.scenarios.new_groups import read_memberships
 
@@ -28,7 +29,7 @@ async def ana(world: World) -> Actor:
 async def test_first_click_by_a_role_holder_casts_a_vote(world: World, ana: Actor) -> None:
     first, both, zoe = world.get_actors("d0", "n0", "zoe")
     await both.add_platform_role("@delegates")
-    assert "0 of 15 voted" in (await ana.send('/poll "Adopt?"')).get_post(), "who has two roles counts once"
+    assert read_turnout((await ana.send('/poll "Adopt?"')).get_post()) == (0, 15), "who has two roles counts once"
     assert "You voted Yes (stakeholder group: delegates). You" in (await first.click("Yes")).text
     assert "You voted Yes (stakeholder group: ngo). You" in (await both.click("Yes")).text, "the earlier role"
     assert "Turnout: 2 of 15" in (await ana.send("/poll show P-1")).text
@@ -80,7 +81,7 @@ async def test_role_acquired_after_opening_gives_no_vote(world: World) -> None:
     await world.advance(days=2)
     await ana.send('/poll "Adopt?"')
     await ana.click("No", on="P-2")
-    assert "Turnout: 2 of 2" in (await ben.click("No", on="P-2")).get_post()
+    assert read_turnout((await ben.click("No", on="P-2")).get_post()) == (2, 2)
     for actor in late:
         await world.advance(minutes=1)
         await actor.add_platform_role("@ngo")
@@ -88,7 +89,7 @@ async def test_role_acquired_after_opening_gives_no_vote(world: World) -> None:
     assert "eve" in (await ana.send("/member list")).text
     assert "Rejected" in (await ana.send("/poll close P-2 confirmed:yes")).text
     await ana.remove_platform_role("@ngo")
-    assert "5 people can vote" in (await ana.send('/poll "Again?"')).text, "she was here before, and stays"
+    assert read_turnout((await ana.send('/poll "Again?"')).get_post()) == (0, 5), "she was here before, and stays"
 
 
 async def test_member_without_the_role_is_not_awaited_but_stays_on_the_roll(world: World) -> None:
@@ -104,7 +105,7 @@ async def test_member_without_the_role_is_not_awaited_but_stays_on_the_roll(worl
     assert "Everyone has voted." in (await ana.send("/poll remind P-2", expect="refusal")).text
     await ben.add_platform_role("@ngo")
     assert "1 person has not voted yet." in (await ana.send("/poll close P-2", expect="refusal")).text
-    assert "Turnout: 2 of 2" in (await ben.click("Yes", on="P-2")).get_post()
+    assert read_turnout((await ben.click("Yes", on="P-2")).get_post()) == (2, 2)
 
 
 async def test_choice_between_two_roles_applies_only_to_later_polls(world: World, ana: Actor) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.errors import ErrorCode
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor, World
 from tests.support.scenarios.alternates import MEMBERS_AND_OBSERVER, appoint_alternate
 from tests.support.scenarios.groups import GOVERNMENT, create_group
@@ -163,7 +164,7 @@ async def test_alternate_votes_for_an_absent_member(world: World) -> None:
     await appoint_alternate(world)
     await declare_absence(ben)
     opened = await ana.send('/poll open "Buy tea?" closes:"in 3 days"')
-    assert "3 people can vote" in opened.text
+    assert read_turnout(opened.get_post()) == (0, 3)
     (opening,) = await list_audit_facts(world, "poll.opened")
     assert opening["substitutes"] == [{"participant": 4, "for": 2}]
     assert {"stakeholder": GOVERNMENT, "participants": [1, 4]} in opening["roll"]  # type: ignore[operator]
@@ -199,7 +200,7 @@ async def test_member_who_returns_early_regains_their_vote(world: World) -> None
     )
     assert "Buy tea?" in (await ben.send("/vote")).text
     assert (await eve.send("/poll vote P-1 no", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
-    assert "Turnout: 1 of 3" in (await ben.send("/poll vote P-1 yes")).get_post()
+    assert read_turnout((await ben.send("/poll vote P-1 yes")).get_post()) == (1, 3)
     assert await list_audit_facts(world, "poll.alternate_revoked") == [{"participant": 2, "alternate": 4}]
 
 
@@ -207,7 +208,8 @@ async def test_alternates_ballot_counts_until_the_member_changes_it(world: World
     _, ben, _, eve = await open_poll_while_ben_is_away(world)
     await eve.send("/poll vote P-1 no")
     await ben.send("/back")
-    assert "eve entered a vote on your behalf: no." in (await ben.send("/inbox")).text
+    assert "eve entered a vote on your behalf." in (await ben.send("/inbox")).text
+    assert "You voted No" in (await ben.click("Read and vote")).text
     assert "Your vote has been changed to Yes." in (await ben.send("/poll vote P-1 yes")).text
 
 
@@ -216,8 +218,8 @@ async def test_alternates_ballot_is_void_after_the_question_is_edited(world: Wor
     await eve.send("/poll vote P-1 yes")
     await ana.send('/poll P-1 edit "Sell the tea?" confirmed:yes')
     await ben.send("/back")
-    assert "Turnout: 1 of 3" in (await dan.send("/poll vote P-1 no")).get_post()
-    assert "Turnout: 2 of 3" in (await ana.send("/poll vote P-1 no")).get_post()
+    assert read_turnout((await dan.send("/poll vote P-1 no")).get_post()) == (1, 3)
+    assert read_turnout((await ana.send("/poll vote P-1 no")).get_post()) == (2, 3)
     assert "Yes" not in (await world.advance(days=4)).get_poll_outcome().replace("Yes: 0", "")
 
 

@@ -7,6 +7,7 @@ from sqlmodel import col
 from syrupy.assertion import SnapshotAssertion
 
 from storage.engine.idempotency import StoredDraft
+from tests.support.chat.cards import read_turnout
 from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import World
 
@@ -22,7 +23,7 @@ async def test_vote_by_a_non_member_is_cast_after_joining(world: World, snapshot
     response = await ben.click("Civil society")
     assert response.text.startswith("Welcome to Tea. You voted Yes.")
     assert render_notation(world.last_response)[-1] == "[Leave group]"
-    assert "Turnout: 1 of 2" in response.get_post()
+    assert read_turnout(response.get_post()) == (1, 2)
     # A typed command is also resumed after joining.
     await cat.click("Details", on="P-1")
     await cat.send('/object P-1 "It is late"', expect="refusal")

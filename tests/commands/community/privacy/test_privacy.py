@@ -222,7 +222,7 @@ async def test_erased_voters_timezone_counts_until_the_poll_closes(world: World)
     await erase_own_data(zoe)
     assert await list_data_traces(world, "America/Anchorage") == {("person", "America/Anchorage")}
     message = (await world.advance(days=7)).get_post()
-    assert message.startswith("When?\n✓ Wed 3 Mar 2027, 20:00.")
+    assert message.startswith("✓ When?\nWed 3 Mar 2027, 20:00.")
     assert not await list_data_traces(world, "America/Anchorage")
 
 

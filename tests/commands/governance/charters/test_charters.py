@@ -6,6 +6,7 @@ import pytest
 
 from bot.contracts.interactions import Reply
 from bot.errors import ErrorCode
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor, InteractionResult, World, format_response
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.new_groups import activate_group
@@ -144,9 +145,9 @@ async def test_polls_take_their_defaults_from_the_charter(world: World) -> None:
     )
     opened = await ana.send('/poll open "Adopt the draft?"')
     card = opened.get_post()
-    assert "Closes Fri 11 Dec, 09:00 (in 10 days). 0 of 4 voted." in card
+    assert "by Fri 11 Dec, 09:00." in card
     assert "at least 2 members" in card
-    assert "Voters’ names are visible immediately." in card
+    assert "Members see your vote." in card
     (entry,) = await list_audit_facts(world, "poll.opened")
     assert entry["charter"] == {"preset": "roberts-two-thirds", "version": 2}
     await ben.send('/poll vote P-1 yes reason:"it is ready"')
@@ -188,7 +189,7 @@ async def test_poll_can_tighten_the_charter(world: World) -> None:
     await adopt_charter(ana, "roberts-two-thirds", "quorum=1/2 | min_duration=3 days")
     opened = await ana.send('/poll open "Adopt?" threshold:3/4 quorum:3/4 closes:"in 3 days"')
     card = opened.get_post()
-    assert "0 of 4 voted." in card
+    assert read_turnout(card) == (0, 4)
     assert "at least 3 members" in card
     assert "Required to pass: 3/4" in (await ana.send("/poll show P-1")).text
 
@@ -360,7 +361,7 @@ async def test_charter_change_needs_a_vote_after_the_first_poll(world: World) ->
     closed = await world.advance(days=7)
     new_posts = (post.text for post in closed.step.posts if not post.is_edited and post.channel_name == "#main")
     (announcement,) = (text for text in new_posts if "Robert" in text)
-    assert "Should the group adopt these decision rules: Robert's Rules: majority?\n✓ Passed" in announcement
+    assert "✓ Should the group adopt these decision rules: Robert's Rules: majority?\nPassed" in announcement
     assert "Version 3, in force since Tue 8 Dec." in (await ana.send("/charter show")).text
     assert "Version 2, adopted on Tue 1 Dec." in (await ana.send("/charter show version:2")).text
     assert await list_audit_kinds(world, "P-1") == [

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.errors import ErrorCode
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor, World
 from tests.support.scenarios.charter_group import TEN_MEMBERS, cast_votes_by_choice
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group, map_by_name
@@ -199,7 +200,7 @@ async def test_members_who_join_before_the_first_poll_closes_can_vote_in_it(worl
     await ana.send('/group create "Tea"')
     await ana.send('/poll open "Meet on Friday?" closes:"in 3 days"')
     joined = await ben.send(f'/member join "{GOVERNMENT}"')
-    assert "0 of 2 voted" in joined.get_post()
+    assert read_turnout(joined.get_post()) == (0, 2)
     await ben.send("/poll vote P-1 yes")
     await ana.send("/poll vote P-1 no")
     await world.advance(days=3)

@@ -99,7 +99,7 @@ async def test_challenge_changes_only_its_item_and_keeps_the_overall_reasons(wor
     assert changed.get_poll_outcome().startswith(
         "2 of 3 items passed. Full consensus: items 1 and 3. Divergence: item 2."
     )
-    assert changed.get_post() == f"P-1.2 Costs\n✗ Divergence. The outcome was changed after a challenge. {SILENCE}"
+    assert changed.get_post() == f"✗ P-1.2 Costs\nDivergence. The outcome was changed after a challenge. {SILENCE}"
     details = await read_reply(ben, "/decision show D-1")
     assert "All was weighed" in details
     assert "Dan is right" not in details
@@ -111,7 +111,7 @@ async def test_reasons_for_single_items_are_not_shown_for_the_multipart_poll(wor
     await ana.send('/outcome P-1.3 "full consensus" "Third"')
     last = await ana.send('/outcome P-1.2 consensus "Only about costs"')
     assert last.get_post() == (
-        f"Adopt the report\n✓ 3 of 3 items passed. Full consensus: items 1 and 3. Consensus: item 2. {SILENCE}"
+        f"✓ Adopt the report\n3 of 3 items passed. Full consensus: items 1 and 3. Consensus: item 2. {SILENCE}"
     )
     details = await read_reply(ben, "/decision show D-1")
     assert "Only about costs" not in details
@@ -154,7 +154,7 @@ async def test_outcome_stays_set_aside_until_it_is_determined_again(world: World
     assert appealed.get_poll_outcome().startswith("Rough consensus (under appeal). dan has appealed.")
     ruled = await ben.send('/appeal decide D-1 "set aside" "Section 3"')
     assert ruled.get_poll_outcome() == "Overturned on appeal. Previous outcome: Rough consensus."
-    assert ruled.get_post() == "Adopt?\n✗ Overturned on appeal. Previous outcome: Rough consensus."
+    assert ruled.get_post() == "✗ Adopt?\nOverturned on appeal. Previous outcome: Rough consensus."
     assert (
         await read_reply(eve, "/decision accept D-1", expect="refusal") == "This outcome has been set aside on appeal."
     )
@@ -178,7 +178,7 @@ async def test_decision_is_superseded_only_while_its_successor_is_adopted(world:
     await ana.send("/decision supersede D-1 by:D-2")
     await dan.send('/decision challenge D-2 "Wrong"')
     changed = await ana.send('/decision respond D-2 "You are right" designation:divergence')
-    assert "Adopt the report\n✓ 3 of 3 items passed." in " ".join(changed.posts)
+    assert "✓ Adopt the report\n3 of 3 items passed." in " ".join(changed.posts)
     assert "D-1 Adopt the report. 3 of 3 items passed." in await read_reply(ben, "/decision list")
     assert "Superseded" not in await read_reply(ben, "/decision show D-1.2")
     assert "D-2 was not adopted, so it cannot supersede another decision." in await read_reply(

@@ -152,8 +152,8 @@ async def test_facilitator_with_an_interest_is_asked_to_reassign_the_poll(world:
     prompt = await ana.click("Reassign poll", expect="prompt")
     assert "who" in prompt.text
     reassigned = await ana.send("/poll reassign P-1 @ben")
-    assert reassigned.text.startswith("Reassigned to ben:")
-    assert "This poll has been reassigned to you:" in (await world.get_actor("ben").send("/inbox")).text
+    assert reassigned.text.startswith("Reassigned to ben.")
+    assert "Reassigned to you" in (await world.get_actor("ben").send("/inbox")).text
     assert "Please reassign this poll" not in (await ana.send_dm("/inbox")).text
     assert await list_audit_facts(world, "poll.reassigned") == [{"to": 2}]
     assert (await ana.send("/poll reassign P-1 @ben", expect="refusal")).error_code is ErrorCode.CONFLICT

@@ -10,6 +10,7 @@ import pytest
 from bot.contracts.interactions import Reply
 from bot.errors import ErrorCode
 from storage.objections import objections
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor, World, format_response
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds, send_before_jobs
@@ -76,9 +77,7 @@ async def test_poll_passes_once_the_objection_is_resolved(world: World) -> None:
 async def test_repeating_an_objection_after_a_response_maintains_it(world: World) -> None:
     ana, _, cleo, *_ = await raise_first_objection(world)
     await ana.send('/objection respond O-1 "Section 2 names them" changes')
-    assert (await cleo.send(OBJECT_COMMAND)).text.startswith(
-        "You have confirmed that you still object, so your objection remains open."
-    )
+    assert (await cleo.send(OBJECT_COMMAND)).text.startswith("Your objection remains open.")
     assert (await cleo.send(OBJECT_COMMAND)).text == "Nothing was changed."
     assert await list_audit_kinds(world, "O-1") == [
         "objection.raised",
@@ -170,7 +169,7 @@ async def test_objection_on_the_last_day_extends_the_poll_once(world: World) -> 
     ana, _, cleo, dan, _ = await open_poll_with_five_members(world)
     await world.advance(days=6, hours=20)
     await cleo.send(OBJECT_COMMAND)
-    assert "(extended because of a new objection)." in read_poll_card(world)
+    assert "Extended because of a new objection." in read_poll_card(world)
     closes = world.now + timedelta(hours=48)
     assert [entry["closes"] for entry in await list_audit_facts(world, "poll.postponed")] == [
         f"{closes:%Y-%m-%dT%H:%M}:00.000000Z"
@@ -367,7 +366,7 @@ async def test_concurrent_objections_are_all_stored(world: World) -> None:
 async def test_supporting_an_open_objection_counts_towards_turnout(world: World) -> None:
     ana, ben, cleo, dan, eve = await raise_first_objection(world)
     response = await dan.send("/object O-1 support")
-    assert "Turnout: 2 of 5" in response.get_post()
+    assert read_turnout(response.get_post()) == (2, 5)
     assert (await dan.send("/vote")).text.startswith("There are no polls awaiting your vote.")
     for actor in (ana, ben, eve):
         await actor.send("/vote P-1 agree")
@@ -385,7 +384,7 @@ async def test_withdrawn_objection_no_longer_counts_as_a_vote(world: World) -> N
     await cleo.send(OBJECT_COMMAND)
     response = await cleo.send("/object O-1 withdraw")
     assert response.text == "Withdrawn.\nIt leaves out the islands\n[1] Agree  [2] Stand aside  [3] Undo"
-    assert "Turnout: 1 of 5" in response.get_post()
+    assert read_turnout(response.get_post()) == (1, 5)
     await world.advance(days=7)
     assert "object" not in (await ana.send("/poll P-1 votes")).text
 

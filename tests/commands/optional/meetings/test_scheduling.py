@@ -19,7 +19,7 @@ async def test_availability_poll_schedules_the_meeting(world: World) -> None:
     )
     assert "Do you mean Tue 1 Dec, 14:00 or Tue 8 Dec, 14:00?" in response.text
     response = await ana.click("Tue 8 Dec, 14:00")
-    assert "Options: Mon 7 Dec, 14:00, Tue 8 Dec, 14:00 and Tue 8 Dec, 16:00." in response.text
+    assert "Mon 7 Dec, 14:00\nTue 8 Dec, 14:00\nTue 8 Dec, 16:00" in response.get_post()
     assert link not in response.get_post(), "it is for members"
     again = '/meet "Budget call" "7 dec 14:00 | 8 dec 14:00 | 8 dec 16:00"'
     assert "is already open" in (await ana.send(again, expect="refusal")).text
@@ -140,12 +140,12 @@ async def test_date_options_are_the_same_in_every_timezone(world: World) -> None
     for person, city in ((ana, "Honolulu"), (ben, "Auckland"), (cleo, "Honolulu")):
         await person.send(f"/settings zone:{city}")
     response = await ana.send('/meet "Retreat" 10 dec or 11 dec')
-    assert "Options: Thu 10 Dec and Fri 11 Dec." in response.text
+    assert "Thu 10 Dec\nFri 11 Dec" in response.get_post()
     assert "Fri 11 Dec" in (voted := (await ben.send("/vote P-1 friday")).text)
     assert "Thu" not in voted
     assert "Fri 11 Dec" in (await cleo.send("/vote P-1 2")).text
     by_hand = await ben.send('/poll "Which day?" "14 dec" | "15 dec" method:availability')
-    assert "Options: Mon 14 Dec and Tue 15 Dec." in by_hand.text
+    assert "Mon 14 Dec\nTue 15 Dec" in by_hand.get_post()
 
     posts = (await world.advance(days=9)).posts
     assert any(
