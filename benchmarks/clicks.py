@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import json
 from collections.abc import Iterator
 from pathlib import Path
 from statistics import median
@@ -30,7 +29,7 @@ def run_benchmark() -> Iterator[Measurement]:
 async def _measure_clicks(folder: Path) -> list[Measurement]:
     async def vote(number: int) -> float:
         await asyncio.sleep(number * SECONDS_BETWEEN_VOTES)
-        reply, seconds = await slack.click_button(bot.url, button, voters[number].user, CHANNEL)
+        reply, seconds = await slack.click_button(bot.url, slack.button_values["Yes"], voters[number].user, CHANNEL)
         assert "You voted" in reply, reply
         return seconds
 
@@ -38,8 +37,6 @@ async def _measure_clicks(folder: Path) -> list[Measurement]:
         async with run_instance(folder, slack.settings) as bot:
             # One member does not vote, so that the poll stays open.
             voters = await create_voters(slack, bot.url, CHANNEL, VOTERS + 1)
-            card = json.loads(await voters[0].run_command(bot.url, "poll show P-1"))
-            button = next(block for block in card["blocks"] if block["type"] == "actions")["elements"][0]["value"]
             await _wait_for_last_call(slack)
         async with run_instance(folder, slack.settings) as bot:
             await _wait_for_last_call(slack)

@@ -23,6 +23,8 @@ class SlackLoad:
         self.call_seconds = 0.0
         """How long each call to Slack takes."""
         self.call_count = 0
+        self.button_values: dict[str, str] = {}
+        """The values of the posted buttons, by label."""
         self._numbers = count(1)
         self._replies: dict[str, asyncio.Future[str]] = {}
 
@@ -111,6 +113,9 @@ class SlackLoad:
         await asyncio.sleep(self.call_seconds)
         as_json = request.content_type == "application/json"
         params = {**request.query, **(await request.json() if as_json else await request.post())}
+        for block in params.get("blocks", ()):
+            buttons = (element for element in block.get("elements", ()) if "value" in element)
+            self.button_values |= {button["text"]["text"]: button["value"] for button in buttons}
         user = params.get("user", "")
         return web.json_response(
             {

@@ -34,7 +34,7 @@ SMALL_SIZES: dict[str, dict[str, object]] = {
     },  # A large group schedules different jobs from a small one.
     "benchmarks.outbox": {"FEW": 30, "MANY": 60},
     "benchmarks.starting": {"ROUNDS": 1},
-    "benchmarks.clicks": {"VOTERS": 3, "QUIET_SECONDS": 0.1},
+    "benchmarks.clicks": {"VOTERS": 3},
     "benchmarks.slack": {"ROUNDS": 1, "CALLS": 8, "CONCURRENCY": 2},
     "benchmarks.discord": {"ROUNDS": 1, "CALLS": 4, "WARM": 2},
     "benchmarks.writer": {"MEMBERS": 5, "IMPORTED": 12, "REMOVED": 2},
