@@ -37,7 +37,7 @@ ana /reminder cancel N-1
 ana /remind @ben "Call Sam" tomorrow
 ben /reminder mute N-2
 ana /rotation create "timekeeper" "every monday" pool:"@ben, @cleo, @dan, @ana"
-ben /rotation accept
+ben /rotation accept T-1
 ben /rotation swap T-1 @dan
 dan /rotation accept T-1
 dan /rotation decline T-1

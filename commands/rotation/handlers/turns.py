@@ -86,7 +86,7 @@ def swap_turn(ctx: Context, command: SwapTurn) -> Reply:
     planned = forecast.make_participant_forecast(
         ctx, [partner.participant_number], policies.COVER_REQUEST, deadline=turn.starts_at
     )
-    return Reply(planned.confirm(Text("You keep your turn until {name} accepts.", name=partner.name)))
+    return Reply(planned.confirm(notices.format_swap_requested(partner.name)))
 
 
 def undo_override(ctx: Context, saved: TurnOverride) -> Reply:

@@ -47,7 +47,7 @@ def request_swap(ctx: Context, turn: Turn, who: PersonRef, return_turn: Turn | N
         permissions.require_can_serve(ctx, other, entities.get_pool_member(ctx, turn.rotation, requester))
     offer = requester, member.participant_number, other.id if other else None
     pending = turn.swap_requester_number, turn.swap_partner_number, turn.swap_turn_id
-    require_change(pending, offer, notices.format_swap_requested(member.name, is_exchange=other is not None))
+    require_change(pending, offer, notices.format_swap_requested(member.name))
     with planning.replan_on_exit(ctx):
         turn.swap_requester_number, turn.swap_partner_number, turn.swap_turn_id = offer
         turn.mark_changed(ctx.now)

@@ -223,6 +223,11 @@ def render_turn_confirmed(turn: Turn, meeting: str) -> Reply:
     return Reply.from_text(labels.format_own_turn(turn, meeting), labels.make_swap_button(turn))
 
 
+def format_swap_requested(name: str) -> Text:
+    """Say who has been asked to take the viewer's turn."""
+    return Text("You keep your turn until {name} accepts.", name=name)
+
+
 def render_swap_accepted(turn: Turn, meeting: str, swap: AcceptedSwap) -> Reply:
     """Render the confirmation of a swap in which the viewer has taken `turn`."""
     other = None
