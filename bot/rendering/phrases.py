@@ -176,16 +176,6 @@ def remove_group_name(text: LazyText) -> LazyText:
     return text
 
 
-def mark_essential(line: LazyText) -> LazyText:
-    """Mark a line of a reply, such as who will be notified, that a page must not fold away under **Details**."""
-    return Text("{essential}", essential=line)
-
-
-def is_essential(text: TextArg) -> bool:
-    """Return whether a text contains a result of `mark_essential`."""
-    return isinstance(text, Text) and ("essential" in text.args or any(map(is_essential, text.args.values())))
-
-
 def format_timezone_label(timezone: str) -> Text:
     """Name the time zone of a page or a field: "Zurich time", or an offset from UTC if it has no city."""
     city = TimezoneCity(timezone)

@@ -11,7 +11,6 @@ from bot.framework.drafts import find_undo_button
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Text, TextArg
 from bot.rendering.formatter import PlainMarkup, format_text
-from bot.rendering.phrases import is_essential, split_lines
 
 MAX_TOAST_WORDS: Final = 5
 _SENTENCE_END: Final = re.compile(r"\s?[.:](?:\s|$)|[。\N{FULLWIDTH COLON}]")
@@ -41,10 +40,7 @@ def make_toast(reply: Reply, audit_description: Text | None, row_id: str) -> Toa
     openings = [block.label or block.text if isinstance(block, StatusLine) else block.text for block in blocks[:1]]
     candidates = map(_find_short_opening, (*openings, audit_description))
     warnings = [block.full_text for block in blocks if isinstance(block, StatusLine) and block.tone is Tone.WARNING]
-    essential = [line for block in blocks for line in split_lines(block.text) if is_essential(line)]
-    return Toast(
-        next(filter(None, candidates), Text("Saved")), find_undo_button(reply.blocks), (*warnings, *essential), row_id
-    )
+    return Toast(next(filter(None, candidates), Text("Saved")), find_undo_button(reply.blocks), tuple(warnings), row_id)
 
 
 def _find_short_opening(text: TextArg | None) -> Text | None:

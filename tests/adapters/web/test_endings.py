@@ -24,6 +24,7 @@ MEMBERS = ("ana", "ben", "cleo", "dan")
 OTHER_ENDINGS = {
     **dict.fromkeys(("token add", "webhook add", "account link"), "secret"),
     **dict.fromkeys(("privacy erase", "member decline", "account signout"), "farewell"),
+    "objection resolve": "sheet",  # It asks for a vote.
 }
 """The commands that do not end with a toast."""
 NOT_APPLICABLE = {
@@ -89,9 +90,7 @@ async def test_every_writing_command_ends_with_a_toast_or_in_a_sheet(site: Site)
                 ending = classify_ending(page)
                 page_path = urlsplit(page.url).path
                 if ending != expected or not page_path.endswith(destination):
-                    problems.append(
-                        f"{step}: {ending} at {page_path}: {page.visible_text.partition(' Help ')[2][:230]}"
-                    )
+                    problems.append(f"{step}: {ending} at {page_path}: {page.visible_text[-330:]}")
 
     setup, *paragraphs = SCRIPT.read_text(encoding="utf-8").split("\n\n")
     await play(setup)
