@@ -130,3 +130,9 @@ async def test_member_of_several_groups_is_offered_those_that_allow_a_command(wo
     assert "New poll" in (await ben.send("/inbox", "dm")).text
     (menu,) = (await ben.open_form("/poll open", "dm")).fields
     assert [choice.value for choice in menu.choices] == ["Tea"]
+
+
+async def test_an_unknown_line_offers_only_what_its_sender_may_use(world: World) -> None:
+    ana, ben, *_ = await create_group(world, charter="balanced")
+    assert "New poll" in (await ana.send("/close the budget poll", expect="refusal")).text
+    assert "New poll" not in (await ben.send("/close the budget poll", expect="refusal")).text

@@ -25,7 +25,7 @@ from commands.common.context import Context
 from commands.governance.charters import domain, forms, permissions, selectors, services
 from commands.governance.charters.commands import ProposeCharter, SetCharterQuorum, ShowCharter
 from commands.governance.charters.views import overview
-from commands.polls.selectors.forecasts import render_opening_forecast
+from commands.polls.selectors.forecasts import confirm_opening
 from storage.charters import charters
 from storage.charters.charters import StoredCharter
 from storage.polls import polls
@@ -174,4 +174,4 @@ def _adopt_or_open_poll(
         duration = selectors.get_charter_poll_duration(stored.rules)
         return overview.render_charter_poll_confirmation_prompt(confirm, proposed, duration)
     poll = services.open_charter_poll(ctx, stored.rules, proposed, command.overrides)
-    return Reply((overview.render_charter_poll_opened(poll.short_id, proposed), *render_opening_forecast(ctx, poll)))
+    return confirm_opening(ctx, poll, Text("Members will vote on “{rules}”.", rules=format_charter_title(proposed)))

@@ -38,6 +38,7 @@ def open_election(ctx: Context, command: OpenElection) -> Reply:
     return Reply(
         forecast.address_to_group(ctx, planned).confirm(posted, undo),
         list_item=ListItem(poll.short_id, verbatim_text(poll.question), posted, poll.opens_at),
+        posted_title=verbatim_text(poll.question),
     )
 
 

@@ -15,6 +15,7 @@ from commands.common.delivery import policies
 from commands.optional.letters.commands import VerifySignature
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.commands.voting import SigningCapacityChoice, SignLetter
+from commands.polls.views.edit_notices import LARGE_CHANGE_NOTICE
 from commands.polls.views.letters import make_sign_button
 from storage.polls.polls import Poll
 
@@ -99,7 +100,7 @@ def make_sign_again_inbox_item(
     )
     return InboxItem(
         verbatim_text(poll.question),
-        (sign, read_button, decline),
+        (read_button,) if LARGE_CHANGE_NOTICE in edit_notices else (sign, read_button, decline),
         lead=Text("The sign-on letter has changed"),
         news=prompt,
         note=Footnote(join_lines(*edit_notices)) if edit_notices else None,  # No row offers to sign without it.

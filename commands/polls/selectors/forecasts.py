@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 
-from bot.blocks import Block
+from bot.blocks import Button
+from bot.contracts.interactions import Reply
 from bot.domain.delivery_log import Speed
 from bot.domain.polls.methods import VotingMethod
 from bot.framework.inbox import NotificationPolicy
-from bot.i18n import TextArg
+from bot.i18n import LazyText, TextArg, verbatim_text
 from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
 from commands.polls.domain.changes import AffectedVoters, NotEmailed
 from commands.polls.domain.periods import MIN_POLL_DURATION_FOR_REMINDER
-from commands.polls.views.opening import render_audience
 from storage.groups import groups
 from storage.members import people
 from storage.polls import participation, voter_rolls
@@ -85,14 +85,11 @@ def make_opening_forecast(ctx: Context, poll: Poll, voter_ids: Iterable[PersonId
     return replace(planned, is_for_group=True)
 
 
-def render_opening_forecast(ctx: Context, poll: Poll) -> tuple[Block, ...]:
-    """Tell the proposer who will be notified of a poll and when, and who will not be.
-
-    Args:
-        ctx: The proposer's context.
-        poll: An open or scheduled poll.
-    """
-    return render_audience(forecast_opening(ctx, poll))
+def confirm_opening(ctx: Context, poll: Poll, sentence: LazyText, buttons: Iterable[Button] = ()) -> Reply:
+    """Confirm a vote that another feature has opened, with who will be notified and when."""
+    planned = make_opening_forecast(ctx, poll, participation.list_roll_person_ids(ctx.tx, poll.id))
+    blocks = forecast.address_to_group(ctx, planned).confirm(sentence, buttons)
+    return Reply(blocks, posted_title=verbatim_text(poll.question))
 
 
 def list_chat_channels(ctx: Context) -> list[TextArg]:

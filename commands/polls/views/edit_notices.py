@@ -22,6 +22,8 @@ SECRET_VOTES_VOIDED_NOTICE = Text(
 OPTION_NOT_HIDEABLE_ERROR = Text(
     "An added option can be hidden once it has been removed from the poll, by its author or a facilitator."
 )
+LARGE_CHANGE_NOTICE = Text("Large parts of the text have changed.")
+"""What stands in for a difference that is too long to show."""
 _MAX_EDITS_SHOWN: Final = 5
 """The most edits that are described. The audit log has all of them."""
 _KINDS_THAT_KEEP_VOTES: Final = (PollChangeKind.CORRECTED, PollChangeKind.OPTIONS_ADDED, PollChangeKind.OPTION_HIDDEN)
@@ -56,7 +58,7 @@ def format_edits_since(
     notices: dict[tuple[str, str], LazyText] = {}
     passages = compare_since(poll, [change for change, _ in recent])
     if not fits_in_notification(passages):
-        notices["", "text"] = Text("Large parts of the text have changed.")
+        notices["", "text"] = LARGE_CHANGE_NOTICE
     elif has_difference and (difference := format_difference(passages)):
         notices["", "text"] = difference
     if noted := [change for change, _ in recent if change.reason and change.kind == PollChangeKind.AMENDED]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import assert_never
 
-from bot.blocks import Paragraph
+from bot.blocks import Paragraph, StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework import joining
@@ -101,7 +101,7 @@ def _welcome_member(ctx: Context, member: Member) -> Reply:
             feature_buttons=ctx.registry.list_slot_buttons(ButtonSlot.WELCOME, ctx.tx, ctx.group.id),
         )
     guide = selectors.format_newcomer_guide_hint(ctx.tx, ctx.group.id, participant)
-    return reply.followed_by(move_views.format_pending_move(member), guide, claim_question, render_opt_in_offer(ctx))
+    return reply.followed_by(_warn_of_pending_move(member), guide, claim_question, render_opt_in_offer(ctx))
 
 
 def _change_membership(ctx: Context, command: JoinGroup, before: Member) -> Reply:
@@ -114,7 +114,7 @@ def _change_membership(ctx: Context, command: JoinGroup, before: Member) -> Repl
             reply = views.render_name_changed(command.name)
         case OwnChange.SAVED:
             reply = views.render_membership_changed(member.stakeholder, member.role)
-            reply = reply.followed_by(move_views.format_pending_move(member))
+            reply = reply.followed_by(_warn_of_pending_move(member))
         case OwnChange.REQUESTED if member.move_due_at is not None:
             reply = Reply.from_parts(move_views.format_pending_move(member))
         case OwnChange.REQUESTED:
@@ -144,3 +144,8 @@ def _add_request_forecast(ctx: Context, reply: Reply) -> Reply:
     ]
     planned = forecast.make_forecast(ctx, person_ids, policies.URGENT_REQUEST, has_sender=False)
     return reply.followed_by(*planned.render_warnings())
+
+
+def _warn_of_pending_move(member: Member) -> StatusLine | None:
+    text = move_views.format_pending_move(member)
+    return StatusLine(None, text, Tone.WARNING) if text else None

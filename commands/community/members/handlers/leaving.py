@@ -29,7 +29,6 @@ from commands.community.members.commands import LeaveGroup, ReinstateMembers, Re
 from commands.community.members.services import batches, leaving, recall
 from commands.community.members.services.batches import LastStep
 from commands.community.members.views import leaving as views
-from commands.community.members.views import roles as role_views
 from storage.members import role_mappings
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
@@ -92,7 +91,7 @@ def remove_members(ctx: Context, command: RemoveMembers) -> Reply:
 
 def _remove_at_once(ctx: Context, command: RemoveMembers, members: Sequence[Member]) -> Reply:
     if len(members) == 1 and recall.removal_needs_recall_poll(ctx, members[0]):
-        return role_views.render_recall_opened(*recall.open_recall_poll(ctx, members[0]))
+        return recall.open_recall_poll(ctx, members[0])
     _validate_removal(ctx, command, members)
     if len(members) > 1 and not command.confirmed:
         return _ask_confirmation(ctx, command, members)

@@ -56,7 +56,7 @@ def _assign_office(ctx: Context, member: Member, office: Office) -> Reply:
         return views.render_role_changed(member, office, is_protected=is_protected)
     is_demoted_coordinator = member.role is Role.COORDINATOR and office.role is not member.role
     if is_demoted_coordinator and recall.removal_needs_recall_poll(ctx, member):
-        return views.render_recall_opened(*recall.open_recall_poll(ctx, member))
+        return recall.open_recall_poll(ctx, member)
     roles.assign_office(ctx, member, office)
     if member.person_id == ctx.person.id and office.can_vote and office.ends_at is None:
         return views.render_own_role_changed(office.role)
@@ -99,4 +99,4 @@ def propose_recall(ctx: Context, command: ProposeRecall) -> Reply:
             raise FormRequired(ProposeRecall.path)
         raise invalid_argument_error("by", Text("Specify the office holder to recall, a proposed successor, or both."))
     holder = selectors.get_member(ctx, command.who) if command.who else None
-    return views.render_recall_opened(*recall.open_recall_poll(ctx, holder, command.by))
+    return recall.open_recall_poll(ctx, holder, command.by)

@@ -5,31 +5,32 @@ The question names the successor, and only a yes changes anything.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 
-from bot.blocks import Block
+from bot.contracts.interactions import Reply
 from bot.domain.delivery_log import Speed
 from bot.domain.members import JoinMethod, Role
 from bot.domain.polls.motions import Recall
 from bot.errors import CommandError, invalid_argument_error
-from bot.framework.calls import button_for, by_number, unparsed
+from bot.framework.calls import button_for, by_number, undo_buttons_for, unparsed
 from bot.framework.events import MembersChanged
 from bot.framework.params import PersonRef
 from bot.i18n import ShortDay, Text
 from bot.ids import ParticipantNumber
 from bot.rendering.formatter import format_plain_text
+from bot.rendering.phrases import with_label
 from bot.rendering.role_labels import format_role
 from commands.common.context import Context
 from commands.common.offices import office_announcements, office_changes, office_holders
 from commands.common.offices.terms_of_office import Office
 from commands.community.members import permissions, selectors
 from commands.community.members.commands import ProposeRecall
+from commands.polls.commands.closing import CancelPoll
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.selectors.details import was_poll_posting_undone
-from commands.polls.selectors.forecasts import render_opening_forecast
+from commands.polls.selectors.forecasts import confirm_opening
 from commands.polls.services.opening.binding_polls import open_election_or_recall
 from commands.polls.services.opening.quotas import require_daily_quota
 from storage import audit
@@ -49,10 +50,8 @@ MAX_VOTERS_FOR_HALF_QUORUM = 100
 """The largest roll for which half must vote. Larger groups never reach that, so the usual quorum applies."""
 
 
-def open_recall_poll(
-    ctx: Context, holder: Member | None, nominee: PersonRef | None = None
-) -> tuple[Poll, Sequence[Block]]:
-    """Open a poll to recall an office holder or to add a coordinator, and return it with its delivery forecast.
+def open_recall_poll(ctx: Context, holder: Member | None, nominee: PersonRef | None = None) -> Reply:
+    """Open a poll to recall an office holder or to add a coordinator, and confirm that.
 
     Args:
         ctx: The proposer's context.
@@ -88,7 +87,8 @@ def open_recall_poll(
     for member in filter(None, (holder, successor)):
         if member.id != proposer.id:
             _notify_party(ctx, poll, member)
-    return poll, render_opening_forecast(ctx, poll)
+    undo = undo_buttons_for(partial(CancelPoll, poll=poll), poll.group_id)
+    return confirm_opening(ctx, poll, with_label(Text("Posted:"), poll.question), undo)
 
 
 def apply_recall(ctx: Context, poll: Poll) -> None:

@@ -2,24 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Block, ButtonRow, Paragraph, StatusLine, Tone
+from bot.blocks import StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupProfile, Role
-from bot.framework.calls import button_for, by_number, undo_buttons_for
+from bot.framework.calls import button_for, by_number
 from bot.framework.inbox import InboxItem, make_version
-from bot.i18n import Bold, ShortDateTime, StakeholderName, Text, verbatim_text
+from bot.i18n import Bold, StakeholderName, Text
 from bot.rendering.role_labels import format_role, with_term_end
 from commands.common.delivery import policies
 from commands.common.offices.terms_of_office import Office
 from commands.community.groups.commands import ShowGroup
 from commands.community.members.commands import SetMemberRole
-from commands.polls.commands.closing import CancelPoll
 from storage.members.memberships import Member
-from storage.polls.polls import Poll
 
 
 def render_role_changed(member: Member, office: Office, *, is_protected: bool) -> Reply:
@@ -103,21 +100,4 @@ def make_role_changed_item(group: GroupProfile, member: Member, role: Role) -> I
         title=description,
         policy=policies.PUBLIC_NOTICE,
         version=str(member.role_changed_at),
-    )
-
-
-def render_recall_opened(poll: Poll, forecast: Sequence[Block]) -> Reply:
-    """Render the reply to the proposer of a recall. `forecast` says who will hear of it, and when."""
-    deadline_note = Text(
-        "Voting is open until {closes}. Nothing will change before then.",
-        closes=ShortDateTime(poll.closes_at),
-    )
-    undo_buttons = undo_buttons_for(partial(CancelPoll, poll=poll), poll.group_id)
-    return Reply(
-        (
-            StatusLine(Text("Posted:"), verbatim_text(poll.question)),
-            Paragraph(deadline_note),
-            ButtonRow(undo_buttons),
-            *forecast,
-        )
     )

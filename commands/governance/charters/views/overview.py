@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, FieldList, Footnote, Heading, Paragraph, StatusLine
+from bot.blocks import Block, Button, ButtonRow, FieldList, Footnote, Heading, Paragraph
 from bot.contracts.interactions import Reply
 from bot.domain.charter_values import format_duration
 from bot.domain.charters import DEFAULT_CITATION_PREFIX, GROUP_OVERRIDE_CITATION, Charter, PollPolicy
@@ -244,16 +244,6 @@ def render_charter_poll_confirmation_prompt(confirm: Button, charter: Charter, d
     question = describe_charter_poll(duration)
     buttons = ButtonRow((confirm, make_cancel_button(Text("Keep current rules"))))
     return Reply((Heading(format_charter_title(charter)), Paragraph(question), buttons))
-
-
-def render_charter_poll_opened(poll_short_id: str, charter: Charter) -> StatusLine:
-    """Render the confirmation that a poll on a charter has been opened."""
-    decides = Text(
-        "Members will vote in {poll} on whether to adopt “{rules}”.",
-        poll=poll_short_id,
-        rules=format_charter_title(charter),
-    )
-    return StatusLine(Text("Posted:"), decides)
 
 
 def format_poll_question(charter: Charter, proposed: Charter) -> Text:

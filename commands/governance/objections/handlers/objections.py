@@ -5,15 +5,15 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Button, ButtonRow
+from bot.blocks import Button, ButtonRow, ListItem, StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.domain.polls.methods import AGREE, STAND_ASIDE
 from bot.errors import CommandError, require_change
-from bot.framework.calls import button_for
+from bot.framework.calls import button_for, undo_buttons_for
 from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter, guard_for
 from bot.framework.undo import make_undo_buttons
-from bot.i18n import Text, verbatim_text
+from bot.i18n import Bold, ShortDateTime, Text, verbatim_text
 from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
@@ -36,9 +36,10 @@ from commands.governance.objections.domain import Settlement
 from commands.governance.objections.selectors import items
 from commands.governance.objections.services import amendments, anonymous, raising, responding, settling
 from commands.governance.objections.views import cards, confirmations, public_comments
+from commands.polls.commands.closing import CancelPoll
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.commands.voting import CastVote
-from commands.polls.selectors.forecasts import render_opening_forecast
+from commands.polls.selectors.forecasts import confirm_opening
 from commands.polls.services.voting import casting
 from commands.polls.views.confirmations import format_vote
 from commands.polls.views.disclosure import summarize_ballot_privacy
@@ -205,5 +206,12 @@ def accept_amendment(ctx: Context, command: AcceptAmendment) -> Reply:
 def open_amendment_vote(ctx: Context, command: VoteOnAmendments) -> Reply:
     """Open a ranked vote between an item's amendments and its current text."""
     vote = amendments.open_vote(ctx, command)
-    reply = replace(confirmations.render_amendment_vote_opened(vote), posted_title=verbatim_text(vote.ranking.question))
-    return reply.followed_by(render_opening_forecast(ctx, vote.ranking))
+    ranking = vote.ranking
+    posted = Text("Poll posted.")
+    reply = confirm_opening(ctx, ranking, posted, undo_buttons_for(partial(CancelPoll, poll=ranking), ranking.group_id))
+    if until := vote.parent_extended_until:
+        warning = Text("{poll} now closes {closes}.", poll=Bold(vote.parent.question), closes=ShortDateTime(until))
+        reply = reply.followed_by(StatusLine(None, warning, Tone.WARNING))
+    return replace(
+        reply, list_item=ListItem(ranking.short_id, verbatim_text(ranking.question), posted, ranking.opens_at)
+    )

@@ -5,18 +5,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from bot.blocks import Button, ButtonRow, ListItem, StatusLine
+from bot.blocks import Button, ButtonRow, StatusLine
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError, invalid_argument_error
 from bot.framework.calls import undo_buttons_for
 from bot.framework.undo import render_undoable_change
-from bot.i18n import LazyText, ShortDateTime, Text, verbatim_text
+from bot.i18n import LazyText, Text, verbatim_text
 from bot.rendering.phrases import format_text_or_erased_placeholder, join_sentences
 from commands.common.delivery.forecast import Forecast
 from commands.common.delivery.mentions import OPT_IN_BUTTON
 from commands.governance.objections.commands import SupportObjection
 from commands.governance.objections.domain import (
-    AmendmentVote,
     AnonymousObjectionPosted,
     CommentPosted,
     DiscussionCommentPosted,
@@ -26,7 +25,6 @@ from commands.governance.objections.domain import (
     SubmissionReceipt,
 )
 from commands.governance.objections.views import cards, discussion
-from commands.polls.commands.closing import CancelPoll
 from commands.polls.commands.voting import CastVote
 from commands.polls.views.confirmations import render_warning
 from storage.objections.objections import Objection, ResponseDisposition
@@ -153,17 +151,3 @@ def render_reinstated(objection: Objection) -> Reply:
 
 def _quote_objection(objection: Objection) -> LazyText:
     return format_text_or_erased_placeholder(objection.text)
-
-
-def render_amendment_vote_opened(vote: AmendmentVote) -> Reply:
-    """Confirm a vote on amendments, and any extension of the poll that they amend."""
-    ranking = vote.ranking
-    closes = ShortDateTime(ranking.closes_at)
-    lines = [Text("Voting closes {closes}. The winning wording will become the text of the item.", closes=closes)]
-    if until := vote.parent_extended_until:
-        lines.append(Text("{poll} now closes {closes}.", poll=vote.parent.short_id, closes=ShortDateTime(until)))
-    return Reply.from_parts(
-        join_sentences(Text("Poll posted."), *lines),
-        ButtonRow(undo_buttons_for(partial(CancelPoll, poll=ranking), ranking.group_id)),
-        list_item=ListItem(ranking.short_id, verbatim_text(ranking.question), Text("Posted:"), ranking.opens_at),
-    )

@@ -118,3 +118,11 @@ async def test_public_call_cannot_close_early_but_offers_the_form_to_cancel(worl
     assert "it can be cancelled but not closed early" in (await ana.send("/poll P-1 close", expect="refusal")).text
     await ana.click("Cancel poll", expect="prompt")
     assert isinstance(world.last_response, Form)
+
+
+async def test_form_for_signing_has_the_members_organization(world: World) -> None:
+    ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
+    await publish_group(ana)
+    await ana.send('/call "Keep the network open" asks:signatures')
+    await ben.send('/join affiliation:"Harbour Co-op"')
+    assert (await ben.open_form("/signature add P-1")).get_value("organisation") == "Harbour Co-op"

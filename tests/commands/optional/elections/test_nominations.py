@@ -10,6 +10,7 @@ from bot.contracts.auth import AuthLevel
 from bot.contracts.interactions import Form
 from bot.domain.members import Role
 from tests.support.harness import Actor, World
+from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.offices import (
     advance_past_poll,
     cast_ballots,
@@ -274,3 +275,10 @@ async def test_call_for_nominations_is_not_presented_as_a_vote(world: World, ste
     await world.advance(minutes=10)
     assert world.get_message("Steering\nNominations\nWho?").is_pinned
     assert "Voting opens after that." in await read_refusal(ben, "/email show P-2")
+
+
+async def test_form_for_an_election_shows_its_defaults(world: World) -> None:
+    ana, *_ = await create_group(world)
+    form = await ana.open_form("/election open")
+    assert [form.get_value(name) for name in ("role", "seats", "closes")] == ["coordinator", "1", "in 14 days"]
+    await ana.submit_form(form, question="Who?", until="2027-12-31")

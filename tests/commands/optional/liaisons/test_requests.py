@@ -404,3 +404,15 @@ async def test_icann_government_advice_statistics_are_reproduced(world: World) -
         overview = (await fetch_public_page(pages, f"/{address}")).text
         assert "38 open requests." in overview
         assert totals in overview
+
+
+@pytest.mark.parametrize(
+    ("chosen", "typed", "kind"),
+    [("anybody", "", "offered"), ("Drafting team", "", "sent"), ("", "Drafting team", "sent")],
+)
+async def test_recipient_is_chosen_from_a_menu_or_named(world: World, chosen: str, typed: str, kind: str) -> None:
+    ana, *_ = await approve_subgroup(world)
+    form = await ana.open_form("/liaison send")
+    assert [choice.value for field in form.fields for choice in field.choices][:2] == ["Drafting team", "anybody"]
+    await ana.submit_form(form, **{"text": "Who can host?", "who known": chosen, "who": typed})
+    assert await list_liaison_entries(world, 1) == [(f"liaison.{kind}", True)]
