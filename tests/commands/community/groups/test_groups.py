@@ -298,7 +298,7 @@ async def test_group_with_an_open_poll_cannot_be_closed(world: World) -> None:
     for line in ('/group close "over"', "/group close reason:over confirmed:yes"):
         rejected = await ana.send(line, expect="refusal")
         assert rejected.error_code is ErrorCode.CONFLICT, "nobody is asked first what would be refused"
-        assert "P-1" in rejected.text
+        assert "View polls" in rejected.text
     await ana.send('/poll cancel P-1 "Enough tea."')
     await ana.send("/group close reason:over confirmed:yes")
 

@@ -68,7 +68,7 @@ async def test_action_items_of_a_superseded_decision_are_suspended_until_a_facil
     await ana.click(button)
     assert "no longer in force" not in await read_reply(ana, "/inbox")
     inbox = await read_reply(ben, "/inbox")
-    assert ("Action item cancelled" if button == "Cancel action items" else "was due") in inbox
+    assert ("Action item cancelled" if button == "Cancel action items" else "Overdue") in inbox
     assert ("Draft" in await read_reply(ben, "/action list")) is (button == "Keep them")
 
 

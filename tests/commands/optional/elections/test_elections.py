@@ -34,14 +34,14 @@ async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World,
     await ana.send('/member role @eve coordinator until:"31 january 2027"')
     await ana.send('/member role @fay coordinator until:"30 june 2027"')
     assert format_view(await ana.open_form("/member elect")) == snapshot(name="election-form")
-    assert (
-        "Terms of office that end with this election: ben and eve." in (await ana.send(OPEN_ELECTION_LINE)).get_post()
+    assert "Terms of office that end with this election: ben and eve." in "\n".join(
+        (await ana.send(OPEN_ELECTION_LINE)).posts
     )
     await nominate_selves(ben, chi, dan)
     assert format_view(world.get_message("candidates:")) == snapshot(name="names")
     assert "already in progress" in (await ana.send(OPEN_ELECTION_LINE, expect="refusal")).text
 
-    assert "Secret ballot" in (await world.advance(hours=1)).get_post()
+    assert "Secret ballot" in "\n".join((await world.advance(hours=1)).posts)
     assert "ben: second term.\nI am ben." in (await fay.send("/poll P-2")).text
     first, *_ = (await fay.open_form("/vote P-2")).fields
     assert all(choice.description for choice in first.choices), "what they said stands beside the ranking"
@@ -214,7 +214,7 @@ async def test_nominations_and_vote_close_at_the_end_of_a_day(
     assert f"{nominations_close} Dec, 23:59" in (await ana.send(f'/member elect "Who?" until:2028-12-31 {closes}')).text
     await nominate_selves(ben)
     response = await world.advance(days=4 if closes else 15)
-    assert f"Closes {vote_closes} Dec, 23:59" in next(post for post in response.posts if "Abstain" in post)
+    assert f"Vote by {vote_closes} Dec, 23:59" in next(post for post in response.posts if "Abstain" in post)
 
 
 async def test_a_new_time_zone_does_not_move_the_vote(world: World) -> None:

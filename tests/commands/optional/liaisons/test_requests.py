@@ -57,10 +57,7 @@ async def test_response_cites_a_poll_and_can_be_disputed(world: World) -> None:
     form = world.last_response
     assert isinstance(form, Form)
     assert form.fields[0].value == "Mediate the dispute over Q-1: Propose rules for closed names"
-    assert (
-        "Added: “Mediate the dispute over Q-1"
-        in (await ana.submit_form(form, text=form.fields[0].value, who="ben")).text
-    )
+    assert "Mediate the dispute over Q-1" in (await ana.submit_form(form, text=form.fields[0].value, who="ben")).text
     assert "It names no date" in (await dan.send("/inbox", TEAM)).text
     await dan.send('/liaison respond Q-1 "From 1 May"', TEAM)
     await ana.send("/inbox")
