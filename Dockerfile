@@ -16,7 +16,7 @@ RUN useradd --uid 1000 convenor
 RUN chown 1000 . && chmod 700 .
 USER 1000
 VOLUME /data
-ENV CONVENOR_WEB_HOST=0.0.0.0 CONVENOR_WEB_PORT=8321
+ENV CONVENOR_WEB_HOST=0.0.0.0 CONVENOR_WEB_PORT=8321 CONVENOR_IMAGE=1
 EXPOSE 8321
 # Unlike urllib, http.client ignores HTTP_PROXY.
 HEALTHCHECK CMD ["python", "-c", "import http.client, os; \

@@ -231,6 +231,6 @@ class GatewayError(Exception):
     @property
     def failure_reason(self) -> str:
         """The text stored with a dead letter: the known failure, the platform's message, or both."""
-        if self.failure in (DeliveryFailure.BLOCKED, DeliveryFailure.INVALID_MESSAGE):
+        if self.failure in (DeliveryFailure.BLOCKED, DeliveryFailure.INVALID_MESSAGE, DeliveryFailure.EMAIL_DEFERRED):
             return f"{self.failure}: {self}"
         return self.failure or str(self)

@@ -99,6 +99,8 @@ def parse_database_url(value: object) -> str:
 
 
 def _parse_line(value: object) -> str:
+    if value == "":
+        raise ValueError("cannot be empty")
     if not isinstance(value, str) or not value.strip() or not value.isprintable():
         raise ValueError("must be one line of text (in quotes in convenor.toml)")
     return value.strip()
@@ -480,8 +482,10 @@ FIELD_NAMES_BY_ENV_VARIABLE = {str(field.validation_alias): name for name, field
 """The name of the `Settings` field for each environment variable."""
 
 
-def read_settings(folder: Path | None = None) -> Settings:
+def read_settings(folder: Path | None = None, additions: Mapping[str, Any] | None = None) -> Settings:
     """Load the settings from the environment and the files in `folder`, by default the working directory.
+
+    `additions` are values by variable name, which count as if they were in `.env`.
 
     Raises:
         InvalidSettingsError: A file is unreadable, a value is invalid, or a name is misspelt.
@@ -491,7 +495,7 @@ def read_settings(folder: Path | None = None) -> Settings:
     env_values, env_errors = _read_env_file(folder / ENV_FILE)
     errors += [*env_errors, *_find_typos(os.environ, "the environment")]
     try:
-        settings = Settings(**{**toml_values, **env_values})
+        settings = Settings(**{**toml_values, **env_values, **(additions or {})})
     except ValidationError as invalid:
         errors += [f"{error['loc'][0]}: {error['ctx']['error']}." for error in invalid.errors()]
         raise InvalidSettingsError(errors) from None

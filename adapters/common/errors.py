@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 import re
+import ssl
 from collections.abc import Iterable
 from typing import Final
 
@@ -24,6 +25,17 @@ def format_platform_explanation(parts: Iterable[str]) -> str:
     """
     line = "; ".join(_QUOTED_VALUE_OR_URL.sub("…", part) for part in parts)
     return truncate_text(" ".join(line.split()), _MAX_EXPLANATION_LENGTH)
+
+
+def find_certificate_remedy(error: BaseException | None) -> str | None:
+    """Return the remedy if an untrusted certificate has caused an error."""
+    if isinstance(error, ssl.SSLCertVerificationError):
+        return (
+            "This machine does not trust the server's certificate. Check the host name and the clock, and install the"
+            " system's root certificates (ca-certificates). For a proxy or a private authority, set the environment"
+            " variable SSL_CERT_FILE to its certificate."
+        )
+    return find_certificate_remedy(error.__cause__) if error else None
 
 
 def log_error_with_reference(log: logging.Logger, message: str, action: str, error: BaseException | None = None) -> str:

@@ -6,15 +6,17 @@ The trial uses the same gateway as the outbox, so a step that passes here also w
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import AsyncExitStack
 from enum import StrEnum
 from typing import Final, Protocol, TypeVar
 
+from adapters.common.errors import find_certificate_remedy
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.blocks import Block, Heading, Paragraph
+from bot.blocks import Block, ButtonRow, Heading, Paragraph
 from bot.contracts.interactions import MessageContent, UserLocale
 from bot.delivery_failures import DeliveryFailure
+from bot.engine.platform import RoundTrip
 from bot.errors import GatewayError
 from bot.i18n import verbatim_text
 from bot.ports.gateways import CheckResult, Gateway
@@ -23,6 +25,8 @@ from bot.system import generate_key
 R = TypeVar("R")
 
 STEP_TIMEOUT_SECONDS: Final = 20.0
+_ROUND_TRIP_TIMEOUT_SECONDS: Final = 160.0
+"""The time to connect, and two minutes for the operator."""
 _HEADING: Final = Heading(verbatim_text("Convenor test"))
 # The link tests that a preview does not prevent the message from becoming a card.
 _INTRODUCTION: Final = Paragraph(verbatim_text("This test message will be deleted. https://example.org/"))
@@ -30,6 +34,10 @@ _EDITED: Final = Paragraph(verbatim_text("This test message has been edited."))
 BUG_REMEDY: Final = "This is a fault in Convenor. Please paste this report into a bug report."
 _GENERAL_REMEDY: Final = "Run the check again. If it still fails, paste this report into a bug report."
 _OUTAGE_REMEDY: Final = "Check this machine's connection, HTTPS_PROXY if it is set, and the platform's status page."
+_ROUND_TRIP_REMEDY: Final = (
+    "Fix any other errors in this report, and stop any other installation with the same tokens."
+    " In Slack, switch on Interactivity. Then run the check again, and submit the form."
+)
 _REMEDIES_BY_FAILURE: Final[Mapping[DeliveryFailure | None, str]] = {
     DeliveryFailure.INVALID_MESSAGE: BUG_REMEDY,
     DeliveryFailure.NO_CHANNEL: "Copy the channel's link again. No channel has this ID.",
@@ -43,7 +51,9 @@ def choose_remedy(error: GatewayError) -> str:
     """Return what to do about an error that means the same on every platform."""
     if error.retry_after is not None:
         return f"Convenor has reached a rate limit. Run the check again in {error.retry_after:.0f} s."
-    return _OUTAGE_REMEDY if error.is_outage else _REMEDIES_BY_FAILURE.get(error.failure, _GENERAL_REMEDY)
+    if error.is_outage:
+        return find_certificate_remedy(error) or _OUTAGE_REMEDY
+    return _REMEDIES_BY_FAILURE.get(error.failure, _GENERAL_REMEDY)
 
 
 class LiveStep(StrEnum):
@@ -52,6 +62,8 @@ class LiveStep(StrEnum):
     POST = "post a card"
     EDIT = "edit the card"
     PIN = "pin the card"
+    ROUND_TRIP = "receive a click, open a form and receive its answer"
+    SAMPLES = "post and delete sample cards"
     DIRECT_MESSAGE = "send a direct message"
     DELETE = "delete the card"
     DELETE_DIRECT_MESSAGE = "delete the direct message"
@@ -81,7 +93,13 @@ class LiveCheck:
         self._find_remedy = find_remedy
         self._results: list[CheckResult] = []
 
-    async def run(self, channel: ChannelRef, recipient: AccountRef | None) -> list[CheckResult]:
+    async def run(
+        self,
+        channel: ChannelRef,
+        recipient: AccountRef | None,
+        round_trip: RoundTrip | None,
+        samples: Sequence[MessageContent] = (),
+    ) -> list[CheckResult]:
         """Run all steps and return their results. Without a recipient, no direct message is sent."""
         async with AsyncExitStack() as cleanup:
             post = self._gateway.post(channel, _make_content(_INTRODUCTION))
@@ -89,6 +107,12 @@ class LiveCheck:
                 cleanup.push_async_callback(self._run_deletion_step, LiveStep.DELETE, card)
                 await self._run_step(LiveStep.EDIT, self._gateway.edit(card, _make_content(_EDITED)))
                 await self._run_step(LiveStep.PIN, self._gateway.pin(card))
+                if round_trip:
+                    trip = round_trip(lambda button: self._gateway.edit(card, _make_content(ButtonRow((button,)))))
+                    await self._run_step(LiveStep.ROUND_TRIP, trip, _ROUND_TRIP_TIMEOUT_SECONDS, _ROUND_TRIP_REMEDY)
+                if samples:
+                    timeout_seconds = STEP_TIMEOUT_SECONDS * len(samples)
+                    await self._run_step(LiveStep.SAMPLES, self._post_samples(channel, samples), timeout_seconds)
             else:
                 for step in (LiveStep.EDIT, LiveStep.PIN):
                     self._skip_step(step, "No card was posted.")
@@ -101,16 +125,27 @@ class LiveCheck:
                     cleanup.push_async_callback(self._run_deletion_step, LiveStep.DELETE_DIRECT_MESSAGE, message)
         return self._results
 
-    async def _run_step(self, step: LiveStep, call: Awaitable[R]) -> R | None:
+    async def _post_samples(self, channel: ChannelRef, samples: Sequence[MessageContent]) -> None:
+        for sample in samples:
+            content = MessageContent(sample.blocks, sample.locale, generate_key(), is_card=True, is_silent=True)
+            await self._gateway.delete(await self._gateway.post(channel, content))
+
+    async def _run_step(
+        self,
+        step: LiveStep,
+        call: Awaitable[R],
+        timeout_seconds: float = STEP_TIMEOUT_SECONDS,
+        remedy: str | None = None,
+    ) -> R | None:
         """Record the outcome of a call, and return its value or None if it failed."""
         try:
-            async with asyncio.timeout(STEP_TIMEOUT_SECONDS):
+            async with asyncio.timeout(timeout_seconds):
                 value = await call
         except GatewayError as error:
-            remedy = self._find_remedy(step, error) or choose_remedy(error)
+            remedy = remedy or self._find_remedy(step, error) or choose_remedy(error)
             self._results.append(CheckResult(self._subject, f"cannot {step}: {error}", remedy))
         except TimeoutError:
-            self._results.append(CheckResult(self._subject, f"cannot {step}: no response", _OUTAGE_REMEDY))
+            self._results.append(CheckResult(self._subject, f"cannot {step}: no response", remedy or _OUTAGE_REMEDY))
         else:
             self._results.append(CheckResult(self._subject, f"can {step}"))
             return value

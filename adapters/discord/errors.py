@@ -30,7 +30,7 @@ TAG_REQUIRED_ERROR_CODE: Final = 40067
 """Error code: the forum accepts only posts that have a tag."""
 LOGIN_FAILURE_MESSAGE: Final = (
     "Discord refuses DISCORD_TOKEN. Copy it again from the Bot page of your application, at"
-    " discord.com/developers/applications. Then start Convenor again."
+    " discord.com/developers/applications."
 )
 THREAD_ALREADY_CREATED_ERROR_CODE: Final = 160004
 """Error code: the message already has a thread."""

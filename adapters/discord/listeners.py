@@ -10,6 +10,7 @@ import asyncio
 import logging
 import sys
 from collections import Counter
+from collections.abc import Callable
 from typing import Any, Final
 
 import discord
@@ -106,6 +107,7 @@ class EventListeningClient(DiscordClient):
         self._member_events = member_events
         self._interaction_tasks: set[asyncio.Task[Any]] = set()
         self._unanswered_by_author: Counter[int] = Counter()
+        self.report_ready: Callable[[str], None] = lambda name: None
         self.tree = ListeningCommandTree(self, manifest, dispatcher)
 
     async def setup_hook(self) -> None:
@@ -113,6 +115,10 @@ class EventListeningClient(DiscordClient):
         await self.tree.set_translator(ManifestTranslator())
         if is_members_intent_allowed(self):
             internals.enable_members_intent(self)
+
+    async def on_ready(self) -> None:
+        """Report that all shards are connected."""
+        self.report_ready("Discord")
 
     async def on_interaction(self, interaction: discord.Interaction) -> None:
         """Dispatch the interactions that the command tree does not receive.

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import re
+from collections.abc import Sequence
 from typing import Final
 
 import discord
@@ -15,12 +16,15 @@ from adapters.discord.errors import convert_to_gateway_errors
 from adapters.discord.gateway import DiscordGateway
 from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef, ChannelRef
+from bot.contracts.interactions import MessageContent
 from bot.delivery_failures import DeliveryFailure
+from bot.engine.platform import RoundTrip, Sample, SampleFactory
 from bot.errors import GatewayError
 from bot.ports.clock import Clock
 from bot.ports.gateways import CheckResult
 
 _CHANNEL_PATTERN: Final = re.compile(r"(?:https://(?:\w+\.)?discord\.com/channels/[0-9]+/)?([0-9]{17,20})/?")
+_SAMPLE_CARD_COUNT: Final = 6
 _SUBJECT: Final = "Discord live test"
 _OTHER_RECIPIENT: Final = "Or use --user to choose another recipient."
 
@@ -31,7 +35,14 @@ def parse_channel_id(text: str) -> str | None:
     return match[1] if match else None
 
 
-async def run_live_check(client: discord.Client, clock: Clock, channel_id: str, user_id: str) -> list[CheckResult]:
+async def run_live_check(
+    client: discord.Client,
+    clock: Clock,
+    channel_id: str,
+    user_id: str,
+    make_samples: SampleFactory,
+    round_trip: RoundTrip | None,
+) -> list[CheckResult]:
     """Run the trial with a client that has logged in. An empty `user_id` means the application's owner."""
     application = client.application
     assert application is not None
@@ -41,7 +52,16 @@ async def run_live_check(client: discord.Client, clock: Clock, channel_id: str, 
     # Requests about messages do not name the guild, so its id is not needed.
     channel = ChannelRef(PLATFORM, "", channel_id)
     recipient = AccountRef(PLATFORM, "", user_id or str(owner_id))
-    return await LiveCheck("Discord", gateway, _find_remedy).run(channel, recipient)
+    return await LiveCheck("Discord", gateway, _find_remedy).run(
+        channel, recipient, round_trip, _choose_cards(await make_samples())
+    )
+
+
+def _choose_cards(samples: Sequence[Sample]) -> list[MessageContent]:
+    """Choose the cards with the most varied layouts. Discord has no validator, so they have to be posted."""
+    cards = (content for _, content in samples if isinstance(content, MessageContent) and content.is_card)
+    by_layout = {frozenset(map(type, card.blocks)): card for card in cards}
+    return [by_layout[layout] for layout in sorted(by_layout, key=len)[-_SAMPLE_CARD_COUNT:]]
 
 
 async def check_command_registration(command_sync: CommandSync, tree: ManifestCommandTree) -> CheckResult:
@@ -63,7 +83,10 @@ def _find_remedy(step: LiveStep, error: GatewayError) -> str | None:
         case DeliveryFailure.NO_ACCESS if step is LiveStep.PIN:
             return "Allow Convenor the Pin Messages permission in this channel, or Manage Threads in a forum."
         case DeliveryFailure.NO_ACCESS:
-            return "Invite Convenor with the link below, and allow it View Channel and Send Messages."
+            return (
+                "In the permissions of this channel, allow Convenor: View Channel, Send Messages."
+                " If it is not in the server yet, invite it with the link below."
+            )
         case DeliveryFailure.RECIPIENT_REFUSED:
             return f"The recipient must allow direct messages in the server's Privacy Settings. {_OTHER_RECIPIENT}"
         case DeliveryFailure.NO_SHARED_SERVER:

@@ -101,10 +101,14 @@ async def _check_channel(
 ) -> Sequence[CheckResult]:
     channel = channels_by_id.get(channel_ref.channel)
     post = None
-    if channel is None and (post := await _find_thread(client, channel_ref.channel)) is not None:
-        channel = channels_by_id.get(str(post.parent_id))
+    subject = f"Discord's channel {channel_ref.channel} in “{bot_member.guild.name}”"
+    try:
+        if channel is None and (post := await _find_thread(client, channel_ref.channel)) is not None:
+            channel = channels_by_id.get(str(post.parent_id))
+    except discord.Forbidden:  # A guild's list also omits the channels that the bot may not view.
+        remedy = "In the permissions of this channel, allow Convenor: View Channel."
+        return [CheckResult(subject, "is hidden from Convenor", remedy)]
     if channel is None:
-        subject = f"Discord's channel {channel_ref.channel} in “{bot_member.guild.name}”"
         remedy = "Enter /group channel in another channel of the server, and add that channel."
         return [CheckResult(subject, "no longer exists", remedy)]
     subject = f"Discord's #{(post or channel).name} in “{bot_member.guild.name}”"
@@ -133,6 +137,6 @@ async def _find_thread(client: discord.Client, channel_id: str) -> discord.Threa
     """Fetch a thread or forum post by id, because a guild's channel list omits them."""
     try:
         channel = await client.fetch_channel(int(channel_id))
-    except (discord.NotFound, discord.Forbidden):
+    except discord.NotFound:
         return None
     return channel if isinstance(channel, discord.Thread) else None

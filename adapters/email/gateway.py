@@ -6,19 +6,19 @@ Each email is self-contained, and its buttons share one personal link.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import field, replace
 from datetime import datetime, timedelta
 from email.headerregistry import Address
 from email.message import EmailMessage
-from email.policy import SMTP
 from email.utils import format_datetime, parseaddr
 from typing import Final, Generic
-from urllib.parse import unquote, urlencode, urlsplit
+from urllib.parse import urlencode, urlsplit
 
-import aiosmtplib
 import css_inline
 
 from adapters.common.command_paths import CHOICE_PARAM
+from adapters.common.errors import find_certificate_remedy
 from adapters.common.html.markup import EmailSubjectMarkup
 from adapters.common.links.claims import LinkClaims
 from adapters.common.links.public_url import is_loopback_url
@@ -26,38 +26,35 @@ from adapters.common.links.scope import make_link_scope_hashes
 from adapters.common.links.short import DECLINE_INVITATION_SUFFIX, add_short_link
 from adapters.common.links.signing import LinkSigner
 from adapters.common.templating import create_environment, use_locale
+from adapters.email import smtp
 from adapters.email.items import EmailItem, EmailItemBuilder, find_show_button
 from adapters.email.mailing_lists import MailingListPostBuilder
 from adapters.email.page_links import make_links_absolute, make_urls_for_linked_titles, render_email_text
 from adapters.email.poll_text import PollText, insert_poll_texts, load_poll_texts
-from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
+from bot.addresses import WEB_ADDRESS_PREFIX, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Heading, ListItem, Select
 from bot.contracts.calendar_event import CalendarEvent
 from bot.contracts.interactions import MessageContent, UserLocale
-from bot.delivery_failures import DeliveryFailure
 from bot.domain.notifications import OPT_OUT_COMMAND
 from bot.engine.platform import PlatformServices
-from bot.errors import DeliveryOutcome, GatewayError
+from bot.errors import GatewayError
 from bot.framework.payloads import encode_payload
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.frozen import frozen
 from bot.i18n import LazyText, Plural, ShortDateArg, Text
 from bot.ports.clock import Clock
 from bot.ports.gateways import CheckResult, MessageSearchUnsupportedError
-from bot.ports.store import T, TrackedEmail
+from bot.ports.store import T, TrackedEmail, UnavailableError
 from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE
 from bot.rendering.formatter import format_plain_text, sanitize_text
 from bot.rendering.plain_text import list_numbered_buttons, render_push_notification_text
 from bot.rendering.truncation import truncate_text
 from bot.settings import Settings
 
-SMTP_TIMEOUT_SECONDS: Final = 20.0
 LINK_VALIDITY_AFTER_DEADLINE: Final = timedelta(days=7)
 """How long a link stays valid after the deadline that its email is about."""
 MAX_SUBJECT_LENGTH: Final = 140
-_ASCII_POLICY: Final = SMTP.clone(max_line_length=900)
-"""A policy with long lines, so that no URL is folded in a header or in the body."""
-_UTF8_POLICY: Final = _ASCII_POLICY.clone(utf8=True)
+_MAX_PROBED_DOMAINS: Final = 10
 _CSS_INLINER: Final = css_inline.CSSInliner(keep_at_rules=True, load_remote_stylesheets=False)
 _TEMPLATES: Final = create_environment("adapters.email")
 
@@ -129,15 +126,22 @@ class EmailGateway(Generic[T]):
 
     def get_outage_address_prefix(self, channel: ChannelRef) -> str:
         """Return the same outage key for all recipients, because they share one SMTP server."""
-        return f"{WEB_PLATFORM}:"
+        return WEB_ADDRESS_PREFIX
 
     async def probe(self, address_prefix: str) -> None:
-        """Connect to the SMTP server, and raise `GatewayError` if it is unavailable."""
-        try:
-            async with _make_smtp_client(self._smtp_url):
-                pass
-        except (aiosmtplib.SMTPException, OSError) as error:
-            raise _make_outage_error(error) from error
+        """Raise `GatewayError` if the server is unavailable, or refuses the sender or relay for every recipient.
+
+        Every recipient means Convenor's own address, and one member's from each of several domains.
+        """
+        sender = self.sender_address
+        refusal = await smtp.find_general_refusal(self._smtp_url, sender, [sender])
+        if refusal and self.services:
+            addresses = (await self.services.vault.get_all(EMAIL_ADDRESS_NAMESPACE)).values()
+            by_domain = {_get_domain(address): address for address in (sender, *addresses) if address.isascii()}
+            recipients = list(by_domain.values())[:_MAX_PROBED_DOMAINS]
+            refusal = await smtp.find_general_refusal(self._smtp_url, sender, recipients)
+        if refusal:
+            raise smtp.make_outage_error(str(refusal))
 
     async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
         """Send a message by email to a person or a mailing list.
@@ -384,9 +388,10 @@ class EmailGateway(Generic[T]):
         if not group_ids:
             return None
         for name, account in await services.engine.store.read(lambda tx: tx.list_facilitator_accounts(group_ids[0])):
-            address = await services.vault.get(EMAIL_ADDRESS_NAMESPACE, str(account))
-            if address and address.isascii():  # A recipient's server may reject a non-ASCII address.
-                return name, address
+            with suppress(UnavailableError):  # One unreadable address must not stop the group's emails.
+                address = await services.vault.get(EMAIL_ADDRESS_NAMESPACE, str(account))
+                if address and address.isascii():  # A recipient's server may reject a non-ASCII address.
+                    return name, address
         return None
 
     async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
@@ -409,9 +414,9 @@ class EmailGateway(Generic[T]):
         """
         if not address.isascii() and self._supports_utf8 is None:
             try:
-                async with _make_smtp_client(self._smtp_url) as server:
+                async with smtp.connect(self._smtp_url) as server:
                     self._supports_utf8 = server.supports_extension("smtputf8")
-            except (aiosmtplib.SMTPException, OSError):
+            except GatewayError:
                 return True  # A user who receives no email will ask again.
         return address.isascii() or bool(self._supports_utf8)
 
@@ -426,7 +431,7 @@ class EmailGateway(Generic[T]):
         Raises:
             GatewayError: The server is unavailable or rejects the email.
         """
-        message = EmailMessage(_ASCII_POLICY if email.recipient_address.isascii() else _UTF8_POLICY)
+        message = EmailMessage(smtp.BODY_POLICY)
         message["Subject"] = _truncate_subject(email.subject)
         letterheads: list[tuple[str, str]] = []
         if email.related_group_ids and self.services is not None:
@@ -440,9 +445,8 @@ class EmailGateway(Generic[T]):
         )
         # Copies of the audit log's latest hash in members' mailboxes are beyond the operator's control.
         for name, head_hash in letterheads:
-            message["Convenor-Record"] = (
-                head_hash if len(letterheads) == 1 else f"{head_hash} ({_truncate_subject(sanitize_text(name))})"
-            )
+            # Spam filters take a header with nothing but a hash for gibberish.
+            message["Convenor-Record"] = f"hash={head_hash} ({_truncate_subject(sanitize_text(name))})"
         message["To"] = _make_address("", email.recipient_address)
         message["Date"] = format_datetime(self._clock.now())
         message["Message-ID"] = f"<{message_key}@{_get_domain(self._sender)}>"
@@ -483,27 +487,14 @@ class EmailGateway(Generic[T]):
             GatewayError: Permanent if the recipient or the content is definitively rejected, and otherwise transient.
         """
         try:
-            async with _make_smtp_client(self._smtp_url) as server:
-                # aiosmtplib's `send_message` would fold long lines.
-                options = () if to.isascii() else ("SMTPUTF8",)
-                sender = self.sender_address if sender is None else sender
-                await server.sendmail(sender, to, message.as_bytes(), mail_options=options)
-        except aiosmtplib.SMTPRecipientsRefused as error:
-            code = error.recipients[0].code
-            failure = DeliveryFailure.RECIPIENT_REFUSED if code >= 500 else None
-            raise GatewayError(f"the address is refused ({code})", permanent=code >= 500, failure=failure) from error
-        except aiosmtplib.SMTPNotSupported as error:
-            raise GatewayError(
-                "the server does not support non-ASCII addresses",
-                permanent=True,
-                failure=DeliveryFailure.RECIPIENT_REFUSED,
-            ) from error
-        except aiosmtplib.SMTPDataError as error:
-            raise GatewayError(f"the mail is refused ({error.code})", permanent=error.code >= 500) from error
-        except aiosmtplib.SMTPReadTimeoutError as error:
-            raise GatewayError("the mail server timed out", outcome=DeliveryOutcome.UNKNOWN) from error
-        except (aiosmtplib.SMTPException, OSError) as error:
-            raise _make_outage_error(error) from error
+            await smtp.submit_email(self._smtp_url, self.sender_address if sender is None else sender, to, message)
+        except smtp.RefusalError as refusal:
+            if refusal.may_affect_everyone:
+                try:
+                    await self.probe(WEB_ADDRESS_PREFIX)
+                except GatewayError:
+                    refusal.is_outage = True
+            raise
 
     # Diagnostics
 
@@ -517,21 +508,21 @@ class EmailGateway(Generic[T]):
         host = urlsplit(self._smtp_url).hostname
         domain = _get_domain(self._sender)
         try:
-            async with _make_smtp_client(self._smtp_url) as server:
+            async with smtp.connect(self._smtp_url) as server:
                 encrypted = server.get_transport_info("ssl_object") is not None
-        except aiosmtplib.SMTPAuthenticationError:
-            remedy = "Correct CONVENOR_SMTP_URL. Some providers require an app password."
-            return [CheckResult("email", f"{host} rejected the user name or password", remedy)]
-        except (aiosmtplib.SMTPException, OSError) as error:
-            remedy = (
+                await server.mail(self.sender_address)
+        except smtp.RefusalError as error:
+            remedy = "Check the user name, the password and the sender. Some providers require an app password."
+            return [CheckResult("email", f"{host} answered: {error.reply}", remedy)]
+        except GatewayError as error:
+            remedy = find_certificate_remedy(error) or (
                 "Check the host and port in CONVENOR_SMTP_URL: smtps:// uses 465, and smtp:// uses 587."
                 " Some hosting providers block these ports by default."
-                " The server needs a valid certificate. For a private certificate authority, set SSL_CERT_FILE."
             )
-            return [CheckResult("email", f"{host} cannot be reached ({type(error).__name__})", remedy)]
+            return [CheckResult("email", f"{host} cannot be reached: {error.__cause__}", remedy)]
         is_safe = encrypted or is_loopback_url(self._smtp_url)
         remedy = "" if is_safe else "Use smtps:// in CONVENOR_SMTP_URL, or enable STARTTLS on the server."
-        spam_advice = f"ask your email provider whether SPF and DKIM are set for {domain}"
+        spam_advice = f"ask your email provider whether SPF, DKIM and DMARC are set for {domain}"
         return [
             CheckResult("email", f"{host} accepts email {'with' if encrypted else 'without'} encryption", remedy),
             CheckResult("spam filters", spam_advice, is_warning=True),
@@ -556,31 +547,6 @@ def _has_single_action(buttons: Sequence[Button]) -> bool:
 def _make_address(name: str, address: str) -> Address:
     user, _, domain = address.rpartition("@")
     return Address(name, user, domain)  # Passing `addr_spec` would reject non-ASCII addresses.
-
-
-def _make_outage_error(error: Exception) -> GatewayError:
-    """Build the error for a server that is unavailable for all recipients."""
-    return GatewayError(f"no mail server ({type(error).__name__})", is_outage=True)
-
-
-def _make_smtp_client(url: str) -> aiosmtplib.SMTP:
-    """Build a client for `smtps://user:password@host:465`, or for `smtp://` with STARTTLS.
-
-    A password leaves this machine only with encryption. Otherwise, STARTTLS is used if the server offers it.
-    """
-    parts = urlsplit(url)
-    use_tls = parts.scheme == "smtps"
-    is_remote = not is_loopback_url(url)
-    return aiosmtplib.SMTP(
-        hostname=parts.hostname,
-        port=parts.port or (465 if use_tls else 587),
-        use_tls=use_tls,
-        start_tls=True if is_remote and parts.password and not use_tls else None,
-        validate_certs=is_remote or use_tls,  # A local Postfix offers STARTTLS, but has no certificate for localhost.
-        username=unquote(parts.username) if parts.username else None,
-        password=unquote(parts.password) if parts.password else None,
-        timeout=SMTP_TIMEOUT_SECONDS,
-    )
 
 
 def _get_domain(sender: str) -> str:

@@ -11,6 +11,7 @@ from textwrap import TextWrapper
 from typing import Final, Generic
 
 from adapters.common.html.markup import EmailMarkup, EmailSubjectMarkup
+from adapters.email.smtp import BODY_POLICY
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef
 from bot.blocks import Block, ButtonRow, Footnote, Select
 from bot.contracts.interactions import MessageContent
@@ -51,7 +52,7 @@ class MailingListPostBuilder(Generic[T]):
         }
         parent_polls = parent.poll_keys if parent else ()
         polls = tuple(poll_keys) if len(poll_keys) == 1 else parent_polls
-        message = EmailMessage()
+        message = EmailMessage(BODY_POLICY)
         message["Subject"] = subject[:200]
         message["To"] = channel.channel
         message["Date"] = format_datetime(now)

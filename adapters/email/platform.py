@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from time import monotonic
 from typing import Final, Generic
 
+from adapters.common.errors import find_certificate_remedy
 from adapters.common.links.group_creation import GroupCreationPolicy, make_create_first_group_url
 from adapters.common.links.public_url import PublicUrlMonitor, is_local_trial_setup
 from adapters.common.links.signing import LinkSigner
@@ -14,6 +15,7 @@ from adapters.email.gateway import EmailGateway, OutgoingEmail
 from adapters.email.inbound.imap import MailboxWatcher, list_imap_exception_types, wait_for_and_delete_email
 from adapters.email.inbound.replies import EmailReplyHandler
 from adapters.email.inbound.sandbox import SandboxedEmailParser
+from adapters.email.smtp import RefusalError
 from bot.addresses import WEB_PLATFORM, ChannelRef, parse_email_address
 from bot.blocks import Paragraph
 from bot.contracts.interactions import UserLocale
@@ -62,7 +64,7 @@ class EmailPlatform(Generic[T]):
         results = [await self._url_monitor.check()] if settings.can_send_email else []
         results += await self.gateway.check()
         if settings.can_receive_email:
-            results.append(await self._check_round_trip())
+            results.append(await self.check_replies())
         return results
 
     async def send_test_email(self, address: str) -> CheckResult:
@@ -99,6 +101,9 @@ class EmailPlatform(Generic[T]):
         )
         try:
             await self.gateway.send(email, generate_key())
+        except RefusalError as error:
+            remedy = "Check the address. If it is correct, show this answer to your email provider."
+            return CheckResult("test email", f"was not sent. The server answered: {error.reply}", remedy)
         except GatewayError as error:
             return CheckResult("test email", f"was not sent: {error}", "Check the address and CONVENOR_SMTP_URL.")
         return CheckResult(
@@ -106,7 +111,7 @@ class EmailPlatform(Generic[T]):
             f"was sent to {to}. Select the button in it. If it does not arrive, check the spam folder",
         )
 
-    async def _check_round_trip(self) -> CheckResult:
+    async def check_replies(self) -> CheckResult:
         """Check that an email sent to Convenor's own address arrives in the IMAP mailbox."""
         url = self._settings.imap_url
         own_address = self.gateway.sender_address
@@ -124,7 +129,7 @@ class EmailPlatform(Generic[T]):
             button_url=self._links.make_sign_in_url(),
         )
         started_at = monotonic()
-        remedy = "Set CONVENOR_IMAP_URL to the mailbox of CONVENOR_MAIL_FROM."
+        remedy = "Check the host and login in CONVENOR_IMAP_URL. It must be the mailbox of CONVENOR_MAIL_FROM."
         expected_errors: tuple[type[Exception], ...] = (*list_imap_exception_types(), GatewayError)
         try:
             await self.gateway.send(email, message_key)
@@ -143,7 +148,11 @@ class EmailPlatform(Generic[T]):
                 remedy,
             )
         except expected_errors as error:
-            return CheckResult("replies", f"the mailbox cannot be read ({type(error).__name__})", remedy)
+            return CheckResult(
+                "replies",
+                f"the mailbox cannot be read ({type(error).__name__})",
+                find_certificate_remedy(error) or remedy,
+            )
 
     async def run(self, services: PlatformServices[T]) -> None:
         """Enable the gateway, and run until cancelled.

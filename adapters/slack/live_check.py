@@ -36,7 +36,7 @@ from adapters.slack.responses import render_home_view
 from adapters.slack.workspaces import WorkspaceRegistry
 from bot.addresses import AccountRef, ChannelRef
 from bot.contracts.interactions import Form, MessageContent, Reply, Response
-from bot.engine.platform import Sample, SampleFactory
+from bot.engine.platform import RoundTrip, Sample, SampleFactory
 from bot.errors import GatewayError
 from bot.ports.gateways import CheckResult
 from bot.ports.store import UnavailableError
@@ -61,7 +61,11 @@ def parse_channel_id(text: str) -> str | None:
 
 
 async def run_live_check(
-    workspaces: WorkspaceRegistry, channel_id: str, user_id: str, make_samples: SampleFactory
+    workspaces: WorkspaceRegistry,
+    channel_id: str,
+    user_id: str,
+    make_samples: SampleFactory,
+    round_trip: RoundTrip | None,
 ) -> list[CheckResult]:
     """Run the trial in the workspace of SLACK_BOT_TOKEN. An empty `user_id` means the channel's creator."""
     try:
@@ -74,7 +78,7 @@ async def run_live_check(
         user_id = user_id or await _find_channel_creator(workspaces, channel)
         gateway = SlackGateway(workspaces, RateLimiter())
         recipient = AccountRef(PLATFORM, installation.team_id, user_id) if user_id else None
-        results = await LiveCheck("Slack", gateway, _find_remedy).run(channel, recipient)
+        results = await LiveCheck("Slack", gateway, _find_remedy).run(channel, recipient, round_trip)
         client = workspaces.make_client(installation.bot_token, retry=True)
         client.retry_handlers.append(AsyncRateLimitErrorRetryHandler(max_retry_count=3))
         return results + await _validate_samples(client, await make_samples())

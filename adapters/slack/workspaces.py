@@ -18,6 +18,7 @@ from slack_sdk.web.async_client import AsyncWebClient
 from slack_sdk.web.async_slack_response import AsyncSlackResponse
 
 from adapters.common.clock_skew import add_clock_skew_tracing
+from adapters.common.errors import find_certificate_remedy
 from adapters.common.proxy import find_proxy
 from adapters.slack.errors import (
     API_EXCEPTION_TYPES,
@@ -105,7 +106,7 @@ class WorkspaceRegistry:
         self._clock = clock
         self._token = token
         self.installation_finder = finder
-        self._default_installation: Installation | None = None
+        self.default_installation: Installation | None = None
         self._session: ClientSession | None = None
         self._token_error = ""
         self._next_token_check = 0.0
@@ -125,7 +126,7 @@ class WorkspaceRegistry:
             UnavailableError: Slack is unreachable or rejects the token.
         """
         if self._token is not None:
-            self._default_installation = await self.verify_bot_token(self._token)
+            self.default_installation = await self.verify_bot_token(self._token)
 
     async def close(self) -> None:
         """Close the shared HTTP session."""
@@ -141,7 +142,7 @@ class WorkspaceRegistry:
         if self._token is not None and self._next_token_check <= time.monotonic():
             try:
                 # More scopes may have been granted.
-                self._default_installation = await self.verify_bot_token(self._token)
+                self.default_installation = await self.verify_bot_token(self._token)
                 self._token_error = ""
             except UnavailableError as error:
                 self._token_error = str(error)
@@ -213,12 +214,12 @@ class WorkspaceRegistry:
         Raises:
             UnavailableError: The bot token has not been verified yet, or the lookup failed.
         """
-        if self._default_installation is not None and (
-            self.installation_finder is None or team == self._default_installation.team_id
+        if self.default_installation is not None and (
+            self.installation_finder is None or team == self.default_installation.team_id
         ):
             # A single-workspace deployment ignores `team`, which is the author's workspace in a shared
             # channel.
-            return self._default_installation
+            return self.default_installation
         if self.installation_finder is None and self._token is not None:
             raise UnavailableError("Slack was not reached yet.")
         return await self.installation_finder(team) if self.installation_finder is not None else None
@@ -256,6 +257,8 @@ class WorkspaceRegistry:
         """
         installation = await self.find_installation(team)
         if installation is None:
+            if self._token is not None and self.default_installation is None:  # It may be that token's workspace.
+                raise UnavailableError("Slack does not accept SLACK_BOT_TOKEN.")
             raise NotInstalledError(team)
         return self.make_client(installation.bot_token, retry=retry, workspace=workspace)
 
@@ -272,10 +275,11 @@ def _make_token_error(variable: str, error: BaseException) -> UnavailableError:
     if code and code not in SERVER_ERROR_CODES:
         return UnavailableError(
             f"Slack does not accept {variable} ({code}). Copy the whole token from your app's settings. It begins"
-            f" with {prefix}. Then start Convenor again."
+            f" with {prefix}."
         )
     return UnavailableError(
-        f"Slack could not verify {variable} ({code or type(error).__name__}). Check the connection of this"
+        find_certificate_remedy(error)
+        or f"Slack could not verify {variable} ({code or type(error).__name__}). Check the connection of this"
         " machine, and HTTPS_PROXY and CONVENOR_SLACK_API_URL if they are set."
     )
 

@@ -6,21 +6,24 @@ import sys
 from argparse import ArgumentParser, ArgumentTypeError, Namespace, RawDescriptionHelpFormatter
 from collections.abc import Mapping, Sequence
 from difflib import get_close_matches
+from pathlib import Path
 from typing import NoReturn
 
 from bot import __version__
 from bot.app import count, deliveries, export, verify
 
 SUBCOMMAND_HELP = {
+    "init": "set up Slack, Discord or email, and save the settings in .env",
     "run": "serve all configured platforms, or the demo if there are none",
-    "console": "use Convenor in this terminal",
-    "play": "run a scripted conversation on a virtual clock",
-    "demo": "show a tour of Convenor in the terminal, in under a minute",
     "check": "diagnose this installation, and suggest a fix for each problem",
-    "manifest": "print the manifest that registers the commands with a platform",
-    "migrate": "upgrade the database schema to this version",
     "backup": "back up an SQLite database to a file, even while Convenor is running",
     "restore": "resume from a backup: open polls are extended, and groups are notified",
+    "migrate": "upgrade the database schema to this version",
+    "demo": "show a tour of Convenor in the terminal, in under a minute",
+    "console": "use Convenor in this terminal",
+    "play": "run a scripted conversation on a virtual clock",
+    "manifest": "print the manifest that registers the commands with a platform",
+    "forget-secrets": "delete the addresses and tokens that a lost secret key has made unreadable",
     "copy-database": "copy all data into an empty database, such as from SQLite to PostgreSQL",
     "completion": "print a script that completes commands and options in your shell",
     "export": export.HELP_TEXT,
@@ -111,6 +114,7 @@ def _make_parsers() -> tuple[ArgumentParser, Mapping[str, ArgumentParser]]:
         "migrate",
         "backup",
         "restore",
+        "forget-secrets",
         "export",
         "import",
         "deliveries",
@@ -164,11 +168,15 @@ def _make_parsers() -> tuple[ArgumentParser, Mapping[str, ArgumentParser]]:
     verify.add_arguments(subparsers["verify"])
     subparsers["backup"].add_argument("file", metavar="FILE", help="the backup file to create")
     subparsers["restore"].description = (
-        "Resume from a backup. First stop Convenor, and replace the database with the backup.\n"
-        "Any database is treated as a backup, so do not run this on one that is up to date.\n"
+        "Resume from a backup. Stop Convenor first. All links, sessions and API tokens are revoked.\n"
+        "FILE is checked and copied, and the database that it replaces is kept.\n"
+        "Without FILE, the database itself is the backup, such as a loaded PostgreSQL dump or a snapshot.\n"
         "Open polls keep their named votes, and stay open for three working days so that voters can check them.\n"
         "Secret ballots start again. Each channel is notified once."
     )
+    subparsers["restore"].add_argument("file", metavar="FILE", nargs="?", type=Path, help="an SQLite backup")
+    for name in ("restore", "forget-secrets"):
+        subparsers[name].add_argument("--yes", action="store_true", help="do not ask for confirmation")
     subparsers["restore"].add_argument(
         "--since",
         metavar="TIME",

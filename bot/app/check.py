@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime
+from functools import partial
 from importlib.metadata import version
 from pathlib import Path
 from platform import python_version
@@ -19,12 +20,15 @@ from pydantic import SecretStr
 from bot import __version__
 from bot.app import plugins
 from bot.app.logs import hide_url_credentials
+from bot.app.round_trip import wait_for_round_trip
 from bot.app.samples import make_samples
-from bot.engine.platform import LiveCheckPlatform
+from bot.engine.platform import LiveCheckPlatform, Platform
 from bot.i18n import catalog
 from bot.ports.gateways import CheckResult
 from bot.rendering.formatter import sanitize_text
 from bot.settings import InvalidSettingsError, Settings
+from storage.db.database import Database
+from storage.session import UnitOfWork
 
 EARLIEST_PLAUSIBLE_TIME = datetime(2026, 1, 1, tzinfo=UTC)
 """A time before this version was released. A clock that shows an earlier one is wrong."""
@@ -60,11 +64,20 @@ def check_file_permissions(*files: Path) -> Iterator[CheckResult]:
             yield CheckResult(file.name, "readable by other users", f"Run: chmod 600 {file.name}")
 
 
-async def check_live_channel(platforms: Iterable[object], channel: str, user_id: str) -> Sequence[CheckResult]:
+async def check_live_channel(
+    platforms: Iterable[Platform[UnitOfWork]],
+    channel: str,
+    user_id: str,
+    settings: Settings,
+    database: Database,
+    *,
+    is_interactive: bool,
+) -> Sequence[CheckResult]:
     """Send and delete test messages on the platform that recognises a channel's id or link."""
     for platform in platforms:
+        round_trip = partial(wait_for_round_trip, settings, database, platform) if is_interactive else None
         if isinstance(platform, LiveCheckPlatform) and (
-            results := await platform.check_live(channel, user_id, make_samples)
+            results := await platform.check_live(channel, user_id, make_samples, round_trip)
         ):
             return results
     remedy = "Set the platform's token. Then copy the channel's link in Slack or Discord, and enter it after --live."

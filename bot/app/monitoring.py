@@ -43,7 +43,7 @@ class Monitor:
     async def send_alerts(self) -> None:
         """Send an alert about new failures and recoveries. If sending fails, the next call tries again.
 
-        Failures are lasting outages, a wrong system clock, a wrong secret key and old dead letters.
+        Failures are lasting outages, a wrong system clock, refused emails and old dead letters.
         """
         try:
             before = self._clock.now() - MIN_FAILURE_DURATION_FOR_ALERT
@@ -53,6 +53,10 @@ class Monitor:
                 for outage in current_outages
                 if outage.started_at <= before
             }
+            if backlog.has_deferred_emails:
+                alerts["The mail server is refusing emails, which are queued. For its reason, run: convenor check"] = (
+                    "No refused emails are queued any more."
+                )
             if self._clock.skew:
                 alerts["The system clock is wrong. No scheduled job runs until it is corrected."] = (
                     "The system clock is correct again."

@@ -2,8 +2,13 @@
 
 from __future__ import annotations
 
+import shutil
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
 from datetime import datetime
 from functools import partial
+from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING
 
 from bot.app.bootstrap import build_app
@@ -15,7 +20,14 @@ from bot.jobs.runner import SCHEDULER_CHANNEL
 from bot.ports.queues import QueuePriority
 from commands.governance.audit.services import announce_backup_restore, record_backup_restore
 from storage.account import delivery_log, linking, revocations
-from storage.db.database import Database, ProgressCallback
+from storage.db.database import (
+    Database,
+    ProgressCallback,
+    get_latest_schema_version,
+    require_supported_schema_version,
+    translate_driver_errors,
+)
+from storage.db.errors import StorageError
 from storage.engine import outbox, vault
 from storage.groups import groups
 from storage.integrations import recipients, tokens
@@ -23,6 +35,7 @@ from storage.members import people
 from storage.polls.interruptions import set_restoring_since
 from storage.polls.secret_keys import KEY_FILE_SUFFIX
 from storage.services import health, restore_check, verification
+from storage.services.migrate import upgrade_schema
 from storage.services.restore_check import find_last_audit_entry_time
 
 if TYPE_CHECKING:
@@ -31,12 +44,11 @@ if TYPE_CHECKING:
     from storage.session import UnitOfWork
 
 
-class NotABackupError(Exception):
-    """The database is missing or empty. The message says what to do."""
+_SQLITE_SUFFIXES = ("", "-wal", "-shm", "-journal")
 
 
-class WrongSecretKeyError(Exception):
-    """CONVENOR_SECRET_KEY is not the key of the backup. The message says what to do."""
+class RestoreError(Exception):
+    """A backup cannot be restored. The message says what to do."""
 
 
 @frozen
@@ -53,15 +65,81 @@ def require_matching_secret_key(url: str, secret: str | None) -> None:
     """Check that a key belongs to a database. Any key does if the database has no encrypted values.
 
     Raises:
-        WrongSecretKeyError: The key decrypts none of the values. Some may be left over from an earlier key.
+        RestoreError: The key decrypts none of the values. Some may be left over from an earlier key.
     """
     values = health.list_encrypted_values(Database(url))
-    if values and vault.count_undecryptable(values, secret) == len(values):
+    if values and not any(vault.can_decrypt(value, secret) for value in values):
         problem = "is not set" if secret is None else "does not decrypt the email addresses and tokens in this backup"
-        raise WrongSecretKeyError(
+        raise RestoreError(
             f"CONVENOR_SECRET_KEY {problem}, so nothing was restored. Set the key that was in use when the backup was"
             " made. If that key is lost, add --ignore-secret-key."
         )
+
+
+def may_be_up_to_date(database: Database) -> bool:
+    """Return whether a database could be restored, but is not marked as a backup."""
+    exists = database.path is None or database.path.exists()
+    is_usable = exists and database.read_schema_version() == get_latest_schema_version()
+    return is_usable and restore_check.find_backup_time(database) is None
+
+
+@contextmanager
+def stage_backup(file: Path, database: Database, keep_in: Path) -> Iterator[str]:
+    """Yield the URL of a checked and upgraded copy of a backup. Unless the block raises, it replaces the database.
+
+    Args:
+        file: The SQLite backup, which is only read.
+        database: The database to replace. It is locked meanwhile.
+        keep_in: The folder to create for the replaced files, if there are any.
+
+    Raises:
+        RestoreError: The file is not an intact backup, or the database is PostgreSQL.
+        StorageError: A server is running, or the backup is unreadable or too new.
+        OSError: A file cannot be copied or moved.
+    """
+    if database.path is None:
+        raise RestoreError("FILE is for SQLite. Load a PostgreSQL dump with pg_restore, then run: convenor restore")
+    path = database.path.resolve()
+    if file.resolve() == path:
+        raise RestoreError(f"{file} is the database itself. To resume from it, run: convenor restore")
+    database.acquire_lock()
+    try:
+        with TemporaryDirectory(dir=path.parent) as folder:
+            copy = Path(folder) / path.name
+            yield _copy_backup(file, copy)
+            if path.stat().st_size or Path(f"{path}-wal").exists():  # The lock creates an empty file.
+                keep_in.mkdir(0o700)
+                _move_database(path, keep_in)
+            _move_database(copy, path.parent)
+    finally:
+        database.release_lock()
+
+
+def _copy_backup(file: Path, copy: Path) -> str:
+    """Copy a backup, check and upgrade the copy, and return its URL."""
+    with file.open("rb") as source, copy.open("wb") as target:  # It may be a pipe into a container.
+        shutil.copyfileobj(source, target)
+    if Path(f"{file}-wal").exists():  # A snapshot has its latest changes there.
+        shutil.copyfile(f"{file}-wal", f"{copy}-wal")
+    url = f"sqlite:///{copy}"
+    database = Database(url)
+    try:
+        version = database.read_schema_version()
+        with translate_driver_errors(), closing(database.connect(writes=False)) as connection:
+            is_damaged = bool(health.check_integrity(connection).remedy)
+    except StorageError as error:
+        raise RestoreError(f"{file} cannot be used, so nothing was restored. {error}") from error
+    if version is None or is_damaged:
+        raise RestoreError(f"{file} is empty or damaged, so nothing was restored. Use another backup.")
+    require_supported_schema_version(version)
+    upgrade_schema(database)
+    return url
+
+
+def _move_database(path: Path, folder: Path) -> None:
+    for suffix in _SQLITE_SUFFIXES:
+        if (file := Path(f"{path}{suffix}")).exists():
+            shutil.move(file, folder / file.name)
 
 
 async def restore_backup(
@@ -85,21 +163,19 @@ async def restore_backup(
         verifies: Whether to refuse a backup that does not match its audit log.
 
     Raises:
-        NotABackupError: The database is missing, or has no groups and no known time.
+        RestoreError: The database is missing, or has no groups and no known time.
         StorageError: The database cannot be opened, or failed verification. Nothing was changed.
     """
     path = Database(url).path
     if path is not None and not path.exists():
-        raise NotABackupError(f"There is no database at {path}. Copy the backup to that path first.")
+        raise RestoreError(f"There is no database at {path}. Name the backup: convenor restore FILE")
     # An instance's key file may have keys that the backup lacks. Nothing would erase a new file elsewhere.
     has_key_file = Database(url).get_sidecar_path(KEY_FILE_SUFFIX).exists()
     app = build_app(url, {}, clock=clock, allow_backup=True, copies_secrets=has_key_file)
     try:
         since = since or restore_check.find_backup_time(app.database) or find_last_audit_entry_time(app.database)
         if since is None:
-            raise NotABackupError(
-                "This database has no groups. Check CONVENOR_DATABASE_URL, and load the backup first."
-            )
+            raise RestoreError("This database has no groups. Check CONVENOR_DATABASE_URL, and load the backup first.")
         if verifies:
             with app.database.read_snapshot() as connection:
                 verification.require_verified_groups(

@@ -21,7 +21,7 @@ from bot.frozen import frozen
 
 _DIGEST: Final = re.compile(r"[0-9a-f]{64}")
 _COMPACT_CHECKPOINT: Final = re.compile(r"([1-9][0-9]{0,9})\.([A-Za-z0-9_-]{43})")
-_CHECKPOINT: Final = re.compile(r"(?:.*#)?(?:([1-9][0-9]{0,9})-)?([0-9a-f]{64})")
+_CHECKPOINT: Final = re.compile(r"(?:.*#|hash=)?(?:([1-9][0-9]{0,9})-)?([0-9a-f]{64})(?:\(.*\))?")
 
 
 @frozen
@@ -44,7 +44,8 @@ def parse_checkpoint(text: str) -> AuditCheckpoint | None:
     """Parse a saved hash. A shortened one is rejected, because an operator could forge a log with that prefix.
 
     Args:
-        text: `380-ee51…`, the 64 hexadecimal characters alone, a link that ends with either, or the compact form.
+        text: `380-ee51…`, the 64 hexadecimal characters alone, a link that ends with either, the compact form,
+            or the value of an email's `Convenor-Record` header.
 
     Returns:
         The checkpoint, or None if the text contains no complete hash.

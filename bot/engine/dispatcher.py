@@ -30,6 +30,7 @@ from bot.engine import auto_join, prompts
 from bot.engine.entity_finder import find_lookup_for_omitted_id, infer_omitted_entity_id
 from bot.engine.execution import CommandExecutor, CommandStepRunner, execute_idempotently, get_lane, sync_membership
 from bot.engine.forms import is_missing_arguments_error
+from bot.engine.live_check import answer_live_check, find_live_check_key
 from bot.engine.profile_sync import ProfileSync
 from bot.engine.user_queue import PerUserQueue
 from bot.errors import CommandError, FieldError, FormRequired, MembershipRequiredError
@@ -104,6 +105,9 @@ class Engine(Generic[T]):
                     if request.path == CANCEL_CONFIRMATION_PATH:
                         locale = await self.get_locale(request)
                         response = Reply((Paragraph(Text("Nothing was changed.")),), locale=locale)
+                    elif key := find_live_check_key(request):
+                        require_valid_input(request)
+                        response = await answer_live_check(request, key, self.store, self._clock.now())
                     else:
                         prepared = await self.parse_request(request)
                         span.fields["command"] = prepared.signature.path

@@ -6,6 +6,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from typing import Generic, Protocol, runtime_checkable
 
 from bot.addresses import ChannelRef
+from bot.blocks import Button
 from bot.contracts.interactions import MessageContent, Response
 from bot.engine.dispatcher import Engine
 from bot.frozen import frozen
@@ -28,6 +29,8 @@ class PlatformServices(Generic[T]):
     clock: Clock
     add_readiness_check: Callable[[str, Callable[[], Awaitable[str]]], None] = lambda name, check: None
     """`(name, check)`: registers a check for `/readyz`. The check returns a description of the problem, or ""."""
+    report_ready: Callable[[str], None] = lambda name: None
+    """Tells the operator that the platform with this display name is now receiving requests."""
 
 
 class Platform(Protocol[T]):
@@ -62,19 +65,24 @@ class Platform(Protocol[T]):
 Sample = tuple[str, MessageContent | Response]
 """A message, reply or form, with its name for a report: its first line, or the command's path."""
 SampleFactory = Callable[[], Awaitable[Sequence[Sample]]]
+RoundTrip = Callable[[Callable[[Button], Awaitable[object]]], Awaitable[None]]
+"""Shows a test button with the given function, and returns when its form has been submitted."""
 
 
 @runtime_checkable
 class LiveCheckPlatform(Protocol):
     """A platform that supports `convenor check --live`."""
 
-    async def check_live(self, channel: str, user_id: str, make_samples: SampleFactory) -> Sequence[CheckResult]:
+    async def check_live(
+        self, channel: str, user_id: str, make_samples: SampleFactory, round_trip: RoundTrip | None
+    ) -> Sequence[CheckResult]:
         """Send test messages to a channel and a user, delete them, and report each step. It never raises.
 
         Args:
             channel: A channel's id or link, as the operator entered it.
             user_id: The recipient of the direct message, or "" for the platform's default.
             make_samples: Builds every kind of card and form, for a platform that can validate them. It takes seconds.
+            round_trip: Tests the way in. None if nobody is at the terminal.
 
         Returns:
             The results, which are empty if the channel is not on this platform.

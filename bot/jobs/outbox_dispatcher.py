@@ -395,8 +395,9 @@ class OutboxDispatcher(Generic[T]):
             return None if error.delays_only_this_message else until
         if error.failure and _can_wait_for_access(message, error.failure):
             until = now + BLOCKED_CHANNEL_RETRY_DELAYS[min(message.attempts, len(BLOCKED_CHANNEL_RETRY_DELAYS)) - 1]
-            self._blocked[message.address] = until, error.failure
-            await self._jobs.hold_message_for_blocked_channel(message, until, error.failure, counted=True)
+            if error.failure is not DeliveryFailure.EMAIL_DEFERRED:  # The next email may be accepted.
+                self._blocked[message.address] = until, error.failure
+            await self._jobs.hold_message_for_blocked_channel(message, until, error.failure_reason, counted=True)
         elif error.permanent and self._can_repost(message, error.failure):
             await self._jobs.repost_card(message, now)
         elif error.permanent or message.attempts >= MAX_SEND_ATTEMPTS:
@@ -416,9 +417,7 @@ class OutboxDispatcher(Generic[T]):
 
 
 def _can_wait_for_access(message: OutboxMessage, failure: DeliveryFailure) -> bool:
-    """Return whether a refused message is held until somebody lets the bot write in its channel again."""
-    return (
-        failure in RECOVERABLE_DELIVERY_FAILURES
-        and not message.address.is_private
-        and message.attempts < _MAX_BLOCKED_ATTEMPTS
-    )
+    """Return whether a refused message is held until its channel or the mail server accepts messages again."""
+    is_channel_blocked = failure in RECOVERABLE_DELIVERY_FAILURES and not message.address.is_private
+    is_recoverable = is_channel_blocked or failure is DeliveryFailure.EMAIL_DEFERRED
+    return is_recoverable and message.attempts < _MAX_BLOCKED_ATTEMPTS

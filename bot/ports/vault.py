@@ -20,7 +20,7 @@ class Vault(Protocol):
         """Return a value within an existing transaction, or None if there is none."""
 
     async def get_all(self, namespace: str) -> Mapping[str, str]:
-        """Return all values in a namespace, by key."""
+        """Return all readable values in a namespace, by key."""
 
     async def list_keys_by_email(self, namespace: str, value: str) -> Sequence[str]:
         """List the keys whose value is this email address, or another address of the same mailbox.

@@ -1,14 +1,11 @@
-"""Generator of the command reference, and of the link that creates the Slack app.
+"""Generator of the command reference, and of the Slack app's manifest.
 
 Run it with `.venv/bin/python -m scripts.docs.commands`.
 """
 
 from __future__ import annotations
 
-import json
-import re
 from collections.abc import Iterator
-from urllib.parse import quote
 
 from bot.app.bootstrap import render_platform_manifest
 from bot.contracts.interactions import UserLocale
@@ -21,8 +18,7 @@ from commands import FEATURES
 from tests.support.docs.documents import ROOT, make_anchor
 
 COMMANDS_PAGE = ROOT / "docs" / "reference" / "commands.md"
-SLACK_GUIDE = ROOT / "docs" / "how-to" / "slack.md"
-NEW_APP_LINK_PATTERN = re.compile(r"^\[new-app\]: .*$", re.MULTILINE)
+SLACK_MANIFEST = ROOT / "deploy" / "slack-manifest.json"
 INTRODUCTION = """\
 # Commands
 
@@ -131,17 +127,6 @@ def _describe_value(param: Param) -> str:
     return "`yes`; `no`" if isinstance(param.type, BoolParam) else param.syntax.value
 
 
-def make_new_app_url() -> str:
-    """Build the URL that opens Slack's app creation form with Convenor's manifest filled in."""
-    app_manifest = json.loads(render_platform_manifest("slack", Settings(), None))
-    return "https://api.slack.com/apps?new_app=1&manifest_json=" + quote(
-        json.dumps(app_manifest, separators=(",", ":"))
-    )
-
-
 if __name__ == "__main__":
     COMMANDS_PAGE.write_text(render_commands_page(), encoding="utf-8")
-    guide = SLACK_GUIDE.read_text(encoding="utf-8")
-    SLACK_GUIDE.write_text(
-        NEW_APP_LINK_PATTERN.sub(lambda _: f"[new-app]: {make_new_app_url()}", guide), encoding="utf-8"
-    )
+    SLACK_MANIFEST.write_text(render_platform_manifest("slack", Settings(), None) + "\n", encoding="utf-8")

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import hmac
 import json
-from collections.abc import Sequence
 from datetime import datetime
 
 from sqlmodel import Field, col, delete, select
@@ -69,20 +68,21 @@ def purge_expired(session: Session, now: datetime) -> None:
     )
 
 
-def count_undecryptable(values: Sequence[str], secret: str | None) -> int:
-    """Count the encrypted values that were not written with this CONVENOR_SECRET_KEY."""
-    if secret is None:
-        return len(values)
+def can_decrypt(value: str, secret: str | None) -> bool:
+    """Return whether an encrypted value is intact, and was written with this CONVENOR_SECRET_KEY."""
     from cryptography.fernet import InvalidToken
 
-    cipher = make_cipher(secret)
-    unreadable = 0
-    for value in values:
-        try:
-            cipher.decrypt(value.encode())
-        except InvalidToken:
-            unreadable += 1
-    return unreadable
+    try:
+        return secret is not None and bool(make_cipher(secret).decrypt(value.encode()))
+    except InvalidToken:
+        return False
+
+
+def delete_undecryptable(session: Session, secret: str | None) -> None:
+    """Delete the encrypted values that this CONVENOR_SECRET_KEY cannot read."""
+    for entry in session.exec(select(VaultEntry)).all():
+        if not entry.namespace.startswith(UNENCRYPTED_NAMESPACE_PREFIX) and not can_decrypt(entry.value, secret):
+            delete_value(session, entry.namespace, entry.key)
 
 
 def make_index_namespace(secret: str | None, namespace: str, value: str) -> str:

@@ -11,6 +11,7 @@ from bot.delivery_failures import DeliveryFailure
 from bot.ports.queues import QueuedMessage
 from storage.db.session import Session
 from storage.engine.outbox import (
+    IS_DEFERRED_CONDITION,
     IS_HELD_CONDITION,
     IS_UNSENT_CONDITION,
     OutboxEntry,
@@ -23,7 +24,9 @@ from storage.groups.tables import IS_COORDINATOR_CONDITION, GroupChannel, select
 
 CHANNEL_LOST_FAILURES = (DeliveryFailure.NO_CHANNEL, DeliveryFailure.ARCHIVED, DeliveryFailure.POSTS_ONLY)
 """The failures after which a group needs another channel."""
-IS_FAILED_CONDITION = IS_UNSENT_CONDITION & ((col(OutboxEntry.state) == OutboxState.DEAD_LETTER) | IS_HELD_CONDITION)
+IS_FAILED_CONDITION = IS_UNSENT_CONDITION & (
+    (col(OutboxEntry.state) == OutboxState.DEAD_LETTER) | IS_HELD_CONDITION | IS_DEFERRED_CONDITION
+)
 """Dead letters, and blocked messages still being retried. `IS_UNSENT_CONDITION` lets an index skip all sent cards."""
 FAILED_MESSAGE_INBOX_QUERY = select_rows_in_person_groups(GroupChannel, IS_COORDINATOR_CONDITION).join(
     OutboxEntry, (col(OutboxEntry.address) == GroupChannel.address) & IS_FAILED_CONDITION

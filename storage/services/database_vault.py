@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import logging
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING
 
@@ -28,6 +29,8 @@ from storage.session import UnitOfWork
 if TYPE_CHECKING:
     from cryptography.fernet import Fernet
 
+log = logging.getLogger(__name__)
+
 _LANE = "vault"
 
 
@@ -50,9 +53,9 @@ class DatabaseVault:
         return None if value is None else self._decrypt(namespace, key, value)
 
     async def get_all(self, namespace: str) -> Mapping[str, str]:
-        """Return all decrypted values of a namespace, by key."""
+        """Return all decrypted values of a namespace, by key. Unreadable ones are logged and left out."""
         values = await self._store.read(lambda session: list_items(session, namespace))
-        return {key: self._decrypt(namespace, key, value) for key, value in values}
+        return self._decrypt_readable(namespace, values)
 
     async def list_keys_by_email(self, namespace: str, value: str) -> Sequence[str]:
         """List the keys whose value is an address of the same mailbox, building the index first if it is missing."""
@@ -98,7 +101,7 @@ class DatabaseVault:
         values = await self._store.read(lambda session: list_items(session, namespace))
 
         def make_rows() -> list[dict[str, str]]:
-            decrypted = ((key, self._decrypt(namespace, key, value)) for key, value in values)
+            decrypted = self._decrypt_readable(namespace, values).items()
             return [
                 {"namespace": make_index_namespace(self._secret, namespace, value), "key": key, "value": ""}
                 for key, value in decrypted
@@ -121,6 +124,15 @@ class DatabaseVault:
             return value
         packed = json.dumps([namespace, key, value]).encode()
         return self._get_cipher().encrypt(packed).decode()
+
+    def _decrypt_readable(self, namespace: str, values: Sequence[tuple[str, str]]) -> dict[str, str]:
+        decrypted = {}
+        for key, value in values:
+            try:
+                decrypted[key] = self._decrypt(namespace, key, value)
+            except UnavailableError as error:
+                log.warning("%s", error, extra={"action": "secret_unreadable"})
+        return decrypted
 
     def _decrypt(self, namespace: str, key: str, stored: str) -> str:
         if namespace.startswith(UNENCRYPTED_NAMESPACE_PREFIX):

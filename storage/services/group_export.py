@@ -235,7 +235,7 @@ def _require_only_exported_rows(reader: sa.Connection) -> None:
 
 def _require_decryptable(reader: sa.Connection, rekeying: vault.Rekeying) -> None:
     ciphertexts = _list_ciphertexts(reader)
-    if vault.count_undecryptable(ciphertexts, rekeying.old_secret):
+    if not all(vault.can_decrypt(value, rekeying.old_secret) for value in ciphertexts):
         raise _make_malformed_error()
     if ciphertexts and rekeying.new_secret is None:
         raise StorageError(
@@ -367,7 +367,7 @@ class _GroupRows:
                 " A cancelled ballot ends once it can no longer be reopened.",
             )
         secrets = self._reader.execute(sa.select(*list_columns(VaultEntry))).mappings()
-        if vault.count_undecryptable([row["value"] for row in secrets if self._is_own_secret(dict(row))], secret_key):
+        if not all(vault.can_decrypt(row["value"], secret_key) for row in secrets if self._is_own_secret(dict(row))):
             raise StorageError(
                 StorageErrorKind.UNREACHABLE,
                 "CONVENOR_SECRET_KEY does not decrypt the group's email addresses and secrets, so nothing was"

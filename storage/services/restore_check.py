@@ -73,8 +73,8 @@ def format_utc(time: datetime) -> str:
 def _read_backup_mark(database: Database) -> datetime | None:
     if database.path is None or not database.path.exists():
         return None
-    with translate_driver_errors(), closing(database.connect(writes=False)) as connection:
-        minutes = connection.execute("PRAGMA user_version").fetchone()[0]
+    with translate_driver_errors(), database.engine.connect() as connection:
+        minutes: int = connection.exec_driver_sql("PRAGMA user_version").scalar_one()
     return EPOCH + minutes * _MARK_RESOLUTION if minutes else None
 
 

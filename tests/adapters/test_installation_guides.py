@@ -1,13 +1,14 @@
-"""The guides for Slack and Discord, played step by step with a real process, and the hints in all guides."""
+"""The way from `convenor init` to a first vote, in a real terminal, and the hints in all guides."""
 
 from __future__ import annotations
 
 import asyncio
 import re
-import subprocess
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager, suppress
+from contextlib import suppress
 from pathlib import Path
+
+from aiohttp import ClientSession, CookieJar
+from aiosmtpd.smtp import SMTP
 
 from adapters.discord.manifest import LINE_COMMAND
 from bot.errors import CommandError
@@ -19,73 +20,67 @@ from tests.adapters.discord.users import DiscordUser
 from tests.adapters.slack.fake_server import APP_TOKEN, BOT_TOKEN, BOT_USER, FakeSlack
 from tests.adapters.slack.test_end_to_end import wait_for_card
 from tests.adapters.slack.users import CHANNEL, add_slack_user, make_socket_transport
+from tests.support.processes.fake_terminal import CTRL_C
 from tests.support.processes.program import (
     get_free_port,
-    make_environment,
-    run_convenor_process,
-    start_program,
 )
+from tests.support.processes.terminal import Terminal, start_in_terminal
+from tests.support.web.remote_site import RemoteSite
+from tests.support.web.site import SECRET, WebClient
 
 GUIDES = Path(__file__).parents[2] / "docs" / "how-to"
 
 
-def read_steps(name: str) -> dict[str, str]:
-    """Return the text of each installation step, by its title."""
-    section = (GUIDES / name).read_text("utf-8").split("\n## ")[1]
-    _, *parts = re.split(r"\n\d\. \*\*(.+?)\.\*\*", section)
-    return dict(zip(parts[::2], parts[1::2], strict=True))
+async def finish_init(init: Terminal) -> str:
+    """Wait for the next command, and return the steps that precede it."""
+    await init.read_until("Saved .env")
+    return await init.read_until("convenor run")
 
 
-@asynccontextmanager
-async def start_as_told(step: str, folder: Path, env: dict[str, str]) -> AsyncIterator[str]:
-    """Run a step's commands, and yield what `convenor check` reports before the first start."""
-    *preparation, start = step.split("```")[1].removeprefix("sh").strip().splitlines()
-    assert start.strip() == "make run", "other tasks install the development tools"
-    await asyncio.to_thread(subprocess.run, ["/bin/sh", "-ec", "\n".join(preparation)], cwd=folder, check=True)
-    env = env | {"CONVENOR_WEB_PORT": str(get_free_port())}
-    checked = await run_convenor_process("check", folder=folder, **env)
-    assert checked.returncode == 0, checked.stdout
-    with (folder / "log").open("ab") as log:
-        process = start_program(["run"], folder, make_environment(folder, **env), out=log, err=log)
-    try:
-        yield checked.stdout
-    finally:
-        process.kill()
-        await process.wait()
-    assert "Traceback" not in (folder / "log").read_text("utf-8")
-
-
-async def test_slack_guide_leads_to_a_vote(slack: FakeSlack, tmp_path: Path) -> None:
-    steps = read_steps("slack.md")
-    start = steps["Start Convenor"].replace("xapp-…", APP_TOKEN).replace("xoxb-…", BOT_TOKEN)
-    async with start_as_told(start, tmp_path, {"CONVENOR_SLACK_API_URL": f"{slack.address}/api"}):
+async def test_init_leads_to_a_vote_in_slack(slack: FakeSlack, tmp_path: Path) -> None:
+    env = {"CONVENOR_SLACK_API_URL": f"{slack.address}/api", "CONVENOR_WEB_PORT": str(get_free_port())}
+    with start_in_terminal("init", folder=tmp_path, **env) as init:
+        await init.answer("or email?", "Slack")
+        await init.read_until('"socket_mode_enabled": true')
+        await init.answer("App-level token", BOT_TOKEN)
+        await init.read_until("a different kind of token")
+        await init.answer("App-level token", APP_TOKEN)
+        await init.answer("Bot token", BOT_TOKEN)
+        label = "Create a group"
+        assert label in await finish_init(init)
+    assert not any(token in init.output for token in (APP_TOKEN, BOT_TOKEN))
+    with start_in_terminal("run", folder=tmp_path, **env) as run:
+        await run.read_until("is serving Slack")
         ana = add_slack_user(slack, make_socket_transport(slack), "ana")
         invitation = ana.make_event_payload(type="member_joined_channel", channel=CHANNEL, user=BOT_USER)
         await ana.send_payload("events_api", invitation)
         greeting = await wait_for_card(slack, "Hello!")
-        label = steps["Create a group"].split("**")[1]
         await ana.submit_modal(await ana.click_for_modal(label, greeting), {})
         await slack.wait_until(lambda: label not in str(greeting.buttons), "the edited greeting")
         await ana.submit_modal(await ana.open_modal("poll"), {"question": "Green tea?"})
-        assert "You voted" in (await ana.click_button("Yes", await wait_for_card(slack, "Green tea?"))).block_text
+        card = await wait_for_card(slack, "Green tea?")
+        await ana.click_button("Yes", card)
+        await slack.wait_until(lambda: "1 of 1" in card.block_text, "the counted vote")
 
 
-async def test_discord_guide_leads_to_a_poll(tmp_path: Path) -> None:
-    steps = read_steps("discord.md")
+async def test_init_leads_to_a_vote_on_discord(tmp_path: Path) -> None:
     server = FakeDiscord()
     server.application["bot_public"] = True  # This operator has skipped a step.
     await server.start()
     env = {
+        "CONVENOR_WEB_PORT": str(get_free_port()),
         "CONVENOR_DISCORD_API_URL": server.base_url,
         "CONVENOR_DISCORD_GATEWAY_URL": f"ws://127.0.0.1:{server.port}/gateway",
     }
-    async with start_as_told(steps["Start Convenor"].replace("…", server.token), tmp_path, env) as report:
-        assert "warn   Discord's Public Bot switch: on" in report
-        await server.wait_until(lambda: bool(server.identify_count and server.commands))
-        log = (tmp_path / "log").read_text("utf-8")
-        assert "Public Bot switch is on" in log
-        (permissions,) = re.findall(r"https://discord.com/oauth2/\S+permissions=(\d+)", log)
-
+    with start_in_terminal("init", folder=tmp_path, **env) as init:
+        await init.answer("or email?", "discord")
+        await init.answer("Token:", server.token)
+        await init.read_until("warn   Discord's Public Bot switch: on")
+        assert "Create a group" in await finish_init(init)
+    (permissions,) = re.findall(r"https://discord.com/oauth2/\S+permissions=(\d+)", init.output)
+    with start_in_terminal("run", folder=tmp_path, **env) as run:
+        assert "Public Bot switch is on" in await run.read_until("is serving Discord")
+        await server.wait_until(lambda: bool(server.commands))
         ana = DiscordUser(server, "ana", "700000000000000001", administrator=True, guild_id="300000000000000002")
         guild = payloads.make_guild() | {
             "id": ana.guild_id,
@@ -98,12 +93,65 @@ async def test_discord_guide_leads_to_a_poll(tmp_path: Path) -> None:
                 await server.send_unvalidated_event("GUILD_CREATE", guild)
                 with suppress(TimeoutError):
                     await server.wait_until(lambda: bool(server.messages), timeout_seconds=2)
-        form = await ana.click(steps["Create a group"].split("**")[1], get_message(server, "Hello!"))
+        form = await ana.click("Create a group", get_message(server, "Hello!"))
         assert "is ready" in (await ana.submit_modal(form, zone="Nairobi")).text
         await ana.run_command("poll open", question="Green tea?")
-        await server.wait_until(lambda: "Green tea?" in str(server.messages))
+        await server.wait_until(lambda: "Abstain" in str(server.messages))
+        await ana.click("Yes", next(card for card in server.messages.values() if "Abstain" in str(card)))
+        await server.wait_until(lambda: "1 of 1" in str(server.messages))
     await server.stop()
     assert not server.violations
+
+
+async def test_init_leads_to_a_vote_by_email(tmp_path: Path) -> None:
+    port = str(get_free_port())
+    password = "thé @#/%41 ${HOME}'"
+    site = RemoteSite(f"http://127.0.0.1:{port}")
+
+    def authenticate(mechanism: str, user: bytes, entered: bytes) -> bool:
+        return (user.decode(), entered.decode()) == ("bot@example.org", password)
+
+    def make_server() -> SMTP:
+        return SMTP(site.mailbox, hostname="localhost", auth_require_tls=False, auth_callback=authenticate)
+
+    async with (
+        await asyncio.get_running_loop().create_server(make_server, "127.0.0.1", site.mailbox.port),
+        ClientSession(cookie_jar=CookieJar(unsafe=True)) as ana,
+        ClientSession(cookie_jar=CookieJar(unsafe=True)) as kaja,
+    ):
+        with start_in_terminal("init", folder=tmp_path) as init:
+            await init.answer("or email?", "email")
+            await init.answer("email address:", "bot@example.org")
+            await init.answer("Outgoing server", f"127.0.0.1:{site.mailbox.port}")
+            await init.answer("User name", "bot@example.org")
+            await init.answer("Password:", "wrong")
+            await init.read_until("answered: 535")
+            for question in ("email address:", "Outgoing server", "User name"):
+                await init.answer(question, "")  # The earlier answer is filled in.
+            await init.answer("Password:", password)
+            await init.answer("Public address", site.url)
+            await init.answer("IMAP", "")
+            await finish_init(init)
+        assert password not in init.output
+        with start_in_terminal("run", folder=tmp_path, CONVENOR_WEB_PORT=port) as run:
+            await run.read_until("Start the first group: ")
+            link = (await run.read_until("\n")).strip()
+            await site.hold_first_vote(link, WebClient(site, ana), WebClient(site, kaja))
+
+
+async def test_second_init_only_adds_lines_and_only_at_the_end(slack: FakeSlack, tmp_path: Path) -> None:
+    file = tmp_path / ".env"
+    before = f"# Ours\nCONVENOR_SECRET_KEY='{SECRET}'\nDISCORD_TOKEN=abc\nCONVENOR_SLACK_API_URL={slack.address}/api"
+    file.write_text(before)
+    for last_answer, outcome in ((CTRL_C, "Nothing was saved"), (BOT_TOKEN, "Saved .env")):
+        assert file.read_text() == before
+        with start_in_terminal("init", folder=tmp_path) as init:
+            await init.answer("or email?", "slack")
+            await init.answer("App-level token", APP_TOKEN)
+            await init.answer("Bot token", last_answer)
+            await init.read_until(outcome)
+    assert file.read_text() == f"{before}\nSLACK_APP_TOKEN={APP_TOKEN}\nSLACK_BOT_TOKEN={BOT_TOKEN}\n"
+    assert file.stat().st_mode & 0o777 == 0o600
 
 
 def needs_line_command(hint: str) -> bool:

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import asyncio
+import ssl
 from collections.abc import AsyncIterator, Sequence
+from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
@@ -24,12 +27,17 @@ from bot.system import SystemClock, VirtualClock
 from tests.adapters.discord import fake_permissions, payloads
 from tests.adapters.discord.fake_server import FakeDiscord, InjectedFault, refuse_command_list
 from tests.adapters.discord.native_commands import list_registered_commands
+from tests.adapters.discord.users import DiscordUser
 from tests.adapters.slack.fake_server import APP_TOKEN, BOT_TOKEN, FakeSlack
 from tests.adapters.slack.fake_server import InjectedFault as SlackFault
+from tests.adapters.slack.users import add_slack_user, make_socket_transport
 from tests.support.chat.parsing import SIGNATURES
 from tests.support.harness import START
-from tests.support.processes.program import run_convenor_process
+from tests.support.processes.program import get_free_port, run_convenor_process
+from tests.support.processes.terminal import start_in_terminal
+from tests.support.web.certificates import make_certificate
 
+TEST_BUTTON = "Open the test form"
 ALL_PASSED = [
     "can post a card",
     "can edit the card",
@@ -55,7 +63,9 @@ def make_discord_environment(discord: FakeDiscord) -> dict[str, Any]:
 
 async def check_discord(discord: FakeDiscord, channel: str, user_id: str) -> Sequence[CheckResult]:
     settings = Settings(**make_discord_environment(discord))
-    return await DiscordPlatform[Any](settings, SIGNATURES, SystemClock()).check_live(channel, user_id, make_one_sample)
+    return await DiscordPlatform[Any](settings, SIGNATURES, SystemClock()).check_live(
+        channel, user_id, make_one_sample, None
+    )
 
 
 def make_slack_environment(slack: FakeSlack) -> dict[str, Any]:
@@ -68,7 +78,7 @@ def make_slack_environment(slack: FakeSlack) -> dict[str, Any]:
 
 async def check_slack(slack: FakeSlack, user_id: str = "") -> Sequence[CheckResult]:
     platform = SlackPlatform(Settings(**make_slack_environment(slack)), SIGNATURES, SystemClock())
-    return await platform.check_live("https://loop.slack.com/archives/C0TEA", user_id, make_one_sample)
+    return await platform.check_live("https://loop.slack.com/archives/C0TEA", user_id, make_one_sample, None)
 
 
 @pytest.fixture
@@ -146,7 +156,7 @@ async def test_command_selects_the_platform_by_the_channel(
     environment = make_slack_environment(workspace) | make_discord_environment(discord)
     for channel, expected, count in (
         ("C0TEA", "ok     Slack live test: can", len(ALL_PASSED) + 1),
-        (payloads.CHANNEL_ID, "ok     Discord live test: can", len(ALL_PASSED) + 1),
+        (payloads.CHANNEL_ID, "ok     Discord live test: can", len(ALL_PASSED) + 2),
         ("#tea", "error  live test: “#tea” is not a channel ID", 1),
     ):
         checked = await run_convenor_process("check", "--live", channel, folder=tmp_path, **environment)
@@ -156,6 +166,59 @@ async def test_command_selects_the_platform_by_the_channel(
         assert not any(secret in checked.stdout for secret in (BOT_TOKEN, APP_TOKEN, discord.token))
     surfaces = {call.get("view", {}).get("type", "message") for call in workspace.list_calls("blocks.validate")}
     assert surfaces == {"message", "modal", "home"}
+
+
+@pytest.mark.parametrize("is_server_running", [False, True])
+async def test_slack_round_trip_is_reported(workspace: FakeSlack, tmp_path: Path, *, is_server_running: bool) -> None:
+    environment = make_slack_environment(workspace) | {"CONVENOR_WEB_PORT": str(get_free_port())}
+    ana = add_slack_user(workspace, make_socket_transport(workspace), "ana")
+    with ExitStack() as stack:
+        if is_server_running:
+            server = stack.enter_context(start_in_terminal("run", folder=tmp_path, **environment))
+            await server.read_until("is serving Slack")
+        check = stack.enter_context(start_in_terminal("check", "--live", "C0TEA", folder=tmp_path, **environment))
+        await check.read_until(TEST_BUTTON)
+        assert len(workspace.sockets) == 1
+        (card,) = workspace.messages
+        assert ("try again" in (await ana.run_command("help")).block_text) is not is_server_running
+        await ana.submit_modal(await ana.click_for_modal(TEST_BUTTON, card), {"word": "tea"})
+        await check.read_until("can receive a click")
+
+
+async def test_discord_round_trip_and_sample_cards_are_reported(discord: FakeDiscord, tmp_path: Path) -> None:
+    environment = make_discord_environment(discord)
+    environment["CONVENOR_DISCORD_GATEWAY_URL"] = f"ws://127.0.0.1:{discord.port}/gateway"
+    ana = DiscordUser(discord, "ana", "700000000000000001")
+    with start_in_terminal("check", "--live", payloads.CHANNEL_ID, folder=tmp_path, **environment) as check:
+        await check.read_until(TEST_BUTTON)
+        (card,) = discord.messages.values()
+        assert "try again" in (await ana.run_command("inbox")).text
+        await ana.submit_modal(await ana.click(TEST_BUTTON, card), word="tea")
+        await check.read_until("can receive a click")
+        await check.read_until("can post and delete sample cards")
+    posts = [request for request in discord.requests if request.method == "POST"]
+    assert sum(request.path.endswith(f"{payloads.CHANNEL_ID}/messages") for request in posts) == 1 + 6
+    assert not discord.messages
+
+
+async def test_untrusted_certificate_gets_its_own_remedy(tmp_path: Path) -> None:
+    context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+    context.load_cert_chain(*make_certificate(tmp_path, "localhost"))
+    async with await asyncio.start_server(lambda _, writer: writer.close(), "127.0.0.1", 0, ssl=context) as server:
+        url = f"https://127.0.0.1:{server.sockets[0].getsockname()[1]}"
+        environment = {"CONVENOR_SLACK_API_URL": url, "CONVENOR_DISCORD_API_URL": url}
+        environment |= {"SLACK_BOT_TOKEN": BOT_TOKEN, "DISCORD_TOKEN": "token"}
+        checked = await run_convenor_process("check", folder=tmp_path, **environment)
+    assert checked.stdout.count("SSL_CERT_FILE") == 2
+
+
+async def test_start_names_a_missing_scope(workspace: FakeSlack, tmp_path: Path) -> None:
+    workspace.withheld_scopes = {"chat:write"}
+    environment = make_slack_environment(workspace) | {"CONVENOR_WEB_PORT": str(get_free_port())}
+    with start_in_terminal("run", folder=tmp_path, **environment) as server:
+        await server.read_until("lacks chat:write")
+        await add_slack_user(workspace, make_socket_transport(workspace), "ana").run_command("help")
+        assert "is serving" not in server.output
 
 
 async def test_sample_script_runs_without_a_refusal(pooled_database_url: str) -> None:

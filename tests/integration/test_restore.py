@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.app.restore import NotABackupError, restore_backup
+from bot.app.restore import RestoreError, restore_backup
 from storage.db.database import Database
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.polls.secret_keys import KEY_FILE_SUFFIX
@@ -183,14 +183,14 @@ async def test_sqlite_backup_is_rejected_until_restore_is_run(world: World) -> N
     assert "Please check" not in (await world.advance(seconds=0)).get_post(), "no poll was open"
     await world.simulation.close()
     path.unlink()
-    with pytest.raises(NotABackupError, match="Copy the backup to that path first"):
+    with pytest.raises(RestoreError, match="Copy the backup to that path first"):
         await restore_backup(world.url, None, world.simulation.clock)
 
 
 async def test_postgresql_dump_is_restored(databases: DatabasePool) -> None:
     old = World(databases.create_database())
     clock = old.simulation.clock
-    with pytest.raises(NotABackupError, match="has no groups"):
+    with pytest.raises(RestoreError, match="has no groups"):
         await restore_backup(old.url, None, clock)
     await old.simulation.open()
     ana, ben = await create_group(old, members={"ana": GOVERNMENT, "ben": CIVIL})

@@ -14,7 +14,6 @@
 from __future__ import annotations
 
 import ast
-import json
 import os
 import re
 import shutil
@@ -23,20 +22,18 @@ import sys
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
-from urllib.parse import unquote
 
 import pytest
 from pydantic import SecretStr
 
 from adapters.console.simulation import Simulation, StepResult
+from bot.app.bootstrap import render_platform_manifest
 from bot.errors import ErrorCode
 from bot.settings import FIELD_NAMES_BY_ENV_VARIABLE, Settings
 from bot.system import VirtualClock
 from scripts.docs.commands import (
     COMMANDS_PAGE,
-    NEW_APP_LINK_PATTERN,
-    SLACK_GUIDE,
-    make_new_app_url,
+    SLACK_MANIFEST,
     render_commands_page,
 )
 from tests.support.database.sqlite_pool import SqlitePool
@@ -153,11 +150,9 @@ def test_command_reference_is_up_to_date() -> None:
     assert committed == render_commands_page(), "to write the page: .venv/bin/python -m scripts.docs.commands"
 
 
-def test_slack_app_creation_link_is_up_to_date() -> None:
-    (committed,) = NEW_APP_LINK_PATTERN.findall(SLACK_GUIDE.read_text(encoding="utf-8"))
-    assert committed == f"[new-app]: {make_new_app_url()}", "to write it: .venv/bin/python -m scripts.docs.commands"
-    manifest = json.loads(unquote(committed.partition("manifest_json=")[2]))
-    assert manifest["settings"]["socket_mode_enabled"]
+def test_slack_manifest_file_is_up_to_date() -> None:
+    committed = SLACK_MANIFEST.read_text(encoding="utf-8").strip()
+    assert committed == render_platform_manifest("slack", Settings(), None), "to write it: make docs"
 
 
 @each_document

@@ -162,6 +162,7 @@ PLACEHOLDERS = {
     "--mail ADDRESS": "--mail amina@example.org",
     "CHANNEL": "C0123456789",
     "channels/…/…": f"channels/{payloads.GUILD_ID}/{payloads.CHANNEL_ID}",
+    "/dev/stdin": "backup.db",
     "/data/": "",
     "$(date +%F)": "2026-12-01",
     "380-ee51…": "{hash}",
@@ -172,6 +173,8 @@ INCOMPLETE_LINES = {
     "copy-database": "copy-database FROM TO",
     "count": "count FILE --rule NAME",
     "export": "export 'Rural Access WG' --out group.db",
+    "forget-secrets": "forget-secrets --yes",
+    "init": "init --help",  # tests/adapters/test_installation_guides.py runs it in a terminal.
     "verify": "verify record.json",
 }
 """Subcommands that a guide only names, although they need arguments."""
@@ -260,7 +263,8 @@ async def test_command_line_succeeds(line: str, installation: Path, tmp_path: Pa
         for file in folder.glob("convenor.db*"):
             file.unlink()
     if arguments[0] == "restore":
-        (folder / "earlier.db").rename(folder / "convenor.db")
+        has_file = len(arguments) > 1 and not arguments[1].startswith("--")
+        (folder / "earlier.db").rename(folder / (arguments[1] if has_file else "convenor.db"))
     typed = ""
     if arguments[0] == "import":
         (folder / "exported.db").rename(folder / "group.db")

@@ -102,7 +102,7 @@ async def test_example_package_adds_a_platform_a_feature_and_a_page(tmp_path: Pa
         if program.returncode is None:
             program.terminate()
         printed, _ = await program.communicate()
-    assert re.search(b"Convenor is serving .*pager", printed)
+    assert re.search(b"Starting Convenor for .*pager", printed)
 
 
 @pytest.mark.parametrize(

@@ -105,7 +105,7 @@ class InboundEmail:
     has_failed_sender_check: bool
     """Whether DMARC failed, or `From` does not have exactly one address. False does not prove authenticity."""
     is_hard_bounce: bool
-    """Whether it reports a permanent delivery failure."""
+    """Whether it reports a permanent failure, other than a refusal of the sender, relay or quota (RFC 3463)."""
     unquoted_text: str
     """The author's own text, without quotations. Its first line may be a vote."""
     has_attachments: bool
@@ -173,7 +173,8 @@ def parse_email(raw: bytes, own_address: str) -> InboundEmail:
         has_failed_sender_check=len(senders) != 1
         or any(map(_is_dmarc_failure, _list_headers(message, "Authentication-Results"))),
         is_hard_bounce=bool(
-            re.search(r"(?im)^action:\s*failed", report_text) and re.search(r"(?im)^status:\s*5", report_text)
+            re.search(r"(?im)^action:\s*failed", report_text)
+            and re.search(r"(?im)^status:\s*5(?!\.7\.|\.4\.5|\.1\.[78])", report_text)
         ),
         unquoted_text=text,
         has_attachments=any(part.get_filename() for part in parts) or len(raw) > MAX_EMAIL_BYTES,

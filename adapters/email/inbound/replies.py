@@ -77,6 +77,9 @@ class EmailReplyHandler(Generic[T]):
         if sent_email in personal:
             if email.is_hard_bounce:
                 await self._engine.store.write(lambda tx: tx.record_bounce(sent_email, self._clock.now()))
+            elif email.is_delivery_report:
+                log.warning("a delivery report was left in the mailbox", extra={"action": "delivery_report"})
+                return MailboxAction.LEAVE
             if not email.is_automatic_or_relayed:
                 await self._submit_reply(sent_email, email)
         elif not email.is_automatic:

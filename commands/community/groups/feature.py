@@ -21,6 +21,7 @@ from commands.community.groups import (
 from commands.community.groups.handlers import close, create, settings, show
 from commands.community.groups.services import holidays
 from storage.audit_kinds import GroupAudit
+from storage.engine.outbox import DEFERRED_EMAILS_QUERY
 from storage.groups import dead_letters
 from storage.groups import modules as stored_modules
 from storage.services import outages
@@ -65,7 +66,12 @@ feature = Feature[UnitOfWork](
         hooks.make_inbox_hook(
             notifications.list_platform_outage_inbox_items,
             notifications.list_delivery_failure_inbox_items,
-            precheck=(dead_letters.FAILED_MESSAGE_INBOX_QUERY, outages.OUTAGE_INBOX_QUERY),
+            precheck=(
+                dead_letters.FAILED_MESSAGE_INBOX_QUERY,
+                outages.OUTAGE_INBOX_QUERY,
+                outages.EMAIL_OUTAGE_QUERY,
+                DEFERRED_EMAILS_QUERY,
+            ),
         ),
         hooks.make_inbox_hook(notifications.list_missing_permission_inbox_items),
         hooks.permission_grant_hook(permissions.can_remove_channel_as_admin),

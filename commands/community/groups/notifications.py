@@ -8,7 +8,7 @@ from functools import partial
 from typing import Final
 
 from bot.addresses import ChannelRef
-from bot.blocks import Button, Paragraph
+from bot.blocks import Button, Paragraph, Tone
 from bot.contracts.interactions import MessageContent, OptionalPermission, UserLocale
 from bot.dates.series import Breaks, DayRange
 from bot.domain.members import GroupProfile
@@ -141,10 +141,24 @@ def render_group_closed(context: MessageContext[UnitOfWork]) -> MessageContent:
 
 
 def list_delivery_failure_inbox_items(ctx: Context) -> Iterable[InboxItem]:
-    """Yield an inbox item for each channel with undelivered messages, in the groups that the caller coordinates."""
+    """Yield inbox items for delayed emails and failing channels, in the groups that the caller coordinates."""
     for group in groups.list_joined_groups(ctx.tx, ctx.person_id):
         if not group.is_coordinator:
             continue
+        if since := outages.find_email_delay_start(ctx.tx, group.group_id):
+            yield InboxItem(
+                Text("Emails are delayed"),
+                news=Text(
+                    "The mail server is not accepting some emails to members. Convenor keeps trying."
+                    " Please tell the server’s operator."
+                ),
+                tone=Tone.WARNING,
+                key=f"delayed emails {group.group_id}",
+                group_id=group.group_id,
+                version=make_version(since.date().isoformat()),
+                policy=policies.PROBLEM,
+                open_button=button_for(Text("Manage group"), ShowManageMenu, group.group_id),
+            )
         resend_button = button_for(Text("Resend messages"), ResendFailedMessages, group.group_id)
         for channel, is_dead_letter, failure in dead_letters.list_channel_failures(ctx.tx, group.group_id):
             can_resend = can_be_posted_again(failure, is_dead_letter=is_dead_letter)

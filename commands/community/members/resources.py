@@ -35,6 +35,7 @@ from storage.members import alternates, memberships
 from storage.members.memberships import Member
 from storage.members.references import get_person_refs, get_stakeholder_group_refs
 from storage.polls import voter_rolls
+from storage.services import outages
 
 
 def list_members(
@@ -187,6 +188,7 @@ def _count_states(ctx: Context) -> schemas.ReachCounts:
         total=len(states),
         invited=sum(map(schemas.ReachFilter.INVITED.matches, states)),
         not_reached=sum(map(schemas.ReachFilter.NOT_REACHED.matches, states)),
+        has_delayed_emails=outages.find_email_delay_start(ctx.tx, ctx.group.id) is not None,
     )
 
 

@@ -174,6 +174,8 @@ class ReachCounts(Schema):
     total: int
     invited: int
     not_reached: int
+    has_delayed_emails: bool
+    """Whether emails to members are queued because the mail server does not accept them."""
 
 
 class MemberSummary(Schema):

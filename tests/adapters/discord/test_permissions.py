@@ -132,6 +132,12 @@ async def test_missing_channel_or_guild_is_reported(server: FakeDiscord) -> None
     assert "1 checked, and messages can be posted" in await run_checks(server, TEA_CHANNEL), "a forum"
 
 
+async def test_hidden_channel_is_not_called_deleted(server: FakeDiscord) -> None:
+    server.channels = []
+    server.faults.append(InjectedFault(f"/channels/{TEA_CHANNEL.channel}", 403, body={"message": "", "code": 50001}))
+    assert "allow Convenor: View Channel" in await run_checks(server, TEA_CHANNEL)
+
+
 POST = "400000000000000051"
 
 

@@ -96,5 +96,7 @@ async def test_smtp_password_needs_starttls_unless_the_server_is_local(
         url = f"smtp://bot%40example.org:thé%20%40%23@{host}:{server.sockets[0].getsockname()[1]}"
         settings = Settings.model_validate({"CONVENOR_SMTP_URL": url, "CONVENOR_MAIL_FROM": "bot@example.org"})
         _, email = make_web_and_email_platforms(settings, SystemClock())
-        await email.gateway.check()
+        result, *_ = await email.gateway.check()
+    is_distrusted = host == REMOTE_HOST and certificate == "untrusted"
+    assert ("SSL_CERT_FILE" in result.remedy) is is_distrusted
     assert received == passwords

@@ -31,7 +31,7 @@ async def test_check_reports_configuration_problems_and_dns_hint(site: Site) -> 
     findings = {result.subject: result for result in await site.email.check(())}
     assert not findings["email"].remedy, "nobody can read along on this machine"
     assert list(check.format_results([findings["spam filters"]])) == [
-        ("warn   spam filters: ask your email provider whether SPF and DKIM are set for example.org", True)
+        ("warn   spam filters: ask your email provider whether SPF, DKIM and DMARC are set for example.org", True)
     ]
     remote_url = f"smtp://127.1:{site.mail_server.port}"  # A loopback address that is not recognised as local.
     remote = make_email_platform(CONVENOR_SMTP_URL=remote_url, CONVENOR_MAIL_FROM="bot@example.org")

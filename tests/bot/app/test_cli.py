@@ -424,7 +424,37 @@ def test_backup_can_be_checked_and_restored(tmp_path: Path) -> None:
     assert "This database is a backup from" in refused.stderr
     assert "convenor restore" in refused.stderr
     assert "will notify 1 group" in run_convenor("restore", folder=tmp_path).stdout
-    assert "will notify 1 group" in run_convenor("restore", folder=tmp_path).stdout, "a snapshot has no mark"
+    before = (tmp_path / "convenor.db").read_bytes()
+    assert_one_line_error(run_convenor("restore", folder=tmp_path), "--yes")
+    assert (tmp_path / "convenor.db").read_bytes() == before
+    assert run_convenor("restore", "--yes", folder=tmp_path).returncode == 0, "a snapshot has no mark"
+
+
+def test_restore_replaces_the_database_only_with_an_intact_backup(tmp_path: Path) -> None:
+    live = tmp_path / "convenor.db"
+    run_convenor("play", "--database", "sqlite:///convenor.db", "-", folder=tmp_path, input_text=SCRIPT)
+    run_convenor("backup", "copy.db", folder=tmp_path)
+    before = live.read_bytes()
+    backup = (tmp_path / "copy.db").read_bytes()
+    (tmp_path / "half.db").write_bytes(backup[: len(backup) // 2])
+    (tmp_path / "empty.db").touch()
+    for file in ("half.db", "empty.db", "missing.db", "convenor.db"):
+        assert_one_line_error(run_convenor("restore", file, folder=tmp_path), file)
+    server = Database(f"sqlite:///{live}")
+    server.acquire_lock()
+    assert_one_line_error(run_convenor("restore", "copy.db", folder=tmp_path), "Stop it first")
+    server.release_lock()
+    assert live.read_bytes() == before
+
+    assert "keys of secret ballots" in run_convenor("restore", "copy.db", folder=tmp_path).stdout
+    assert [file.read_bytes() for file in tmp_path.glob("convenor.db.replaced-*/convenor.db")] == [before]
+    assert (tmp_path / "copy.db").read_bytes() == backup
+    assert live.stat().st_mode & 0o777 == 0o600
+    assert run_convenor("check", folder=tmp_path).returncode == 0
+
+
+def test_init_without_a_terminal_points_to_the_example(tmp_path: Path) -> None:
+    assert_one_line_error(run_convenor("init", folder=tmp_path), ".env.example")
 
 
 def test_restore_refuses_a_wrong_secret_key(tmp_path: Path) -> None:

@@ -52,7 +52,7 @@ class RemoteSite:
         await ana.click("Send me the link", await ana.click("Continue", await ana.get(start_link), **form))
         await ana.click("Create and invite", await ana.get(await self.wait_for_link(ANA)))
         voted = await kaja.click("Yes", await kaja.get(await self.wait_for_link(KAJA)))
-        assert "You voted yes" in voted.visible_text
+        assert "Your vote: Yes" in voted.visible_text
         return voted
 
 

@@ -56,6 +56,8 @@ class FakeMailServer:
 
     received: list[EmailMessage] = field(default_factory=list)
     rejected_addresses: set[str] = field(default_factory=set)
+    refusals: dict[str, str] = field(default_factory=dict)
+    """The reply to every "MAIL", "RCPT" or "DATA", or to one recipient's address."""
     is_down: bool = False
     port: int = 0
     mailboxes: dict[str, Callable[[bytes], Awaitable[None]]] = field(default_factory=dict)
@@ -69,18 +71,29 @@ class FakeMailServer:
         session.host_name = name
         return ["421 come back later"] if self.is_down else responses
 
+    async def handle_MAIL(  # noqa: N802
+        self, server: Any, session: Any, envelope: Envelope, address: str, options: Any
+    ) -> str:
+        """Accept the sender, unless `refusals` has a reply."""
+        envelope.mail_from = address
+        return self.refusals.get("MAIL", "250 OK")
+
     async def handle_RCPT(  # noqa: N802 - the library's name
         self, server: Any, session: Any, envelope: Envelope, address: str, options: Any
     ) -> str:
         """Accept a recipient unless the address is in `rejected_addresses`."""
         if address in self.rejected_addresses:
             return "550 nobody here"
+        if refusal := self.refusals.get(address) or self.refusals.get("RCPT"):
+            return refusal
         envelope.rcpt_tos.append(address)
         return "250 OK"
 
     async def handle_DATA(self, server: Any, session: Any, envelope: Envelope) -> str:  # noqa: N802
         """Record an email, or pass it to its recipient's callback."""
         assert b"=?utf-8?q?=3C" not in (envelope.original_content or b""), "an address in a header is MIME-encoded"
+        if refusal := self.refusals.get("DATA"):
+            return refusal
         if deliver := self.mailboxes.get(envelope.rcpt_tos[0]):
             await deliver(envelope.original_content or b"")
             return "250 OK"

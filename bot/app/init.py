@@ -1,0 +1,200 @@
+"""`convenor init`: asks for a platform's settings, tests them as `convenor check` does, and adds them to `.env`."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import shutil
+import sys
+from collections.abc import Callable, Coroutine, Sequence
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any, Final
+from urllib.parse import quote
+
+from dotenv import set_key
+from prompt_toolkit import prompt
+from prompt_toolkit.validation import Validator
+
+from adapters.common.links.public_url import PublicUrlMonitor, get_listening_url, is_local_url
+from adapters.discord.platform import DiscordPlatform
+from adapters.slack.platform import SlackPlatform
+from bot.app import check
+from bot.app.bootstrap import get_command_signatures, make_web_and_email_platforms, render_platform_manifest
+from bot.ports.gateways import CheckResult
+from bot.settings import ENV_FILE, FIELD_NAMES_BY_ENV_VARIABLE, InvalidSettingsError, Settings, read_settings
+from bot.system import SystemClock, generate_key
+from storage.db.database import PRIVATE_FILE_MODE
+
+Check = Callable[[Settings], Coroutine[Any, Any, Sequence[CheckResult]]]
+
+_SLACK_STEPS: Final = """
+1. Open https://api.slack.com/apps, and select Create New App, then From a manifest.
+   Choose your workspace, paste the manifest above, and create the app.
+2. On Basic Information, under App-Level Tokens, generate a token with the scope connections:write.
+3. On Install App, install the app. That page then shows the Bot User OAuth Token.
+"""
+_DISCORD_STEPS: Final = """
+1. Open https://discord.com/developers/applications, select New Application, and name it Convenor.
+2. Under Installation, set Install Link to None.
+3. Under Bot, switch off Public Bot, and select Reset Token.
+"""
+_EMAIL_STEPS: Final = """
+Convenor needs an email account of its own, and a public address for the links in its emails.
+Your email provider lists its servers, and may require an app password.
+"""
+_DOCKER_RUN: Final = (
+    "docker run --detach --restart unless-stopped --name convenor --read-only --tmpfs /tmp"
+    " --env-file .env --volume convenor_data:/data convenor"
+)
+
+
+class _Setup:
+    """The questions of one run. Each `ask_` method returns what to do once Convenor has started."""
+
+    def __init__(self) -> None:
+        self.settings = read_settings()
+        self.new_values: dict[str, str] = {}
+        """The tested settings that are not saved yet, by variable."""
+        self._answers: dict[str, str] = {}
+        if self.settings.secret_key is None:
+            self.new_values["CONVENOR_SECRET_KEY"] = generate_key() + generate_key()
+
+    def ask_slack(self) -> str:
+        print(render_platform_manifest("slack", self.settings, "socket"), _SLACK_STEPS, sep="\n")
+        self._add(_check_slack, SLACK_APP_TOKEN=lambda: prompt("App-level token (xapp-…): ", is_password=True).strip())
+        self._add(_check_slack, SLACK_BOT_TOKEN=lambda: prompt("Bot token (xoxb-…): ", is_password=True).strip())
+        return "enter /invite @Convenor in a channel, and select Create a group.\nOpen the first poll with /wg poll."
+
+    def ask_discord(self) -> str:
+        print(_DISCORD_STEPS)
+        self._add(_check_discord, DISCORD_TOKEN=lambda: prompt("Token: ", is_password=True).strip())
+        return "open the invitation link above, and select Create a group.\nOpen the first poll with /poll open."
+
+    def ask_email(self) -> str:
+        print(_EMAIL_STEPS)
+        self._add(
+            _check_smtp,
+            CONVENOR_MAIL_FROM=lambda: self._read("Convenor's email address"),
+            CONVENOR_SMTP_URL=self._read_smtp_url,
+        )
+        self._add(_check_web_url, CONVENOR_WEB_URL=lambda: self._read("Public address (https://…)"))
+        self._add(_check_imap, CONVENOR_IMAP_URL=self._read_imap_url)
+        if not is_local_url(str(self.settings.web_url)) and not _is_in_image():
+            print(
+                f"\nA reverse proxy must forward {self.settings.web_url} to {get_listening_url(self.settings)}."
+                "\nSee docs/how-to/server.md#install-without-docker"
+            )
+        return "open the link that it prints. Create a group there, with its first question."
+
+    def _add(self, run_check: Check, **readers: Callable[[], str | None]) -> None:
+        """Read the variables that are not set yet, until they pass a check. A reader returns None to skip them."""
+        missing = [name for name in readers if getattr(self.settings, FIELD_NAMES_BY_ENV_VARIABLE[name]) is None]
+        while values := {name: value for name in missing if (value := readers[name]()) is not None}:
+            try:
+                settings = read_settings(additions=self.new_values | values)
+            except InvalidSettingsError as error:
+                print(error)
+                continue
+            results = [check.hide_secrets(result, settings) for result in asyncio.run(run_check(settings))]
+            for line, _ in check.format_results(results):
+                print(line)
+            if not any(result.remedy for result in results):
+                self.settings = settings
+                self.new_values |= values
+                return
+
+    def _read(self, question: str) -> str:
+        """Read an answer that is not secret. If the question is repeated, the last answer can be edited."""
+        self._answers[question] = prompt(f"{question}: ", default=self._answers.get(question, "")).strip()
+        return self._answers[question]
+
+    def _read_smtp_url(self) -> str:
+        server = self._read("Outgoing server (such as smtp.example.org:587)")
+        return f"{'smtps' if server.endswith(':465') else 'smtp'}://{self._read_login()}{server}"
+
+    def _read_imap_url(self) -> str | None:
+        server = self._read("Incoming IMAP server, for votes by reply (optional)")
+        scheme = "imap" if server.endswith(":143") else "imaps"
+        return f"{scheme}://{self._read_login()}{server}" if server else None
+
+    def _read_login(self) -> str:
+        """Read a user name and a password, and return them as the part of a URL before the host."""
+        user = quote(self._read("User name (empty for none)"), safe="")
+        return f"{user}:{quote(prompt('Password: ', is_password=True), safe='')}@" if user else ""
+
+
+async def _check_slack(settings: Settings) -> Sequence[CheckResult]:
+    return await SlackPlatform(settings, get_command_signatures(), SystemClock()).check(())
+
+
+async def _check_discord(settings: Settings) -> Sequence[CheckResult]:
+    return await DiscordPlatform(settings, get_command_signatures(), SystemClock()).check(())
+
+
+async def _check_smtp(settings: Settings) -> Sequence[CheckResult]:
+    _, email = make_web_and_email_platforms(settings, SystemClock())
+    return await email.gateway.check()
+
+
+async def _check_imap(settings: Settings) -> Sequence[CheckResult]:
+    _, email = make_web_and_email_platforms(settings, SystemClock())
+    return [await email.check_replies()]
+
+
+async def _check_web_url(settings: Settings) -> Sequence[CheckResult]:
+    """Check a local address. A public one cannot answer yet, so the server tests it when it starts."""
+    web, _ = make_web_and_email_platforms(settings, SystemClock())
+    monitor = PublicUrlMonitor(settings, web.links)
+    return [] if monitor.has_public_url else [await monitor.check()]
+
+
+def add_platform() -> None:
+    """Ask for one platform in the terminal, and write `.env` after the last answer.
+
+    Raises:
+        InvalidSettingsError: The existing settings are invalid.
+        OSError: The file cannot be written.
+    """
+    setup = _Setup()
+    questions = {"slack": setup.ask_slack, "discord": setup.ask_discord, "email": setup.ask_email}
+    validator = Validator.from_callable(lambda text: text.strip().lower() in questions, "Enter one of the three.")
+    name = prompt("Slack, Discord or email? ", validator=validator, validate_while_typing=False).strip().lower()
+    if name in map(str.lower, setup.settings.configured_platforms) and not setup.settings.list_missing_requirements():
+        print(f"{name.capitalize()} is already set up. To set it up again, first remove its lines from {ENV_FILE}.")
+        return
+    next_steps = questions[name]()
+    _add_to_env_file(setup.new_values)
+    print(
+        f"\nSaved {ENV_FILE}. Keep a copy in a password manager: its secret key cannot be recovered.\n\n"
+        f"Once Convenor runs, {next_steps}\nStart it in this folder with:\n\n  {_get_run_command(setup.settings)}"
+    )
+
+
+def _add_to_env_file(values: dict[str, str]) -> None:
+    """Add all values to the file at once, and make it private."""
+    file = Path(ENV_FILE).resolve()
+    with TemporaryDirectory(dir=file.parent) as folder:
+        draft = Path(folder) / file.name
+        draft.touch(PRIVATE_FILE_MODE)
+        if file.exists():
+            shutil.copyfile(file, draft)
+        for name, value in values.items():
+            # `docker run --env-file` keeps quotation marks, so only a sender with a display name gets them.
+            set_key(draft, name, value, quote_mode="always" if " " in value else "never")
+        draft.replace(file)
+
+
+def _is_in_image() -> bool:
+    return "CONVENOR_IMAGE" in os.environ  # The Dockerfile sets it.
+
+
+def _get_run_command(settings: Settings) -> str:
+    """Return the command that starts the server with the tool that started this process."""
+    if _is_in_image():
+        return "docker compose up --detach && docker compose logs --follow" if settings.web_url else _DOCKER_RUN
+    if "MAKELEVEL" in os.environ:
+        return "make run"
+    if "UV_RUN_RECURSION_DEPTH" in os.environ:
+        return "uv run convenor run"
+    return "convenor run" if shutil.which("convenor") else f"{Path(sys.executable).with_name('convenor')} run"
