@@ -175,7 +175,7 @@ def _make_non_member_error(ctx: Context, name: str, mention: str) -> CommandErro
         remedy = Text("Add them with {command}, or choose someone else.", command=Code(f"/member add {mention}"))
     text = join_sentences(Text("{name} is not a member of {group}.", name=name, group=ctx.group.name), remedy)
     choices = (Text("Me"), "me"), (Text("Unassigned"), NOBODY)
-    return CommandError(text, ErrorCode.NOT_FOUND, (FieldError("who", text, choices, offers_edit=True),))
+    return CommandError(text, ErrorCode.NOT_FOUND, (FieldError("who", text, choices, has_edit_button=True),))
 
 
 def _resolve_collective_name(ctx: Context, name: str) -> tuple[Member | StakeholderGroup, ...]:

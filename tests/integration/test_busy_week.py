@@ -70,7 +70,7 @@ ACTION_ITEMS = (
 )
 """Three action items for each day. The first two are completed on time."""
 MULTIPART_QUESTION = "Adopt the final report"
-IMMEDIATE_NEWS = "[Aa]ssigned|has objected|Passed|needs cover|You facilitate"
+IMMEDIATE_NEWS = "[Aa]ssigned|has objected|Passed|Needs cover|You facilitate"
 """What does not wait for the daily message."""
 
 

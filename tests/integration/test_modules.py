@@ -259,7 +259,7 @@ async def test_switch_on_continues_with_what_was_typed(ana: Actor, world: World)
     refused = await ana.send(SCHEDULE_LINE, expect="refusal")
     assert refused.error_code is ErrorCode.CONFLICT
     continued = await ana.click("Switch on")
-    assert "Scheduled: Budget" in continued.text
+    assert "Budget is" in continued.text
     assert "The module Meetings is now switched on." in continued.posts
     assert (await ana.click("Switch on")).text == continued.text
     await ana.send("/meeting show M-2", expect="refusal")

@@ -79,7 +79,7 @@ def list_tasks(tx: UnitOfWork) -> list[tuple[str, str | None, str | None]]:
 async def import_tasks(world: World, text: str, count: int) -> None:
     ana, *_ = await create_group(world)
     await ana.submit_form(await ana.open_form("/action import"), items=text)
-    await ana.click("Add 1 action item" if count == 1 else f"Add {count} action items")
+    await ana.click("Add all")
 
 
 @pytest.mark.parametrize("name", TASK_LISTS)
@@ -164,7 +164,7 @@ async def test_unknown_columns_of_tasks_are_asked_about(world: World, heading: s
     assert isinstance(form, Form)
     answers = dict(zip((field.name for field in form.fields[:-1]), ("text", "who", "due"), strict=False))
     await ana.submit_form(form, "#main", expect="success", **answers)
-    await ana.click("Add 2 action items")
+    await ana.click("Add all")
     assert await world.read_db(list_tasks) == TASKS
 
 
@@ -209,7 +209,7 @@ async def test_facilitator_assigns_a_hundred_tasks_in_the_browser(site: Site) ->
         "Preview", await ben.get("/harmattan/ask/action.import"), expect="success", **{"f-items": text}
     )
     assert "chapter 99" in preview.visible_text
-    await ben.click("Add 100 action items", preview)
+    await ben.click("Add all", preview)
     assert len(await site.world.read_db(list_tasks)) == 100
 
 

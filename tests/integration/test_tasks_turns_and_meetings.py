@@ -41,7 +41,7 @@ ben /rotation accept T-1
 ben /rotation swap T-1 @dan
 dan /rotation accept T-1
 dan /rotation decline T-1
-ana /rotation assign T-1 @ana
+ana /rotation assign T-1 @ana reason:"Dan is away"
 ana /rotation edit R-1 every:"every tuesday"
 ana /rotation skip R-1 "22 december"
 dan /rotation optout R-1
@@ -156,6 +156,7 @@ async def test_turn_by_meeting_names_the_meeting_and_has_no_start_notice(tea: Ch
 async def test_invitee_is_passed_over_only_for_a_colleague_in_a_balanced_order(
     tea: ChatAndEmailWorld, pool: str, has_colleague: bool, serves: bool
 ) -> None:
+    await tea.send("dan", "/member leave")
     await tea.publish_page("ana", "tea")
     await tea.invite("ana", "kaja", accepts=False)
     await tea.invite("ana", "lee", accepts=has_colleague)

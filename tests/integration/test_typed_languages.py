@@ -47,7 +47,7 @@ async def test_everyday_commands_are_understood_in_each_language(world: World, l
     for actor, text, expected in ((ana, yes, "yes"), (ben, no, "no"), (chloe, abstain, "abstain")):
         assert f"You voted {expected}" in (await actor.send(f"/vote P-1 {text}")).text
     assert "ben and due Mon 7 Dec" in (await ana.send(action)).text
-    assert "You will be reminded Wed 2 Dec, 09:00" in (await ana.send(remind)).text
+    assert "Reminder set for Wed 2 Dec, 09:00" in (await ana.send(remind)).text
     assert "away from Thu 10 Dec until Sun 20 Dec" in (await ben.send(away)).text
 
 

@@ -144,7 +144,7 @@ async def test_typed_undo_names_the_change_and_asks_first(world: World) -> None:
     await ana.send("/undo", expect="prompt")
     await ana.click("Keep it")
     asked = await ana.send("/undo", expect="prompt")
-    assert asked.text.startswith("Do you want to undo your last action?\nAdded: “Buy tea”")
+    assert asked.text.startswith("Do you want to undo your last action?\nBuy tea")
     assert "Buy tea" in (await ana.send("/action list")).text
     await ana.send("/undo", expect="prompt")
     assert (await ana.click("Undo")).text.startswith("Undone: “Buy tea”")

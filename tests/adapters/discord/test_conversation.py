@@ -47,7 +47,7 @@ async def test_only_people_who_address_the_bot_are_answered(ana: DiscordUser) ->
     assert "/poll open" in get_text(await say(ana, "@Convenor, help"))
     assert "free prizes" not in get_text(await say(ana, "@Convenor help free prizes"))
     assert "type any command here" in get_text(await say(ana, "hi", private=True))
-    assert "You will be reminded" in get_text(await say(ana, "remind me tomorrow to call", private=True))
+    assert "Reminder set for" in get_text(await say(ana, "remind me tomorrow to call", private=True))
     assert not any(list_answers(ana, message_id) for message_id in ignored)
 
 

@@ -91,7 +91,7 @@ async def test_reminders_link_to_their_message_or_thread(rig: SlackRig, ana: Sla
 async def test_channel_mentions_stay_readable_and_private_names_are_not_saved(slack: FakeSlack, ana: SlackUser) -> None:
     slack.channel_details = {CHANNEL: {"name": "tea"}, "C012345678": {"name": "layoffs", "is_private": True}}
     reply = await say(ana, f'@Convenor remind "Post in <#{CHANNEL}|> and <#C012345678>" tomorrow to:<#{CHANNEL}>')
-    assert "The group will be reminded" in reply.block_text
+    assert "Group reminder set for" in reply.block_text
     assert "Post in #tea and <#C012345678>" in reply.block_text
 
 

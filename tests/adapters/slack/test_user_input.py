@@ -124,8 +124,8 @@ async def test_url_argument_keeps_its_scheme(ana: SlackUser) -> None:
 async def test_edited_mention_does_not_run_twice(ana: SlackUser) -> None:
     mention = {"type": "app_mention", "channel": CHANNEL, "ts": "1796115600.77"}
     for text, expected in (
-        ('action add "Bu"', "Added: “Bu”"),
-        ('action add "Buy tea"', "Added: “Bu”"),
+        ('action add "Bu"', "Bu was added"),
+        ('action add "Buy tea"', "Bu was added"),
         ("action list", "Bu"),
     ):
         event = ana.make_event_payload(**mention, text=f"<@U0CONVENOR> {text}")

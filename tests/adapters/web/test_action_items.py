@@ -33,7 +33,7 @@ def list_ids(page: WebPage) -> list[str]:
 async def test_list_shows_overdue_items_first(amina: WebClient) -> None:
     page = await amina.get("/harmattan/actions")
     assert list_ids(page) == ["A-2", "A-1", "A-3"]
-    assert "3 days overdue" in page.visible_text
+    assert "Was due Wed 2 Dec" in page.visible_text
     assert "<b>budget" not in page.text
 
 
@@ -72,7 +72,7 @@ async def test_change_returns_to_the_list_and_can_be_undone(amina: WebClient) ->
     assert list_ids(page) == ["A-1", "A-3"]
     page = await amina.click("Undo", page)
     assert "/harmattan/actions?sort=id&flash=" in page.url
-    assert "3 days overdue" in page.visible_text
+    assert "Was due Wed 2 Dec" in page.visible_text
 
 
 async def test_flash_message_is_shown_only_to_its_session(site: Site, amina: WebClient) -> None:

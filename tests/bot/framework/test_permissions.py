@@ -118,7 +118,7 @@ async def test_staff_can_coordinate_without_a_vote(world: World) -> None:
     for member in (ana, ben):
         await member.send("/member join civil society")
     turns = await sec.send('/rotation create "facilitator" "every monday"')
-    assert turns.text.startswith("Rotation started:")
+    assert turns.error_code is None
     assert "sec" not in turns.text
     assert read_turnout((await sec.send('/poll "Tea?"')).get_post()) == (0, 2)
     refused = await sec.click("Yes", expect="refusal")

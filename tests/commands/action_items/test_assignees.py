@@ -13,8 +13,8 @@ async def test_simultaneous_assignments_share_one_prompt_message(world: World) -
     await ana.send('/action "Draft" @ben')
     await ana.send('/action "Print" @ben')
     (message,) = (await world.advance(minutes=5)).list_dms("ben")
-    assert "Draft. " in message
-    assert "Print. " in message
+    assert "Draft\n" in message
+    assert "Print\n" in message
 
 
 async def test_assignment_waits_for_the_assignees_hours(world: World) -> None:
@@ -43,18 +43,18 @@ async def test_assignee_hears_of_a_late_undo_and_of_a_reopening(world: World) ->
     await world.advance(hours=2)
     await ana.click("Undo")
     (message,) = (await world.advance(days=2)).list_dms("ben")
-    assert "Action item cancelled: Draft" in message
+    assert "Draft\nAction item cancelled" in message
     await ana.send("/action reopen A-1")
-    assert "Assigned to you by ana." in "".join((await world.advance(minutes=5)).list_dms("ben"))
+    assert "Assigned by ana." in "".join((await world.advance(minutes=5)).list_dms("ben"))
 
 
 async def test_unassigned_item_goes_to_the_first_who_takes_it(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world)
     await ana.send('/action "Print" @ben')
-    assert "“Draft” is unassigned and has no due date." in (await ana.send('/action "Draft" who:nobody')).text
+    assert "It is unassigned." in (await ana.send('/action "Draft" who:nobody')).text
     assert "Print" not in (await ben.send("/action list who:nobody")).text
     await ben.click("A-2 Draft")
-    assert "Updated: “Draft” is assigned to ben" in (await ben.click("Assign to me")).text
+    assert "Draft is now assigned to ben" in (await ben.click("Assign to me")).text
     assert "already assigned to ben" in (await cleo.send("/action take A-2", expect="refusal")).text
     await ben.click("Undo")
     await cleo.send("/action take A-2")

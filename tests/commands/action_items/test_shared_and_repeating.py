@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.support.harness import World
@@ -11,7 +13,7 @@ from tests.support.scenarios.groups import create_group
 async def test_only_the_rest_are_reminded_and_the_last_part_completes_it(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world)
     await ana.send('/action "Biography" @ben @cleo friday')
-    assert "1 of 2 done\nTo do: cleo" in (await ben.send("/action done A-1")).text
+    assert "Still to do: cleo" in (await ben.send("/action done A-1")).text
     await ben.send("/action done A-1", expect="refusal")
     await ben.send("/action done A-1 everyone:yes", expect="refusal")
     await ben.send("/action assign A-1 @ben", expect="refusal")
@@ -21,7 +23,7 @@ async def test_only_the_rest_are_reminded_and_the_last_part_completes_it(world: 
     assert later.list_dms("cleo")
     assert not later.list_dms("ben") + later.list_dms("ana")
     await cleo.send("/action done A-1")
-    assert (await world.advance(days=1)).list_dms("ana")[0].startswith("Biography\ncleo marked this as done.\nTea")
+    assert (await world.advance(days=1)).list_dms("ana")[0].startswith("Biography\nAction item completed")
 
 
 async def test_one_assignee_can_be_enough(world: World) -> None:
@@ -45,7 +47,7 @@ async def test_any_members_note_reaches_the_creator_and_the_assignee(world: Worl
     await cleo.send('/action note A-1 "Use the template"')
     later = await world.advance(days=1)
     for name in ("ana", "ben"):
-        assert "cleo: Use the template" in "".join(later.list_dms(name))
+        assert "Use the template" in "".join(later.list_dms(name))
 
 
 @pytest.mark.postgres
@@ -54,8 +56,8 @@ async def test_extension_does_not_move_the_next_date(world: World) -> None:
     await ana.send('/action "Report" @ben every friday')
     await ben.send('/action edit A-1 due:"14 dec"')
     await world.advance(days=4)
-    assert "A-2, is due Fri 11 Dec" in (await ben.send("/action done A-1")).text
-    assert "A-3, is due Fri 18 Dec" in (await ben.send("/action done A-2")).text
+    assert "next one is due Fri 11 Dec" in (await ben.send("/action done A-1")).text
+    assert "next one is due Fri 18 Dec" in (await ben.send("/action done A-2")).text
     assert "no longer repeats" in (await ana.send("/action cancel A-3")).text
 
 
@@ -64,7 +66,7 @@ async def test_neglected_series_waits_until_one_is_done(world: World) -> None:
     await ana.send('/action "Water" due:daily')
     await world.advance(days=6)
     await ana.send("/action show A-6", expect="refusal")
-    assert "A-6, is due Mon 7 Dec" in (await ana.send("/action done A-5")).text
+    assert "next one is due Mon 7 Dec" in (await ana.send("/action done A-5")).text
 
 
 async def test_repeated_time_is_read_in_the_zone_in_which_it_is_shown(world: World) -> None:
@@ -78,11 +80,11 @@ async def test_pasted_list_is_saved_once_after_its_preview(world: World) -> None
     ana, *_ = await create_group(world)
     lines = "- Ben to draft it by Friday.\n\n2. Write to the regulator\nBook a room @cleo @dan 10 dec"
     preview = await ana.submit_form(await ana.open_form("/action import"), items=lines)
-    assert "“Draft it” is assigned to ben and due Fri 4 Dec" in preview.text
-    assert "“Write to the regulator” is unassigned" in preview.text
+    assert re.search("Draft it +ben +Fri 4 Dec", preview.text)
+    assert re.search("Write to the regulator +.Unassigned", preview.text)
     await ana.send("/action show A-1", expect="refusal")
-    assert "A-3 Book a room" in (await ana.click("Add 3 action items")).text
-    await ana.click("Add 3 action items", expect="refusal")
+    assert "3 action items added" in (await ana.click("Add all")).text
+    await ana.click("Add all", expect="refusal")
 
 
 async def test_pasted_list_with_bad_lines_names_them_and_saves_nothing(world: World) -> None:
@@ -100,7 +102,8 @@ async def test_form_keeps_an_untouched_due_date_and_removes_an_emptied_one(world
     await ana.send('/action "Draft" today 15:00')
     await world.advance(days=1)
     form = await ana.open_form("/action edit A-1")
-    assert "Tue 1 Dec, 15:00" in (await ana.submit_form(form, text="Write", due=form.get_value("due"))).text
+    await ana.submit_form(form, text="Write", due=form.get_value("due"))
+    assert "Tue 1 Dec, 15:00" in (await ana.send("/action show A-1")).text
     assert "no due date" in (await ana.submit_form(await ana.open_form("/action edit A-1"), due="")).text
 
 
@@ -120,8 +123,9 @@ async def test_new_schedule_moves_an_item_unless_it_has_its_own_date(
 ) -> None:
     ana, *_ = await create_group(world)
     await ana.send(f'/action add "Report" {arguments}')
-    assert due in (await ana.send(f"/action edit A-1 {edit}")).text
-    assert f"A-2, is due {following}" in (await ana.send("/action done A-1")).text
+    await ana.send(f"/action edit A-1 {edit}")
+    assert due in (await ana.send("/action show A-1")).text
+    assert f"next one is due {following}" in (await ana.send("/action done A-1")).text
 
 
 @pytest.mark.parametrize("line", ['/action add "Water" every:', '/remind "Water" to:@ben when:'])

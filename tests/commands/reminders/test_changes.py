@@ -20,7 +20,7 @@ async def ana(world: World) -> Actor:
 async def test_what_was_done_in_advance_stays_done_after_an_edit(ana: Actor) -> None:
     for _ in range(2):
         assert "due Fri 11 Dec, 15:00" in (await ana.send("/reminder done N-1")).text
-    assert "due Fri 11 Dec, 16:00" in (await ana.send("/reminder edit N-1 16:00")).text
+    assert "set for Fri 11 Dec, 16:00" in (await ana.send("/reminder edit N-1 16:00")).text
 
 
 async def test_completing_in_advance_can_be_undone(ana: Actor) -> None:
@@ -48,7 +48,7 @@ async def test_the_button_never_completes_the_next_occurrence(world: World, ana:
 async def test_a_snooze_outlasts_edits(ana: Actor) -> None:
     await ana.send('/reminder snooze N-1 "11 january"')
     for edit in ('"Minutes"', "every thursday", "until 1 march"):
-        assert "due Mon 11 Jan" in (await ana.send(f"/reminder edit N-1 {edit}")).text
+        assert "set for Mon 11 Jan" in (await ana.send(f"/reminder edit N-1 {edit}")).text
 
 
 async def test_a_snooze_does_not_restart_a_cancelled_series(ana: Actor) -> None:
@@ -58,7 +58,7 @@ async def test_a_snooze_does_not_restart_a_cancelled_series(ana: Actor) -> None:
 
 async def test_a_holiday_leaves_personal_reminders_alone(ana: Actor) -> None:
     await ana.send("/group pause until 3 jan")
-    assert "due Fri 4 Dec" in (await ana.send("/reminder edit N-1 until 1 march")).text
+    assert "set for Fri 4 Dec" in (await ana.send("/reminder edit N-1 until 1 march")).text
 
 
 async def test_a_new_time_keeps_the_day_of_a_single_reminder(ana: Actor) -> None:

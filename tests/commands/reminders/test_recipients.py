@@ -14,7 +14,7 @@ async def test_recipient_reads_who_asked_and_stops_it_for_themselves(world: Worl
     ana, ben, cleo, dan = await create_group(world)
     await dan.send("/remind @ana and @ben to send slides every day at 10:00")
     (message,) = (await world.advance(hours=1, minutes=2)).list_dms("ben")
-    assert "dan asked Convenor to remind you: “send slides”" in message
+    assert "send slides\nReminder from dan." in message
     assert "Set by dan for ana and ben." in (await ben.send("/reminder list")).text
     await cleo.send("/reminder stop N-1", expect="refusal")
     await ben.send('/reminder edit N-1 text:"Resign"', expect="refusal")

@@ -34,7 +34,7 @@ async def read_inbox(actor: Actor) -> str:
 async def test_reminder_with_a_time_is_sent_as_its_own_message(world: World) -> None:
     ana, ben, _ = await add_three_members(world)
     response = await ana.send('/remind "Call the printer" "in 2 hours"')
-    assert response.text.startswith("You will be reminded Tue 1 Dec, 12:00")
+    assert response.text.startswith("Reminder set for Tue 1 Dec, 12:00")
     assert not (await world.advance(minutes=119)).posts
     response = await world.advance(minutes=1)
     assert response.posts == ["Reminder: Call the printer\n[1] Done  [2] In 1 hour  [3] Tomorrow"]
@@ -49,7 +49,7 @@ async def test_reminder_with_a_time_is_sent_as_its_own_message(world: World) -> 
 async def test_reminder_with_only_a_date_is_sent_with_the_daily_message(world: World) -> None:
     ana, *_ = await add_three_members(world)
     response = await ana.send('/remind "Call the printer" friday')
-    assert response.text.startswith("You will be reminded Fri 4 Dec")
+    assert response.text.startswith("Reminder set for Fri 4 Dec")
     assert "Call the printer" not in await read_inbox(ana)
     (message,) = (await world.advance(days=3)).list_dms("ana")
     assert message.startswith("Reminder: Call the printer\n[1] Done  [2] In 1 hour  [3] Tomorrow")
@@ -81,7 +81,7 @@ async def test_group_reminder_is_posted_in_every_channel_and_deleted_after_a_day
     ana, ben, cleo = await add_three_members(world)
     await ana.send("/group channel group:Tea", "#second")
     response = await ben.send('/remind "The report is due" "friday 15:00" to:group')
-    assert response.text.startswith("The group will be reminded Fri 4 Dec, 15:00")
+    assert response.text.startswith("Group reminder set for Fri 4 Dec, 15:00")
     assert (await cleo.send("/reminder cancel N-1", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     response = await world.advance(days=4)
     assert response.get_post() == response.get_post("#second") == "Reminder from ben: The report is due"
@@ -101,7 +101,7 @@ async def test_group_reminder_is_posted_in_every_channel_and_deleted_after_a_day
 async def test_recurring_reminder_repeats_until_stopped(world: World) -> None:
     ana, *_ = await add_three_members(world)
     response = await ana.send('/remind "Agenda" "every other tuesday 14:00"')
-    assert "You will be reminded every 2 weeks on Tuesday at 14:00: “Agenda”" in response.text
+    assert "then every 2 weeks on Tuesday at 14:00: Agenda" in response.text
     assert len((await world.advance(hours=4)).posts) == 1
     assert not (await world.advance(days=13)).list_dms("ana")
     await world.restart()
@@ -145,7 +145,7 @@ async def test_snoozing_twice_sends_one_reminder(world: World) -> None:
     ana, *_ = await add_three_members(world)
     await ana.send('/remind "Slides" "in 1 hour"')
     await world.advance(hours=1)
-    for expected in ("You will be reminded Tue 1 Dec, 14:00 (in 3 hours): “Slides”", "Nothing was changed."):
+    for expected in ("Reminder set for Tue 1 Dec, 14:00: Slides", "Nothing was changed."):
         response = await ana.send('/reminder snooze N-1 "in 3 hours"')
         assert response.text.split("\n")[0] == expected
     assert len((await world.advance(days=3)).list_dms("ana")) == 1
@@ -169,7 +169,7 @@ async def test_reminder_can_be_edited_and_undone(world: World) -> None:
     assert isinstance(form, Form)
     assert [field.value for field in form.fields] == ["Slides", "", "", "", ""]
     response = await ana.submit_form(form, text="Big slides", when="tomorrow 12:00")
-    assert "“Big slides”" in response.text
+    assert "Big slides" in response.text
     listed = (await ana.send("/reminder list")).text
     assert "Big slides" in listed
     assert "every" not in listed

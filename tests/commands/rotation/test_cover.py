@@ -42,8 +42,8 @@ async def test_backup_is_asked_however_the_holder_is_lost(world: World, line: st
     people, (holder, backup, *_) = await (start_first_turn if is_running else start_rotation)(world)
     await holder.send("/rotation accept T-1")
     await (people["zed"] if "role" in line else holder).send(line.format(name=holder.name))
-    days = "until Mon 14 Dec" if is_running else "from Tue 8 Dec"
-    assert f"Can you serve as facilitator {days}?" in await read_inbox_text(backup)
+    question = "Can you take over" if is_running else "Can you facilitate from Tue 8 Dec?"
+    assert question in await read_inbox_text(backup)
     await backup.send("/rotation accept T-1")
     assert (await list_turn_holders(world))[0] == backup.name
 
@@ -63,7 +63,7 @@ async def test_running_turn_is_handed_over_with_its_permissions(world: World) ->
     assert accepted.posts.count(f"{colleague.name} is now the facilitator, until Mon 14 Dec.") == 1
     await holder.send('/poll open "Still me?"', expect="refusal")
     await colleague.send('/poll open "Now me?"')
-    assert count_dms(holder, "no longer assigned to you", accepted, await world.advance(days=3)) == 1
+    assert count_dms(holder, "No longer your turn", accepted, await world.advance(days=3)) == 1
 
 
 async def test_holder_hears_that_a_handover_was_declined(world: World) -> None:
@@ -76,8 +76,8 @@ async def test_holder_hears_that_a_handover_was_declined(world: World) -> None:
 async def test_coordinator_is_told_once_if_the_backup_is_silent(world: World) -> None:
     people, (holder, backup, *_) = await start_first_turn(world)
     await holder.send("/rotation decline T-1")
-    assert "No one has taken over yet." not in await read_inbox_text(people["zed"])
-    assert count_dms(people["zed"], "No one has taken over yet.", await world.advance(days=3)) == 1
+    assert "Needs cover" not in await read_inbox_text(people["zed"])
+    assert count_dms(people["zed"], "Needs cover", await world.advance(days=3)) == 1
     await holder.send("/rotation accept T-1")
     assert "can no longer serve" not in await read_inbox_text(backup)
 
@@ -88,7 +88,7 @@ async def test_only_the_holder_hears_of_a_turn_that_needs_no_cover(world: World)
     assert count_dms(backup, "backup", await world.advance(days=2)) == 0
     skipped = await people["zed"].send('/rotation skip R-1 "8 december"')
     later = await world.advance(days=4)
-    assert [count_dms(actor, "has been called off", skipped, later) for actor in (holder, backup)] == [1, 0]
+    assert [count_dms(actor, "Turn called off", skipped, later) for actor in (holder, backup)] == [1, 0]
 
 
 async def test_handover_is_not_announced_if_the_group_turns_that_off(world: World) -> None:
@@ -122,7 +122,7 @@ async def test_next_backup_is_asked_for_cover_once(world: World) -> None:
     turn = await world.read_db(lambda tx: turns.get_by_id(tx, 1))
     assert turn.backup is not None
     successor = people[turn.backup.name]
-    assert count_dms(successor, "facilitator until Mon 14 Dec?", declined, await world.advance(days=1)) == 1
+    assert count_dms(successor, "Can you take over", declined, await world.advance(days=1)) == 1
 
 
 async def test_nobody_hears_of_turns_that_were_undone_before_their_offer_was_sent(world: World) -> None:
@@ -131,7 +131,7 @@ async def test_nobody_hears_of_turns_that_were_undone_before_their_offer_was_sen
     await people["zed"].send('/rotation edit R-2 every:"every day" starts:2026-12-12')
     undone = await people["zed"].click("Undo")
     later = await world.advance(days=2)
-    assert not any(count_dms(actor, "has been called off", undone, later) for actor in order)
+    assert not any(count_dms(actor, "Turn called off", undone, later) for actor in order)
 
 
 async def test_turn_is_implied_only_until_it_is_answered(world: World) -> None:
@@ -146,9 +146,9 @@ async def test_backup_is_asked_when_an_absence_begins_during_the_turn(world: Wor
     await holder.send("/rotation accept T-1")
     await world.advance_to(FIRST_TURN_START + DAY)
     await holder.send("/away since:2026-12-13 until:2026-12-20")
-    assert "facilitator until Mon 14 Dec?" not in await read_inbox_text(backup)
+    assert "Can you take over" not in await read_inbox_text(backup)
     await world.advance_to(FIRST_TURN_START + 5 * DAY)
-    assert "facilitator until Mon 14 Dec?" in await read_inbox_text(backup)
+    assert "Can you take over" in await read_inbox_text(backup)
 
 
 @pytest.mark.parametrize(("away_count", "is_assigned"), [(1, False), (2, False), (2, True)])
@@ -173,7 +173,7 @@ async def test_undoing_the_assignment_of_a_turn_to_its_backup_restores_the_backu
     await people["zed"].send(f"/rotation assign T-1 @{backup.name} reason:Mistake")
     await people["zed"].click("Undo")
     await holder.send("/rotation decline T-1")
-    assert "facilitator until Mon 14 Dec?" in await read_inbox_text(backup)
+    assert "Can you take over" in await read_inbox_text(backup)
 
 
 async def test_accepting_twice_is_logged_once(world: World) -> None:

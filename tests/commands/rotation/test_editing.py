@@ -48,7 +48,7 @@ async def test_holder_keeps_a_moved_turn_and_hears_of_it(world: World) -> None:
     assert [field.name for field in form.fields] == ["every", "pool", "until", "skip", "pause"]
     await people["zed"].submit_form(form, every="every thursday")
     (message,) = (await world.advance(days=2)).list_dms(first.name)
-    assert "Your turn as facilitator runs from Thu 10 Dec to Wed 16 Dec." in message
+    assert "Facilitator from Thu 10 Dec\nYour turn. Until Wed 16 Dec." in message
 
 
 async def test_monthly_turn_starts_after_a_holiday_or_when_it_is_lifted(world: World) -> None:

@@ -89,7 +89,8 @@ async def test_named_people_can_serve_in_the_balanced_order(world: World) -> Non
     ana, *_ = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": CIVIL})
     await ana.send('/rotation create "scribe" "every monday" starts:"21 dec" pool:"@ana, @ben, @cleo" balanced:yes')
     assert (await list_turn_holders(world))[:6].count("cleo") == 3
-    assert "in the order of the list" in (await ana.send("/rotation edit R-1 balanced:no")).text
+    await ana.send("/rotation edit R-1 balanced:no")
+    assert "has listed them" in (await ana.click("View turns")).text
     assert (await list_turn_holders(world))[:6] == ["ana", "ben", "cleo"] * 2
 
 
@@ -114,7 +115,7 @@ async def test_first_turn_after_a_holiday_is_settled_before_it(world: World) -> 
 
     await ana.send("/group pause 7 dec to 3 jan")
     before = await world.advance(days=5)
-    assert any("Can you serve as scribe from Mon 4 Jan" in text for text in before.list_dms("ben"))
+    assert any("Can you be scribe from Mon 4 Jan" in text for text in before.list_dms("ben"))
     assert any("Mon 4 Jan" in text for text in before.list_dms("cleo"))
     assert not (await world.advance(days=28)).list_dms("cleo")
 

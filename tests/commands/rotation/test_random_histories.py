@@ -25,9 +25,7 @@ from tests.support.scenarios.rotations import DAY, WEEK, read_inbox_text
 STEP_COUNT = 45
 NAMES = ("ana", "ben", "cleo", "dan", "eve", "fay")
 STAKEHOLDERS = (GOVERNMENT, PRIVATE, CIVIL, TECHNICAL)
-COVER_REQUEST = re.compile(
-    r"Can you serve as facilitator until|No one is (currently serving|available)|No one has taken"
-)
+COVER_REQUEST = re.compile(r"Can you take over|Needs cover")
 
 
 @dataclass

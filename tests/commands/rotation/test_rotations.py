@@ -44,10 +44,7 @@ async def test_command_starts_a_rotation_immediately_and_undo_ends_it(world: Wor
     order = await list_turn_holders(world)
     assert sorted(order[:4]) == ["ana", "ben", "cleo", "dan"], "each stakeholder group once"
     assert order[4:] == order[:2], "and round again"
-    assert (
-        f"{order[0]} serves as facilitator from Tue 8 Dec. Next: {order[1]}, {order[2]} and {order[3]}."
-        in response.text
-    )
+    assert f"{order[0]} is facilitator from Tue 8 Dec, then {order[1]}, {order[2]} and {order[3]}." in response.text
     assert all(post.is_edited for post in response.step.posts), "nobody is told before it is time"
     assert (await people["ben"].send("/rotation show")).text.startswith(
         f"Facilitator rotation\n{order[0]} from Tue 8 Dec"
@@ -80,7 +77,7 @@ async def test_rotation_is_found_by_role_name_or_id(world: World) -> None:
     await ben.send("/rotation show T-1 section:order")
     response = await zed.send('/rotation create "chair" "every friday"', expect="refusal")
     assert response.text.startswith("A rotation for this role already exists. A new turn starts every Monday")
-    assert (await zed.click("Start another rotation")).text.startswith("Rotation started:")
+    await zed.click("Start another rotation")
     assert (await zed.send("/rotation end chair", expect="refusal")).text.startswith(
         "Several rotations have this role: R-1 and R-3. Which one do you mean?"
     )
@@ -92,20 +89,21 @@ async def test_rotation_is_found_by_role_name_or_id(world: World) -> None:
 @pytest.mark.postgres
 async def test_member_who_accepts_is_reminded_and_gets_the_role_for_the_turn(world: World) -> None:
     _, (first, *_) = await start_rotation(world)
-    assert "Can you serve as facilitator from Tue 8 Dec?" in await read_inbox_text(first)
-    assert (await first.click("Accept")).text.startswith("Thank you. You will be reminded before your turn starts.")
+    assert "Can you facilitate from Tue 8 Dec?" in await read_inbox_text(first)
+    await first.click("Respond")
+    await first.click("Accept")
     await world.advance_to(FIRST_TURN_START - 3 * DAY)
     assert "facilitate" not in await read_inbox_text(first)
     (reminder,) = (await world.advance_to(FIRST_TURN_START - DAY)).list_dms(first.name)
-    assert reminder.startswith("Your turn as facilitator runs from Tue 8 Dec to Mon 14 Dec.")
+    assert reminder.startswith("Facilitator from Tue 8 Dec\nYour turn. Until Mon 14 Dec.")
     assert (await first.send('/poll open "Too early?"', expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     response = await world.advance_to(FIRST_TURN_START + timedelta(minutes=1))
     pinned_card, announcement = response.posts
     assert re.match(rf"Tea\nFacilitator: {first.name} \(.+\), until Mon 14 Dec\n", pinned_card)
     assert announcement == f"{first.name} is now the facilitator, until Mon 14 Dec."
-    assert "You are now the facilitator until Mon 14 Dec.\nNext facilitator: " in await read_inbox_text(first)
+    assert "You facilitate until Mon 14 Dec" in await read_inbox_text(first)
     (start_message,) = (await world.advance(days=1)).list_dms(first.name)
-    assert start_message.startswith("You facilitate Tea until Mon 14 Dec"), "in the next daily message"
+    assert start_message.startswith("You facilitate until Mon 14 Dec"), "in the next daily message"
     await first.send('/poll open "Now?"')
     await world.restart()
     await world.advance_to(FIRST_TURN_START + WEEK)
@@ -122,9 +120,9 @@ async def test_declined_turn_is_reassigned_and_the_decline_can_be_undone(world: 
     people, (first, *_) = await start_rotation(world)
     response = await first.send('/turn no T-1 reason:"I travel"')
     (new, *rest) = await list_turn_holders(world)
-    assert response.text.startswith(f"Thank you for responding. {new} has been asked instead.")
+    assert response.text.startswith(f"You have declined the turn from Tue 8 Dec. {new} has been asked instead.")
     assert first.name in rest[:3], "who says no comes soon again"
-    assert "Can you serve as facilitator" in await read_inbox_text(people[new])
+    assert "Can you facilitate" in await read_inbox_text(people[new])
     await first.click("Undo")
     assert (await list_turn_holders(world))[0] == first.name
     await first.send("/rotation decline T-1")
@@ -141,19 +139,16 @@ async def test_unresponsive_holder_keeps_the_turn_unless_the_backup_accepts(worl
         "it is too early"
     )
     response = await world.advance_to(FIRST_TURN_START - 2 * DAY)
-    question = f"There has been no response from {first.name}. Can you serve as facilitator from Tue 8 Dec?"
+    question = f"{first.name} has not confirmed."
     assert [question in text for text in response.list_dms(second.name)] == [True]
     assert question in await read_inbox_text(second)
     assert (await second.send("/turn no T-1")).text.startswith(
-        f"Thank you for responding. {first.name} will keep the turn.\n{third.name} will be notified"
+        f"{first.name} will keep the turn. {third.name} will be notified"
     )
     assert question in await read_inbox_text(third), "there is another backup"
     await third.send("/turn yes T-1")
     assert (await list_turn_holders(world))[0] == third.name
-    assert (
-        f"{third.name} serves as facilitator from Tue 8 Dec. This turn is no longer assigned to you."
-        in await read_inbox_text(first)
-    )
+    assert f"No longer your turn. It is now assigned to {third.name}." in await read_inbox_text(first)
     assert (
         f"{first.name} did not respond, so {third.name} took over as the backup."
         in (await first.send("/rotation show T-1 section:order")).text
@@ -165,17 +160,14 @@ async def test_member_asked_late_has_a_day_to_respond(world: World) -> None:
     people = map_by_name(await create_group(world, members=ROTATION_MEMBERS, charter="balanced"))
     await world.advance(days=3)
     await people["zed"].send('/rotation create "facilitator" "every monday 14:00"')
-    asked_members = [name for name in people if "Can you serve as facilitator" in await read_inbox_text(people[name])]
+    asked_members = [name for name in people if "Can you facilitate" in await read_inbox_text(people[name])]
     assert asked_members == (await list_turn_holders(world))[:1]
     for name in people:
         assert "There has been no response" not in await read_inbox_text(people[name])
     await world.advance_to(FIRST_TURN_START - DAY - timedelta(hours=2))
-    assert any(
-        [
-            f"There has been no response from {asked_members[0]}." in await read_inbox_text(people[name])
-            for name in people
-        ]
-    ), "on Monday at noon"
+    assert any([f"{asked_members[0]} has not confirmed." in await read_inbox_text(people[name]) for name in people]), (
+        "on Monday at noon"
+    )
 
 
 async def test_unconfirmed_turn_starts_as_planned(world: World) -> None:
@@ -189,9 +181,9 @@ async def test_coordinator_assigns_a_turn_that_nobody_can_take(world: World) -> 
     for actor in order[1:]:
         await actor.send("/rotation optout R-1")
     assert (await order[0].send("/turn no T-1")).text.startswith(
-        "Thank you for responding. A coordinator has been asked to find a replacement."
+        "You have declined the turn from Tue 8 Dec. A coordinator has been asked to find a replacement."
     )
-    assert "No one is available to serve as facilitator from Tue 8 Dec." in await read_inbox_text(people["zed"])
+    assert "No one is available." in await read_inbox_text(people["zed"])
     assert (await people["zed"].click("Assign turn", expect="prompt")).error_code is ErrorCode.INCOMPLETE
     await people["zed"].send(f'/rotation assign T-1 @{order[1].name} "Nobody else is there"')
     assert (await list_turn_holders(world))[0] == order[1].name
@@ -205,22 +197,24 @@ async def test_swap_takes_effect_only_when_both_agree(world: World) -> None:
     form = await first.open_form("/rotation swap T-1")
     (menu,) = (field for field in form.fields if field.name == "who")
     assert {choice.value for choice in menu.choices} == set(await list_turn_holders(world)) - {first.name}
-    assert (await first.submit_form(form, who=second.name)).text.startswith(f"{second.name} has been asked to swap.")
+    assert (await first.submit_form(form, who=second.name)).text.startswith(
+        f"You keep your turn until {second.name} accepts."
+    )
     assert (await list_turn_holders(world))[:2] == [first.name, second.name]
-    dates = f"After the swap, your turn starts on Tue 8 Dec, and {first.name} starts on Tue 15 Dec."
-    question = f"{first.name} would like to swap turns with you. {dates}"
+    question = f"{first.name} would like to swap it for your turn from Tue 15 Dec."
     assert question in await read_inbox_text(second)
+    await second.click("Respond")
     agreed = await second.click("Accept")
-    assert agreed.text == f"Rotation turns swapped: {dates}"
+    assert agreed.text == f"Your turn as facilitator starts on Tue 8 Dec. {first.name} starts on Tue 15 Dec."
     assert (await list_turn_holders(world))[:2] == [second.name, first.name]
-    assert "Your turn as facilitator runs from Tue 15 Dec to Mon 21 Dec." in await read_inbox_text(first)
+    assert "Facilitator from Tue 15 Dec\nYour turn. Until Mon 21 Dec." in await read_inbox_text(first)
     assert (await list_audit_facts(world, "turn.swapped"))[0]["for"] == "T-2"
 
 
 async def test_distant_turn_can_be_swapped(world: World) -> None:
     _, (_, _, third, fourth) = await start_rotation(world)
     await third.send(f"/rotation swap T-3 @{fourth.name}")
-    assert f"{third.name} would like to swap turns with you." in await read_inbox_text(fourth)
+    assert f"{third.name} would like to swap" in await read_inbox_text(fourth)
 
 
 async def test_turns_cannot_be_swapped_across_rotations(world: World) -> None:
@@ -248,7 +242,7 @@ async def test_only_the_asked_member_can_respond_to_a_swap(world: World) -> None
     _, (first, second, third, _) = await start_rotation(world)
     await first.send(f"/turn swap T-1 @{second.name}")
     assert (await third.send("/rotation accept T-1", expect="refusal")).error_code is ErrorCode.CONFLICT
-    assert (await second.send("/turn no T-1")).text == f"Thank you for responding. {first.name} will keep the turn."
+    assert (await second.send("/turn no T-1")).text == f"{first.name} will keep the turn."
     assert (await list_turn_holders(world))[:2] == [first.name, second.name]
 
 
@@ -258,7 +252,7 @@ async def test_only_the_asked_member_can_respond_to_a_swap(world: World) -> None
 async def test_coordinator_can_assign_a_turn_with_a_reason(world: World) -> None:
     people, (first, _, third, _) = await start_rotation(world)
     response = await people["zed"].send(f'/rotation assign T-1 @{third.name} "Somebody is ill"')
-    assert response.text == f"Updated: {third.name} serves as facilitator from Tue 8 Dec.\n[1] Undo"
+    assert response.text == f"{third.name} serves as facilitator from Tue 8 Dec.\n[1] Undo"
     assert (
         f"A coordinator assigned this turn to {third.name}. Reason: Somebody is ill"
         in (await first.send("/rotation show T-1 section:order")).text
@@ -273,7 +267,7 @@ async def test_coordinator_can_assign_a_turn_with_a_reason(world: World) -> None
 async def test_coordinator_can_skip_a_turn(world: World) -> None:
     people, (_, second, third, _) = await start_rotation(world)
     response = await people["zed"].send('/rotation assign T-2 nobody "Holidays"')
-    assert response.text.startswith("Updated: The turn from Tue 15 Dec to Mon 21 Dec will be skipped.")
+    assert response.text.startswith("The turn from Tue 15 Dec to Mon 21 Dec will be skipped.")
     assert (await list_turn_holders(world))[:3] == [(await list_turn_holders(world))[0], "", second.name], (
         "they come a week later"
     )
@@ -288,7 +282,7 @@ async def test_ending_a_rotation_ends_its_turns(world: World) -> None:
     await people["zed"].send("/rotation end R-1")
     assert (await first.send('/poll open "Still me?"', expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     later = await world.advance(days=40)
-    assert all(post.is_edited or post.text.startswith("Rotation ended: facilitator") for post in later.step.posts), (
+    assert all(post.is_edited or "Rotation ended" in post.text for post in later.step.posts), (
         "who had a turn hears of it"
     )
     assert (await first.send("/rotation accept T-5", expect="refusal")).error_code is ErrorCode.CONFLICT

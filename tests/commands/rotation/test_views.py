@@ -49,22 +49,20 @@ async def test_next_holder_is_asked_and_can_accept_or_decline(world: World) -> N
     actor = world.get_actor(first)
     await actor.send_dm("/inbox")
     inbox = render_notation(world.last_response)
-    assert "**Can you serve as facilitator from Tue 8 Dec?**" in inbox
-    assert "[Accept] [Decline]" in inbox
+    assert "**Can you facilitate from Tue 8 Dec?**" in inbox
+    await actor.click("Respond")
     await actor.click("Accept")
-    assert render_notation(world.last_response)[0] == "Thank you. You will be reminded before your turn starts."
+    assert render_notation(world.last_response)[0] == "Your turn as facilitator starts on Tue 8 Dec."
     await actor.send("/turn no T-1")
     (replacement,) = {(await list_turn_holders(world))[0]}
     assert render_notation(world.last_response) == [
-        f"Thank you for responding. {replacement} has been asked instead.",
-        "**Rotation turn declined:** Facilitator from Tue 8 Dec.",
+        f"You have declined the turn from Tue 8 Dec. {replacement} has been asked instead.",
         "[Undo]",
-        f"{replacement} will be notified by Tue 1 Dec, 09:02.",
     ]
     await world.advance(days=7, hours=-6)
     await world.advance(hours=-1 + 6, seconds=timedelta(minutes=1).total_seconds())
     await world.get_actor(replacement).send_dm("/inbox")
-    assert "**You are now the facilitator until Mon 14 Dec.**" in render_notation(world.last_response)
+    assert "**You facilitate until Mon 14 Dec**" in render_notation(world.last_response)
     assert second
 
 
@@ -95,7 +93,7 @@ async def test_rotation_forms_have_the_expected_fields(world: World) -> None:
 
 async def test_rotation_with_one_participant_starts_and_ends_in_plain_words(world: World) -> None:
     ana, *_ = await create_group(world)
-    assert "Next:" not in (await ana.send('/rotation create "scribe" "every monday" pool:@ana')).text
+    assert ", then" not in (await ana.send('/rotation create "scribe" "every monday" pool:@ana')).text
     assert (await ana.send("/rotation end R-1")).text.startswith("Rotation ended: scribe\n")
 
 
@@ -121,7 +119,7 @@ async def test_new_facilitator_is_told_once_what_needs_them(world: World) -> Non
     await world.advance(days=7, hours=20)
     lines = render_notation(world.get_message("You take over", f"dm:{second}"))
     assert lines[:5] == [
-        "# You facilitate Tea until Mon 21 Dec",
+        "**You facilitate until Mon 21 Dec**",
         f"You take over from {first}.",
         "Adopt?",
         "1 objection needs a response.",

@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from bot.blocks import Paragraph
 from bot.contracts.interactions import Reply
+from bot.dates.timezones import to_local_date
 from bot.domain import audit_chain
 from bot.domain.members import GroupProfile
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
@@ -138,7 +139,7 @@ def replace_short_dates_with_full_dates(parts: Sequence[LazyText]) -> tuple[Lazy
 
     def expand(arg: TextArg) -> TextArg:
         if isinstance(arg, ShortDay) and arg.timezone:  # A due day is the same in every zone.
-            return arg
+            return to_local_date(arg.instant, arg.timezone).isoformat()
         return LongDate(arg.instant) if isinstance(arg, RelativeTime | ShortDateTime | ShortDay | DueDate) else arg
 
     return tuple(map_text_args(part, expand) for part in parts)

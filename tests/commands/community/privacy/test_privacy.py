@@ -45,7 +45,7 @@ async def test_erasure_leaves_no_personal_data(world: World) -> None:
     remaining = await list_data_traces(world, "zoe", *PERSONAL_WORDS)
     assert remaining == {("roll_entry", "Leafwise"), ("roll_entry", "Polynesia")}, "which the open polls may count by"
     assert any("Proposed by participant 2." in post for post in response.posts), "the cards are redrawn"
-    assert "Wash cups. It is now assigned to you" in (await ana.send("/inbox")).text, "what the group has to do stays"
+    assert "Wash cups\nNeeds an assignee" in (await ana.send("/inbox")).text, "what the group has to do stays"
     assert "Dry cups" in (await ana.send("/action list state:done")).text
     assert response.list_dms("zoe") == []
     assert "The audit log is intact (all 33 entries checked)" in (await ana.send("/audit verify")).text
@@ -109,7 +109,7 @@ async def test_export_and_erasure_affect_only_own_rows_in_each_group(world: Worl
     assert exported.count('{"action_item": "A-1", "group": "Coffee", "participant_number": 2,') == 1, "in Coffee"
     response = await erase_own_data(zoe)
     assert "“Grind beans” is assigned to dan" in response.get_post("#coffee")
-    assert "Buy tea. It is now assigned to you" in (await ana.send("/inbox")).text
+    assert "Buy tea\nNeeds an assignee" in (await ana.send("/inbox")).text
     assert "Wash cups. Assigned by ana." in (await ben.send("/inbox")).text
     await ben.send("/privacy")
 

@@ -151,7 +151,7 @@ async def test_automatic_outcome_can_be_challenged(world: World) -> None:
     await run_script(world, BEN_ATTENDS, f"ana: {DECIDE}")
     await world.advance(days=8)
     response = await cleo.send('/decision challenge D-1 "I was ill"')
-    assert "A facilitator has been asked to respond" in response.text
+    assert "Challenge submitted" in response.text
     assert "I was ill" in (await ana.send("/inbox")).text
     await run_script(world, 'ana: /decision respond D-1 "We had a week"')
     assert "The outcome was challenged but remains unchanged" in (await cleo.send("/decision show D-1")).text

@@ -18,7 +18,7 @@ THURSDAY = datetime(2026, 12, 3, 14, 0, tzinfo=UTC)
 async def test_meeting_builds_its_agenda_and_minutes_automatically(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     planned = await ana.send('/meet "Monthly call" thursday 14:00 link:https://call.example.org/tea')
-    assert "Scheduled: Monthly call, Thu 3 Dec, 14:00" in planned.text
+    assert "Monthly call is Thu 3 Dec, 14:00" in planned.text
     await ana.send('/action add "Book the room" who:@ben due:tomorrow')
     await ana.send('/poll open "Adopt the budget?" method:consent closes:"8 dec 12:00"')
     await cleo.send('/object P-1 "It forgets the islands"')
@@ -104,7 +104,7 @@ async def test_recurring_meeting_runs_without_interaction_and_survives_a_restart
     # Items that were not reached carry over, even past a cancelled meeting.
     await ben.send('/agenda add M-2 "The garden"')
     response = await ana.send('/meeting cancel M-2 "Holidays"')
-    assert "The next meeting in the series is on Thu 17 Dec, 14:00." in response.text
+    assert "The next one is Thu 17 Dec, 14:00." in response.text
     assert "The garden. Added by ben" in (await ben.send("/meet")).text
     empty = await world.advance_to(datetime(2026, 12, 17, 15, 0, tzinfo=UTC))
     assert any("No attendance or notes were recorded." in post for post in empty.posts)

@@ -158,9 +158,7 @@ async def test_point_of_order_goes_to_the_front_of_the_speaker_queue(world: Worl
     await ben.send("/meeting speak")
     await cleo.send("/meeting speak")
     await dan.send("/meeting speak")
-    assert (
-        "You are already in the speaker queue and will keep your position." in (await cleo.send("/meeting speak")).text
-    )
+    assert "You keep your position" in (await cleo.send("/meeting speak")).text
     raised = await dan.send("/meeting order")
     assert "dan ⟦point of order⟧ is next. In the queue: ben, cleo and 1 more." in raised.get_post()
     assert "Points of order take priority." in (await ana.send("/meet")).text
@@ -168,7 +166,7 @@ async def test_point_of_order_goes_to_the_front_of_the_speaker_queue(world: Worl
         "dan ⟦point of order⟧ has the floor. In the queue: ben, cleo and 1 more."
         in (await ana.click("Next speaker")).get_post()
     )
-    assert "Subject: no quorum" in (await ben.send('/meeting point of order "no quorum"')).text
+    assert "takes priority" in (await ben.send('/meeting point of order "no quorum"')).text
     await ben.click("Undo")
     await cleo.send("/meet")
     assert "Your point of order takes priority over other speakers." in (await cleo.click("Point of order")).text

@@ -183,11 +183,11 @@ async def test_backup_chairs_while_the_facilitator_is_absent(world: World) -> No
     await world.advance_to(THURSDAY + timedelta(days=7))
     turn = (await ana.send("/rotation show")).text  # The order is random.
     facilitator, backup = (ben, cleo) if "Backup: cleo." in turn else (cleo, ben)
-    assert "that is now in progress" in (await facilitator.send("/inbox")).text
+    assert "You are chairing" in (await facilitator.send("/inbox")).text
     assert "You are chairing" not in (await backup.send("/inbox")).text
     assert (await backup.send("/meeting floor", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     await world.advance(minutes=6)
-    assert "that is now in progress" in (await backup.send("/inbox")).text
+    assert "You are chairing" in (await backup.send("/inbox")).text
     assert "Next speaker" in (await backup.click("Go to meeting")).text
     await backup.send("/meeting floor")
     assert (await dan.send("/meeting floor", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED

@@ -87,7 +87,7 @@ async def test_gnso_council_minutes_are_approved_by_silence(world: World) -> Non
 
     # Approved minutes no longer change, and the audit log holds their hash.
     approved = (await chair.send("/meeting show M-1 text")).text
-    assert "clerk and due Thursday 7 January 2027" in approved
+    assert "clerk and due 2027-01-07" in approved
     (entry,) = await list_audit_facts(world, "meeting.minutes_approved")
     assert entry["sha256"] == audit_chain.hash_entry(approved)
     await world.get_actor("newcomer").send("/join government")

@@ -54,7 +54,7 @@ async def test_running_turn_lasts_until_the_next_meeting(world: World) -> None:
     await world.get_actor("cleo").send("/rotation accept T-2")
     await ana.send('/meeting edit M-2 "22 dec 14:00"')
     assert "ben until Mon 21 Dec" in (await ana.send("/rotation show")).text
-    assert any("as scribe runs from Tue 22 Dec" in text for text in (await world.advance(days=4)).list_dms("cleo"))
+    assert any("Your turn. Tue 22 Dec" in text for text in (await world.advance(days=4)).list_dms("cleo"))
 
 
 async def test_rotation_needs_a_meeting_and_waits_for_the_next(world: World) -> None:

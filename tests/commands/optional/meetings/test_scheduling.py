@@ -25,7 +25,7 @@ async def test_availability_poll_schedules_the_meeting(world: World) -> None:
     assert "is already open" in (await ana.send(again, expect="refusal")).text
     other = await ana.send("/meet 15 december 14:00")
     assert "Budget call" not in (await ana.send("/meeting show M-1")).text, "it is nothing to talk about"
-    assert "Scheduled:" in other.text
+    assert "Tea meeting is" in other.text
     await ana.send('/meeting cancel M-1 "Only a test"')
     assert (
         "This meeting has been cancelled." in (await ana.send("/meeting edit M-1 friday 9:00", expect="refusal")).text
@@ -78,7 +78,7 @@ async def test_invalid_or_ambiguous_times_are_explained(world: World) -> None:
         response = await ana.send(line, expect="refusal")
         assert expected in response.text, (line, response.text)
     await ana.send('/meet "31 october 2027 02:30"', expect="refusal")
-    assert "Scheduled:" in (await ana.click("After clocks change")).text
+    assert "Tea meeting is" in (await ana.click("After clocks change")).text
     planned = await ana.send('/meet "Budget" "31 october 2027 01:30" duration:150 link:"Room 5"')
     assert "This meeting overlaps with “M-1”." in planned.text
     assert datetime(2027, 10, 31, 1, 30, tzinfo=UTC) in await world.read_db(
@@ -94,9 +94,11 @@ async def test_members_are_reminded_the_day_before_and_get_the_link_in_time(worl
         await voter.click("I will attend", on="M-1")
     await ana.send("/settings messages:channel")
     friday = await world.advance(days=3)
-    assert f"Tea meeting, Mon 7 Dec, 14:00 (in 3 days). {link}" in friday.list_dms("ben")[0]
+    assert (
+        f"Tea meeting\nMeeting on Mon 7 Dec, 14:00. Scheduled by ana.\n60 minutes · {link}" in friday.list_dms("ben")[0]
+    )
     assert friday.list_dms("cleo")[0].startswith(
-        f"Tea meeting, Mon 7 Dec, 14:00 (in 3 days). {link}\n[1] Send apologies"
+        f"Tea meeting\nMeeting on Mon 7 Dec, 14:00. Scheduled by ana.\n60 minutes · {link}\n[1] Send apologies"
     )
     assert not friday.list_dms("ana"), "she wants no messages"
     await ben.click("Send apologies")
@@ -104,16 +106,14 @@ async def test_members_are_reminded_the_day_before_and_get_the_link_in_time(worl
     assert "You have no pending items" in (await dan.send("/inbox")).text
 
     moved = await ana.send("/meeting edit M-1 tuesday 15:00")
-    assert "3 people will be asked again whether they can attend." in moved.text, "all were reminded, or will be today"
+    assert "3 people will be notified" in moved.text, "all were reminded, or will be today"
     assert any("New time: Tue 8 Dec, 15:00" in post for post in moved.posts)
     assert any("No one has confirmed attendance yet." in post for post in moved.posts)
     days = [await world.advance(days=1) for _ in range(4)]
     messages = [text for response in days for text in response.list_dms("ben") if "Tea meeting" in text]
-    assert ["New time: Tea meeting, Tue 8 Dec, 15:00" in text for text in messages] == [True, True], (
-        "at once, and on Monday"
-    )
+    assert ["Moved to Tue 8 Dec, 15:00" in text for text in messages] == [True, True], "at once, and on Monday"
     before = await world.advance_to(datetime(2026, 12, 8, 14, 50, tzinfo=UTC))
-    assert f"New time: Tue 8 Dec, 15:00 (in 10 minutes), for 60 minutes.\n{link}" in before.get_post()
+    assert f"New time: Tue 8 Dec, 15:00, for 60 minutes.\n{link}" in before.get_post()
     await world.advance(minutes=10)
 
     def is_link_posted() -> bool:
@@ -132,7 +132,7 @@ async def test_members_are_reminded_the_day_before_and_get_the_link_in_time(worl
     response = await ana.send('/meeting cancel M-2 "Holidays"')
     assert any("Cancelled. Thu 10 Dec, 14:00" in post.text and not post.is_edited for post in response.step.posts)
     messages = [*response.list_dms("ben"), *(await world.advance(days=1)).list_dms("ben")]
-    assert any("Cancelled: Tea meeting, Thu 10 Dec, 14:00" in text for text in messages)
+    assert any("Cancelled. It was Thu 10 Dec, 14:00" in text for text in messages)
 
 
 async def test_date_options_are_the_same_in_every_timezone(world: World) -> None:
@@ -154,10 +154,7 @@ async def test_date_options_are_the_same_in_every_timezone(world: World) -> None
     assert any("What time should the meeting start on Fri 11 Dec?" in post for post in posts)
     await ana.click("Schedule meeting", expect="prompt")
     assert isinstance(world.last_response, Form)
-    assert (
-        "Scheduled: Retreat, Fri 11 Dec, 10:00"
-        in (await ana.submit_form(world.last_response, when="2026-12-11 10:00")).text
-    )
+    assert "Retreat is Fri 11 Dec, 10:00" in (await ana.submit_form(world.last_response, when="2026-12-11 10:00")).text
 
 
 async def test_apologies_are_sent_for_the_named_meeting(world: World) -> None:
