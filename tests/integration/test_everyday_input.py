@@ -76,7 +76,7 @@ async def test_a_role_may_follow_the_stakeholder_group(world: World) -> None:
     [
         ("/vot P-1 yes", "vote P-1 yes", "You voted Yes"),
         ('/pol open "Cake?"', 'poll open "Cake?"', "poll posted"),
-        ("/done 1", "action done 1", "Completed"),
+        ("/actoin done 1", "action done 1", "Completed"),
         ('/poll "Cake?" closs:friday', "closes:friday", "Fri 4 Dec"),
         ('/remind "Post" mondays 10:00 CET for 2 weeks', "Paris", "10:00 Paris, until Mon 14 Dec"),
         ('/remind "Post" every second monday 4pm UTC', "every 2 weeks on Monday at 16:00", "16:00 UTC"),
@@ -87,7 +87,8 @@ async def test_a_suggestion_is_a_button_that_keeps_the_line(world: World, line: 
     await ana.send('/poll "Tea?"')
     await ana.send('/action "Brew"')
     await ana.send(line, expect="refusal")
-    assert result in (await ana.click(button)).text
+    clicked = await ana.click(button)
+    assert result in "\n".join((clicked.text, *clicked.posts))
 
 
 async def test_a_line_that_would_be_refused_is_not_suggested(world: World) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from bot.blocks import ListItem
+from bot.blocks import ListItem, StatusLine, Tone, to_blocks
 from bot.contracts.interactions import Reply
 from bot.errors import FormRequired
 from bot.framework.calls import undo_buttons_for
@@ -28,15 +28,17 @@ router = CommandRouter(Poll)
 @router.command(guards={"like": permissions.get_election}, customize_form=forms.prefill_election_form)
 def open_election(ctx: Context, command: OpenElection) -> Reply:
     """Call for nominations, and say when members will hear of it."""
-    poll, invited = new_election.open_election(ctx, command)
+    poll, outgoing, invited = new_election.open_election(ctx, command)
     if len(invited) > forecast.MAX_RECIPIENTS:  # Looking for those who are not reached would hold up other commands.
         planned = forecast.Forecast(ctx.now, len(invited))
     else:
         planned = forecast.make_forecast(ctx, invited, policies.CALL_TO_STAND, deadline=poll.closes_at)
     posted = Text("Nominations close {closes}.", closes=ShortDateTime(poll.closes_at))
     undo = undo_buttons_for(partial(CancelPoll, poll=poll), poll.group_id)
+    line, *rest = forecast.address_to_group(ctx, planned).confirm(posted, undo)
+    warning = StatusLine(None, views.format_ending_terms(outgoing), Tone.WARNING) if outgoing else None
     return Reply(
-        forecast.address_to_group(ctx, planned).confirm(posted, undo),
+        to_blocks((line, warning, rest)),
         list_item=ListItem(poll.short_id, verbatim_text(poll.question), posted, poll.opens_at),
         posted_title=verbatim_text(poll.question),
     )

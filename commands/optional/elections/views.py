@@ -90,6 +90,11 @@ def format_elected_role_and_term_end(election: Election) -> LazyText:
     return with_term_end(format_role(election.role), election.term_ends_at)
 
 
+def format_ending_terms(outgoing: Sequence[Member]) -> Text:
+    """Name the holders whose terms an election ends."""
+    return Text("Terms of office that end with this election: {names}", names=format_member_names(outgoing))
+
+
 def render_election_summary(election: Election, outgoing: Sequence[Member]) -> Paragraph:
     """Render the number of seats, the outgoing holders and the affiliation limit."""
     texts: list[LazyText] = [
@@ -101,7 +106,7 @@ def render_election_summary(election: Election, outgoing: Sequence[Member]) -> P
         )
     ]
     if outgoing:
-        texts.append(Text("Terms of office that end with this election: {names}", names=format_member_names(outgoing)))
+        texts.append(format_ending_terms(outgoing))
     if election.affiliation_limit:
         texts.append(
             Plural(

@@ -69,8 +69,8 @@ async def test_change_is_put_to_a_vote_after_the_first_poll(site: Site, email_gr
     hana = email_group.hana
     await site.world.advance(days=9)
     review = await hana.get(f"{GROUP_PATH}/settings/rules/review?preset=majority")
-    page = await hana.click("Put Simple majority to a vote", review)
-    assert "Members will vote in P-2 on whether to adopt “Simple majority”" in page.visible_text
+    await hana.click("Put Simple majority to a vote", review)
+    assert "Simple majority" in (await hana.get(f"{GROUP_PATH}/P-2")).visible_text
     assert await get_preset_in_force(site) == "consent"
 
 

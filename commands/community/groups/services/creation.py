@@ -39,7 +39,7 @@ from bot.ids import FOUNDER_NUMBER
 from bot.parse import quorum
 from bot.parse.member_lists import PastedMemberList, list_invited_stakeholders
 from bot.parse.pasted_lists import MAX_IGNORED_LISTED, MAX_QUOTED_LENGTH
-from bot.rendering.phrases import join_with_overflow_count
+from bot.rendering.phrases import join_lines, join_with_overflow_count
 from bot.rendering.role_labels import capitalize_first
 from bot.rendering.user_groups import explain_lookup_failure
 from commands.common.context import Context
@@ -357,4 +357,5 @@ def _invoke_command(ctx: Context, field: str, call: Call) -> Reply:
     try:
         return replace(ctx, can_run_in_steps=False).run_command(call)
     except CommandError as error:
-        raise CommandError(error.text, error.code, (FieldError(field, error.text),)) from error
+        text = join_lines(*(each.text for each in error.field_errors)) if error.field_errors else error.text
+        raise CommandError(text, error.code, (FieldError(field, text),)) from error

@@ -33,6 +33,7 @@ from commands.polls.commands.editing import EditPoll
 from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
 from commands.polls.domain.versions import Amendment
 from commands.polls.views import versions
+from commands.polls.views.edit_notices import LARGE_CHANGE_NOTICE
 from commands.polls.views.labels import format_objection_author
 from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
 from storage.polls.polls import Poll
@@ -335,14 +336,14 @@ def render_changed_text_notice(objection: Objection, amendment: Amendment) -> In
     difference = versions.format_difference(amendment.passages)
     details = _make_details_button(objection)
     if not versions.fits_in_notification(amendment.passages):
-        difference = Text("Large parts of the text have changed.")
+        difference = LARGE_CHANGE_NOTICE
         details = versions.make_version_button(poll, poll.version_number)
     lead = Text("You can object again until {closes}", closes=ShortDateTime(poll.closes_at))
     news = Text("The text has changed since you resolved or withdrew your objection.")
     again = button_for(Text("Object again"), partial(RaiseObjection, poll=poll), objection.group_id)
     return replace(
         _make_inbox_item(objection, lead, news, again, details),
-        note=Quote(difference),
+        note=Quote(difference) if difference else None,
         row_button=None,
         sender_number=latest.actor_number,
         policy=replace(

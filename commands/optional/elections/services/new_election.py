@@ -35,8 +35,8 @@ MAX_NOMINATION_PERIOD = timedelta(days=60)
 """An open election freezes offices and blocks another election, so its length is limited."""
 
 
-def open_election(ctx: Context, command: OpenElection) -> tuple[Poll, set[PersonId]]:
-    """Post an election's call for nominations, and return it with the people who are invited to stand.
+def open_election(ctx: Context, command: OpenElection) -> tuple[Poll, list[memberships.Member], set[PersonId]]:
+    """Post an election's call for nominations. Return it, the outgoing holders, and who is invited to stand.
 
     It is refused if the nomination period is too long or, where an established group needs a week, too
     short, if the term would end before the vote, if another election for the role is running, or if the
@@ -72,7 +72,7 @@ def _inherit_settings(ctx: Context, command: OpenElection, original: Election) -
 
 def _open_nominations(
     ctx: Context, election: Election, question: str, closes_at: datetime
-) -> tuple[Poll, set[PersonId]]:
+) -> tuple[Poll, list[memberships.Member], set[PersonId]]:
     tx = ctx.tx
     group = ctx.group
     require_daily_quota(ctx)
@@ -123,7 +123,7 @@ def _open_nominations(
     if election.affiliation_limit:
         facts["per_organisation"] = election.affiliation_limit
     audit.log_event(ctx, ElectionAudit.NOMINATIONS_OPENED, poll, facts)
-    return poll, _invite_to_stand(ctx, election)
+    return poll, outgoing, _invite_to_stand(ctx, election)
 
 
 def _invite_to_stand(ctx: Context, election: Election) -> set[PersonId]:

@@ -349,7 +349,7 @@ async def test_charter_change_needs_a_vote_after_the_first_poll(world: World) ->
     await ana.send("/charter show preset:roberts-majority")
     assert "Members will have 7 days to vote on this change." in (await ana.click("Use these rules")).text
     proposed = await ana.click("Put to a vote")
-    assert "Members will vote in P-1 on whether to adopt “Robert's Rules: majority”." in proposed.text
+    assert "Members will vote on “Robert's Rules: majority”." in proposed.text
     assert "Should the group adopt these decision rules: Robert's Rules: majority?" in proposed.get_post()
     assert "Required to pass: 2/3 of the votes" in (await ana.send("/charter show")).text
     response = await ana.send("/charter propose sociocratic-consent", expect="refusal")

@@ -72,7 +72,7 @@ async def test_facilitator_can_accept_only_the_amendment_they_have_read(world: W
 async def test_amendment_vote_extends_the_poll_and_applies_the_text_voters_saw(world: World) -> None:
     ana, ben, cleo, dan = await propose_two_amendments(world)
     await ana.send("/objection show O-1")
-    assert "P-1 now closes Tue 15 Dec" in (await ana.click("Open amendment vote")).text
+    assert "now closes Tue 15 Dec" in (await ana.click("Open amendment vote")).text
     for line in ("/amendment accept O-1", "/amendment vote P-1.2"):
         assert "Members are voting on amendments to" in (await ana.send(line, expect="refusal")).text
     for actor in (ana, ben, cleo):

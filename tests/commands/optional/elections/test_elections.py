@@ -34,9 +34,7 @@ async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World,
     await ana.send('/member role @eve coordinator until:"31 january 2027"')
     await ana.send('/member role @fay coordinator until:"30 june 2027"')
     assert format_view(await ana.open_form("/member elect")) == snapshot(name="election-form")
-    assert "Terms of office that end with this election: ben and eve." in "\n".join(
-        (await ana.send(OPEN_ELECTION_LINE)).posts
-    )
+    assert "Terms of office that end with this election: ben and eve." in (await ana.send(OPEN_ELECTION_LINE)).text
     await nominate_selves(ben, chi, dan)
     assert format_view(world.get_message("candidates:")) == snapshot(name="names")
     assert "already in progress" in (await ana.send(OPEN_ELECTION_LINE, expect="refusal")).text
