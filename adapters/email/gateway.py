@@ -19,7 +19,7 @@ import css_inline
 
 from adapters.common.command_paths import CHOICE_PARAM
 from adapters.common.errors import find_certificate_remedy
-from adapters.common.html.markup import EmailSubjectMarkup
+from adapters.common.html.markup import EmailHtmlMarkup, EmailSubjectMarkup
 from adapters.common.links.claims import LinkClaims
 from adapters.common.links.public_url import is_loopback_url
 from adapters.common.links.scope import make_link_scope_hashes
@@ -30,9 +30,9 @@ from adapters.email import smtp
 from adapters.email.items import EmailItem, EmailItemBuilder, find_show_button
 from adapters.email.mailing_lists import MailingListPostBuilder
 from adapters.email.page_links import make_links_absolute, make_urls_for_linked_titles, render_email_text
-from adapters.email.poll_text import PollText, insert_poll_texts, load_poll_texts
+from adapters.email.poll_text import PollText, insert_poll_text, load_poll_texts
 from bot.addresses import WEB_ADDRESS_PREFIX, AccountRef, ChannelRef, MessageRef
-from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Heading, ListItem, Select
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Footnote, ListItem, Select
 from bot.contracts.calendar_event import CalendarEvent
 from bot.contracts.interactions import MessageContent, UserLocale
 from bot.domain.notifications import OPT_OUT_COMMAND
@@ -41,19 +41,19 @@ from bot.errors import GatewayError
 from bot.framework.payloads import encode_payload
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.frozen import frozen
-from bot.i18n import LazyText, Plural, ShortDateArg, Text
+from bot.i18n import LazyText, Plural, RelativeTime, ShortDateArg, ShortDateTime, ShortDay, Text, TextArg, map_text_args
 from bot.ports.clock import Clock
 from bot.ports.gateways import CheckResult, MessageSearchUnsupportedError
 from bot.ports.store import T, TrackedEmail, UnavailableError
 from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE
 from bot.rendering.formatter import format_plain_text, sanitize_text
 from bot.rendering.plain_text import list_numbered_buttons, render_push_notification_text
-from bot.rendering.truncation import truncate_text
+from bot.rendering.truncation import format_one_line, truncate_text
 from bot.settings import Settings
 
 LINK_VALIDITY_AFTER_DEADLINE: Final = timedelta(days=7)
 """How long a link stays valid after the deadline that its email is about."""
-MAX_SUBJECT_LENGTH: Final = 140
+MAX_SUBJECT_LENGTH: Final = 80
 _MAX_PROBED_DOMAINS: Final = 10
 _CSS_INLINER: Final = css_inline.CSSInliner(keep_at_rules=True, load_remote_stylesheets=False)
 _TEMPLATES: Final = create_environment("adapters.email")
@@ -71,9 +71,9 @@ class OutgoingEmail:
     """None if the items' own buttons replace the main one."""
     button_url: str
     answer_links: Sequence[tuple[LazyText, str]] = ()
-    """The label and URL of each answer to a poll. They replace the button in the HTML part."""
+    """The label and URL of each answer. They replace the button in the HTML part."""
     blocks_below_button: Sequence[Block | EmailItem] = ()
-    """What follows the main button, such as a poll's decision rule and privacy."""
+    """What follows the main button, such as a poll's privacy notice."""
     settings_url: str = ""
     """The account page. It is not a personal link, so a forwarded email does not open it."""
     unsubscribe_url: str = ""
@@ -158,7 +158,7 @@ class EmailGateway(Generic[T]):
         if direct := content.direct_email:
             email = OutgoingEmail(
                 recipient_address=direct.to,
-                subject=render_push_notification_text(content, EmailSubjectMarkup()),
+                subject=_format_subject(content),
                 blocks=content.blocks,
                 locale=replace(content.locale, now=None),
                 button_label=direct.label,
@@ -200,13 +200,13 @@ class EmailGateway(Generic[T]):
         """Build a notification or an invitation, and return it with the local part of its Message-ID."""
         buttons = list_numbered_buttons(content.blocks)
         poll_texts = await load_poll_texts(services.engine, account, content)
-        blocks = insert_poll_texts(content.blocks, poll_texts)
+        blocks = content.blocks
         first_poll = next(iter(poll_texts.values()), PollText())
         group_ids = content.group_ids or (() if content.inviter_name else _list_group_ids(content.blocks))
         accepts_reply = self.can_receive_replies and bool(poll_texts)
         email = OutgoingEmail(
             recipient_address=to,
-            subject=render_push_notification_text(content, EmailSubjectMarkup()),
+            subject=_format_subject(content),
             blocks=blocks,
             locale=replace(content.locale, now=None),  # Relative times would be wrong when the email is read.
             button_label=Text("Open my inbox"),
@@ -220,6 +220,9 @@ class EmailGateway(Generic[T]):
         )
         if content.inviter_name:
             unsubscribe = buttons[1]
+            if email.vote_by_reply_instructions and first_poll.privacy_notice:
+                instructions = (*email.vote_by_reply_instructions, Footnote(first_poll.privacy_notice))
+                email = replace(email, vote_by_reply_instructions=instructions)
             email = await self._add_invitation_links(services, email, account, content)
         else:
             unsubscribe = Button(email.unsubscribe_label, OPT_OUT_COMMAND[0], tuple(OPT_OUT_COMMAND[1].items()))
@@ -233,7 +236,9 @@ class EmailGateway(Generic[T]):
             )
             if content.public_page_path:
                 footer = Text("You can forward this email, because it links to a public page.")
-                email = replace(email, button_url=f"{self._links.url}{content.public_page_path}", footer=footer)
+                email = replace(
+                    email, button_url=f"{self._links.url}{content.public_page_path}", answer_links=(), footer=footer
+                )
         return email, await self._record_sent_email(
             services, account, content, tuple(poll_texts), unsubscribe, first_poll.text_hash
         )
@@ -301,25 +306,33 @@ class EmailGateway(Generic[T]):
         )
         url = self._links.make_personal_url(claims)
         email = replace(email, button_url=url)
-        if _has_single_action(main_buttons):
+        if len(main_buttons) == 1 and path:
             email = replace(email, button_label=main_buttons[0].label)
         elif path:
             email = replace(email, button_label=Text("Read and vote") if poll_texts else Text("Read and respond"))
+        builder = EmailItemBuilder(self._links, signatures, url, email.locale)
         if rows:
-            builder = EmailItemBuilder(self._links, signatures, url, email.locale, poll_texts)
             blocks = [
                 builder.make_item(block) if isinstance(block, ListItem) and block.buttons else block
                 for block in content.blocks
             ]
-            return replace(email, blocks=blocks, button_label=email.button_label if path else None)
-        if path and len(poll_texts) == 1:
-            (poll,) = poll_texts.values()
-            intro = poll.intro if isinstance(content.blocks[0], Heading) else ()
-            answer_links = [(label, f"{url}?{urlencode({CHOICE_PARAM: choice})}") for label, choice in poll.answers]
-            return replace(
-                email, blocks=(*intro, *email.blocks), answer_links=answer_links, blocks_below_button=poll.facts
+            return replace(email, blocks=blocks, button_label=email.button_label if main_buttons else None)
+        positions = [index for index, block in enumerate(content.blocks) if isinstance(block, ButtonRow)]
+        if len(positions) != 1:
+            return email
+        above = content.blocks[: positions[0]]
+        email = replace(email, blocks=above, blocks_below_button=content.blocks[positions[0] + 1 :])
+        if not poll_texts:
+            return (
+                email
+                if _has_single_action(main_buttons)
+                else replace(email, answer_links=builder.make_links(main_buttons))
             )
-        return email
+        poll = next(iter(poll_texts.values()))
+        answer_links = [
+            (label, f"{url}?{urlencode({CHOICE_PARAM: choice})}" if choice else url) for label, choice in poll.answers
+        ]
+        return replace(email, blocks=insert_poll_text(above, poll), answer_links=answer_links)
 
     async def _make_reply(
         self, services: PlatformServices[T], account: AccountRef, to: str, content: MessageContent
@@ -333,7 +346,7 @@ class EmailGateway(Generic[T]):
         button, unsubscribe = list_numbered_buttons(content.blocks)
         email = OutgoingEmail(
             recipient_address=to,
-            subject=render_push_notification_text(content, EmailSubjectMarkup()),
+            subject=_format_subject(content),
             blocks=content.blocks,
             locale=replace(content.locale, now=None),
             button_label=button.label,
@@ -565,18 +578,18 @@ def render_email(email: OutgoingEmail, title: str, sender_name: str = "Convenor"
     end = next((index for index, block in enumerate(blocks) if isinstance(block, Divider)), len(blocks))
     blocks, extra_blocks = blocks[:end], blocks[end:]  # Blocks after a divider go below the button.
     main_link = f"{format_plain(email.button_label)}:\n{email.button_url}" if email.button_label else ""
-    warning = Text("This link is personal to you. Please do not forward this email.")
-    if any(isinstance(block, EmailItem) for block in blocks):
-        warning = Text("These links are personal to you. Please do not forward this email.")
+    warning = Text("This link signs you in, so do not forward this email.")
+    if len(email.answer_links) > 1 or any(isinstance(block, EmailItem) for block in blocks):
+        warning = Text("These links sign you in, so do not forward this email.")
     footer = format_plain(email.footer or warning)
     if email.reply_to is not None and email.footer is None:
-        footer += " " + format_plain(Text("Replies to this email go to {name}.", name=email.reply_to[0]))
+        footer += " " + format_plain(Text("Replies go to {name}.", name=email.reply_to[0]))
     unsubscribe_label = format_plain(email.unsubscribe_label)
     body = render_email_text(blocks, locale, email.title_urls_by_page_path)
     below_button = (*email.blocks_below_button, *email.vote_by_reply_instructions, *extra_blocks)
     below = render_email_text(below_button, locale, email.title_urls_by_page_path)
     text = "\n\n".join(filter(None, (body, main_link, below, f"-- \n{footer}\n")))
-    with use_locale(locale):
+    with use_locale(locale, EmailHtmlMarkup()):
         page = _TEMPLATES.get_template("email.html").render(
             email=email, title=title, sender_name=sender_name, blocks=blocks, below_button=below_button, footer=footer
         )
@@ -597,6 +610,17 @@ def _iter_dates(text: LazyText) -> Iterator[datetime]:
             yield from _iter_dates(arg)
         elif isinstance(arg, ShortDateArg):
             yield arg.instant
+
+
+def _format_subject(content: MessageContent) -> str:
+    """Format a subject without times of day. If it is too long, only the title is shortened."""
+    if content.notification_text is None:
+        return render_push_notification_text(content, EmailSubjectMarkup())
+
+    def remove_time(argument: TextArg) -> TextArg:
+        return ShortDay(argument.instant) if isinstance(argument, ShortDateTime | RelativeTime) else argument
+
+    return format_one_line(map_text_args(content.notification_text, remove_time), content.locale, MAX_SUBJECT_LENGTH)
 
 
 def _truncate_subject(subject: str) -> str:

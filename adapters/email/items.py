@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from urllib.parse import urlencode
 
-from adapters.common.command_paths import CHOICE_PARAM
 from adapters.common.links.buttons import make_button_url
 from adapters.common.links.signing import LinkSigner
-from adapters.email.poll_text import PollText, find_vote_arguments
-from bot.blocks import Block, Button, ListItem
+from bot.blocks import Button, ListItem
 from bot.contracts.interactions import UserLocale
 from bot.framework.params import EntityParam
 from bot.framework.signature import GROUP_PARAM, CommandSignature
@@ -23,10 +20,9 @@ class EmailItem:
 
     row: ListItem
     url: str
-    """The target of its title."""
+    """Its entity's page, which the plain text part links to."""
     links: Sequence[tuple[LazyText, str]]
     """The label and URL of each button."""
-    body: Sequence[Block] = ()
 
 
 def find_show_button(button: Button, signatures: Mapping[str, CommandSignature]) -> Button | None:
@@ -49,19 +45,15 @@ class EmailItemBuilder:
     signatures: Mapping[str, CommandSignature]
     personal_url: str
     locale: UserLocale
-    poll_texts: Mapping[str, PollText]
 
     def make_item(self, row: ListItem) -> EmailItem:
-        """Link a row's title and buttons. An answer leads to its poll's page, which asks for confirmation."""
+        """Link a row and its buttons."""
         show = find_show_button(row.buttons[0], self.signatures) or row.title_link_button
-        url = self._make_url(show) if show else self.personal_url
-        vote = find_vote_arguments(row)
-        if vote is None:
-            buttons = [button for button in row.buttons if button.link_target is None]
-            return EmailItem(row, url, [(button.label, self._make_url(button)) for button in buttons])
-        poll = self.poll_texts.get(vote["poll"], PollText())
-        links = [(label, f"{url}&{urlencode({CHOICE_PARAM: choice})}") for label, choice in poll.answers]
-        return EmailItem(row, url, links or [(Text("Read and vote"), url)], poll.body)
+        return EmailItem(row, self._make_url(show) if show else self.personal_url, self.make_links(row.buttons))
+
+    def make_links(self, buttons: Sequence[Button]) -> list[tuple[LazyText, str]]:
+        """Return the label and URL of each button that runs a command."""
+        return [(button.label, self._make_url(button)) for button in buttons if button.link_target is None]
 
     def _make_url(self, button: Button) -> str:
         return make_button_url(self.links, self.personal_url, button, self.locale)

@@ -22,9 +22,8 @@ from bot.framework.commands import ANY_PERIOD_PAGE_PATH
 from bot.framework.context import CommandContext
 from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.frozen import frozen
-from bot.i18n import Text
 from bot.ports.store import T
-from bot.rendering.phrases import join_lines, with_label
+from bot.rendering.phrases import join_lines
 from bot.rendering.plain_text import render_plain_text
 
 _RELATIVE_LINK: Final = re.compile(r'<a href="(/[^"]*)">(.*?)</a>', re.DOTALL)
@@ -129,17 +128,10 @@ def render_email_text(blocks: Sequence[Block | EmailItem], locale: UserLocale, u
 
 def _render_block_text(block: Block | EmailItem, locale: UserLocale, urls: Mapping[str, str]) -> str:
     if isinstance(block, EmailItem):  # Its page has the buttons, whose URLs would bury the text.
-        lines = [_render_block_text(part, locale, urls) for part in (block.row, *block.body)]
-        return "\n".join((*lines, block.url))
+        return f"{_render_block_text(block.row, locale, urls)}\n{block.url}"
     if isinstance(block, ListItem):
-        block = _flatten_row(block)
+        block = Paragraph(join_lines(block.title, block.text))
     return render_plain_text((block,), locale, buttons=False, markup=_TitleLinkMarkup(urls=urls)).rstrip()
-
-
-def _flatten_row(row: ListItem) -> Paragraph:
-    """Put a row's status before its text. A link in the side column would only repeat that of the title."""
-    text = with_label(Text("{word}.", word=row.aside), row.text) if row.aside and row.aside_tone else row.text
-    return Paragraph(join_lines(row.title, text))
 
 
 def make_links_absolute(html: str, urls: Mapping[str, str]) -> str:

@@ -10,7 +10,7 @@ in a module that both sides may import. Neither `Feature` nor `Registry` changes
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable, Mapping
+from collections.abc import Callable, Collection, Hashable, Iterable, Mapping
 from datetime import datetime
 from enum import Enum, auto
 from typing import Any, Final, Generic, TypeVar
@@ -118,8 +118,10 @@ stakeholder_shares_hook: Final = ExtensionPoint[Callable[[SummaryContext[Any]], 
 group_page_section_hook: Final = ExtensionPoint[Callable[[CommandContext[Any]], Iterable[OverviewSection]]]()
 """`(ctx)`: cards and facts for the group's overview, which may be public."""
 
-group_overview_hook: Final = ExtensionPoint[Callable[[CommandContext[Any], GroupProfile], Iterable[Block]]]()
-"""`(ctx, group)`: the group at a glance, for a caller who is an active member of it."""
+group_overview_hook: Final = ExtensionPoint[
+    Callable[[CommandContext[Any], GroupProfile, Collection[str]], Iterable[Block]]
+]()
+"""`(ctx, group, shown_ids)`: the group at a glance for an active member, without the polls with those short ids."""
 
 permission_grant_hook: Final = ExtensionPoint[Callable[[CommandContext[Any], str], bool]]()
 """`(ctx, path)`: whether the group's own rules let the caller use a command that needs a higher role."""

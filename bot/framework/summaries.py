@@ -17,8 +17,8 @@ from bot.dates.series import (
 from bot.domain.members import GroupProfile
 from bot.domain.schemas import Schema
 from bot.frozen import frozen
-from bot.i18n import LazyText
-from bot.ids import PersonId
+from bot.i18n import LazyText, TextArg
+from bot.ids import ParticipantNumber, PersonId
 from bot.ports.store import T
 
 if TYPE_CHECKING:
@@ -41,13 +41,15 @@ class SummarySection(StrEnum):
     UNCONFIRMED_TURNS = "unconfirmed_turns"
     """Turns that are running or were offered, and that nobody has confirmed."""
     MEMBER_STATES = "member_states"
-    """For coordinators: how members are notified, and who is not."""
+    """For coordinators: the members who have not accepted their invitation or, if urgent, get no notifications."""
     OPEN = "open"
     """Polls that are open for voting. `SummaryItem.timestamp` is the closing time."""
     STATUS = "status"
-    """Updates for the digest, such as progress notes. One whose `timestamp` is in the period is news."""
+    """Updates for the digest, such as minutes. One whose `timestamp` is in the period is news."""
+    PROGRESS = "progress"
+    """The latest note on each open action item that got one in the period."""
     LOW_TURNOUT = "low_turnout"
-    """Stakeholder groups that vote much less than the others. No individual is named."""
+    """Stakeholder groups that vote much less than the others, as one item with a `turnout`."""
     OVERDUE = "overdue"
     """Every overdue action item. `SummaryItem.timestamp` is its deadline."""
     KEY_DATES = "key_dates"
@@ -63,7 +65,7 @@ class SummarySection(StrEnum):
     OVERVIEW_FACTS = "overview_facts"
     """Short facts for a member's overview of the group. Each has a `label`."""
     OVERVIEW_POLLS = "overview_polls"
-    """The open polls for a member's overview, in the order in which they are shown."""
+    """Every open poll with its state. One that is blocked, in its last call or missing a group has a `tone`."""
     RECENT_DECISIONS = "recent_decisions"
     """The latest decisions for a member's overview, newest first."""
     HANDOVER = "handover"
@@ -116,7 +118,7 @@ class SummaryOutcome:
     label: LazyText
     """A short label without a full stop: "Passed"."""
     text: LazyText
-    tone: Tone
+    is_binding: bool
     is_for_or_against: bool
     """Whether voters took a side, instead of choosing among options."""
 
@@ -145,14 +147,19 @@ class SummaryItem:
     """When a poll opened or a meeting was announced. It is news then, and again just before its `timestamp`."""
     is_call_for_nominations: bool = False
     """Whether an open poll asks for candidates instead of votes."""
-    overdue_days: int | None = None
-    """For something overdue, the calendar days since it was due, in the group's time zone."""
+    tone: Tone | None = None
+    is_last_call: bool = False
+    decision_short_id: str = ""
+    when: TextArg | None = None
+    """For something that is coming up, what a digest shows instead of the day of `timestamp`."""
+    assignee_numbers: tuple[ParticipantNumber, ...] | None = None
+    """Whose duty it is, or None if it concerns every member."""
     outcome: SummaryOutcome | None = None
-    """For a result, `text` in its parts."""
+    """For a result, what a page shows instead of `text`."""
     breakdown: Breakdown | None = None
     """For a result, the votes of each stakeholder group, as far as the reader may see them."""
     turnout: Chart | None = None
-    """For an open poll in an overview, how many have voted."""
+    """For a warning about turnout, its bars."""
 
 
 class MeetingOutcomeKind(StrEnum):

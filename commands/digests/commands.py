@@ -7,7 +7,7 @@ from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.dates.rrule import Frequency
 from bot.errors import ParseError
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, NewMenuItem, Permission
-from bot.framework.params import ChoiceParam, Cleared, CustomParam, IntParam, PickerOption, ValueSyntax
+from bot.framework.params import BoolParam, ChoiceParam, Cleared, CustomParam, IntParam, PickerOption, ValueSyntax
 from bot.framework.series import BREAK_PARAM, REMOVED_BREAK_PARAM
 from bot.i18n import Code, Text, join_or
 
@@ -130,6 +130,10 @@ class ShowDigest(Command):
     page: Annotated[
         int, IntParam(description=Text("the page number, to show more decisions and polls"), max_value=1000)
     ] = 0
+    full: Annotated[
+        bool,
+        BoolParam(description=Text("whether to show each stakeholder group’s votes"), is_keyword_only=True),
+    ] = False
 
 
 class SubscribeToDigest(Command):

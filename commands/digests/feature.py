@@ -51,6 +51,7 @@ feature = Feature[UnitOfWork](
         hooks.group_series_hook(listeners.list_group_series),
         hooks.make_inbox_hook(personal.list_issue_items, precheck=(subscriptions.ISSUES_INBOX_QUERY,)),
         hooks.make_inbox_hook(personal.list_weekly_items, precheck=(subscriptions.WEEKLY_INBOX_QUERY,)),
+        hooks.make_inbox_hook(personal.list_local_items, precheck=(subscriptions.OTHER_TIMEZONE_INBOX_QUERY,)),
         hooks.group_overview_hook(summaries.render_overview),
     ),
     audit_kinds={

@@ -25,7 +25,7 @@ from commands.digests.commands import (
     SubscribeToDigest,
     UnsubscribeFromDigest,
 )
-from commands.digests.notifications.issues import render_chat_digest
+from commands.digests.notifications.issues import render_digest
 from commands.digests.selectors import schedules
 from commands.digests.selectors.content import collect_digest, make_caller_context
 from commands.digests.services import ScheduleChange
@@ -87,13 +87,10 @@ def _change_series(ctx: Context, audience: ScheduleAudience, series: Series | No
 
 
 def _confirm_schedule(ctx: Context, schedule: DigestSchedule) -> Reply:
-    recurrence = views.describe_series(schedule.series, ctx.group, ctx.now)
     if schedule.audience is ScheduleAudience.CHANNEL:
-        return Reply.from_text(views.format_channel_confirmation(recurrence, schedule.due_at))
-    timezone = schedule.recurrence.parsed_rule.timezone if schedule.recurrence else ""
-    return views.render_schedule_confirmation(
-        recurrence, timezone or ctx.group.timezone, schedule.due_at, schedules.list_unreached_names(ctx)
-    )
+        return views.render_schedule_confirmation(schedule.due_at, (), is_for_channel=True)
+    due_at = schedules.find_next_time(ctx, schedule)
+    return views.render_schedule_confirmation(due_at, schedules.list_unreached_names(ctx), is_for_channel=False)
 
 
 @router.command()
@@ -102,7 +99,8 @@ def show_digest(ctx: Context, command: ShowDigest) -> Reply:
     schedule = schedules.get_personal_schedule(ctx.tx, ctx.group.id)
     reader = make_caller_context(ctx, schedule)
     content = collect_digest(reader, ctx.now)
-    digest = render_chat_digest(reader, content, schedule, ctx.request.channel.without_thread, page=command.page)
+    page = command.page if command.full or command.page else None
+    digest = render_digest(reader, content, schedule, ctx.request.channel.without_thread, full_page=page)
     return Reply(fit_buttons(digest.sections, digest.footer))
 
 
@@ -115,8 +113,10 @@ def subscribe_to_digest(ctx: Context, command: SubscribeToDigest) -> Reply:
     if is_new:
         subscriptions.add_subscription(ctx.tx, ctx.group.id, ctx.person_id)
     schedule = schedules.get_personal_schedule(ctx.tx, ctx.group.id)
+    services.plan_local_digests(ctx, schedule, ctx.group)
     state = reach.get_member_states(ctx.tx, ctx.group.id, ctx.now, [ctx.person_id])[ctx.person_id]
-    recurrence = views.describe_series(schedule.series, ctx.group, ctx.now)
+    timezone = schedules.get_reader_timezone(ctx.tx, schedule, ctx.group, ctx.person_id, ctx.now)
+    recurrence = views.describe_series(schedule.series, ctx.group, ctx.now, timezone)
     return views.render_subscribed(ctx.group, recurrence, is_reachable=state.is_notified, is_new=is_new)
 
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from bot.addresses import ChannelRef
 from bot.domain.delivery_log import MIN_DELAY_LOGGED_AS_LATE, DeliveryReason, NotificationKind
-from bot.domain.members import GroupStatus
+from bot.domain.members import GroupProfile, GroupStatus
 from bot.ports.queues import QueuePriority
 from commands.common.context import Context
 from commands.digests import services
@@ -31,7 +31,11 @@ def send_digest(ctx: Context, schedule: DigestSchedule) -> None:
     if there is no news, or if the group is closed.
     """
     group = people.get_group(ctx.tx, schedule.group_id)
-    if schedule.due_at is None or schedule.due_at > ctx.now or group.status is GroupStatus.CLOSED:
+    if schedule.due_at is None or group.status is GroupStatus.CLOSED:
+        return
+    services.plan_local_digests(ctx, schedule, group)
+    if schedule.due_at > ctx.now:
+        services.set_due_time(ctx, schedule, schedule.due_at)
         return
     entry = Notification(
         person_id=None,
@@ -46,7 +50,7 @@ def send_digest(ctx: Context, schedule: DigestSchedule) -> None:
 
     match schedule.audience:
         case ScheduleAudience.COORDINATORS:
-            _send_privately(ctx, group.id, issue, entry)
+            _send_privately(ctx, schedule, group, issue, entry)
         case ScheduleAudience.CHANNEL:
             for channel in schedules.list_chat_channels(ctx.tx, group.id):
                 _enqueue_issue(ctx, DIGEST_MESSAGE, issue, entry, channel)
@@ -54,14 +58,19 @@ def send_digest(ctx: Context, schedule: DigestSchedule) -> None:
             _send_weekly(ctx, group.id, issue, entry)
 
 
-def _send_privately(ctx: Context, group_id: int, issue: DigestIssue | None, entry: Notification) -> None:
-    """Log an issue for each coordinator and subscriber, and have their notification planners send it."""
+def _send_privately(
+    ctx: Context, schedule: DigestSchedule, group: GroupProfile, issue: DigestIssue | None, entry: Notification
+) -> None:
+    """Log an issue for each coordinator and subscriber on the group's clock, and have their planners send it."""
     if issue is None:
         entry = entry.as_dropped(DeliveryReason.NOTHING_TO_REPORT)
     else:
         reason = DeliveryReason.DOWNTIME if ctx.now - entry.send_at > MIN_DELAY_LOGGED_AS_LATE else entry.reason
         entry = replace(entry, entity_key=issue.key, send_at=ctx.now, reason=reason)
-    for recipient in schedules.list_recipient_settings(ctx.tx, group_id):
+    for recipient in schedules.list_recipient_settings(ctx.tx, group.id):
+        if schedules.get_reader_timezone(ctx.tx, schedule, group, recipient.person_id, ctx.now) != group.timezone:
+            delivery_log.schedule_notification_planning(ctx.tx, recipient.person_id, ctx.now)
+            continue
         delivery_log.save_notification(ctx.tx, replace(entry, person_id=recipient.person_id), ctx.now)
         if issue is not None:
             delivery_log.schedule_notification_planning(ctx.tx, recipient.person_id, ctx.now)

@@ -24,7 +24,7 @@ def schedule_default_digests(ctx: Context, event: GroupCreated) -> None:
     for audience in (ScheduleAudience.WEEKLY, ScheduleAudience.COORDINATORS):
         schedule = schedules.add_schedule(ctx.tx, ctx.generate_key(), event.group_id, audience, ctx.now)
         schedule.series = Series(DEFAULT_RECURRENCE, to_local_date(ctx.now, event.timezone))
-        services.set_due_time(ctx.tx, schedule, find_first_occurrence(DEFAULT_RECURRENCE, event.timezone, ctx.now))
+        services.set_due_time(ctx, schedule, find_first_occurrence(DEFAULT_RECURRENCE, event.timezone, ctx.now))
 
 
 def reschedule_digests_for_timezone(ctx: Context, event: GroupTimezoneChanged) -> None:
@@ -32,7 +32,7 @@ def reschedule_digests_for_timezone(ctx: Context, event: GroupTimezoneChanged) -
     for schedule in schedules.list_schedules(ctx.tx, ctx.group.id):
         if schedule.series and schedule.due_at:
             due_at = schedule.series.move_occurrence(schedule.due_at, event.old_timezone, event.timezone, ctx.now)
-            services.set_due_time(ctx.tx, schedule, due_at)
+            services.set_due_time(ctx, schedule, due_at)
 
 
 def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:

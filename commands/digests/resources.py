@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Breakdown
+from bot.blocks import Breakdown, Tone
 from bot.domain.schemas import PAGE_SIZE, make_breaks
 from bot.errors import not_found_error
 from bot.framework.calls import button_for, unparsed
@@ -17,9 +17,15 @@ from bot.i18n import Text
 from commands.common.context import Context
 from commands.digests import schemas, views
 from commands.digests.commands import DigestAudience, ScheduleDigest, ShowDigest
-from commands.digests.domain import DigestItem
+from commands.digests.domain import DigestItem, remove_repeats
 from commands.digests.selectors.content import collect_archived_issue, collect_digest, make_caller_context
-from commands.digests.selectors.schedules import find_schedule, get_personal_schedule, list_chat_channels
+from commands.digests.selectors.schedules import (
+    find_next_time,
+    find_schedule,
+    get_personal_schedule,
+    get_reader_timezone,
+    list_chat_channels,
+)
 from storage.digests import schedules, subscriptions
 from storage.digests.schedules import ScheduleAudience
 
@@ -45,6 +51,7 @@ def get_digest(ctx: Context, command: ShowDigest, filters: schemas.DigestFilters
         content = collect_archived_issue(reader, issue)
     else:
         content = collect_digest(replace(reader, since=issue.period_start), issue.period_end, issue.result_poll_keys)
+    content = remove_repeats(content)
     return schemas.Digest(
         issue=filters.issue,
         period_start=content.since,
@@ -54,15 +61,16 @@ def get_digest(ctx: Context, command: ShowDigest, filters: schemas.DigestFilters
         needs_you=_make_section(ctx, content.needs_you),
         decided=_make_section(ctx, content.decided),
         undecided=_make_section(ctx, content.undecided),
+        polls_at_risk=_make_section(ctx, content.polls_at_risk),
         low_turnout=_make_section(ctx, content.low_turnout),
         overdue=_make_section(ctx, content.overdue),
         finished=_make_section(ctx, content.finished),
-        due_soon=_make_section(ctx, content.due_soon),
-        unconfirmed_turns=_make_section(ctx, content.unconfirmed_turns),
+        due_soon=_make_section(ctx, [*map(views.make_dated_item, content.due_soon)]),
+        unconfirmed_turns=_make_section(ctx, [*map(views.make_dated_item, content.unconfirmed_turns)]),
         member_states=_make_section(ctx, content.member_states),
-        updates=_make_section(ctx, content.updates),
-        key_dates=_make_section(ctx, content.key_dates),
-        upcoming=_make_section(ctx, content.upcoming),
+        updates=_make_section(ctx, content.updates + content.progress),
+        key_dates=_make_section(ctx, [*map(views.make_dated_item, content.key_dates)]),
+        upcoming=_make_section(ctx, [*map(views.make_dated_item, content.upcoming)]),
     )
 
 
@@ -79,7 +87,7 @@ def _make_entry(ctx: Context, item: DigestItem) -> schemas.DigestEntry:
         breakdown = item.breakdown or Breakdown((), ())
         result = schemas.DigestResult(
             label=ctx.localize(item.outcome.label),
-            tone=item.outcome.tone,
+            tone=item.tone or Tone.NEUTRAL,
             choices=[ctx.localize(choice) for choice in breakdown.categories],
             neutral_choice_count=breakdown.neutral_category_count,
             is_for_or_against=item.outcome.is_for_or_against,
@@ -129,6 +137,9 @@ def list_digest_schedules(ctx: Context, command: ShowDigest) -> schemas.DigestSc
 def _make_schedule(ctx: Context, audience: DigestAudience) -> schemas.DigestSchedule:
     schedule = find_schedule(ctx.tx, ctx.group.id, ScheduleAudience(audience))
     series = schedule.series if schedule else None
+    timezone = (
+        get_reader_timezone(ctx.tx, schedule, ctx.group, ctx.person_id, ctx.now) if schedule else ctx.group.timezone
+    )
     label = Text("Change") if series else Text("Turn on")
     buttons = [button_for(label, partial(ScheduleDigest, to=audience), ctx.group.id)]
     if series:
@@ -142,9 +153,11 @@ def _make_schedule(ctx: Context, audience: DigestAudience) -> schemas.DigestSche
         audience=audience,
         audience_label=ctx.localize(_AUDIENCE_LABELS[audience]),
         recurrence=series.recurrence.rule if series else None,
-        recurrence_label=ctx.localize(views.describe_series(series, ctx.group, ctx.now) or Text("Turned off")),
+        recurrence_label=ctx.localize(
+            views.describe_series(series, ctx.group, ctx.now, timezone) or Text("Turned off")
+        ),
         breaks=make_breaks(series.breaks if series else ()),
-        next_at=schedule.due_at if schedule else None,
+        next_at=find_next_time(ctx, schedule) if schedule else None,
         actions=list_allowed_actions(ctx, buttons),
     )
 

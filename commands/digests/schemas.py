@@ -89,13 +89,15 @@ class Digest(Schema):
     needs_you: DigestSection
     decided: DigestSection
     undecided: DigestSection
+    polls_at_risk: DigestSection
+    """The open polls that are blocked, in their last call or missing a stakeholder group."""
     low_turnout: DigestSection
     overdue: DigestSection
     finished: DigestSection
     due_soon: DigestSection
     unconfirmed_turns: DigestSection
     member_states: DigestSection
-    """How members are notified, and who is not. Only coordinators see entries."""
+    """The members who get no notifications, or have not accepted their invitation. Only coordinators see entries."""
     updates: DigestSection
     key_dates: DigestSection
     """The current and next turn of each rotation, and the next meeting."""

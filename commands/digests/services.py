@@ -18,13 +18,20 @@ from bot.i18n import Text
 from bot.parse.series import get_next_occurrence, make_series
 from bot.ports.queues import QueuePriority
 from commands.common.context import Context
+from commands.digests.domain import MAX_CLOCK_DIFFERENCE
 from commands.digests.selectors.content import collect_digest, select_unreported_poll_keys
-from commands.digests.selectors.schedules import find_schedule, get_personal_schedule, list_chat_channels
+from commands.digests.selectors.schedules import (
+    find_schedule,
+    get_personal_schedule,
+    get_reader_timezone,
+    list_chat_channels,
+    list_recipient_settings,
+)
 from storage import audit
+from storage.account import delivery_log
 from storage.audit_kinds import DigestAudit
 from storage.digests import schedules
 from storage.digests.schedules import DigestIssue, DigestSchedule, ScheduleAudience
-from storage.session import UnitOfWork
 
 SENT_DIGEST_RETENTION_PERIOD = timedelta(days=366)
 """How long an issue stays in the archive."""
@@ -92,7 +99,8 @@ def set_series(ctx: Context, audience: ScheduleAudience, series: Series | None) 
         schedule.period_end = get_personal_schedule(tx, group.id).period_end
     schedule.series = series
     due_at = get_next_occurrence(series, ctx.now, group.timezone, group.holidays, field="every") if series else None
-    set_due_time(tx, schedule, due_at)
+    set_due_time(ctx, schedule, due_at)
+    plan_local_digests(ctx, schedule, group)
     facts = {"to": audience.value, "every": series.recurrence.rule if series else "never"}
     if series and series.breaks:
         facts["series"] = series.serialize()
@@ -104,15 +112,31 @@ def set_series(ctx: Context, audience: ScheduleAudience, series: Series | None) 
 def advance_schedule(ctx: Context, schedule: DigestSchedule, group: GroupProfile) -> None:
     """Make a digest due at its next occurrence, unless it is turned off."""
     if schedule.series is not None:
-        set_due_time(ctx.tx, schedule, schedule.series.find_next(ctx.now, group.timezone, group.holidays))
+        set_due_time(ctx, schedule, schedule.series.find_next(ctx.now, group.timezone, group.holidays))
 
 
-def set_due_time(tx: UnitOfWork, schedule: DigestSchedule, due_at: datetime | None) -> None:
-    """Set when a digest is next sent, and replace its job. None means never."""
+def set_due_time(ctx: Context, schedule: DigestSchedule, due_at: datetime | None) -> None:
+    """Set when a digest is next sent, and replace its job. None means never.
+
+    The job of a private digest first runs a day earlier, for readers to the east of the group.
+    """
     schedule.due_at = due_at
-    schedules.SEND_DIGEST_JOB.cancel(tx, schedule)
-    if due_at is not None:
-        schedules.SEND_DIGEST_JOB.schedule(tx, schedule, due_at, QueuePriority.NORMAL)
+    schedules.SEND_DIGEST_JOB.cancel(ctx.tx, schedule)
+    if due_at is None:
+        return
+    if schedule.audience is ScheduleAudience.COORDINATORS and due_at - MAX_CLOCK_DIFFERENCE > ctx.now:
+        due_at -= MAX_CLOCK_DIFFERENCE
+    schedules.SEND_DIGEST_JOB.schedule(ctx.tx, schedule, due_at, QueuePriority.NORMAL)
+
+
+def plan_local_digests(ctx: Context, schedule: DigestSchedule, group: GroupProfile) -> None:
+    """Wake the planner of each reader in another time zone when their next digests are due."""
+    if schedule.series is None or schedule.audience is not ScheduleAudience.COORDINATORS:
+        return
+    for recipient in list_recipient_settings(ctx.tx, group.id):
+        timezone = get_reader_timezone(ctx.tx, schedule, group, recipient.person_id, ctx.now)
+        if timezone != group.timezone and (due_at := schedule.series.find_next(ctx.now, timezone, group.holidays)):
+            delivery_log.schedule_notification_planning(ctx.tx, recipient.person_id, due_at)
 
 
 def close_period(ctx: Context, schedule: DigestSchedule, group: GroupProfile) -> DigestIssue | None:

@@ -2,12 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
+from itertools import chain
 
-from bot.blocks import Block, Breakdown, Button, ButtonRow, Heading, ListItem, Paragraph, StatusLine, Tone
+from bot.addresses import MessageRef
+from bot.blocks import (
+    Block,
+    Breakdown,
+    Button,
+    ButtonRow,
+    Divider,
+    Footnote,
+    Heading,
+    ListItem,
+    Part,
+    StatusLine,
+    Tone,
+    to_blocks,
+)
 from bot.contracts.interactions import Reply
 from bot.dates.series import Series, list_remaining_breaks
 from bot.domain.members import GroupProfile
@@ -18,9 +34,25 @@ from bot.framework.inbox import InboxItem
 from bot.framework.params import CLEARED
 from bot.framework.series import format_days_argument, format_removal_label
 from bot.framework.summaries import SummaryItem
-from bot.i18n import Bold, LazyText, Plural, ShortDateTime, ShortDay, Text, TimezoneCity, join_and, verbatim_text
+from bot.frozen import frozen
+from bot.i18n import (
+    Bold,
+    LazyText,
+    Link,
+    Plural,
+    ShortDateTime,
+    ShortDay,
+    Symbol,
+    Text,
+    TextArg,
+    join_and,
+    to_text,
+    verbatim_text,
+)
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
-from bot.rendering.phrases import join_lines, join_with_overflow_count
+from bot.rendering.phrases import join_lines, join_sentences, join_with_overflow_count, split_lines
+from commands.action_items.commands import ListActionItems
+from commands.community.account.commands import ShowInbox
 from commands.digests.commands import (
     DigestAudience,
     PauseDigest,
@@ -31,7 +63,8 @@ from commands.digests.commands import (
 )
 from commands.digests.domain import MAX_LINES_PER_SECTION, WEEK, DigestContent, DigestItem
 
-_NO_ACTIVITY = Paragraph(Text("There was no activity in this period."))
+MAX_NEEDS_YOU_ROWS = 25
+"""A bound that only keeps a message within the platforms' limits."""
 
 
 def format_period(since: datetime, end: datetime) -> LazyText:
@@ -43,48 +76,39 @@ def format_period(since: datetime, end: datetime) -> LazyText:
 
 
 def format_title(content: DigestContent, *, is_weekly: bool) -> LazyText:
-    """Format a title that names the period. A few hours, or much more than a week, are not called a week."""
-    period = format_period(content.since, content.end)
+    """Format a digest's title. A few hours, or much more than a week, are not called a week."""
     if is_weekly and DAY <= content.end - content.since <= WEEK + DAY:
-        return Text("Your week in {group}, {period}", group=content.group.name, period=period)
-    return Text("Digest for {group}, {period}", group=content.group.name, period=period)
+        return Text("Your week in {group}", group=content.group.name)
+    return Text("Digest for {group}", group=content.group.name)
 
 
-def format_subject(content: DigestContent) -> LazyText:
-    """Format the email subject and push notification, which state the one most important thing."""
-    group = content.group.name
-    if count := len(content.needs_you):
-        return Plural(
-            "Digest for {group}: {n} thing needs you", "Digest for {group}: {n} things need you", n=count, group=group
-        )
-    if count := len(content.decided):
-        return Plural("Digest for {group}: {n} decision", "Digest for {group}: {n} decisions", n=count, group=group)
-    return format_title(content, is_weekly=False)
-
-
-def _list_sections(content: DigestContent, page: int) -> Iterator[tuple[LazyText, Sequence[DigestItem], int]]:
-    """Yield each section that has lines on a page: its heading, these lines, and the number of later ones."""
-    overdue_title = Plural("Overdue: {n} action item", "Overdue: {n} action items", n=len(content.overdue))
-    sections: list[tuple[LazyText, Sequence[DigestItem], Sequence[DigestItem]]] = [
-        (Text("Needs you"), (), content.needs_you),
-        (Text("Decided"), (), content.decided),
-        (Text("No decision"), (), content.undecided),
-        (Text("Who is not being heard"), (), content.low_turnout),
-        (Text("Notifications"), (), content.member_states),
-        (Text("Finished"), (), content.finished),
-        # Only the page has room for their buttons.
-        (overdue_title, (), [replace(item, buttons=()) for item in content.overdue]),
-        (Text("Due soon"), (), content.due_soon),
-        (Text("Unconfirmed turns"), (), content.unconfirmed_turns),
-        (Text("Updates"), (), content.updates),
-        (Text("Coming up", context="week"), content.key_dates, content.upcoming),
-    ]
-    start = page * MAX_LINES_PER_SECTION
-    stop = start + MAX_LINES_PER_SECTION
-    for heading, always_shown, items in sections:
-        due_today = [item for item in items[stop:] if item in content.daily_items]
-        if shown := [*always_shown, *items[start:stop], *due_today]:
-            yield heading, shown, len(items[stop:]) - len(due_today)
+def format_headline(content: DigestContent) -> LazyText:
+    """State the two most important facts, or else the next date."""
+    proposals = Counter(item.tone for item in content.decided if item.outcome and item.outcome.is_for_or_against)
+    other_decisions = len(content.decided) - proposals[Tone.SUCCESS] - proposals[Tone.FAILURE]
+    undecided = sum(item.outcome.is_binding for item in content.undecided if item.outcome)
+    last_calls = sum(item.is_last_call for item in content.polls_at_risk)
+    facts = (
+        Plural("{n} proposal passed.", "{n} proposals passed.", n=proposals[Tone.SUCCESS]),
+        Plural("{n} proposal was rejected.", "{n} proposals were rejected.", n=proposals[Tone.FAILURE]),
+        Plural("{n} question was decided.", "{n} questions were decided.", n=other_decisions),
+        Plural("{n} poll ended without a decision.", "{n} polls ended without a decision.", n=undecided),
+        Plural("{n} poll is in its last call.", "{n} polls are in their last call.", n=last_calls),
+        Plural("{n} thing needs you.", "{n} things need you.", n=len(content.needs_you)),
+        Plural("{n} poll is open.", "{n} polls are open.", n=content.open_poll_count),
+        Plural("{n} action item was finished.", "{n} action items were finished.", n=len(content.finished)),
+        Plural("{n} action item is overdue.", "{n} action items are overdue.", n=len(content.overdue)),
+        Plural("{n} poll has closed.", "{n} polls have closed.", n=len(content.undecided) - undecided),
+    )
+    if sentences := [fact for fact in facts if fact.args["n"]]:
+        return join_sentences(*sentences[:2])
+    if dates := [
+        item for item in (*content.key_dates, *content.due_soon, *content.upcoming) if item.timestamp > content.end
+    ]:
+        return Text("The next date is {day}.", day=_get_day(min(dates, key=lambda item: item.timestamp)))
+    if count := len(content.updates + content.progress):
+        return Plural("There is {n} update.", "There are {n} updates.", n=count)
+    return Text("Nothing needs your attention.")
 
 
 def get_shown_short_ids(*sections: Sequence[SummaryItem]) -> frozenset[str]:
@@ -92,80 +116,175 @@ def get_shown_short_ids(*sections: Sequence[SummaryItem]) -> frozenset[str]:
     return frozenset(item.short_id for items in sections for item in items[:MAX_LINES_PER_SECTION] if item.short_id)
 
 
-def render_chat_sections(
-    content: DigestContent, format_lines: Callable[[Sequence[SummaryItem]], list[LazyText]], page: int
-) -> list[Block]:
-    """Render the sections compactly: lines share a paragraph until one has buttons.
+def render_row(item: SummaryItem, card: MessageRef | None) -> tuple[Block, ...]:
+    """Render an item for a chat: its title, which links to its card, above its text and beside its button."""
+    name = item.title or item.label
+    title = (
+        _format_row_title(Link(name, card) if card else name, None if item.is_last_call else item.tone)
+        if name
+        else None
+    )
+    if title and item.is_last_call:
+        title = Text("{symbol} {line}", symbol=Symbol("…", "⏳"), line=title)
+    buttons = [replace(button, screen_reader_context=to_text(name or item.text)) for button in item.buttons]
+    return to_blocks([join_lines(title, item.text), ButtonRow(buttons, is_beside_text=True)])
 
-    Args:
-        content: The digest.
-        format_lines: Formats items with links to their cards.
-        page: Which lines of each section to show, counted from 0.
-    """
-    blocks: list[Block] = []
-    sections = list(_list_sections(content, page))
-    lines = iter(format_lines([item for _, items, _ in sections for item in items if isinstance(item, SummaryItem)]))
-    for heading, items, omitted_count in sections:
-        texts: list[LazyText] = [Text("{label}", label=Bold(heading))]
-        for item in items:
-            line = next(lines) if isinstance(item, SummaryItem) else item.text
-            texts.append(line)
-            if isinstance(item, SummaryItem) and item.breakdown:
-                texts += (
-                    Text("• {label}: {votes}", label=label, votes=format_votes(item.breakdown, counts))
-                    for label, counts in item.breakdown.rows
+
+def _format_row_title(title: TextArg, tone: Tone | None) -> LazyText:
+    return StatusLine(None, Bold(title), tone).full_text_with_symbol
+
+
+def format_labeled_line(label: TextArg, text: TextArg, tone: Tone | None = None) -> LazyText:
+    """Format one line that begins in bold: "**Fri 22 Jan** · Check the figures"."""
+    return Text("{label} · {text}", label=_format_row_title(label, tone), text=text)
+
+
+def _get_day(item: SummaryItem) -> TextArg:
+    return item.when or ShortDay(item.timestamp)
+
+
+def _format_rest(count: int) -> LazyText | None:
+    return Text("and {count} more", count=count) if count > 0 else None
+
+
+@frozen(kw_only=True)
+class DigestRenderer:
+    """A renderer of the sections of one digest."""
+
+    content: DigestContent
+    """The content without repeats."""
+    now: datetime
+    cards: Mapping[tuple[str, str], MessageRef]
+    is_email: bool
+    is_full: bool
+    """Whether to show each stakeholder group's votes, and name the members who are not notified."""
+    page: int
+    """Which rows of each kind to show, counted from 0."""
+
+    def render(self, headline: LazyText) -> Iterator[Part]:
+        """Render the news, followed by each section that is not empty."""
+        content = self.content
+        yield Heading(headline), self._render_news()
+        yield self._render_section(Text("Needs you"), self._render_needs_you())
+        for item in content.low_turnout:
+            yield self._render_section(Text("Who is not being heard"), item.turnout, item.label)
+        yield self._render_section(Text("Action items"), self._render_action_items(), self._format_action_counts())
+        yield self._render_section(Text("Coming up", context="week"), self._format_dates())
+        yield self._render_rows(content.member_states) if self.is_full else self._render_member_counts()
+
+    def render_duties_first(self) -> Iterator[Part]:
+        """Render a member's weekly email that asks something of them."""
+        count = len(self.content.needs_you)
+        yield Heading(Plural("{n} thing needs you this week", "{n} things need you this week", n=count))
+        yield self._render_needs_you()
+        yield self._render_section(Text("News"), self._render_news())
+        yield self._render_section(Text("Coming up", context="week"), self._format_dates())
+
+    @property
+    def has_next_page(self) -> bool:
+        """Whether rows of any kind follow those on this page."""
+        content = self.content
+        kinds = (*self._news, *self._action_items, content.due_soon, content.upcoming, content.member_states)
+        return any(map(self._count_later, kinds))
+
+    @property
+    def _news(self) -> tuple[Sequence[SummaryItem], ...]:
+        return self.content.decided, self.content.undecided, self.content.polls_at_risk, self.content.updates
+
+    @property
+    def _action_items(self) -> tuple[Sequence[SummaryItem], ...]:
+        return self.content.overdue, self.content.finished, self.content.progress
+
+    def _select_page(self, items: Sequence[SummaryItem]) -> Sequence[SummaryItem]:
+        return items[self.page * MAX_LINES_PER_SECTION :][:MAX_LINES_PER_SECTION]
+
+    def _count_later(self, items: Sequence[SummaryItem]) -> int:
+        return len(items[(self.page + 1) * MAX_LINES_PER_SECTION :])
+
+    def _render_section(self, heading: LazyText, body: Part, remark: LazyText | None = None) -> Part:
+        blocks = to_blocks([body])
+        if not blocks:
+            return None
+        if self.is_email:
+            return Heading(heading), Footnote(remark) if remark else None, blocks
+        return Divider(), Footnote(format_labeled_line(heading, remark) if remark else to_text(Bold(heading))), blocks
+
+    def _render_news(self) -> Iterator[Part]:
+        return map(self._render_rows, self._news)
+
+    def _render_rows(self, items: Sequence[SummaryItem]) -> Iterator[Part]:
+        yield map(self._render_row, self._select_page(items))
+        yield _format_rest(self._count_later(items))
+
+    def _render_row(self, item: DigestItem) -> Part:
+        if isinstance(item, InboxItem):
+            return item.to_list_item(self.now) if self.is_email else item.render_row(self.now)
+        if self.is_email:
+            row = make_list_item(item, self.now)
+            title = link_title_to_entity_page(row.title, self.content.group.id, row.short_id)
+            return replace(row, title=to_text(title))
+        if self.is_full and item.breakdown:
+            votes = (
+                Text("• {label}: {votes}", label=label, votes=format_votes(item.breakdown, counts))
+                for label, counts in item.breakdown.rows
+            )
+            item = replace(item, text=join_lines(item.text, *votes))
+        return render_row(item, self.cards.get(item.card_kind_and_key))
+
+    def _render_needs_you(self) -> Iterator[Part]:
+        """Render all that needs the reader. A chat has room for the buttons of only the first few."""
+        items = self.content.needs_you
+        row_count = MAX_NEEDS_YOU_ROWS if self.is_email else MAX_LINES_PER_SECTION
+        yield map(self._render_row, items[:row_count])
+        if len(items) > row_count:
+            rows = (make_list_item(item, self.now) for item in items[row_count:MAX_NEEDS_YOU_ROWS])
+            lines = (format_labeled_line(row.title, row.text) for row in rows)
+            yield join_lines(*lines, _format_rest(len(items) - MAX_NEEDS_YOU_ROWS))
+            yield ButtonRow([button_for(Text("My inbox"), ShowInbox)], is_beside_text=True)
+
+    def _format_action_counts(self) -> LazyText | None:
+        overdue = len(self.content.overdue)
+        if overdue and self.content.finished:
+            return Text("{overdue} overdue, {finished} finished", overdue=overdue, finished=len(self.content.finished))
+        if overdue:
+            return Text("{n} overdue", n=overdue)
+        return Text("{n} finished", n=len(self.content.finished)) if self.content.finished else None
+
+    def _render_action_items(self) -> Iterator[Part]:
+        lines: list[LazyText | None] = []
+        for items in self._action_items:
+            lines += (format_labeled_line(item.title, item.text, item.tone) for item in self._select_page(items))
+            lines.append(_format_rest(self._count_later(items)))
+        if any(lines):
+            yield join_lines(*lines)
+            if self.content.overdue and not self.is_email:
+                yield ButtonRow(
+                    [button_for(Text("View all"), ListActionItems, self.content.group.id)], is_beside_text=True
                 )
-            if item.buttons:
-                buttons = (
-                    replace(button, screen_reader_context=button.screen_reader_context or line)
-                    for button in item.buttons
-                )
-                blocks.append(Paragraph(join_lines(*texts)))
-                blocks.append(ButtonRow(tuple(buttons)))
-                texts = []
-        if omitted_count:
-            texts.append(Text("and {count} more", count=omitted_count))
-        if texts:
-            blocks.append(Paragraph(join_lines(*texts)))
-    return blocks or [_NO_ACTIVITY]
+
+    def _format_dates(self) -> LazyText | None:
+        content = self.content
+        deadlines = content.due_soon, content.upcoming
+        items = chain(content.unconfirmed_turns, content.key_dates, *map(self._select_page, deadlines))
+        lines = [
+            format_labeled_line(_get_day(item), item.text) for item in sorted(items, key=lambda item: item.timestamp)
+        ]
+        return join_lines(*lines, _format_rest(sum(map(self._count_later, deadlines)))) if lines else None
+
+    def _render_member_counts(self) -> Iterator[Footnote]:
+        members = self.content.member_states
+        if unreached := sum(item.is_urgent for item in members):
+            yield Footnote(
+                Plural("{n} member gets no notifications.", "{n} members get no notifications.", n=unreached)
+            )
+        if invited := len(members) - unreached:
+            yield Footnote(Plural("{n} invitation is unanswered.", "{n} invitations are unanswered.", n=invited))
 
 
-def render_email_sections(content: DigestContent) -> list[Block]:
-    """Render the sections for a personal email. Only what needs the reader has buttons."""
-    blocks: list[Block] = []
-    for heading, items, omitted_count in _list_sections(content, 0):
-        blocks.append(Heading(heading))
-        for item in items:
-            blocks.append(_render_email_row(content, item))
-            if isinstance(item, SummaryItem) and item.breakdown:
-                blocks.append(item.breakdown)
-        if omitted_count:
-            blocks.append(Paragraph(Text("and {count} more", count=omitted_count)))
-    return blocks or [_NO_ACTIVITY]
-
-
-def _render_email_row(content: DigestContent, item: DigestItem) -> Block:
-    if isinstance(item, InboxItem):
-        return item.to_email_row(content.end)
-    entry = make_list_item(item, content.end)
-    if item.buttons and (item in content.needs_you or item in content.member_states):
-        return entry
-
-    def link(label: LazyText) -> LazyText:
-        return Text("{link}", link=link_title_to_entity_page(label, content.group.id, entry.short_id))
-
-    if item in content.low_turnout:
-        links = [link(button.label) for button in item.buttons]
-        return StatusLine(Text("{event}:", event=entry.title), join_lines(entry.text, *links), Tone.WARNING)
-    row = ListItem("", link(entry.title), entry.text, content.end)
-    if item.outcome:
-        return replace(row, text=item.outcome.text, aside=item.outcome.label, aside_tone=item.outcome.tone)
-    if item.overdue_days is not None:
-        late = (
-            Plural("{n} day overdue", "{n} days overdue", n=item.overdue_days) if item.overdue_days else Text("Overdue")
-        )
-        return replace(row, aside=late, aside_tone=Tone.FAILURE)
-    return row
+def make_dated_item(item: SummaryItem) -> SummaryItem:
+    """Convert something that is coming up for a page, which shows the event above its day."""
+    event, *notes = split_lines(item.text)
+    return replace(item, title="", label=event, text=join_lines(_get_day(item), *notes))
 
 
 def make_list_item(item: DigestItem, now: datetime) -> ListItem:
@@ -173,7 +292,13 @@ def make_list_item(item: DigestItem, now: datetime) -> ListItem:
     if isinstance(item, InboxItem):
         return item.to_list_item(now)
     title = verbatim_text(item.title) if item.title else item.label
-    return ListItem(item.short_id, title or item.text, item.text if title else verbatim_text(""), now, item.buttons)
+    return ListItem(
+        item.decision_short_id or item.short_id,
+        title or item.text,
+        item.text if title else verbatim_text(""),
+        now,
+        item.buttons,
+    )
 
 
 def format_votes(breakdown: Breakdown, counts: Sequence[int]) -> LazyText:
@@ -198,9 +323,9 @@ def format_schedule(recurrence: LazyText | None) -> LazyText:
     return Text("This digest is sent {recurrence}, if there is news.", recurrence=recurrence)
 
 
-def describe_series(series: Series | None, group: GroupProfile, now: datetime) -> LazyText | None:
-    """Describe a digest's schedule with its breaks, unless it is turned off."""
-    return series.describe(series.get_day(now, group.timezone), group.timezone) if series else None
+def describe_series(series: Series | None, group: GroupProfile, now: datetime, timezone: str) -> LazyText | None:
+    """Describe a digest's schedule on the clock of a time zone, unless it is turned off."""
+    return series.describe(series.get_day(now, group.timezone), timezone) if series else None
 
 
 def make_break_buttons(group: GroupProfile, audience: DigestAudience, series: Series, now: datetime) -> list[Button]:
@@ -212,52 +337,30 @@ def make_break_buttons(group: GroupProfile, audience: DigestAudience, series: Se
     return buttons
 
 
-def format_channel_confirmation(recurrence: LazyText | None, due_at: datetime | None) -> LazyText:
-    """Confirm the new schedule of the channel's digest."""
-    if recurrence is None or due_at is None:
-        return Text("The digest will no longer be posted in the channel.")
-    return Text(
-        "The digest will be posted in the channel {recurrence}, if there is news. The next one is due {time}.",
-        recurrence=recurrence,
-        time=ShortDateTime(due_at),
+def render_schedule_confirmation(due_at: datetime | None, unreached: Sequence[str], *, is_for_channel: bool) -> Reply:
+    """Confirm a new schedule, and warn of the recipients whom the digest cannot reach."""
+    if due_at is None:
+        return Reply.from_text(Text("Channel digest turned off.") if is_for_channel else Text("Digest turned off."))
+    time = ShortDateTime(due_at)
+    if is_for_channel:
+        return Reply.from_text(Text("Schedule saved. The channel’s next digest is due {time}.", time=time))
+    reply = Reply.from_text(Text("Schedule saved. Your next digest is due {time}.", time=time))
+    if not unreached:
+        return reply
+    warning = Text(
+        "{names} will not receive the digest, because Convenor cannot send them direct messages.",
+        names=join_with_overflow_count(unreached, MAX_LISTED_NAMES),
     )
-
-
-def render_schedule_confirmation(
-    recurrence: LazyText | None, timezone: str, due_at: datetime | None, unreached: Sequence[str]
-) -> Reply:
-    """Render the confirmation of a new schedule, naming the recipients whom the digest cannot reach."""
-    changed = Bold(Text("Updated:"))
-    if recurrence is None or due_at is None:
-        return Reply.from_text(Text("{changed} the digest has been turned off.", changed=changed))
-    texts = [
-        Text("{changed} the digest will be sent {recurrence}.", changed=changed, recurrence=recurrence),
-        Text(
-            "The schedule follows the time in {zone}. The next digest is due {time}.",
-            zone=TimezoneCity(timezone),
-            time=ShortDateTime(due_at),
-        ),
-    ]
-    if unreached:
-        names = join_with_overflow_count(unreached, MAX_LISTED_NAMES)
-        texts.append(
-            Text(
-                "{names} will not receive the digest, because Convenor cannot send them direct messages.",
-                names=names,
-            )
-        )
-    return Reply.from_text(join_lines(*texts))
+    return reply.followed_by(StatusLine(None, warning, Tone.WARNING))
 
 
 def render_subscribed(group: GroupProfile, recurrence: LazyText | None, *, is_reachable: bool, is_new: bool) -> Reply:
     """Confirm a subscription, and say when the digest arrives or why it will not."""
     undo = undo_buttons_for(UnsubscribeFromDigest, group.id)
-    delivery = format_schedule(recurrence)
-    if not is_reachable:
-        delivery = Text("It will not arrive while Convenor cannot send you direct messages. Check your settings.")
+    warning = Text("It will not arrive while Convenor cannot send you direct messages. Check your settings.")
     return Reply.from_parts(
-        Text("You are subscribed to the digest of {group}.", group=group.name),
-        delivery,
+        join_sentences(Text("You are subscribed."), format_schedule(recurrence) if is_reachable else None),
+        None if is_reachable else StatusLine(None, warning, Tone.WARNING),
         ButtonRow(undo if is_new else [make_subscription_button(group.id, is_subscribed=True)]),
     )
 
@@ -266,7 +369,7 @@ def render_unsubscribed(group: GroupProfile, *, was_subscribed: bool) -> Reply:
     """Confirm that the reader has no subscription now."""
     text = Text("You have no subscription to the digest of {group}.", group=group.name)
     if was_subscribed:
-        text = Text("You have unsubscribed from the digest of {group}.", group=group.name)
+        text = Text("You have unsubscribed.")
         return Reply.from_text(text, *undo_buttons_for(SubscribeToDigest, group.id))
     return Reply.from_text(text, make_subscription_button(group.id, is_subscribed=False))
 

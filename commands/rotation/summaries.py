@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from datetime import datetime
 from typing import Final
 
@@ -11,11 +12,12 @@ from bot.contracts.calendar_event import CalendarEvent
 from bot.domain.members import GroupStatus
 from bot.framework import hooks
 from bot.framework.summaries import CountsByStakeholderGroup, SummaryContext, SummaryItem, SummarySection
-from bot.i18n import Plural, Text, join_and
+from bot.i18n import ShortDay, Text, join_and, to_text
 from bot.ids import ParticipantNumber
 from commands.rotation.domain.next_turn import NextTurn, find_next_turns
 from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.domain.roster import find_next_facilitator_turn
+from commands.rotation.domain.schedule import get_last_day
 from commands.rotation.selectors.plans import load_active_states
 from commands.rotation.views import labels
 from storage.members import memberships, people
@@ -26,14 +28,31 @@ from storage.session import UnitOfWork
 
 
 def list_current_and_next_turns(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield a digest line for the current turn and the next turn of each rotation."""
+    """Make a digest line for the next turn of each rotation, and for the current one if it is new or vacant."""
     remaining = turns.list_ending_after(context.tx, context.group.id, context.now)
-    running = [turn for turn in remaining if turn.state == TurnStatus.RUNNING]
+    running = [
+        turn
+        for turn in remaining
+        if turn.state == TurnStatus.RUNNING and (turn.starts_at > context.since or not turn.holders)
+    ]
     upcoming = sorted((turn for turn in remaining if turn.is_upcoming), key=lambda turn: turn.starts_at)
     next_by_rotation = {turn.rotation_id: turn for turn in reversed(upcoming)}
-    for turn in (*running, *next_by_rotation.values()):
-        label = labels.format_role_and_day(turn)
-        yield SummaryItem(turn.starts_at, labels.format_holders_or_vacancy(turn), label=label, short_id=turn.short_id)
+    return map(_make_digest_item, (*running, *next_by_rotation.values()))
+
+
+def _make_digest_item(turn: Turn) -> SummaryItem:
+    role = labels.format_role_label(turn.rotation.role)
+    names = labels.format_holders_or_vacancy(turn)
+    text = Text("{role}: {names}", role=role, names=names)
+    if turn.is_upcoming and len(turn.holders) == 1 and turn.rotation.role == FACILITATOR_ROLE_NAME:
+        text = Text("{name} becomes facilitator", name=names)
+    return SummaryItem(
+        turn.starts_at,
+        text,
+        when=None if turn.is_upcoming else Text("Until {day}", day=ShortDay(get_last_day(turn))),
+        short_id=turn.short_id,
+        assignee_numbers=tuple(holder.participant_number for holder in turn.holders),
+    )
 
 
 def list_unconfirmed_turns(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
@@ -43,10 +62,8 @@ def list_unconfirmed_turns(context: SummaryContext[UnitOfWork]) -> Iterable[Summ
     for turn in turns.list_unfinished(context.tx, context.group.id):
         states = {holder.state for holder in turn.holders}
         if turn.state != TurnStatus.PLANNED and states == {AssigneeStatus.AWAITING_CONFIRMATION}:
-            names = labels.format_holders_or_vacancy(turn)
-            text = Plural("{names} has not confirmed.", "{names} have not confirmed.", n=len(turn.holders), names=names)
-            label = labels.format_role_and_day(turn)
-            yield SummaryItem(turn.starts_at, text, label=label, short_id=turn.short_id, opened_at=context.since)
+            item = _make_digest_item(turn)
+            yield replace(item, text=Text("{turn} (not confirmed)", turn=item.text), opened_at=context.since)
 
 
 def list_pinned_card_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
@@ -65,15 +82,15 @@ def list_next_facilitator(context: SummaryContext[UnitOfWork]) -> Iterable[Summa
 def list_overview_facts(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield the current and the next facilitator, and the reader's next turn in any rotation."""
     unfinished = sorted(turns.list_unfinished(context.tx, context.group.id), key=lambda turn: turn.starts_at)
-    running = [
-        turn for turn in unfinished if turn.state == TurnStatus.RUNNING and turn.rotation.role == FACILITATOR_ROLE_NAME
-    ]
-    if not running and (names := activity.list_facilitator_names(context.tx, context.group.id)):
-        yield SummaryItem(context.now, Text("{names}", names=join_and(*names)), label=Text("Facilitator"))
-    for turn in filter(None, (*running, find_next_facilitator_turn(unfinished))):
-        yield SummaryItem(
-            turn.starts_at, labels.format_holders_with_stakeholders(turn), label=labels.format_role_and_day(turn)
+    names = activity.list_facilitator_names(context.tx, context.group.id)
+    text = to_text(join_and(*names)) if names else None
+    if (turn := find_next_facilitator_turn(unfinished)) and turn.holders:
+        following = Text(
+            "{names} from {day}", names=labels.format_holders_or_vacancy(turn), day=ShortDay(turn.starts_at)
         )
+        text = Text("{current}, then {next}", current=text, next=following) if text else following
+    if text:
+        yield SummaryItem(context.now, text, label=Text("Facilitator"))
     if context.person_id is None or not unfinished:
         return
     member = memberships.find_latest_for_person(context.tx, context.group.id, context.person_id)

@@ -212,8 +212,17 @@ def is_in_doubt_condition(session: Session, *, includes_invitees: bool) -> sa.Co
     is_invited: sa.ColumnElement[bool] = col(Membership.invitation_status).is_not(None)
     if not includes_invitees:
         is_invited &= col(Membership.invitation_status).not_in((InvitationStatus.QUEUED, InvitationStatus.SENT))
-    is_off = sa.exists().where(
-        col(NotificationPreferences.person_id) == Membership.person_id,
-        col(NotificationPreferences.frequency) == NotificationFrequency.OFF,
-    )
-    return may_need_mention_condition(session) | is_off | is_invited
+    return may_need_mention_condition(session) | _IS_OFF | is_invited
+
+
+_IS_OFF = sa.exists().where(
+    col(NotificationPreferences.person_id) == Membership.person_id,
+    col(NotificationPreferences.frequency) == NotificationFrequency.OFF,
+)
+
+
+def list_person_ids_without_notifications(session: Session, group_id: int) -> list[PersonId]:
+    """List the members who have no account, have stopped all messages or are only invited."""
+    is_left_out = ~HAS_ACCOUNT_CONDITION | _IS_OFF | col(Membership.invitation_status).is_not(None)
+    query = sa.select(col(Membership.person_id)).where(_IN_GROUP, MEMBERSHIP_NOT_ENDED_CONDITION, is_left_out)
+    return list(session.scalars(query, {"group_id": group_id}))

@@ -16,8 +16,10 @@ from storage.groups.tables import (
     HAS_JOINED_CONDITION,
     IS_COORDINATOR_CONDITION,
     IS_EMAIL_ONLY_CONDITION,
+    PERSON_TIMEZONE_EXPRESSION,
     Group,
     Membership,
+    Person,
 )
 
 
@@ -67,6 +69,19 @@ _RECEIVES_ISSUES = IS_COORDINATOR_CONDITION | sa.exists().where(
     col(DigestSubscription.group_id) == Membership.group_id,
     col(DigestSubscription.person_id) == Membership.person_id,
 )
+_OWN_SCHEDULES = (
+    select(DigestSchedule)
+    .join_from(Membership, DigestSchedule, col(DigestSchedule.group_id) == Membership.group_id)
+    .where(_IS_OWN_MEMBERSHIP, _RECEIVES_ISSUES, DigestSchedule.audience == ScheduleAudience.COORDINATORS)
+)
+OTHER_TIMEZONE_INBOX_QUERY = _OWN_SCHEDULES.where(
+    sa.exists().where(
+        col(Person.id) == Membership.person_id,
+        col(Group.id) == Membership.group_id,
+        PERSON_TIMEZONE_EXPRESSION.not_in(("", col(Group.timezone))),
+    )
+)
+"""The inbox query for the digests that a person receives from groups in another time zone."""
 ISSUES_INBOX_QUERY = (
     select(DigestSchedule, DigestIssue)
     .join_from(Membership, DigestSchedule, col(DigestSchedule.group_id) == Membership.group_id)
@@ -93,3 +108,8 @@ def list_weekly_memberships(session: Session, person_id: PersonId, joined_before
     """List the memberships for which a person without a chat gets a weekly digest instead of the issues."""
     query = WEEKLY_INBOX_QUERY.where(Membership.joined_at < joined_before).order_by(col(Membership.id))
     return list(session.exec(query, params={"person": person_id}))
+
+
+def list_schedules_in_other_timezones(session: Session, person_id: PersonId) -> list[DigestSchedule]:
+    """List the digests that a person receives from groups in another time zone."""
+    return list(session.exec(OTHER_TIMEZONE_INBOX_QUERY.order_by(col(DigestSchedule.id)), params={"person": person_id}))

@@ -459,7 +459,7 @@ async def test_digest_is_sent_during_an_absence(tea: ChatAndEmailWorld) -> None:
     await advance_to(tea, 5, 10)
     await tea.send("ana", '/away until:"8 december"')
     await advance_to(tea, 22)
-    assert tea.list_times("ana", "Adopt? Passed.") == ["Mon 7 09:00"]
+    assert tea.list_times("ana", "Adopt?\nPassed") == ["Mon 7 09:00"]
 
 
 @pytest.mark.parametrize("count", [4, 7])
@@ -469,9 +469,8 @@ async def test_digest_lists_up_to_five_decisions(tea: ChatAndEmailWorld, count: 
         await pass_poll(tea, f"Question {number}?")
     await advance_to(tea, 8)
     (digest,) = tea.list_messages("ana", "Your week in Tea")
-    decisions = [line for line in digest.text.splitlines() if " Passed." in line]
-    assert [line.partition(" Passed.")[0] for line in decisions] == [f"Question {n}?" for n in range(min(count, 5))]
-    assert ("and 2 more" in digest.text) == ("All decisions" in digest.text) == (count == 7)
+    assert [f"Question {n}?" in digest.text for n in range(count)] == [n < 5 for n in range(count)]
+    assert ("and 2 more" in digest.text) == (count == 7)
 
 
 async def test_the_digest_names_more_than_three_polls_without_a_result(tea: ChatAndEmailWorld) -> None:
@@ -486,8 +485,8 @@ async def test_result_at_the_digest_time_appears_in_exactly_one_digest(tea: Chat
     await advance_to(tea, 7, 9)
     await pass_poll(tea, "Just after?")
     await advance_to(tea, 22)
-    assert tea.list_times("ana", "Just before? No result.") == ["Mon 7 09:00"]
-    assert tea.list_times("ana", "Just after? Passed.") == ["Mon 14 09:00"]
+    assert tea.list_times("ana", "Just before?\nNo result") == ["Mon 7 09:00"]
+    assert tea.list_times("ana", "Just after?\nPassed") == ["Mon 14 09:00"]
 
 
 async def test_digest_period_leaves_out_a_quiet_week(tea: ChatAndEmailWorld) -> None:
@@ -508,7 +507,7 @@ async def test_digest_period_leaves_out_a_quiet_week(tea: ChatAndEmailWorld) -> 
 async def test_a_digest_with_results_of_several_weeks_is_not_called_a_week(tea: ChatAndEmailWorld) -> None:
     await pass_poll(tea, "Adopt?")
     await tea.simulate_downtime(make_december_time(23, 12) - tea.now)
-    (digest,) = tea.list_messages("ana", "Adopt? Passed.")
+    (digest,) = tea.list_messages("ana", "Adopt?\nPassed")
     assert digest.text.startswith("Digest for Tea")
     assert "Tue 1 Dec to Wed 23 Dec" in digest.text
     assert await read_digest_outcomes(tea, "ana") == [("sent", "downtime")]
@@ -516,10 +515,10 @@ async def test_a_digest_with_results_of_several_weeks_is_not_called_a_week(tea: 
 
 async def test_a_monthly_digest_does_not_say_week(tea: ChatAndEmailWorld) -> None:
     result = await tea.send("ana", '/digest schedule "FREQ=MONTHLY;BYMONTHDAY=7;BYHOUR=9;BYMINUTE=0"')
-    assert "The schedule follows the time in UTC. The next digest is due Mon 7 Dec, 09:00" in result.text
+    assert "Your next digest is due Mon 7 Dec, 09:00" in result.text
     await pass_poll(tea, "Adopt?")
     await advance_to(tea, 8)
-    (digest,) = tea.list_messages("ana", "Adopt? Passed.")
+    (digest,) = tea.list_messages("ana", "Adopt?\nPassed")
     for text in (digest.text, digest.subject, (await tea.send("ana", "/digest show")).text):
         assert "week" not in text.lower()
 

@@ -28,26 +28,15 @@ async def test_home_and_group_show_have_the_same_overview_for_members_only(world
     await ana.send("/poll close P-1")
     await ana.send('/poll "Coffee?" closes:friday')
     await ben.send("/vote P-2 no")
-    overview = [
-        "**Action items:** 0 open",
-        "**Open polls**",
-        "Coffee?",
-        "Closes Fri 4 Dec, 23:59. You have voted.",
-        "[Details]",
-        "Turnout: 1 of 4",
-        "●○ Government: 1 of 2",
-        "○ Private sector: 0 of 1",
-        "○ Civil society: 0 of 1",
-        "**Recent decisions**",
-        "Tea? ✓ Passed, Tue 1 Dec",
-        "[Polls] [Decisions] [Action items] [Rotation] [Digest]",
-    ]
     home = render_notation(await open_home(ben))
-    assert home[0] == "[+New poll] [Add action item] [Remind me] [Settings]"
-    assert home[home.index("# Tea") + 1 :] == overview
+    assert (home[0], home[-1]) == ("[+New poll] [Add action item] [Remind me]", "[Settings] [Help]")
     await ben.send("/group show")
-    assert render_notation(world.last_response)[2:-1] == overview
-    assert "You have voted" not in (await ana.send("/group show")).text
+    assert render_notation(world.last_response)[2:-1] == home[home.index("# Tea") + 1 : -1]
+    assert "You voted. Closes" in " ".join(home)
+    assert "You voted" not in (await ana.send("/group show")).text
+    assert " ".join(render_notation(await open_home(ana))).count("Coffee?") == 1
+    await ana.send("/member role @cleo observer")
+    assert "New poll" not in " ".join(render_notation(await open_home(others[0])))
     assert "Coffee?" not in (await world.get_actor("zoe").send("/group show")).text
 
 
@@ -62,8 +51,8 @@ async def test_home_expands_three_groups_within_slacks_limit(world: World) -> No
             await ana.send(f"/vote P-{number} yes", channel)
     home = await open_home(ana)
     lines = render_notation(home)
-    assert sum("Turnout" in line for line in lines) == 3 * 5
-    assert lines[-2].startswith("**Group D** – The group has 7 polls")
+    assert sum("You voted" in line for line in lines) == 3 * 5
+    assert lines[-3].startswith("**Group D** – The group has 7 polls")
     view = render_home_view(home)
     assert len(view["blocks"]) < MAX_HOME_TAB_BLOCKS
     for block in view["blocks"]:

@@ -177,7 +177,7 @@ async def test_monthly_digest_names_its_period(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/digest schedule "every month"')
     text = (await ana.send("/digest show")).text
-    assert re.match(r"Digest for Tea, .+ to .+", text)
+    assert re.match(r"Digest for Tea · .+ to .+", text)
     assert "week" not in text.partition("\n")[0]
 
 

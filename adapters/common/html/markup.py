@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from dataclasses import field
 from datetime import UTC, datetime
 from functools import cache
 from html import escape
@@ -179,6 +180,21 @@ class PageMarkup(HtmlMarkup):
         if is_repeated_time(localize_datetime(date.instant, locale)[0]):
             return super().render_short_date(date, locale)
         return _render_time(date.instant, format_short_date(date, locale))
+
+
+@frozen
+class EmailHtmlMarkup(HtmlMarkup):
+    """Inline markup for one email, which names the time zone only with its first time of day."""
+
+    shown_times: list[datetime] = field(default_factory=list)
+
+    def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
+        """Render a date. The hour that daylight saving repeats always keeps its zone."""
+        if not isinstance(date, DueDate | ShortDay):
+            self.shown_times.append(date.instant)
+            if len(self.shown_times) > 1 and not is_repeated_time(localize_datetime(date.instant, locale)[0]):
+                return _render_time(date.instant, format_short_date(date, locale))
+        return HtmlMarkup.render_short_date(self, date, locale)
 
 
 class EmailMarkup(PlainMarkup):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Annotated, cast
+from typing import Annotated, Final, cast
 from urllib.parse import urlencode
 
 import fastapi
@@ -14,9 +14,11 @@ from adapters.common.command_paths import (
     CHANGE_EMAIL_PATH,
     CHOICE_PARAM,
     CREATE_GROUP_PATH,
+    OBJECT_CHOICE,
+    RAISE_OBJECTION_PATH,
     SHOW_INVITATION_COMMAND_PATH,
 )
-from adapters.common.html.renderer import EMPTY_HTML, Html, get_title_from_blocks
+from adapters.common.html.renderer import EMPTY_HTML, Html
 from adapters.common.http import get_query
 from adapters.common.links.buttons import find_linked_button
 from adapters.common.links.claims import (
@@ -41,19 +43,29 @@ from adapters.web.services.requests import make_request
 from adapters.web.services.site import WebSite
 from adapters.web.services.submissions import execute_as_newcomer, is_read_only
 from adapters.web.views.command_labels import is_join_command
+from adapters.web.views.endings import get_subject_destination
 from adapters.web.views.forms import convert_arguments_to_form_fields, prefill_form, render_submitted_text_for_copying
 from adapters.web.views.layout import PageContext
-from bot.addresses import ChannelRef
+from bot.addresses import WEB_PLATFORM, ChannelRef
 from bot.blocks import Button, ButtonRow, ButtonStyle, Heading
-from bot.contracts.interactions import Form, Reply, Request, RequestSource, Response, SystemActor
+from bot.contracts.interactions import Form, Reply, Request, RequestSource, Response
 from bot.domain.notifications import OPT_OUT_COMMAND, render_unsubscribe_prompt
+from bot.engine.queries import load_subject
 from bot.framework.buttons import INBOX_PATH
 from bot.framework.signature import GROUP_PARAM, OPEN_FORM_FLAG
 from bot.frozen import frozen
-from bot.i18n import Bold, LazyText, Text
+from bot.i18n import Text
 from bot.system import generate_key
 
 router = create_page_router()
+
+_QUESTIONS: Final = {
+    "action done": Text("Is this done?"),
+    "meeting rsvp": Text("Will you attend?"),
+    "rotation accept": Text("Will you take this turn?"),
+}
+_PATHS_ASKED_BY_PAGE: Final = ("objection resolve", "objection maintain")
+"""The objection's page asks these itself, below what has changed."""
 
 
 @frozen
@@ -77,7 +89,7 @@ async def require_link(site: SiteDep, http_request: fastapi.Request, session: Se
         claims, issued_at = await site.sessions.verify_link(token)
     except LinkExpiredError as error:
         expired = _select_button(cast(LinkClaims, error.claims), button)
-        raise PageError(await _render_expired_link(site, http_request, expired, session)) from error
+        raise PageError(_render_expired_link(site, http_request, expired, session)) from error
     except BadSignatureError as error:
         advice = Text("Email programs sometimes split long links. Copy the whole link, or request a new one.")
         raise PageError(
@@ -156,7 +168,7 @@ def _make_return_path(site: WebSite, link: LinkClaims) -> str:
     return site.link_buttons.get_command_url(button) or subject_path
 
 
-async def _render_expired_link(
+def _render_expired_link(
     site: WebSite, http_request: fastapi.Request, link: LinkClaims, session: SessionClaims | None
 ) -> fastapi.Response:
     """Offer to sign in and continue to an expired link's page. Its owner's session continues at once."""
@@ -166,7 +178,6 @@ async def _render_expired_link(
     return site.sign_in.render_page(
         http_request,
         Text("This link has expired"),
-        await _describe_expired_link(site, link),
         status=403,
         footer=_render_link_text(link, http_request),
         return_path=return_path,
@@ -185,11 +196,52 @@ async def _render_link_page(
     if link.is_restricted and link.page.link and not link.page.link.scope_hashes:
         return site.sign_in.render_link_used_page(http_request, _make_return_path(site, link.claims))
     if is_read_only(site, path):
+        if form := await _find_objection_form(site, http_request, request):
+            return await _render_question(site, link, request, form, {})
         return await _render_query(site, http_request, link, request, session)
     response, arguments = await _load_prompt(site, link, request)
     footer = _render_link_text(link.claims, http_request) if isinstance(response, Reply) else EMPTY_HTML
+    return await _render_question(site, link, request, response, arguments, footer)
+
+
+async def _find_objection_form(site: WebSite, http_request: fastapi.Request, request: Request) -> Form | None:
+    """Return the form for an objection's reason, if that is the answer which was selected in the email."""
+    if get_query(http_request).get(CHOICE_PARAM) != OBJECT_CHOICE:
+        return None
+    arguments = {name: request.arguments.get(name, "") for name in (GROUP_PARAM, "poll")}
+    form = await site.engine.open_form(replace(request, path=RAISE_OBJECTION_PATH, arguments=arguments))
+    return replace(form, title=Text("Why do you object?")) if isinstance(form, Form) else None
+
+
+async def _render_question(
+    site: WebSite,
+    link: PersonalLink,
+    request: Request,
+    response: Response,
+    arguments: Mapping[str, str],
+    footer: Html = EMPTY_HTML,
+) -> fastapi.Response:
+    """Render a form or confirmation on top of its entity's page, or alone if there is no such page."""
+
+    async def render_entity(response: Response, page: PageContext, **extra: object) -> fastapi.Response | None:
+        target = get_subject_destination(await load_subject(site.engine, request))
+        if not target.arguments or link.claims.visitor_name:
+            return None
+        channel = ChannelRef(WEB_PLATFORM, "", target.group_address)
+        page_request = replace(request, channel=channel, arguments=target.arguments)
+        if request.path in _PATHS_ASKED_BY_PAGE:
+            extra = {}
+        return await site.pages.render_page_elsewhere(target.page, page_request, page, **extra)
+
     return await site.responses.render_page(
-        link.page, response, request, arguments=arguments, is_restricted=link.is_restricted, footer=footer
+        link.page,
+        response,
+        request,
+        arguments=arguments,
+        is_restricted=link.is_restricted,
+        footer=footer,
+        render_entity=render_entity,
+        is_question=True,
     )
 
 
@@ -249,7 +301,7 @@ def _make_confirmation(site: WebSite, link: PersonalLink) -> Reply:
     if link.button is not None:
         label = Text("Confirm: {answer}", answer=link.button.label)
         confirm = replace(link.button, label=label, style=ButtonStyle.PRIMARY)
-        return Reply.from_parts(Heading(link.button.label), ButtonRow([confirm]))
+        return Reply.from_parts(Heading(_QUESTIONS.get(confirm.path, Text("Please confirm"))), ButtonRow([confirm]))
     claims = link.claims
     command = site.engine.signatures[claims.command_path].command
     address = claims.unconfirmed_email if claims.command_path == CHANGE_EMAIL_PATH else None
@@ -266,27 +318,6 @@ async def _find_invitation(site: WebSite, request: Request) -> Reply | None:
         replace(request, source=RequestSource.PAGE, path=SHOW_INVITATION_COMMAND_PATH, arguments=arguments)
     )
     return response if isinstance(response, Reply) and response.is_successful and response.blocks else None
-
-
-async def _describe_expired_link(site: WebSite, claims: LinkClaims) -> LazyText | None:
-    """Return the title and status of an expired link's entity, if they are public."""
-    channel = ChannelRef.for_private_conversation(claims.account)
-    request = Request(
-        "",
-        SystemActor.PUBLIC,
-        channel,
-        RequestSource.PAGE,
-        path=claims.command_path,
-        arguments=claims.command_arguments,
-    )
-    response = (
-        await site.engine.handle(request) if claims.command_path and is_read_only(site, claims.command_path) else None
-    )
-    if not isinstance(response, Reply) or not response.is_successful:
-        return None
-    if item := response.list_item:
-        return Text("{tie} {state}", tie=Bold(item.title), state=item.text)
-    return Text("{tie} {state}", tie=Bold(get_title_from_blocks(response.blocks)), state="")
 
 
 def _render_link_text(link: LinkClaims, http_request: fastapi.Request) -> Html:

@@ -28,7 +28,7 @@ from adapters.web.views.forms import NO_INPUTS, render_html_form
 from adapters.web.views.layout import TEMPLATES, PageContext, PageLayout
 from adapters.web.views.link_buttons import ButtonUrlResolver
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef
-from bot.blocks import Heading, Paragraph
+from bot.blocks import Footnote, Heading, Paragraph
 from bot.contracts.interactions import (
     DEFAULT_SUBMIT_LABEL,
     FieldType,
@@ -196,6 +196,7 @@ class ResponseRenderer(Generic[T]):
         invitation: Reply | None = None,
         is_restricted: bool = False,
         render_entity: EntityPageRenderer | None = None,
+        is_question: bool = False,
     ) -> fastapi.Response:
         """Render a reply or form as a sheet in a page, with the HTTP status that matches its outcome.
 
@@ -212,6 +213,7 @@ class ResponseRenderer(Generic[T]):
             invitation: A reply that says who invited the user.
             is_restricted: Whether the link is restricted to its scope, which hides the group's navigation.
             render_entity: Renders the page of the reply's entity, which is preferred to the reply's blocks.
+            is_question: Whether the response is a link's form or confirmation, which goes on top of that page.
         """
         viewer = await load_viewer(self.engine, request)
         form_token = self.link_signer.make_form_token(claims)
@@ -220,21 +222,27 @@ class ResponseRenderer(Generic[T]):
         if claims.link and not can_sign_in:
             # Without a session, every button must be submitted.
             renderer = replace(renderer, get_button_url=lambda button: "")
-        banner = EMPTY_HTML
         page = _make_page_context(claims, viewer, response.locale, form_token, is_restricted=is_restricted)
-        if invitation is not None:
-            banner = replace(renderer, is_navigation_button=lambda button: True).render_blocks(invitation.blocks)
-            page = replace(page, link_user_name="")
         rendered = None
-        if render_entity and isinstance(response, Reply) and response.is_successful:
-            rendered = await render_entity(response, page, banner=banner)
+        question = EMPTY_HTML
+        if invitation is not None:
+            question = renderer.render_blocks([block for block in invitation.blocks if not isinstance(block, Footnote)])
+        if render_entity and (is_question or (isinstance(response, Reply) and response.is_successful)):
+            if isinstance(response, Form):
+                heading = renderer.render_blocks([Heading(response.title)])
+                question = Html(heading + self.render_form(response, form_token, arguments, has_title=False))
+            elif is_question:
+                question = renderer.render_blocks(response.blocks)
+            rendered = await render_entity(response, page, question=question)
+        if rendered is None and invitation is not None:
+            rendered = self._render_invitation(invitation, page, renderer)
         if rendered is None:
             form = response if isinstance(response, Form) else refused_form
             is_page = form is not None and form.preview is not None  # A dialog is too narrow for a preview.
             context = self._make_sheet_context(form or response, request, renderer)
             if refused_form and isinstance(response, Reply):
                 context["body"] = renderer.render_blocks(response.blocks)
-            context |= {"banner": banner, "footer": footer, "has_changed": has_changed, "form": EMPTY_HTML}
+            context |= {"footer": footer, "has_changed": has_changed, "form": EMPTY_HTML}
             if form is not None:
                 context["form"] = self.render_form(
                     form,
@@ -258,6 +266,13 @@ class ResponseRenderer(Generic[T]):
         if claims.link and can_sign_in:
             html = _SESSION_LINK.sub(_convert_link_to_button, html)
         return HTMLResponse(html, get_http_status(response), {"Cache-Control": "no-store"})
+
+    def _render_invitation(self, invitation: Reply, page: PageContext, renderer: HtmlRenderer) -> fastapi.Response:
+        title, description, *question = invitation.blocks
+        assert isinstance(title, Heading)
+        assert isinstance(description, Footnote)
+        context = {"title": title.text, "description": description.text, "question": renderer.render_blocks(question)}
+        return self.layout.render("account/invitation.html", replace(page, is_restricted=True), context)
 
     def _make_renderer(
         self, response: Response, form_token: str, next_path: str, *, is_restricted: bool

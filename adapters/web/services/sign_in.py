@@ -22,6 +22,7 @@ from adapters.common.links.short import add_short_link
 from adapters.common.links.signing import LinkSigner
 from adapters.common.rate_limits import EmailThrottle, SlidingWindowRateLimiter
 from adapters.email.gateway import EmailGateway, OutgoingEmail
+from adapters.email.items import find_show_button
 from adapters.web.routing import (
     get_return_path,
     make_redirect,
@@ -39,11 +40,12 @@ from bot.addresses import (
     parse_email_address,
     to_canonical_mailbox,
 )
-from bot.blocks import Paragraph
+from bot.blocks import Button, Footnote, Heading, Paragraph, to_blocks
 from bot.contracts.auth import LINK_CODE_LIFETIME_MINUTES, SIGN_IN_LINK_LIFETIME
 from bot.contracts.interactions import Reply, Request, RequestSource, UserLocale
 from bot.engine.platform import PlatformServices
 from bot.errors import GatewayError
+from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from bot.ports.store import EmailQuota, T
@@ -176,6 +178,7 @@ class SignInService(Generic[T]):
             "oidc_host": self.oidc_host,
             "oidc_path": OIDC_PATH,
             "footer": footer,
+            "is_link_error": "token" in http_request.path_params,
         }
         page = PageContext(
             negotiate_locale(http_request.headers), return_path=return_path or get_return_path(http_request)
@@ -371,19 +374,41 @@ class SignInService(Generic[T]):
         if self._duplicate_limiter.admit(request.id) and (address := await self.get_email_address(claims)):
             ctx = await self._engine.store.read(lambda tx: self._engine.make_context(tx, request, request.arguments))
             group = ctx.group_or_none if ctx.membership_or_none else None
-            advice = Text(
-                "If this was not you, open your Convenor inbox, reverse the change and select “Sign out everywhere”."
+            title = await self._find_subject_title(claims.account, request, summary, locale)
+            advice = (
+                Text("If this was you, there is nothing to do."),
+                Text("If not, open Convenor, reverse it and select “Sign out everywhere”."),
             )
             email = OutgoingEmail(
                 recipient_address=address,
-                subject=format_plain_text(summary, locale),
-                blocks=(Paragraph(summary), Paragraph(advice)),
+                subject=format_plain_text(Text("Your personal link was used"), locale),
+                blocks=to_blocks([Footnote(title) if title else None, Heading(summary), advice]),
                 locale=locale,
-                button_label=Text("Open my inbox"),
+                button_label=Text("Open Convenor"),
                 button_url=self._links.make_personal_url(LinkClaims(claims.user_key)),
                 related_group_ids=() if group is None else (group.id,),
             )
             await self.send_email(email, self._links.make_keyed_digest(request.id))
+
+    async def _find_subject_title(
+        self, account: AccountRef, request: Request, summary: LazyText, locale: UserLocale
+    ) -> LazyText | None:
+        """Return the title of the entity that a request acted on, unless the summary names it."""
+        arguments = (
+            (name.removeprefix(ENTITY_KEY_PREFIX), value.removeprefix(ENTITY_KEY_PREFIX))
+            for name, value in request.arguments.items()
+        )
+        show = find_show_button(Button(summary, request.path, tuple(arguments)), self._engine.signatures)
+        if show is None:
+            return None
+        channel = ChannelRef.for_private_conversation(account)
+        reply = await self._engine.handle(
+            Request("", request.actor, channel, RequestSource.PAGE, path=show.path, arguments=dict(show.values))
+        )
+        if not isinstance(reply, Reply) or reply.list_item is None:
+            return None
+        title = reply.list_item.title
+        return None if format_plain_text(title, locale) in format_plain_text(summary, locale) else title
 
     async def get_email_address(self, claims: UserClaims) -> str:
         """Return the user's email address, or "" if it is unknown or email is not configured."""

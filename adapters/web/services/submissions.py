@@ -199,7 +199,7 @@ async def _redirect_with_toast(
     A `next_path` with a fragment names an exact place, which comes first.
     """
     subject = await load_subject(site.engine, request)
-    created = find_created_destination(reply, subject)
+    created = find_created_destination(request.path, reply, subject)
     path = (created or get_subject_destination(subject)).path
     origin, _, place = next_path.partition("#")
     if origin and (place or created is None) and not subject.is_outsider:
@@ -227,7 +227,7 @@ async def _render_page_with_toast(
 ) -> fastapi.Response:
     """Render a command's destination at once. A restricted link shows only its own entity, or else a sheet."""
     subject = await load_subject(site.engine, request)
-    created = None if is_restricted else find_created_destination(reply, subject)
+    created = None if is_restricted else find_created_destination(request.path, reply, subject)
     destination = created or get_subject_destination(subject)
     address = destination.group_address
     channel = ChannelRef(WEB_PLATFORM, "", address) if address else ChannelRef.for_private_conversation(claims.account)

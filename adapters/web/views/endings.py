@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import field
 
+from adapters.common.command_paths import ACCEPT_INVITATION_PATH
 from adapters.web.pages import GROUP, Page, find_entity_page, list_pages
 from adapters.web.pages.account import INBOX_PAGE
 from bot.addresses import GROUP_ID_LINK_PREFIX
@@ -49,8 +50,11 @@ def get_subject_destination(subject: Subject) -> Destination:
     return find_entity_destination(address, subject.short_id) or Destination(overview, f"/{address}", address)
 
 
-def find_created_destination(reply: Reply, subject: Subject) -> Destination | None:
+def find_created_destination(command_path: str, reply: Reply, subject: Subject) -> Destination | None:
     """Return the page that shows what a command has created, or None if there is none."""
+    if command_path == ACCEPT_INVITATION_PATH:
+        welcome = next(page for page in list_pages() if page.path == f"{GROUP}/welcome")
+        return Destination(welcome, f"/{subject.group_address}/welcome", subject.group_address)
     if reply.list_item is None:
         return None
     short_id = reply.list_item.short_id

@@ -31,7 +31,7 @@ from bot.domain.delivery_log import (
 from bot.domain.invitations import InviteeTopic
 from bot.domain.members import GroupProfile
 from bot.domain.notifications import DAY, NotificationSchedule
-from bot.framework.inbox import DueDigest, InboxItem, NotificationPolicy, Rank
+from bot.framework.inbox import DigestTime, DueDigest, InboxItem, NotificationPolicy, Rank
 from bot.frozen import frozen
 from bot.ids import PersonId
 from bot.ports.queues import QueuePriority
@@ -321,13 +321,15 @@ class _Planner:
 
     def _plan_digest(self, key: str, item: InboxItem, digest: DueDigest, after: datetime) -> _Plan | None:
         """Plan a digest for its own time. A member's weekly one waits for their daily message if it is late."""
-        if not digest.follows_personal_schedule:  # The job that made the issue has logged it for each recipient.
+        if digest.time is DigestTime.ISSUE:  # The job that made the issue has logged it for each recipient.
             return _Plan(self.held[key], item.version) if key in self.held else None
         if key in self.notified:
             return None
         recipient = self._make_recipient(key, item)
         time = timing.apply_delays(recipient, (digest.issued_at, DeliveryReason.SCHEDULED))
-        if self.now - digest.issued_at > rules.MIN_DELAY_LOGGED_AS_LATE:
+        if digest.time is DigestTime.READERS_CLOCK:
+            time = self.now, DeliveryReason.SCHEDULED
+        elif self.now - digest.issued_at > rules.MIN_DELAY_LOGGED_AS_LATE:
             time = timing.get_announcement_time(recipient, Speed.DAILY, after, None)
         notification = Notification(
             person_id=self.settings.person_id,

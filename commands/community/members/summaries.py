@@ -3,46 +3,39 @@
 from __future__ import annotations
 
 import json
-from collections import Counter
 from collections.abc import Iterator
 
 from bot.domain.notifications import MemberState
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import LazyText, Text
-from bot.rendering.phrases import format_name_or_placeholder, join_commas
-from commands.common.delivery.labels import format_state
+from bot.rendering.phrases import format_name_or_placeholder
 from commands.community.members import selectors
 from commands.community.members.views import moves as move_views
 from storage import audit
-from storage.account.reach import get_member_reach
+from storage.account import notifications
+from storage.account.reach import list_person_ids_without_notifications
 from storage.audit_kinds import MemberAudit
 from storage.members import memberships
 from storage.session import UnitOfWork
 
-_LISTED_STATES = (MemberState.UNREACHABLE, MemberState.OFF, MemberState.INVITED)
-"""The states whose members are named, most serious first."""
-
 
 def list_member_states(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryItem]:
-    """Yield the number of members in each state, and then everyone who is not notified or has not accepted.
-
-    Nothing is listed while private messages reach all members.
-    """
+    """Yield everyone who is not notified or has not accepted. Those who have become unreachable are in the inbox."""
     if not context.is_for_coordinator or context.person_id is None:
         return
     tx = context.tx
-    reach_by_person = get_member_reach(tx, context.group.id, context.now)
-    if all(reach.state is MemberState.DIRECT for reach in reach_by_person.values()):
+    group_id = context.group.id
+    person_ids = set(list_person_ids_without_notifications(tx, group_id))
+    if not person_ids:
         return
-    counts = Counter(map(format_state, reach_by_person.values()))
-    figures = [Text("{label}: {count}", label=label, count=count) for label, count in counts.most_common()]
-    yield SummaryItem(context.now, join_commas(figures))
-    listed_ids = {person_id for person_id, reach in reach_by_person.items() if reach.state in _LISTED_STATES}
-    members = [member for member in memberships.list_current(tx, context.group.id) if member.person_id in listed_ids]
-    rows = selectors.list_reach_rows(tx, context.registry.web, context.group.id, context.now, members)
-    for row in sorted(rows, key=lambda row: _LISTED_STATES.index(row.state)):
+    person_ids.difference_update(notifications.list_person_ids_with_lost_route(tx, group_id))
+    members = [member for member in memberships.list_current(tx, group_id) if member.person_id in person_ids]
+    rows = selectors.list_reach_rows(tx, context.registry.web, group_id, context.now, members)
+    for row in sorted(rows, key=lambda row: row.state is MemberState.INVITED):
         text = Text("{state} · {detail}", state=row.label, detail=row.detail) if row.detail else row.label
-        yield SummaryItem(context.now, text, row.buttons, title=row.member.name)
+        yield SummaryItem(
+            context.now, text, row.buttons, title=row.member.name, is_urgent=row.state is not MemberState.INVITED
+        )
 
 
 def list_moves(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryItem]:

@@ -1,42 +1,40 @@
 """Digests for one person. Each is an inbox item, so it takes their usual route and includes their daily message.
 
-Coordinators and subscribers get the scheduled issues. Other members without a chat get a digest each week, at their
-own hour.
+Coordinators and subscribers get the scheduled issues or, in another time zone, a digest at the same hour on their own
+clock. Other members without a chat get a shorter one each week, at the hour of their daily message.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
 from functools import partial
 
 from bot.addresses import ChannelRef
-from bot.blocks import ButtonRow, ButtonStyle, Divider, Footnote, Heading, to_blocks
 from bot.dates.series import find_break
-from bot.dates.timezones import to_local_date
+from bot.dates.timezones import move_local_time, to_local_date
 from bot.domain.notifications import DAY
 from bot.framework.calls import button_for
-from bot.framework.inbox import ONLY_VERSION, DueDigest, InboxItem, RenderedDigest
+from bot.framework.inbox import ONLY_VERSION, DigestTime, DueDigest, InboxItem, NotificationPolicy, Rank, RenderedDigest
 from bot.framework.summaries import SummaryContext
 from bot.i18n import Text
-from bot.rendering.phrases import with_group_name
+from bot.ids import ParticipantNumber, PersonId
 from commands.common.context import Context
-from commands.common.delivery import policies
-from commands.digests import domain, views
 from commands.digests.commands import ShowDigest
-from commands.digests.domain import WEEK, DigestContent
-from commands.digests.notifications import issues
+from commands.digests.domain import WEEK
+from commands.digests.notifications.issues import render_digest
 from commands.digests.selectors.content import collect_digest
+from commands.digests.selectors.schedules import get_reader_timezone
 from storage.account import notifications
 from storage.account.notifications import NotificationSettings
-from storage.digests import subscriptions
+from storage.digests import schedules, subscriptions
 from storage.digests.schedules import DigestIssue, DigestSchedule
-from storage.groups import groups
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
 MAX_DIGEST_DELAY = 2 * DAY
-"""How long after its time a weekly digest is still sent."""
+"""How long after its time a digest without an issue is still sent."""
+_POLICY = NotificationPolicy(rank=Rank.NOTICE, label=Text("Your digest is ready"), ignores_holiday=True)
 
 
 def list_issue_items(ctx: Context) -> Iterator[InboxItem]:
@@ -51,8 +49,8 @@ def list_issue_items(ctx: Context) -> Iterator[InboxItem]:
     for schedule, issue in subscriptions.list_issues_for_person(ctx.tx, ctx.person_id, ctx.now - WEEK):
         if ctx.is_planning_notifications or issue.period_end == schedule.period_end:
             render = partial(_render_issue, ctx, schedule, issue)
-            digest = DueDigest(issued_at=issue.period_end, follows_personal_schedule=False, render=render)
-            yield _make_item(ctx, schedule.group_id, issue.key, digest)
+            digest = DueDigest(issued_at=issue.period_end, time=DigestTime.ISSUE, render=render)
+            yield _make_item(schedule.group_id, issue.key, digest)
 
 
 def list_weekly_items(ctx: Context) -> Iterator[InboxItem]:
@@ -71,18 +69,79 @@ def list_weekly_items(ctx: Context) -> Iterator[InboxItem]:
         reader = _make_reader(ctx, membership.group_id, start, end + WEEK)
         if find_break(reader.group.holidays, to_local_date(end, reader.group.timezone)):
             continue
-        if collect_digest(reader, end).has_news:
-            digest = DueDigest(issued_at=end, follows_personal_schedule=True, render=partial(_render_week, reader, end))
-            yield _make_item(ctx, membership.group_id, _make_key(membership.group_id, end), digest)
+        yield from _list_item_with_news(reader, end, None, membership.number)
+
+
+def list_local_items(ctx: Context) -> Iterator[InboxItem]:
+    """Yield the digests that are due on the clock of a coordinator or subscriber in another time zone."""
+    if not ctx.is_planning_notifications:
+        return
+    for schedule in subscriptions.list_schedules_in_other_timezones(ctx.tx, ctx.person_id):
+        group = people.get_group(ctx.tx, schedule.group_id)
+        timezone = get_reader_timezone(ctx.tx, schedule, group, ctx.person_id, ctx.now)
+        if schedule.series is None or timezone == group.timezone:
+            continue
+        end = None
+        following = schedule.series.find_next(ctx.now - MAX_DIGEST_DELAY, timezone, group.holidays)
+        while following and following <= ctx.now:
+            end = following
+            following = schedule.series.find_next(end, timezone, group.holidays)
+        if end and (
+            start := _find_local_period_start(ctx, schedule, end, move_local_time(end, timezone, group.timezone))
+        ):
+            yield from _list_item_with_news(_make_reader(ctx, group.id, start, following or end), end, schedule, None)
+
+
+def _find_local_period_start(
+    ctx: Context, schedule: DigestSchedule, end: datetime, group_end: datetime
+) -> datetime | None:
+    """Return the end of a reader's last digest, or None if they have had this one on another clock.
+
+    `end` and `group_end` are the same hour on the reader's clock and on the group's.
+    """
+    issues = schedules.list_issues_by_number(ctx.tx, schedule).values()
+    sent_keys = _list_sent_keys(ctx.tx, ctx.person_id)
+    ends = _parse_ends(sent_keys, schedule.group_id) - {end}
+    ends.update(issue.period_end for issue in issues if issue.key in sent_keys)
+    if ends:
+        return max(ends) if end - max(ends) > DAY / 2 else None
+    # Their first digest begins where the group's does.
+    boundaries = (schedule.period_end, *(issue.period_start for issue in issues))
+    return max((start for start in boundaries if start < min(end, group_end)), default=None)
+
+
+def _list_item_with_news(
+    reader: SummaryContext[UnitOfWork],
+    end: datetime,
+    schedule: DigestSchedule | None,
+    only_for: ParticipantNumber | None,
+) -> Iterator[InboxItem]:
+    """Yield the item of a digest that has no stored issue, unless there is no news."""
+
+    def render(daily_items: Sequence[InboxItem], channel: ChannelRef) -> RenderedDigest:
+        content = collect_digest(reader, end, daily_items=daily_items, only_for=only_for)
+        return render_digest(reader, content, schedule, channel, is_email=channel.recipient_account.is_email_account)
+
+    if collect_digest(reader, end, only_for=only_for).has_news:
+        time = DigestTime.READERS_CLOCK if schedule else DigestTime.DAILY_MESSAGE
+        digest = DueDigest(issued_at=end, time=time, render=render)
+        yield _make_item(reader.group.id, _make_key(reader.group.id, end), digest)
+
+
+def _list_sent_keys(tx: UnitOfWork, person_id: PersonId) -> list[str]:
+    return [item.entity_key for item in notifications.list_notified_items(tx, person_id) if item.is_delivered]
+
+
+def _parse_ends(keys: Iterable[str], group_id: int) -> set[datetime]:
+    prefix = _make_key(group_id, None)
+    return {datetime.fromisoformat(key.removeprefix(prefix)) for key in keys if key.startswith(prefix)}
 
 
 def _find_period_start(
     tx: UnitOfWork, settings: NotificationSettings, group_id: int, joined_at: datetime, end: datetime
 ) -> datetime | None:
     """Return the end of the member's previous weekly digest, or None if it is too recent for another."""
-    prefix = _make_key(group_id, None)
-    sent = [item.entity_key for item in notifications.list_notified_items(tx, settings.person_id) if item.is_delivered]
-    ends = {datetime.fromisoformat(key.removeprefix(prefix)) for key in sent if key.startswith(prefix)}
+    ends = _parse_ends(_list_sent_keys(tx, settings.person_id), group_id)
     if start := max(ends - {end}, default=None):
         # After a change of settings, the new hour may closely follow a digest sent at the old one.
         return start if end - start > MAX_DIGEST_DELAY else None
@@ -96,20 +155,17 @@ def _make_key(group_id: int, end: datetime | None) -> str:
     return f"weekly {group_id} {end.isoformat() if end else ''}"
 
 
-def _make_item(ctx: Context, group_id: int, key: str, digest: DueDigest) -> InboxItem:
+def _make_item(group_id: int, key: str, digest: DueDigest) -> InboxItem:
     button = button_for(Text("Open the digest"), ShowDigest, group_id)
-    group_name = groups.get_name_unless_current_group(ctx.tx, ctx.group_or_none, group_id)
-    text = Text("Your digest is ready.")
     return InboxItem(
-        with_group_name(group_name, text),
+        _POLICY.label,
         (button,),
+        open_button=button,
         key=key,
         group_id=group_id,
         version=ONLY_VERSION,
-        public_line=text,
-        policy=policies.REPORT,
+        policy=_POLICY,
         digest=digest,
-        web_link_target=button,
     )
 
 
@@ -133,33 +189,5 @@ def _render_issue(
     reader = _make_reader(ctx, schedule.group_id, issue.period_start, schedule.due_at or ctx.now)
     content = collect_digest(reader, issue.period_end, issue.result_poll_keys, daily_items)
     number = schedule.issue_count if issue.period_end == schedule.period_end else None
-    if channel.recipient_account.is_email_account:
-        return _render_email(reader, content, schedule, number)
-    return issues.render_chat_digest(reader, content, schedule, channel, issue_number=number)
-
-
-def _render_week(
-    reader: SummaryContext[UnitOfWork], end: datetime, daily_items: Sequence[InboxItem], channel: ChannelRef
-) -> RenderedDigest:
-    return _render_email(reader, collect_digest(reader, end, daily_items=daily_items), None, None)
-
-
-def _render_email(
-    reader: SummaryContext[UnitOfWork], content: DigestContent, schedule: DigestSchedule | None, number: int | None
-) -> RenderedDigest:
-    title = views.format_title(content, is_weekly=schedule is None or domain.is_weekly(schedule))
-    footer = (
-        ButtonRow((button_for(Text("Open the digest"), ShowDigest, reader.group.id, style=ButtonStyle.PRIMARY),)),
-        Divider(),
-        Footnote(views.format_schedule(views.describe_series(schedule.series, reader.group, reader.now)))
-        if schedule
-        else None,
-        issues.render_audit_footnote(reader, Text("Digest archive"), number),
-    )
-    return RenderedDigest(
-        subject=views.format_subject(content),
-        sections=(Heading(title), *views.render_email_sections(content)),
-        footer=to_blocks(footer),
-        reported_short_ids=views.get_shown_short_ids(content.decided, content.undecided, content.updates),
-        finished_short_ids=views.get_shown_short_ids(content.finished),
-    )
+    is_email = channel.recipient_account.is_email_account
+    return render_digest(reader, content, schedule, channel, is_email=is_email, issue_number=number)

@@ -2,25 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
+from itertools import chain
 
 from bot.addresses import ChannelRef, MessageRef
+from bot.dates.timezones import end_of_day
 from bot.domain.audit_export import AuditCheckpoint
 from bot.domain.members import GroupProfile, PersonProfile
 from bot.framework.inbox import InboxItem
 from bot.framework.registry import Registry
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import Bold, LazyText, Link, Text, TextArg
-from bot.rendering.phrases import ensure_full_stop, with_label
+from bot.ids import ParticipantNumber
+from bot.rendering.phrases import ensure_full_stop
 from commands.common.context import Context
 from commands.digests import domain
-from commands.digests.domain import MAX_LINES_PER_SECTION, WEEK, DigestContent, DigestItem
+from commands.digests.domain import WEEK, DigestContent
 from storage import audit
 from storage.account import notifications
 from storage.digests.schedules import DigestIssue, DigestSchedule
 from storage.engine import outbox
+from storage.groups import groups
 from storage.session import UnitOfWork
 
 POLL_RESULT_LOOKBACK_MARGIN = timedelta(minutes=1)
@@ -30,6 +34,12 @@ A poll that closes while a digest is being issued may be dated within that diges
 """
 _MAX_COUNTED_INBOX_ITEMS = 10_000
 """A bound on each kind of item that only guards memory. A digest counts the items that it does not show."""
+_OVERSIGHT_SECTIONS = (
+    SummarySection.OVERVIEW_POLLS,
+    SummarySection.LOW_TURNOUT,
+    SummarySection.PROGRESS,
+    SummarySection.FINISHED,
+)
 _RESULT_SECTIONS = (SummarySection.DECIDED, SummarySection.UNDECIDED)
 
 
@@ -53,6 +63,8 @@ def collect_digest(
     end: datetime,
     result_keys: Collection[str] | None = None,
     daily_items: Sequence[InboxItem] = (),
+    *,
+    only_for: ParticipantNumber | None = None,
 ) -> DigestContent:
     """Collect what happened in a period, and what is pending now.
 
@@ -62,66 +74,60 @@ def collect_digest(
         end: The end of the period.
         result_keys: The results that an issue reports. None means all of the period.
         daily_items: What the reader's daily message asks of them, in any group.
+        only_for: Leave out other members' duties and the warnings, as in this member's weekly email.
     """
-    ahead = replace(context, until=max(context.until, context.now + WEEK))
+    ahead = replace(context, until=end_of_day(max(context.until, context.now + WEEK), context.group.timezone))
 
-    def list_items(section: SummarySection) -> tuple[SummaryItem, ...]:
-        return tuple(list_section_items(context.registry, ahead, section))
+    def list_items(section: SummarySection, reader: SummaryContext[UnitOfWork] = ahead) -> tuple[SummaryItem, ...]:
+        if only_for is not None and section in _OVERSIGHT_SECTIONS:
+            return ()
+        return tuple(
+            item
+            for item in list_section_items(context.registry, reader, section)
+            if only_for is None or item.assignee_numbers is None or only_for in item.assignee_numbers
+        )
 
     decided, undecided = (_list_results(context, section, end, result_keys) for section in _RESULT_SECTIONS)
     overdue = list_items(SummarySection.OVERDUE)
-    updates = tuple(item for item in list_items(SummarySection.STATUS) if item.timestamp <= end)
-    finished = tuple(item for item in list_items(SummarySection.FINISHED) if item.timestamp <= end)
+    updates, progress, finished = (
+        tuple(item for item in list_items(section) if item.timestamp <= end)
+        for section in (SummarySection.STATUS, SummarySection.PROGRESS, SummarySection.FINISHED)
+    )
     due_soon = list_items(SummarySection.DUE_SOON)
     unconfirmed_turns = list_items(SummarySection.UNCONFIRMED_TURNS)
     key_dates = list_items(SummarySection.KEY_DATES)
-    deadlines = [*list_items(SummarySection.OPEN), *list_items(SummarySection.UPCOMING)]
+    # Without the reader, no row says whether they have voted.
+    open_polls = list_items(SummarySection.OVERVIEW_POLLS, replace(ahead, person_id=None))
+    deadlines = list_items(SummarySection.UPCOMING)
     urgent = [item for item in deadlines if item.is_urgent and context.is_for_coordinator]
-    upcoming = sorted((item for item in deadlines if not item.is_urgent), key=lambda item: item.timestamp)
-    candidates = (*overdue, *finished, *due_soon, *unconfirmed_turns, *updates, *key_dates, *urgent, *upcoming)
-    has_news = bool(decided or undecided) or any(
-        domain.is_news(item, context.since, end, context.until) for item in candidates
-    )
-    content = DigestContent(
+    upcoming = tuple(item for item in deadlines if not item.is_urgent)
+    candidates = chain(overdue, finished, due_soon, unconfirmed_turns, updates, progress, key_dates, urgent, upcoming)
+    inbox = {item.key: item for item in (*_list_inbox_items(context), *daily_items)}.values()
+    own_ids = {item.short_id for item in inbox if item.short_id and item.group_id == context.group.id}
+    return DigestContent(
         group=context.group,
         since=context.since,
         end=end,
+        needs_you=(
+            *sorted(inbox, key=lambda item: item.sort_key),
+            *(item for item in urgent if item.short_id not in own_ids),
+        ),
         decided=decided,
         undecided=undecided,
+        polls_at_risk=tuple(item for item in open_polls if item.tone),
+        open_poll_count=len(open_polls),
+        low_turnout=list_items(SummarySection.LOW_TURNOUT) if context.person_id else (),
         overdue=overdue,
         finished=finished,
         due_soon=due_soon,
         unconfirmed_turns=unconfirmed_turns,
         member_states=list_items(SummarySection.MEMBER_STATES),
+        progress=progress,
         updates=updates,
         key_dates=key_dates,
-        upcoming=tuple(upcoming),
-        has_news=has_news,
-    )
-    if context.person_id is not None:
-        content = replace(content, low_turnout=list_items(SummarySection.LOW_TURNOUT))
-    return _add_needs_you(content, _list_inbox_items(context), daily_items, urgent)
-
-
-def _add_needs_you(
-    content: DigestContent, inbox: Sequence[InboxItem], daily_items: Sequence[InboxItem], urgent: Sequence[SummaryItem]
-) -> DigestContent:
-    """Put what needs the reader first, and remove from each later section what an earlier one shows."""
-    daily_keys = {item.key for item in daily_items}
-    others = [item for item in inbox if item.key not in daily_keys]
-    pending = sorted((*daily_items, *others), key=lambda item: item.sort_key)
-    shown = [item for item in (*pending[:MAX_LINES_PER_SECTION], *daily_items) if item.group_id == content.group.id]
-    needs_you: list[DigestItem] = [*pending, *_drop_repeated(urgent, [*shown, *others])]
-    unconfirmed_turns = _drop_repeated(content.unconfirmed_turns, shown)
-    unconfirmed_ids = {item.short_id for item in unconfirmed_turns[:MAX_LINES_PER_SECTION]}
-    return replace(
-        content,
-        needs_you=tuple(needs_you),
-        daily_items=tuple(daily_items),
-        due_soon=_drop_repeated(content.due_soon, shown),
-        unconfirmed_turns=unconfirmed_turns,
-        key_dates=tuple(item for item in content.key_dates if item.short_id not in unconfirmed_ids),
-        upcoming=_drop_repeated(content.upcoming, shown),
+        upcoming=upcoming,
+        has_news=bool(decided or undecided)
+        or any(domain.is_news(item, context.since, end, context.until) for item in candidates),
     )
 
 
@@ -167,11 +173,6 @@ def _list_inbox_items(context: SummaryContext[UnitOfWork]) -> list[InboxItem]:
         limit=_MAX_COUNTED_INBOX_ITEMS,
     )
     return [item for item in items if item.group_id == context.group.id and not item.is_informational]
-
-
-def _drop_repeated(items: Sequence[SummaryItem], inbox: Sequence[InboxItem]) -> tuple[SummaryItem, ...]:
-    keys = {key for item in inbox for key in (item.key, item.short_id) if key}
-    return tuple(item for item in items if keys.isdisjoint((_get_key(item), item.short_id)))
 
 
 def select_unreported_poll_keys(
@@ -256,5 +257,12 @@ def _make_chat_line(item: SummaryItem, card: MessageRef | None) -> LazyText:
     title: TextArg = Link(question, card) if card else question
     if not item.card_kind_and_key[0]:  # It never gets a link to set it apart.
         title = Bold(question)
-    text = with_label(Text("{word}.", word=item.outcome.label), item.outcome.text) if item.outcome else item.text
-    return Text("{title} {text}", title=title, text=text)
+    return Text("{title} {text}", title=title, text=item.text)
+
+
+def get_cards(
+    tx: UnitOfWork, group_id: int, items: Iterable[SummaryItem], channel: ChannelRef
+) -> dict[tuple[str, str], MessageRef]:
+    """Return the items' cards on the platform of a channel, by their kind and key."""
+    channels = list_same_platform_channels(groups.list_channel_addresses(tx, group_id), channel)
+    return outbox.get_posted_cards(tx, [item.card_kind_and_key for item in items], channels)

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from datetime import datetime
 
 from bot.addresses import ChannelRef
+from bot.domain.members import GroupProfile, resolve_locale
 from bot.errors import not_found_error
 from bot.i18n import Text
+from bot.ids import PersonId
 from commands.common.context import Context
 from storage.account import notifications, reach
 from storage.digests import schedules, subscriptions
@@ -63,3 +66,27 @@ def list_unreached_names(ctx: Context) -> list[str]:
     person_ids = [settings.person_id for settings in list_recipient_settings(ctx.tx, ctx.group.id)]
     recipients = reach.get_member_reach(ctx.tx, ctx.group.id, ctx.now, person_ids).values()
     return [recipient.settings.name for recipient in recipients if not recipient.state.is_notified]
+
+
+def get_reader_timezone(
+    tx: UnitOfWork, schedule: DigestSchedule, group: GroupProfile, person_id: PersonId, now: datetime
+) -> str:
+    """Return the time zone whose clock a reader's digest follows.
+
+    It is the group's for a channel, for a mention, if theirs is unknown, and if the schedule names a zone itself.
+    """
+    if schedule.audience is not ScheduleAudience.COORDINATORS or not (
+        schedule.series and schedule.series.follows_timezone
+    ):
+        return group.timezone
+    settings = notifications.find_settings(tx, person_id)
+    person = people.find_person(tx, person_id) if settings and settings.is_reachable(now) else None
+    return resolve_locale(person, group).timezone if person else group.timezone
+
+
+def find_next_time(ctx: Context, schedule: DigestSchedule) -> datetime | None:
+    """Return when a digest is next due for the caller, or None if it is turned off."""
+    timezone = get_reader_timezone(ctx.tx, schedule, ctx.group, ctx.person_id, ctx.now)
+    if schedule.series is None or timezone == ctx.group.timezone:
+        return schedule.due_at
+    return schedule.series.find_next(ctx.now, timezone, ctx.group.holidays)

@@ -41,17 +41,14 @@ def list_deadline_digest_lines(context: SummaryContext[UnitOfWork]) -> Iterable[
     """
     for pending in pending_outcomes.list_for_group(context.tx, context.group.id):
         due_at = pending.due_at
-        card = ("poll card", pending.poll.key)
         if due_at < context.until:
-            text = Text("The outcome of this poll is due to be determined {due}.", due=ShortDateTime(due_at))
-            urgent = due_at <= context.now
-            yield SummaryItem(due_at, text, is_urgent=urgent, title=pending.poll.question, card_kind_and_key=card)
+            text = Text("Outcome due: {title}", title=pending.poll.question)
+            yield SummaryItem(due_at, text, is_urgent=due_at <= context.now, short_id=pending.poll.short_id)
     for decision in decisions.list_with_upcoming_challenge_or_review(context.tx, context.group.id, context.now):
         review_at = decision.review_at
         if review_at is not None and context.now < review_at < context.until and decision.is_in_force:
-            text = Text("Due for review {due}.", due=ShortDateTime(review_at))
             yield SummaryItem(
-                review_at, text, title=decision.poll.question, card_kind_and_key=("poll card", decision.poll.key)
+                review_at, Text("Review due: {title}", title=decision.poll.question), short_id=decision.short_id
             )
 
 

@@ -77,7 +77,6 @@ feature = Feature[UnitOfWork](
         hooks.make_inbox_hook(notifications.list_discussion_inbox_items, precheck=objections.DISCUSSION_INBOX_QUERIES),
         hooks.summary_items_hook(
             {
-                SummarySection.UPCOMING: summaries.list_unanswered_objection_digest_lines,
                 SummarySection.AGENDA_ITEMS: summaries.suggest_agenda_items,
             }
         ),

@@ -9,26 +9,9 @@ from bot.framework.summaries import CountsByStakeholderGroup, MinutesLine, Summa
 from bot.i18n import LazyText, Text
 from bot.parse.tokenizer import parse_short_id_number
 from commands.governance.objections.views import cards, public_comments
-from commands.polls.views.labels import format_objection_author
 from storage.objections import comments, objections
 from storage.objections.objections import Objection
 from storage.session import UnitOfWork
-
-
-def list_unanswered_objection_digest_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield, for coordinators only, a digest line for each poll with unanswered objections."""
-    if not context.is_for_coordinator:
-        return
-    unanswered = objections.list_unanswered(context.tx, context.group.id)
-    for _, poll_objections in groupby(unanswered, key=lambda objection: objection.poll_id):
-        first, *others = poll_objections
-        names = [format_objection_author(objection) for objection in (first, *others)]
-        yield SummaryItem(
-            first.poll.closes_at,
-            cards.format_authors_awaiting_response(first.poll.question, names),
-            is_urgent=True,
-            short_id=first.short_id,
-        )
 
 
 def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:

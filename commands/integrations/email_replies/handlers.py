@@ -6,7 +6,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
-from bot.blocks import Heading
+from bot.blocks import Footnote
 from bot.contracts.auth import NEW_LINK_DELAY_AFTER_REVOCATION
 from bot.contracts.interactions import Reply
 from bot.domain.notifications import DAY
@@ -29,8 +29,8 @@ from commands.integrations.email_replies.commands import (
     SubmitEmailReplyFromWeb,
 )
 from commands.polls.commands.voting import CastVote
-from commands.polls.selectors.own_vote import find_own_voter
-from commands.polls.selectors.voting_facts import render_voting_facts
+from commands.polls.permissions import require_votable_method
+from commands.polls.views.disclosure import summarize_ballot_privacy
 from storage import disclosures
 from storage.account import revocations
 from storage.services import sent_emails
@@ -101,23 +101,19 @@ def show_poll_text_for_email(ctx: Context, command: ShowPollTextForEmail) -> Rep
     """Show the text that an email gives below a poll's question.
 
     If it is complete and a reply can be a vote, a footnote explains how to vote. Links are disabled for a
-    member whom someone else added. A heading is the line above the question.
+    member whom someone else added. The last footnote is the privacy notice.
 
     Raises:
         CommandError: The poll is not a vote, or its text no longer has the digest `command.hash`.
     """
     poll = command.poll
+    require_votable_method(poll)
     if command.hash not in ("", poll.current_text_digest):
         raise CommandError(Text("The question has changed"))
     is_invited = ctx.membership_or_none is not None and ctx.membership.added_by_participant_number is not None
     notices = format_ai_notices(disclosures.summarize_poll(ctx.tx, poll.id).ai_use)
     text = views.render_poll_text(poll, selectors.list_items(ctx, poll), command.max_words, allow_links=not is_invited)
-    voter = find_own_voter(ctx, poll)
-    is_asked = voter is not None and voter.participant_number != poll.proposer_number and not voter.has_voted
-    request = None
-    if is_asked and (proposer := poll.proposer.name):
-        request = Heading(Text("{name} asks for your vote.", name=proposer))
-    return Reply.from_parts(notices, request, text, render_voting_facts(ctx.tx, poll, voter))
+    return Reply.from_parts(notices, text, Footnote(summarize_ballot_privacy(poll, ctx.group)))
 
 
 @router.command(customize_form=forms.customize_reply_form)

@@ -13,7 +13,6 @@ from bot.contracts.interactions import Reply
 from bot.domain.members import GroupProfile
 from bot.errors import ErrorCode
 from bot.framework.calls import button_for
-from bot.framework.email_updates import link_title_to_entity_page
 from bot.i18n import Bold, LazyText, ShortDateTime, Text
 from bot.rendering.phrases import join_lines, prevent_url_autolinking
 from bot.rendering.truncation import truncate_text
@@ -24,7 +23,7 @@ from commands.polls.domain.options import list_custom_options
 from commands.polls.domain.time_slots import is_time_slot
 from commands.polls.views.disclosure import format_inference_warning
 from commands.polls.views.email_votes import format_email_choice, list_email_vote_choices, make_answer_buttons
-from commands.polls.views.labels import format_choice_limit, format_non_binding_notice, format_option
+from commands.polls.views.labels import format_choice_limit, format_non_binding_notice, format_option, make_vote_button
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
@@ -38,7 +37,7 @@ BALLOT_NEEDS_WEB_PAGE_NOTICE: Final = Text(
 _INBOX_BUTTON: Final = ButtonRow((button_for(Text("Open my inbox"), ShowInbox),))
 _WORD: Final = re.compile(r"[\u2e80-\u9fff]{1,2}|[^\s\u2e80-\u9fff]{1,40}")
 _NAMED_LINK: Final = re.compile(r"\[([^\[\]]*)\]\(([^\s()]*)\)")
-_EMPHASIS: Final = re.compile(r"(?P<mark>\*{1,3}|\b_{1,3}|`)(?=\S).{1,500}?(?<=\S)(?P=mark)")
+_MAX_EXCERPT_WORDS: Final = 100
 _MAX_LISTED_CHOICES: Final = 5
 """The number of choices that the hint lists, or that get a button each."""
 _MAX_EXCERPT_LENGTH: Final = 200
@@ -75,20 +74,21 @@ def list_poll_paragraphs(poll: Poll, items: Sequence[Poll]) -> list[PollParagrap
 
 
 def render_poll_text(poll: Poll, items: Sequence[Poll], max_words: int, *, allow_links: bool) -> tuple[Block, ...]:
-    """Render a poll's text, cut to `max_words`. A reply can vote only on a complete text.
+    """Render a poll's text with its answers or, above `max_words`, an excerpt on which nobody can vote.
 
     Links are disabled unless `allow_links` is set, because the recipient may not know the sender.
     """
-    blocks: list[Part] = []
-    is_complete = True
-    remaining_words = max_words
-    for text, is_markdown in list_poll_paragraphs(poll, items):
-        shown = truncate_words(text, remaining_words)
-        blocks.append(Quote(shown if allow_links else disable_links(shown), is_markdown=is_markdown))
-        if shown != text:
-            is_complete = False
-            break
-        remaining_words -= len(_WORD.findall(text))
+    paragraphs = list_poll_paragraphs(poll, items)
+    is_complete = sum(len(_WORD.findall(paragraph.text)) for paragraph in paragraphs) <= max_words
+    if not is_complete:
+        paragraphs = [PollParagraph(make_text_excerpt(poll.text, min(max_words, _MAX_EXCERPT_WORDS)), is_markdown=True)]
+    blocks: list[Part] = [
+        Quote(text if allow_links else disable_links(text), is_markdown=is_markdown)
+        for text, is_markdown in paragraphs
+        if text
+    ]
+    if not is_complete:
+        return to_blocks([blocks, ButtonRow([make_vote_button(poll, Text("Read all"))])])
     if slots := [
         Text("{number}. {label}", number=number, label=format_option(option))
         for number, option in enumerate(poll.options, 1)
@@ -96,34 +96,23 @@ def render_poll_text(poll: Poll, items: Sequence[Poll], max_words: int, *, allow
     ]:
         blocks.append(Paragraph(join_lines(*slots)))
     blocks += [format_choice_limit(poll), format_non_binding_notice(poll)]
-    if not is_complete:
-        link = link_title_to_entity_page(Text("Read more"), poll.group_id, poll.short_id)
-        blocks.append(Paragraph(link))
-    elif choices := list_email_vote_choices(poll):
+    if choices := list_email_vote_choices(poll):
         blocks.append(Footnote(_format_voting_hint(poll, choices)))
     answers = make_answer_buttons(poll)
-    if 0 < len(answers) <= _MAX_LISTED_CHOICES:
-        blocks.append(ButtonRow(answers))
-    return to_blocks(blocks)
+    if not 0 < len(answers) <= _MAX_LISTED_CHOICES:
+        answers = (make_vote_button(poll, Text("Read and vote")),)
+    return to_blocks([blocks, ButtonRow(answers)])
 
 
-def truncate_words(full_text: str, max_words: int) -> str:
-    """Truncate a text to a number of words. In scripts without spaces, two characters count as a word."""
-    beyond = next(islice(_WORD.finditer(full_text), max_words, None), None)
+def make_text_excerpt(text: str, max_words: int) -> str:
+    """Return the whole paragraphs that fit. In scripts without spaces, two characters count as a word."""
+    beyond = next(islice(_WORD.finditer(text), max_words, None), None)
     if beyond is None:
-        return full_text
-    end = beyond.start()
-    closing_mark = ""
-    # Half of a link or of an emphasis would be shown with its Markdown syntax.
-    for link in _NAMED_LINK.finditer(full_text):
-        if link.start() < end < link.end():
-            end = link.start()
-    for span in _EMPHASIS.finditer(full_text):
-        if span.start() < end <= span.end("mark"):
-            end = span.start()
-        elif span.start() < end < span.end():
-            closing_mark = span["mark"]
-    return f"{full_text[:end].rstrip()}{closing_mark} …"
+        return text
+    paragraphs = text[: beyond.start()].split("\n\n")[:-1]
+    while paragraphs and re.fullmatch(r"#+ .*", paragraphs[-1]):  # A heading without its text.
+        paragraphs.pop()
+    return "\n\n".join(paragraphs)
 
 
 def disable_links(text: str) -> str:

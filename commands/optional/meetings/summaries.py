@@ -8,9 +8,8 @@ from datetime import datetime, timedelta
 from bot.contracts.calendar_event import CalendarEvent
 from bot.domain.members import GroupProfile
 from bot.framework.summaries import CountsByStakeholderGroup, GroupSeries, SummaryContext, SummaryItem
-from bot.i18n import ShortDay, Text, verbatim_text
+from bot.i18n import ShortDateTime, ShortDay, Text, to_text, verbatim_text
 from commands.optional.meetings.domain import timing
-from commands.optional.meetings.selectors import agenda
 from commands.optional.meetings.selectors.minutes import compile_minutes
 from commands.optional.meetings.views import cards
 from storage.members import people
@@ -52,11 +51,10 @@ def get_meeting_dates(tx: UnitOfWork, group: GroupProfile, now: datetime) -> dic
 def summarize_for_digest(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a digest line for the next meeting."""
     for meeting in meetings.list_upcoming(context.tx, context.group.id, 1):
-        entries = agenda.list_agenda_entries(context.registry, context.tx, context.group, meeting, context.now)
         yield SummaryItem(
             meeting.starts_at,
-            cards.format_digest_line(meeting, len(entries)),
-            label=verbatim_text(meeting.title) if meeting.title else Text("Meeting"),
+            verbatim_text(meeting.title) if meeting.title else Text("Meeting"),
+            when=ShortDateTime(meeting.starts_at),
             short_id=meeting.short_id,
             opened_at=meeting.planned_at,
         )
@@ -73,7 +71,7 @@ def list_minutes_digest_items(context: SummaryContext[UnitOfWork]) -> Iterable[S
 
 
 def summarize_for_pinned_card(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield the next meeting, for the pinned card and a member's overview."""
+    """Yield the next meeting, for the pinned card."""
     for meeting in meetings.list_upcoming(context.tx, context.group.id, 1):
         yield SummaryItem(
             meeting.starts_at, cards.format_title_and_time(meeting, context.group.name), label=Text("Next meeting")
@@ -103,3 +101,9 @@ def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeri
         if meeting.series:
             label = Text("Meeting {id}", id=meeting.short_id)
             yield GroupSeries(label=label, title=meeting.title, series=meeting.series, timezone=group.timezone)
+
+
+def summarize_for_overview(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+    """Yield the time of the next meeting."""
+    for meeting in meetings.list_upcoming(context.tx, context.group.id, 1):
+        yield SummaryItem(meeting.starts_at, to_text(ShortDateTime(meeting.starts_at)), label=Text("Next meeting"))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 from datetime import datetime
 
 from bot.contracts.calendar_event import CalendarEvent
@@ -47,3 +48,10 @@ def list_upcoming_chosen_times(context: SummaryContext[UnitOfWork]) -> Iterable[
         event = chosen_time.make_calendar_event(poll)
         time = chosen_time.format_chosen_time(poll)
         yield SummaryItem(event.starts_at, time, label=event.title, short_id=poll.short_id, opened_at=event.updated_at)
+
+
+def list_chosen_dates(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+    """List the next chosen times for a digest, which gives the time first."""
+    return [
+        replace(item, when=item.text, text=item.label) for item in list_upcoming_chosen_times(context) if item.label
+    ]

@@ -20,8 +20,8 @@ SUMMARY_HOOKS: Final = (
             SummarySection.HANDOVER: overview.list_polls_needing_facilitator,
             SummarySection.STATUS: digests.summarize_public_comments,
             SummarySection.AGENDA_ITEMS: digests.list_agenda_suggestions,
-            SummarySection.UPCOMING: digests.list_scheduled_polls,
-            SummarySection.KEY_DATES: calendars.list_upcoming_chosen_times,
+            SummarySection.UPCOMING: digests.list_poll_dates,
+            SummarySection.KEY_DATES: calendars.list_chosen_dates,
             SummarySection.OVERVIEW_FACTS: calendars.list_upcoming_chosen_times,
             SummarySection.LOW_TURNOUT: participation.list_low_turnout_warnings,
         }

@@ -10,6 +10,7 @@ import pytest
 
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.browser import Browser, list_accessibility_violations
+from tests.support.web.screen_size import check_screen_size
 from tests.support.web.site import Site, get_email_link, get_email_text
 
 
@@ -20,12 +21,11 @@ async def group(site: Site) -> None:
 
 
 async def receive_email(site: Site, *lines: str) -> EmailMessage:
-    """Send commands as Ana, and return the email that Amina receives within a day."""
+    """Send commands as Ana, and return the last email that Amina receives within a day."""
     for line in lines:
         await site.world.get_actor("ana").send(line)
     await site.world.advance(days=1)
-    (email,) = site.mail_server.take_emails()
-    return email
+    return site.mail_server.take_emails()[-1]
 
 
 def get_html(email: EmailMessage) -> str:
@@ -41,7 +41,7 @@ def get_answer_links(email: EmailMessage) -> dict[str, str]:
 @pytest.mark.parametrize(
     ("options", "answer", "confirmation"),
     [
-        ("", "No", "You voted no"),
+        ("", "No", "Your vote: No"),
         ('options:"Lima, Accra"', "Accra", "Accra"),
         ("method:consent", "Object", "objection"),
     ],
@@ -59,10 +59,11 @@ async def test_answer_link_preselects_but_never_votes(site: Site, options: str, 
     amina = site.make_client()
     assert "Confirm:" not in (await amina.get(f"{get_email_link(email)}?choice=unknown")).text
     ballot = await amina.get(links[answer])
-    assert f"Vote as Amina Diallo? Confirm: {answer} Change vote" in ballot.visible_text
-    page = await amina.click(f"Confirm: {answer}", ballot)
+    assert "You are Amina Diallo" in ballot.visible_text
     if answer == "Object":
-        page = await amina.click("Post objection", page, **{"f-text": "It is too far."})
+        page = await amina.click("Post objection", ballot, **{"f-text": "It is too far."})
+    else:
+        page = await amina.click(f"Confirm: {answer}", ballot)
     assert confirmation in page.visible_text
     assert (await ana.send("/poll show P-1")).text != before
 
@@ -75,7 +76,7 @@ async def test_secret_vote_is_never_part_of_a_link(site: Site) -> None:
 
 async def test_subject_names_the_most_urgent_item(site: Site) -> None:
     email = await receive_email(site, '/poll open "Tea?" closes:"in 9 days"', '/poll open "Cake?" closes:"in 5 days"')
-    assert email["Subject"] == "Vote by Tue 8 Dec: Cake?"
+    assert email["Subject"] == "Vote by Tue 8 Dec: Cake? (and 1 more)"
 
 
 @pytest.mark.parametrize("language", ["en", "ar"])
@@ -100,17 +101,10 @@ async def test_vote_result_and_digest_read_well_on_a_phone(site: Site, browser: 
     await site.world.advance(days=6)
     digest = site.mail_server.take_emails()[-1]
     if language == "en":
-        assert get_email_text(vote).startswith("ana asks for your vote.")
-        assert "Civil society (4 voters)" in get_html(vote)
         assert f'href="{site.url}/account"' in get_html(vote)
         assert "sign-in link" in (await site.make_client().get("/account")).visible_text
-        assert get_email_text(result).startswith("The poll closed on Tue 8 Dec")
         assert "6 of 8 members voted." in get_email_text(result)
-        assert re.findall(r'class="cell aside[^>]+>(?:<[^>]+>)*([^<]+)', get_html(digest)) == [
-            "Passed",
-            "4 days overdue",
-        ]
-        assert 'class="status warning"' in get_html(digest)
+        assert "pilot budget" not in get_html(digest), "it is another member's task"
         assert "2 yes and 1 no" in get_html(result)
         assert re.search("Government +2 +1 ", get_email_text(result))
     assert (get_html(result).count("●"), get_html(result).count("○")) == (6, 2)
@@ -124,3 +118,48 @@ async def test_vote_result_and_digest_read_well_on_a_phone(site: Site, browser: 
             for scheme in schemes:
                 await page.emulate_media(color_scheme=scheme)
                 assert not await list_accessibility_violations(page)
+
+
+async def test_long_proposal_has_an_excerpt_without_answers_and_a_short_subject(site: Site) -> None:
+    text = "We publish.\n\n" + "More words. " * 200
+    email = await receive_email(site, f'/poll open "{"Adopt it? " * 12}" text:"{text}" closes:"in 5 days"')
+    assert re.fullmatch(r"Vote by Tue 8 Dec: Adopt.{50,55}…", email["Subject"])
+    assert [get_html(email).count(words) for words in ("We publish.", "More words", "Read all")] == [1, 0, 1]
+    assert not get_answer_links(email)
+
+
+async def test_emails_and_invitation_keep_their_budgets(site: Site, browser: Browser) -> None:
+    ana = site.world.get_actor("ana")
+    text = (
+        "## Purpose\nOperators publish timetable and ridership data under an open licence.\n\n## Commitments\n"
+        "1. Timetables are published **within 7 days** of a change.\n2. Ridership is published every month.\n"
+        "3. The policy is reviewed after one year.\n\nSee the [background paper](https://example.org/paper)."
+    )
+    await ana.send("/member import Sofia Rossi <sofia@example.org>, private sector")
+    await ana.click("Send invitations")
+    invitation = await receive_email(site)
+    async with browser.open_page(width=390) as page:
+        await page.goto(get_email_link(invitation))
+        await check_screen_size(page, 35, 6)
+        assert not await list_accessibility_violations(page)
+        await page.get_by_role("button", name="Accept invitation").click()
+        await page.get_by_text("Welcome, Sofia Rossi").wait_for()
+        await ana.send('/member remove "Sofia Rossi" "A mistake." confirmed:yes')
+
+        await site.world.advance(days=3)
+        draft = await receive_email(site, f'/poll draft "Adopt the data-sharing policy?" text:"{text}" method:consent')
+        vote = await receive_email(site, '/poll start P-1 closes:"22 december 18:00"')
+        amina = site.make_client()
+        await amina.click("Confirm: Agree", await amina.get(get_answer_links(vote)["Agree"]))
+        receipt = site.mail_server.take_emails()[-1]
+        edited = text.replace("month", "quarter")
+        confirm = await receive_email(site, f'/poll edit P-1 text:"{edited}" reason:"As Ben asked." confirmed:yes')
+        await ana.send('/poll open "Publish the register of stops?" closes:"12 december"')
+        await ana.send('/poll open "Meet in February?" closes:"21 december 9:00"')
+        await ana.send('/action add "Book the room" who:"Amina Diallo" due:"16 december"')
+        await site.world.advance(days=3)
+        weekly = await receive_email(site)
+        assert "Your week in" in get_email_text(weekly)
+        for email, words, controls in ((draft, 80, 4), (confirm, 90, 4), (weekly, 110, 7), (receipt, 50, 1)):
+            await page.set_content(get_html(email))
+            await check_screen_size(page, words, controls)

@@ -27,7 +27,7 @@ async def html(site: Site) -> str:
     await ana.send('/member role "Amina Diallo" facilitator')
     await site.world.advance(hours=11)
     (email,) = site.mail_server.take_emails()
-    assert re.fullmatch(r"Vote by Fri 11 Dec.*: Endorse the statement\?", email["Subject"])
+    assert re.fullmatch(r"Vote by Fri 11 Dec.*: Endorse the statement\? \(and 3 more\)", email["Subject"])
     body = email.get_body(("html",))
     assert body is not None
     return str(body.get_content())
@@ -39,16 +39,12 @@ def get_links(html: str) -> dict[str, str]:
     return {unescape(re.sub("<[^>]+>", "", label)): unescape(url) for url, label in links}
 
 
-async def test_items_are_sorted_by_deadline_and_have_their_own_buttons(html: str) -> None:
+async def test_each_item_has_one_button_that_casts_no_vote(html: str) -> None:
     tasks, _, notices = html.partition("For your information")
-    assert "3 items need your attention" in tasks
-    assert [list(get_links(item)) for item in tasks.split('class="item"')[1:]] == [
-        ["Endorse the statement?", "Read more", "Yes", "No", "Abstain"],
-        ["Book <b>interpreters</b>", "Mark as done", "Decline"],
-        ["Hire an editor?", "Read and vote"],
-    ]
+    labels = [list(get_links(item)) for item in tasks.split('class="item"')[1:]]
+    assert labels == [["Read and vote"], ["Read and vote"], ["Mark as done"]]
     assert "facilitator" in notices
-    assert "choice" not in get_links(html)["Read and vote"], "a secret vote is never part of a link"
+    assert "choice" not in html
 
 
 async def test_links_change_nothing_until_they_are_confirmed(site: Site, html: str) -> None:
@@ -60,9 +56,7 @@ async def test_links_change_nothing_until_they_are_confirmed(site: Site, html: s
     assert (await ana.send("/digest show")).text == before
 
     phone = site.make_client()
-    ballot = await phone.get(links["No"])
-    assert ballot.visible_text.index("Confirm: No") < ballot.visible_text.index("Open rural spectrum")
-    assert "You voted no" in (await phone.click("Confirm: No", ballot)).visible_text
+    await phone.click("No", await phone.get(links["Read and vote"]))
     laptop = site.make_client()
     await laptop.click("Confirm: Mark as done", await laptop.get(links["Mark as done"]))
     assert "completed" in (await ana.send("/action show A-1")).text
@@ -84,11 +78,8 @@ async def test_email_and_confirmation_fit_a_phone(html: str, browser: Browser) -
         assert await page.evaluate("document.documentElement.scrollWidth") == 320
         assert not await list_accessibility_violations(page)
         await page.goto(get_links(html)["Mark as done"])
-        await page.goto(get_links(html)["Yes"])
+        assert await page.locator("h1").inner_text() == "Book <b>interpreters</b>"
         assert not await list_accessibility_violations(page)
-        await page.get_by_text("Change vote").click()
-        await page.get_by_role("button", name="No", exact=True).click()
-        await page.get_by_text("You voted no").first.wait_for()
 
 
 async def test_response_to_an_objection_has_its_own_title(site: Site) -> None:
@@ -104,12 +95,12 @@ async def test_response_to_an_objection_has_its_own_title(site: Site) -> None:
     body = site.mail_server.take_emails()[-1].get_body(("html",))
     assert body is not None
 
-    (item,) = (item for item in body.get_content().split('class="item"') if "A grant covers it." in item)
+    (item,) = (item for item in body.get_content().split('class="item"')[1:] if "your objection" in item)
 
-    links = get_links(item)
-    assert list(links)[:3] == ["Approve the budget?", "Mark as resolved", "Keep open"]
     phone = site.make_client()
-    await phone.click("Confirm: Mark as resolved", await phone.get(links["Mark as resolved"]))
+    page = await phone.get(next(iter(get_links(item).values())))
+    assert "A grant covers it." in page.visible_text
+    await phone.click("Yes, and I agree", page)
     assert "resolved" in (await ana.send("/objection show O-1")).text.lower()
 
 

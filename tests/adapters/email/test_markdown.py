@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from adapters.common.html.markdown import render_markdown
-from commands.integrations.email_replies.views import disable_links, truncate_words
+from commands.integrations.email_replies.views import disable_links, make_text_excerpt
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site
 
@@ -24,12 +24,9 @@ async def test_background_is_markdown_but_options_are_not(site: Site) -> None:
         assert "<em>" not in html
 
 
-@pytest.mark.parametrize(
-    ("text", "expected"),
-    [("Run **three field pilots**", "Run **three** …"), ("Read [the plan](https://example.org)", "Read …")],
-)
-def test_excerpt_leaves_no_syntax_unclosed(text: str, expected: str) -> None:
-    assert truncate_words(text, 2) == expected
+@pytest.mark.parametrize("rest", ["Run **three field pilots** soon.", "## Plan\n\nRun three pilots."])
+def test_excerpt_ends_after_a_whole_paragraph(rest: str) -> None:
+    assert make_text_excerpt(f"We agree.\n\n{rest}", 5) == "We agree."
 
 
 @pytest.mark.parametrize(

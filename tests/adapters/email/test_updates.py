@@ -81,7 +81,7 @@ async def test_email_only_group_gets_timely_updates_for_two_weeks(site: Site) ->
     assert "New action item: “Write to the small harbours”" in get_email_text(six.get_email("Ben", "Minutes: "))
 
     week = six.emails["Ben"][-1]
-    assert week["Subject"].startswith(f"Digest for {GROUP}: 1 ")
+    assert week["Subject"].startswith(f"Your week in {GROUP}")
     assert "Minutes of Tue 15 Dec" in get_email_text(week)
     titles = dict(re.findall(r"^(.*)\n(http\S+)$", get_email_text(week), re.MULTILINE))
     assert re.search(f'<a href="{re.escape(titles[report])}"[^>]*>{re.escape(report)}</a>', get_html_body(week))
@@ -89,7 +89,6 @@ async def test_email_only_group_gets_timely_updates_for_two_weeks(site: Site) ->
     assert "Passed" in (await stranger.get(titles[report])).visible_text, "the group is private: the link is his own"
     await stranger.click("Add minority view", await stranger.get(titles[report]))
     assert (await stranger.get("/inbox")).status == 403, "a title signs nobody in"
-    assert GROUP in (await stranger.get(titles["Open the digest:"])).visible_text
 
 
 async def test_public_result_email_is_safe_to_forward(site: Site) -> None:
@@ -124,7 +123,7 @@ async def test_public_result_email_is_safe_to_forward(site: Site) -> None:
     assert "no emails" in (await stranger.click("Stop all emails", page)).visible_text
     assert (await stranger.get("/inbox")).status == 403, "it signs nobody in"
     (confirmed,) = site.mail_server.take_emails()
-    assert "If this was not you" in get_email_text(confirmed)
+    assert "If this was you" in get_email_text(confirmed)
     await ana.send('/poll open "Tea?" closes:"in 3 days"')
     await site.world.advance(days=5)
     assert not site.mail_server.take_emails()
@@ -188,7 +187,7 @@ async def test_weekly_subscriber_gets_each_result_once(site: Site) -> None:
     (week,) = site.mail_server.take_emails()
     assert (get_sent_time(week), week["Subject"]) == (
         in_december(14, 9),
-        "Digest for Harmattan, Mon 7 Dec to Mon 14 Dec",
+        "Your week in Harmattan",
     )
     assert get_email_text(week).count("Tea?") == 1
 

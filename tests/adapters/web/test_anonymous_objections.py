@@ -12,6 +12,7 @@ from bot.ids import ParticipantNumber
 from storage.members import memberships
 from tests.support.chat.notation import format_view
 from tests.support.scenarios.invitations import KAJA, collect_emails, send_invitations
+from tests.support.scenarios.web_members import add_web_member, create_web_group, open_emailed_poll
 from tests.support.web.site import Site, get_email_link, get_email_text
 
 REASON = "It leaves out the islands"
@@ -146,3 +147,22 @@ async def test_rewording_an_anonymous_objection_to_an_item_does_not_reveal_a_lis
     await ben.send('/object P-1 "No" item:1 attribution:member')
     await ben.send('/object P-1 "Not yet" item:1')
     assert await site.world.read_db(lambda tx: memberships.find_by_number(tx, 1, ParticipantNumber(2))) == before
+
+
+async def test_only_the_link_for_an_anonymous_objection_marks_it_as_the_readers(site: Site) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await ana.send("/member import " + " | ".join(f"@{name}, government" for name in PEOPLE[1:]))
+    poll_link = await open_emailed_poll(site, "Tea?", "method:consent")
+    form = await amina.get(f"{poll_link}?choice=object")
+    await amina.click("Post objection", form, **{"f-text": REASON, "f-attribution": "member"})
+    inbox_link = get_email_link(site.mail_server.take_emails()[-1])
+    await ana.send('/objection respond O-1 "They follow next year." unchanged')
+    await site.world.advance(days=1)
+    response = next(email for email in site.mail_server.take_emails() if "your objection" in email["Subject"])
+
+    for link in (poll_link, inbox_link):
+        page = await site.make_client().get(link)
+        assert "Tea?" in page.visible_text
+        assert not re.search("your objection|objection.(resolve|withdraw)", page.text)
+    assert "your objection" in (await site.make_client().get(get_email_link(response))).visible_text

@@ -46,11 +46,9 @@ async def test_earlier_issue_shows_only_its_own_results(site: Site, amina: WebCl
 async def test_subscriber_gets_one_email_that_links_to_the_issue(site: Site, amina: WebClient) -> None:
     await amina.click("Subscribe", await amina.get("/harmattan/digest"))
     await site.world.advance(days=7)
-    (email,) = (email for email in site.mail_server.take_emails() if "Digest archive" in get_email_text(email))
-    assert email["Subject"].startswith("Digest for Harmattan: 1 ")
+    (email,) = (email for email in site.mail_server.take_emails() if "Open the full digest" in get_email_text(email))
+    assert email["Subject"].startswith("Your week in Harmattan")
     text = get_email_text(email)
     (link,) = re.findall(r"http\S+/digest\?issue=1#[0-9a-f-]+", text)
     assert parse_checkpoint(link)
     assert "Book the room" in (await amina.get(link.removeprefix(site.url).partition("#")[0])).visible_text
-    (personal_link,) = re.findall(r"Open the digest:\s+(http\S+)", text)
-    assert "Book the room" in (await site.make_client().get(personal_link)).visible_text

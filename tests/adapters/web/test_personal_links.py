@@ -32,7 +32,7 @@ async def test_guest_joins_by_email_and_votes(site: Site) -> None:
     assert f"To sign in, open the link we have sent to {AMINA_EMAIL}." in result_page.visible_text
     (email,) = site.mail_server.take_emails()
     form = await site.make_client().get(get_email_link(email))
-    assert "You are viewing this page as Amina Diallo." in form.visible_text
+    assert "You are Amina Diallo" in form.visible_text
     assert "private sector" not in form.visible_text, "it was chosen before"
     pending = await site.make_client().click("Join", form)
     assert (
@@ -57,7 +57,7 @@ async def test_guest_joins_by_email_and_votes(site: Site) -> None:
     assert "You voted yes." in voted.visible_text
     (confirmed,) = site.mail_server.take_emails()
     assert confirmed["Subject"] == "You voted yes: Shall we meet on Monday?"
-    assert "If this was not you" in get_email_text(confirmed)
+    assert "If this was you" in get_email_text(confirmed)
     changed = await phone.click("No", await phone.get("/inbox") if "No" not in page.visible_text else page)
     assert "Your vote has been changed to no." in changed.visible_text
     assert not site.mail_server.take_emails(), "one confirmation"
@@ -263,7 +263,7 @@ async def test_rejected_join_form_creates_no_session(site: Site) -> None:
     browser = site.make_client()
     action, form_data = (await browser.get(get_email_link(email))).get_submission("Join")
     refused = await browser.post(action, {**form_data, "f-role": "coordinator"}, expect="refusal")
-    assert (refused.status, "You are viewing this page as Amina Diallo." in refused.visible_text) == (
+    assert (refused.status, "You are Amina Diallo" in refused.visible_text) == (
         409,
         True,
     )
@@ -284,7 +284,7 @@ async def test_coordinator_creates_link_and_code_for_member_without_account(site
     assert link
     assert code
     kofi = site.make_client()
-    assert "You are viewing this page as Kofi." in (await kofi.get(link[0])).visible_text
+    assert "You are Kofi" in (await kofi.get(link[0])).visible_text
     by_phone = site.make_client()
     inbox = await by_phone.click("Open my inbox", await by_phone.get("/in"), code=code[1])
     assert "<span>Kofi" in inbox.text
@@ -439,7 +439,7 @@ async def test_reply_to_is_the_coordinators_address(site: Site) -> None:
     await site.world.advance(days=1)
     (email,) = site.mail_server.take_emails()
     assert (email["To"], email["Reply-To"]) == (AMINA_EMAIL, "ana <ana@example.org>")
-    assert "Replies to this email go to ana." in get_email_text(email)
+    assert "Replies go to ana." in get_email_text(email)
 
 
 async def test_one_click_unsubscribe_stops_emails(site: Site) -> None:

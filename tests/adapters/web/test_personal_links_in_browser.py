@@ -48,7 +48,7 @@ async def test_concurrent_votes_count_and_history_is_private_after_sign_out(site
         stranger = await site.make_client().get(first.url)
         assert "Your vote:" not in stranger.visible_text, "only the session that sent it"
         await site.run_pending()
-        assert all("If this was not you" in get_email_text(email) for email in site.mail_server.take_emails())
+        assert all("If this was you" in get_email_text(email) for email in site.mail_server.take_emails())
 
         await first.goto(f"{site.url}/account")
         await _click_button(first, "Sign out on this device")

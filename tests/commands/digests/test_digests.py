@@ -37,7 +37,7 @@ async def test_digest_is_sent_on_monday_at_nine_only_if_there_is_activity(world:
     assert len(list_digests(reply, "ana")) == 1
     assert not list_digests(reply, "ben"), "he does not coordinate"
     response = await world.advance_to(local_to_utc("UTC", 2026, 12, 28, 9, 0))
-    assert [("Tea? Closes" in text, "Tea? No result." in text) for text in list_digests(response)] == [
+    assert [("Vote by" in text, "Tea?\nNo result" in text) for text in list_digests(response)] == [
         (True, False),
         (False, True),
     ]
@@ -50,7 +50,7 @@ async def test_first_digest_includes_decisions_made_at_group_creation(world: Wor
     await ana.send('/poll "Tea?"', "#new")
     for line in ("/vote yes", "/poll close P-1"):
         await ana.send(line, "#new")
-    assert ["Decided\nTea? Passed." in text for text in list_digests(await world.advance(days=7))] == [True]
+    assert ["Tea?\nPassed" in text for text in list_digests(await world.advance(days=7))] == [True]
 
 
 async def test_digests_missed_during_downtime_are_sent_as_one(world: World) -> None:
@@ -59,17 +59,18 @@ async def test_digests_missed_during_downtime_are_sent_as_one(world: World) -> N
     world.simulation.clock.advance(timedelta(days=30))
     response = await world.restart()
     messages = [*response.list_dms("ana"), *(await world.advance(minutes=1)).list_dms("ana")]
-    assert [text.splitlines()[0] for text in messages if "This digest" in text] == [
-        "Digest for Tea, Tue 1 Dec to Thu 31 Dec"
+    assert [text.splitlines()[0] for text in messages if "Audit log hash" in text] == [
+        "Digest for Tea · Tue 1 Dec to Thu 31 Dec"
     ]
 
 
 async def test_more_than_five_entries_are_counted_and_paginated(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     for number in range(7):
-        await open_weekly_poll(ana, f"Question {number}?", "in 9 days")
+        await open_weekly_poll(ana, f"Question {number}?", "in 1 day")
+    await world.advance(days=2)
     first, second = (
-        (await ben.send("/digest show")).text.partition("Coming up")[0],
+        (await ben.send("/digest show")).text,
         (await ben.send("/digest show page:1")).text,
     )
     assert "Question 4?" in first
@@ -78,17 +79,33 @@ async def test_more_than_five_entries_are_counted_and_paginated(world: World) ->
     assert "Question 6?" in second
 
 
-async def test_digest_warns_of_a_stakeholder_group_that_does_not_vote(world: World) -> None:
+@pytest.mark.parametrize(("binding", "vote_count", "warns"), [("yes", 2, True), ("yes", 1, False), ("no", 2, False)])
+async def test_warning_needs_a_binding_poll_in_which_half_the_others_voted(
+    world: World, binding: str, vote_count: int, *, warns: bool
+) -> None:
+    voters = await create_group(world)
+    ana = voters[0]
+    await ana.send(f'/poll open "Tea?" closes:"in 1 day" binding:{binding}')
+    for voter in voters[:vote_count]:
+        await voter.send("/vote P-1 yes")
+    assert ("Remind voters" in (await ana.send("/digest show")).text) is warns
+    await world.advance(days=2)
+    assert ("Who is not being heard" in (await ana.send("/digest show")).text) is warns
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize("timezone", ["Asia/Tokyo", "America/Lima"])
+async def test_digest_comes_on_the_readers_clock_and_reports_each_result_once(world: World, timezone: str) -> None:
     ana, ben, *_ = await create_group(world)
-    for number in range(3):
-        await open_weekly_poll(ana, f"Question {number}?", "in 1 day")
-        await ben.send(f"/poll vote P-{number + 1} yes")
-        await world.advance(days=1)
-    await open_weekly_poll(ana, "Who comes?", "in 1 day")
-    await world.advance(days=1)
-    digest = (await ana.send("/digest show")).text
-    assert "Private sector: Turnout in the last 3 polls was 0 of 3, against 22%" in digest
-    assert digest.index("No decision") < digest.index("Who comes? No result.")
+    await ana.send(f"/settings zone:{timezone}")
+    for question, closes in (("Early?", "7 december 5:00"), ("Late?", "7 december 12:00"), ("Last?", "9 december")):
+        await open_weekly_poll(ben, question, closes)
+    digests = []
+    for day in (7, 14):
+        assert not list_digests(await world.advance_to(local_to_utc(timezone, 2026, 12, day, 8, 59)))
+        digests += list_digests(await world.advance(minutes=1))
+    assert [text.count("No result") for text in digests] == ([0, 3] if timezone == "Asia/Tokyo" else [2, 1])
+    assert not list_digests(await world.advance(days=8))
 
 
 async def test_tie_is_listed_as_not_decided(world: World) -> None:
@@ -101,9 +118,7 @@ async def test_tie_is_listed_as_not_decided(world: World) -> None:
         await ben.send(f"/vote {line}")
     await world.advance(days=3)
     digest = (await ben.send("/digest show")).text
-    assert "Decided\nTea | Coffee? Tea." in digest
-    assert "No decision\nNairobi | Geneva? Tie." in digest
-    assert "No decision\nNairobi | Geneva? Tie." in (await ana.send("/digest show")).text
+    assert "1 question was decided. 1 poll ended without a decision." in digest
 
 
 async def test_overdue_item_is_news_only_once(world: World) -> None:
@@ -111,7 +126,7 @@ async def test_overdue_item_is_news_only_once(world: World) -> None:
     await ana.send('/action "Draft" @ana tomorrow')
     (digest,) = list_digests(await world.advance(days=21))
     for text in (digest, (await ana.send("/digest show")).text):
-        assert "Overdue: 1 action item\nDraft. Assigned to ana, due Wed 2 Dec" in text
+        assert text.count("Draft") == 1
 
 
 async def test_digest_reports_progress(world: World) -> None:
@@ -127,16 +142,16 @@ async def test_digest_reports_progress(world: World) -> None:
     monday = await world.advance(days=3)
 
     (digest,) = monday.list_dms("ana")
-    assert "Finished\nDraft the survey. Assigned to ben, completed on Fri 4 Dec" in digest
+    assert "Draft the survey · ben" in digest
     assert (digest.count("Draft the survey"), digest.count("shared folder")) == (1, 1)
-    assert "Due soon\nBook a room. Assigned to cleo, due Thu 10 Dec" in digest
+    assert "Thu 10 Dec · Book a room (cleo)" in digest
     assert "Print the report" not in digest
-    assert "ben has not confirmed." in digest.partition("Unconfirmed turns")[2]
+    assert "Scribe: ben (not confirmed)" in digest
     (public,) = (post for post in monday.posts if "Digest for" in post)
-    assert "Draft the survey. Completed on" in public
-    assert not any(words in public for words in ("shared folder", "Assigned to", "not confirmed", "Notifications"))
+    assert "Draft the survey · Fri 4 Dec" in public
+    assert not any(words in public for words in ("shared folder", "cleo", "not confirmed"))
     await ben.send("/rotation accept T-1")
-    assert "Unconfirmed turns" not in (await ana.send("/digest show")).text
+    assert "not confirmed" not in (await ana.send("/digest show")).text
 
 
 async def test_digest_includes_the_whole_daily_message_of_that_morning(world: World) -> None:
@@ -156,10 +171,11 @@ async def test_digest_includes_the_whole_daily_message_of_that_morning(world: Wo
 async def test_only_coordinators_see_who_is_not_notified(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send("/member import Rui Paz, government")
-    digest = (await ana.send("/digest show")).text
-    assert "Rui Paz. Unreachable" in digest
+    assert "1 member gets no notifications." in (await ana.send("/digest show")).text
+    digest = (await ana.click("Full digest")).text
+    assert "Rui Paz\nUnreachable" in digest
     assert "Add address" in digest
-    assert "Rui Paz" not in (await ben.send("/digest show")).text
+    assert "Rui Paz" not in (await ben.send("/digest show full:yes")).text
 
 
 async def test_coordinator_can_reschedule_or_disable_the_digest(world: World) -> None:
@@ -167,14 +183,13 @@ async def test_coordinator_can_reschedule_or_disable_the_digest(world: World) ->
     await open_weekly_poll(ana, "Tea?", "in 60 days")
     response = await ana.send('/digest schedule "every thursday 9:00"')
     assert response.text.splitlines() == [
-        "Updated: the digest will be sent every Thursday at 09:00.",
-        "The schedule follows the time in UTC. The next digest is due Thu 3 Dec, 09:00.",
+        "Schedule saved. Your next digest is due Thu 3 Dec, 09:00.",
         "[1] Undo  [2] Pause digest",
     ]
     assert len(list_digests(await world.advance(days=2))) == 1
     await open_weekly_poll(ana, "Coffee?", "in 10 days")
     assert len(list_digests(await world.advance(days=7))) == 1
-    assert (await ana.send("/digest schedule never")).text.startswith("Updated: the digest has been turned off.")
+    assert (await ana.send("/digest schedule never")).text.startswith("Digest turned off.")
     assert not list_digests(await world.advance(days=7))
     assert (await ben.send("/digest schedule never", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     assert [fact["every"] for fact in await list_audit_facts(world, "digest.scheduled")][-1] == "never"
@@ -222,7 +237,9 @@ async def test_channel_gets_the_digest_until_it_is_turned_off(world: World) -> N
     ana, *_ = await create_group(world)
     await open_weekly_poll(ana, "Tea?", "in 9 days")
     await ana.send('/digest schedule "every thursday 9:00" to:channel')
-    assert (await world.advance(days=2)).get_post().startswith("Digest for Tea, Tue 1 Dec to Thu 3 Dec\nComing up")
+    assert (
+        (await world.advance(days=2)).get_post().startswith("Digest for Tea · Tue 1 Dec to Thu 3 Dec\n1 poll is open.")
+    )
     await ana.send("/digest schedule never to:channel")
     assert not any("Digest for" in post for post in (await world.advance(days=7)).posts)
 
@@ -233,7 +250,7 @@ async def test_coordinator_gets_one_digest_per_group(world: World) -> None:
     await open_weekly_poll(ana, "Tea?", "8 december 18:00")
     await ana.send('/poll open "Beans?" closes:"8 december 18:00"', "#coffee")
     messages = (await world.advance_to(local_to_utc("UTC", 2026, 12, 7, 9, 1))).list_dms("ana")
-    titles = [message.partition("\n")[0].partition(",")[0] for message in messages]
+    titles = [message.partition("\n")[0].partition(" ·")[0] for message in messages]
     assert titles == ["Your week in Tea", "Your week in Coffee"]
     assert [("Tea?" in message, "Beans?" in message) for message in messages] == [(True, False), (False, True)]
 
@@ -251,11 +268,11 @@ async def test_balance_shows_votes_and_contributions_as_percentages(world: World
     assert rows["civil society"][1] == "100%"
 
 
-async def test_needs_you_counts_beyond_the_limit_of_the_inbox(world: World) -> None:
+async def test_needs_you_goes_beyond_the_limit_of_the_inbox(world: World) -> None:
     ana, *_ = await create_group(world)
     for number in range(12):
         await ana.send(f'/action add "Task {number}" due:tomorrow')
-    assert "and 7 more" in (await ana.send("/digest show")).text.partition("Coming up")[0]
+    assert (await ana.send("/digest show")).text.count("Task ") == 12
 
 
 async def test_notices_do_not_need_the_reader(world: World) -> None:
@@ -273,7 +290,7 @@ async def test_first_digest_after_an_hour_names_that_hour(world: World) -> None:
     await ana.send("/group create Tea")
     await ana.send('/poll "Adopt?"')
     titles = [text.splitlines()[0] for text in (await world.advance(hours=1)).list_dms("ana")]
-    assert "Digest for Tea, Mon 7 Dec, 08:00–09:00" in titles
+    assert "Digest for Tea · Mon 7 Dec, 08:00–09:00" in titles
 
 
 async def test_last_line_without_links_is_short_and_can_be_verified(world: World) -> None:

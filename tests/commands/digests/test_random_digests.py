@@ -18,10 +18,7 @@ SEATS = Counter(MEMBERS.values())
 FIRST_ISSUE = datetime(2026, 12, 7, 9, tzinfo=UTC)
 DAY = timedelta(days=1)
 WEEK = 7 * DAY
-HEADING = re.compile(
-    r"Needs you|Decided|No decision|Who is not being heard|Notifications|Finished|Overdue(?=: \d)|Due soon"
-    "|Unconfirmed turns|Updates|Coming up|For your information"
-)
+HEADING = re.compile(r"Needs you|Who is not being heard|Action items|Coming up")
 
 
 @dataclass
@@ -38,6 +35,7 @@ class Task:
     title: str
     assignee: str
     due_at: datetime
+    added_at: datetime
     noted_at: datetime | None = None
     done_at: datetime | None = None
 
@@ -72,7 +70,9 @@ async def run_random_command(world: World, history: History, random: Random) -> 
             for name, choice in votes.items():
                 await world.get_actor(name).send(f"/vote P-{number} {choice}")
         case "task":
-            task = Task(f"Task {len(history.tasks) + 1}", random.choice(["ana", "ana", "ben", "dan"]), deadline)
+            task = Task(
+                f"Task {len(history.tasks) + 1}", random.choice(["ana", "ana", "ben", "dan"]), deadline, world.now
+            )
             history.tasks.append(task)
             await ana.send(f'/action add "{task.title}" who:@{task.assignee} due:{typed}')
         case "done" if open_tasks:
@@ -92,86 +92,46 @@ async def run_random_command(world: World, history: History, random: Random) -> 
 
 
 def parse_sections(text: str) -> dict[str, list[str]]:
-    """Split a digest into entries. Buttons and prompts are dropped, and a breakdown joins its result."""
-    sections: dict[str, list[str]] = {}
+    """Split a digest into the lines of each section, up to any other news of the daily message."""
     entries: list[str] = []
-    for line in text.partition("This digest is sent")[0].replace("\n•", " •").splitlines()[1:]:
+    sections = {"News": entries}
+    for line in text.splitlines()[2:]:
         if heading := HEADING.match(line):
-            entries = sections.setdefault(heading[0], [])
-        elif not line.startswith(("[", "The agenda is empty.")):
+            entries = sections[heading[0]] = []
+        elif not re.search(r"\w", line):  # A divider.
+            entries = []
+        elif not line.startswith(("[", "Audit log hash")):
             entries.append(line)
     return sections
 
 
-def assert_lists(entries: list[str], patterns: list[str]) -> None:
-    """Assert that a section has the first five of the expected entries, counts the rest, and has nothing else."""
-    expected = [*patterns[:5], f"and {len(patterns) - 5} more"] if len(patterns) > 5 else patterns
-    assert len(entries) == len(expected), (entries, expected)
-    for entry, pattern in zip(entries, expected, strict=True):
-        assert re.match(pattern, entry), (entries, expected)
+def assert_lists(lines: list[str], *kinds: list[str]) -> None:
+    """Assert that a section has the first five entries of each kind, counts the rest, and has nothing else."""
+    expected = []
+    for patterns in kinds:
+        expected += [*patterns[:5], f"and {len(patterns) - 5} more"] if len(patterns) > 5 else patterns
+    assert re.fullmatch("\n".join(f"(. )?{pattern}.*" for pattern in expected), "\n".join(lines)), (lines, expected)
 
 
-def assert_lists_duties(entries: list[str], duties: list[str], history: History, now: datetime) -> None:
-    """Assert that each duty is listed or counted. The daily message can add lines, but only for what is open."""
-    lines = [entry for entry in entries if not entry.startswith("and ")]
-    omitted_count = sum(int(entry.split()[1]) for entry in entries[len(lines) :])
-    open_titles = [poll.title for poll in history.polls if poll.closes_at > now] + ["Tea meeting"]
-    remaining = list(duties)
-    for index, line in enumerate(lines):
-        duty = next((duty for duty in remaining if re.match(duty, line)), None)
-        if duty is None:
-            assert line.startswith(tuple(open_titles)), (line, duties)
-        else:
-            assert index >= 5 or duty == remaining[0], (entries, duties)
-            remaining.remove(duty)
-    assert len(remaining) == omitted_count, (entries, duties)
-    assert len(lines) >= 5 or not omitted_count
+def get_turnout(polls: list[Poll], groups: set[str]) -> float:
+    votes = sum(MEMBERS[name] in groups for poll in polls for name in poll.votes)
+    return votes / (len(polls) * sum(SEATS[group] for group in groups))
 
 
-def list_low_turnouts(polls: list[Poll], subject: str) -> list[str]:
-    votes = Counter(MEMBERS[name] for poll in polls for name in poll.votes)
-    patterns = []
-    for group in (GOVERNMENT, PRIVATE, CIVIL):
-        possible = SEATS[group] * len(polls)
-        other_votes = votes.total() - votes[group]
-        other_possible = len(MEMBERS) * len(polls) - possible
-        if 2 * votes[group] * other_possible < other_votes * possible:
-            figures = f"{votes[group]} of {possible}, against {other_votes / other_possible:.0%}"
-            patterns.append(f"{group.capitalize()}: .*{re.escape(subject)}.* {figures}")
-    return patterns
+def list_unheard(polls: list[Poll]) -> list[str]:
+    """List the stakeholder groups with under half the others' turnout, if half of those voted in any poll."""
+    return [
+        group
+        for group in (GOVERNMENT, PRIVATE, CIVIL)
+        if any(get_turnout([poll], set(SEATS) - {group}) >= 0.5 for poll in polls)
+        and 2 * get_turnout(polls, {group}) < get_turnout(polls, set(SEATS) - {group})
+    ]
 
 
-def describe_result(poll: Poll, *, is_for_member: bool) -> tuple[str, str]:
-    """Return the section of a result, and the pattern of its entry."""
+def describe_decision(poll: Poll) -> str:
     totals = Counter(poll.votes.values())
-    section = "Decided" if len(poll.votes) >= 3 else "No decision"
-    pattern = re.escape(poll.title)
-    if section == "Decided":
-        pattern += " Passed" if totals["yes"] > totals["no"] else " (?!Passed)"
-    pattern += "[^•]*"
-    if poll.is_secret:
-        return section, pattern + "$"
-    if not is_for_member:  # These stakeholder groups are too small to be shown apart.
-        return section, pattern + "(•[^•]*)?$"
-    for group in (GOVERNMENT, PRIVATE, CIVIL):
-        if votes := Counter(choice for name, choice in poll.votes.items() if MEMBERS[name] == group):
-            counts = " and ".join(f"{votes[choice]} {choice}" for choice in ("yes", "no") if votes[choice])
-            pattern += f" • {group.capitalize()}: {counts}"
-    return section, pattern + "$"
-
-
-def list_duties(history: History, reader: str, now: datetime) -> list[str]:
-    """Return a pattern for everything that needs a reader, most urgent first. Ana proposes all polls."""
-    soon = now + 4 * DAY
-    duties = [(start, "Tea meeting") for start in history.meetings if now < start <= soon]
-    own_tasks = [task for task in history.tasks if task.assignee == reader and not task.done_at]
-    duties += ((task.due_at, rf"“?{task.title}\b") for task in own_tasks if task.due_at <= soon)
-    for poll in history.polls:
-        if poll.closes_at > now and reader not in poll.votes:
-            duties.append((poll.closes_at, re.escape(poll.title)))
-        elif poll.closes_at > now and reader == "ana" and len(poll.votes) == len(MEMBERS):
-            duties.append((poll.closes_at, f"Everyone has voted: {re.escape(poll.title)}"))
-    return [pattern for _, pattern in sorted(duties)]
+    outcome = "Passed" if totals["yes"] > totals["no"] else "(?!Passed)"
+    return re.escape(poll.title) + "\n" + outcome + "(?!.*voted against)" * poll.is_secret
 
 
 def check_digest(history: History, texts: list[str], reader: str | None, since: datetime, now: datetime) -> None:
@@ -185,9 +145,10 @@ def check_digest(history: History, texts: list[str], reader: str | None, since: 
     notes = sorted((task.noted_at, task.title) for task in tasks if reader and task.noted_at and task.noted_at > since)
     meetings = sorted(start for start in history.meetings if start > now)[:1]
     finished = sorted((task.done_at, task.title) for task in history.tasks if task.done_at and task.done_at > since)
-    due_soon = [task for task in tasks if now < task.due_at <= now + WEEK]
+    due_soon = [task for task in tasks if now < task.due_at and task.due_at.date() <= (now + WEEK).date()]
     has_news = (
-        bool(finished or due_soon or ended or notes or history.first_turn_at)
+        bool(finished or ended or notes or history.first_turn_at)
+        or any(task.due_at <= now + WEEK or task.added_at > since for task in due_soon)
         or any(task.due_at > since for task in overdue)
         or any(poll.opened_at > since or poll.closes_at <= now + WEEK for poll in running)
         or any(history.meetings[start] > since or start <= now + WEEK for start in meetings)
@@ -199,42 +160,48 @@ def check_digest(history: History, texts: list[str], reader: str | None, since: 
     assert re.search(f"{format_day(since)}.* to {format_day(now)}", text.splitlines()[0])
     sections = parse_sections(text)
 
-    assert_lists_duties(
-        sections.get("Needs you", []), list_duties(history, reader, now) if reader else [], history, now
-    )
-    results = [describe_result(poll, is_for_member=reader is not None) for poll in ended]
-    for heading in ("Decided", "No decision"):
-        assert_lists(sections.get(heading, []), [pattern for section, pattern in results if section == heading])
+    own = set(re.findall(r"Task \d+|Question \d+\?|meeting", " ".join(sections.get("Needs you", []))))
+    duties = {task.title for task in tasks if task.assignee == reader and task.due_at <= now + 4 * DAY}
+    duties |= {poll.title for poll in running if reader and reader not in poll.votes}
+    possible = {task.title for task in tasks if task.assignee == reader} | {poll.title for poll in running}
+    assert duties <= own <= possible | {"meeting"}
 
-    warnings = list_low_turnouts(closed[-3:], "last 3 polls") if len(closed) >= 3 else []
-    warnings += (pattern for poll in running for pattern in list_low_turnouts([poll], poll.title))
-    assert_lists(sections.get("Who is not being heard", []), warnings if reader else [])
-
-    late = [rf"{task.title}\. " + (f"Assigned to {task.assignee}" if reader else "It was due") for task in overdue]
-    assert_lists(sections.get("Overdue", []), late)
-    assert not overdue or f"Overdue: {len(overdue)} action item" in text
+    running = [poll for poll in running if poll.title not in own]
+    at_risk = [poll for poll in running if reader and list_unheard([poll])]
     assert_lists(
-        sections.get("Finished", []), [rf"{title}\. .*[Cc]ompleted on {format_day(time)}" for time, title in finished]
+        sections["News"],
+        [describe_decision(poll) for poll in ended if len(poll.votes) >= 3],
+        [re.escape(poll.title) + "\n" for poll in ended if len(poll.votes) < 3],
+        [f"{re.escape(poll.title)}\n.*Closes {format_day(poll.closes_at)}.*\n.* not voted" for poll in at_risk],
     )
-    own = " ".join(sections.get("Needs you", []))
-    assert_lists(sections.get("Due soon", []), [rf"{task.title}\." for task in due_soon if f"{task.title}." not in own])
-    assert_lists(sections.get("Updates", []), [rf"{title}\. .*Busy at {time:%j %M}" for time, title in notes])
 
-    dates = [(start, f"Meeting: {format_day(start)}.*{start:%H:%M}") for start in meetings]
+    unheard = list_unheard(closed[-3:]) if reader else []
+    bars = [f".*{group.capitalize()}: {get_turnout(closed[-3:], {group}):.0%}" for group in unheard]
+    assert_lists(sections.get("Who is not being heard", []), [*bars, ".*Everyone else"] if bars else [])
+
+    noted = {title: f".*Busy at {time:%j %M}" for time, title in notes if title not in own}
+
+    def take_note(task: Task) -> str:
+        return ".*\n" + noted.pop(task.title) if task.title in noted else ""
+
+    late = [
+        f"{task.title} · {task.assignee if reader else 'Was due'}{take_note(task)}"
+        for task in overdue
+        if task.title not in own
+    ]
+    due = [(task.due_at, rf"{task.title}\b{take_note(task)}") for task in due_soon if task.title not in own]
+    progress = [f"{title} · {note}" for title, note in noted.items()]
+    assert_lists(sections.get("Action items", []), late, [f"{title} · " for _, title in finished], progress)
+
+    closing = [(poll.closes_at, f"Voting closes: {re.escape(poll.title)}") for poll in running if poll not in at_risk]
+    dates = [(start, "Meeting") for start in meetings if "meeting" not in own] + due[:5] + closing[:5]
+    coming = []
     if history.first_turn_at:
-        start = now - (now - history.first_turn_at) % WEEK
-        dates += [
-            (start, "Facilitator until .*: eve"),
-            (start + WEEK, f"Facilitator from {format_day(start + WEEK)}.*: eve"),
-        ]
-    unconfirmed = sections.get("Unconfirmed turns", [])
-    dates = [(start, pattern) for start, pattern in dates if not any(re.search(pattern, line) for line in unconfirmed)]
-    coming = sections.get("Coming up", [])
-    assert_lists(coming[: len(dates)], [pattern for _, pattern in sorted(dates)])
-    others = [poll for poll in running if poll.title not in " ".join(sections.get("Needs you", []))]
-    assert_lists(
-        coming[len(dates) :], [f"{re.escape(poll.title)} Closes {format_day(poll.closes_at)}" for poll in others]
-    )
+        coming.append(["Until .* · Facilitator: eve"])
+        dates.append((now - (now - history.first_turn_at) % WEEK + WEEK, "eve becomes facilitator"))
+    coming += ([f"{format_day(time)}.* · {event}"] for time, event in sorted(dates))
+    rest = len(due[5:] + closing[5:])
+    assert_lists(sections.get("Coming up", []), *coming, [f"and {rest} more"] if rest else [])
 
 
 @pytest.mark.seeds(1, fuzz=5)

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
 from syrupy.assertion import SnapshotAssertion
 
 from bot.domain.audit_export import parse_checkpoint
 from tests.commands.digests.test_digests import list_digests, open_weekly_poll
+from tests.integration.test_overview import open_home
 from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import START, Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, create_group
@@ -74,5 +76,31 @@ async def test_full_digest_fits_every_platform(world: World) -> None:
         for actor in (ben, cleo):
             await actor.send(f"/vote P-{number} yes")
     (digest,) = list_digests(await world.advance(days=6))
-    assert "Overdue: 12 action items" in digest
+    assert "12 overdue" in digest
     await ana.send("/digest show")
+
+
+async def test_busy_digest_and_home_keep_their_word_budgets(world: World, snapshot: SnapshotAssertion) -> None:
+    ana, ben, cleo, dan = await create_group(
+        world, members={"ana": GOVERNMENT, "ben": CIVIL, "cleo": PRIVATE, "dan": TECHNICAL}
+    )
+    await ana.send('/rotation create facilitator "every monday" pool:@ben starts:"14 december"')
+    await open_weekly_poll(ana, "Endorse the shared-spectrum statement?", "4 december 12:00")
+    await open_weekly_poll(ana, "Publish the pilot report?", "9 december 18:00")
+    await open_weekly_poll(ben, "Adopt the data-sharing policy?", "15 december 18:00")
+    for actor in (ana, ben, cleo):
+        await actor.send("/vote P-1 yes")
+        await actor.send("/vote P-2 yes")
+    await ana.send('/action add "Send the newsletter" who:@ben every:"every day"')
+    await ana.send('/action add "Book the interpreters" who:@cleo due:friday')
+    await ana.send('/action add "Map the villages" who:@dan')
+    await dan.send('/action done A-3 note:"All 62 are in the folder."')
+    await ben.send('/action add "Check the survey figures" who:@ana due:"10 december"')
+    await ana.send('/action add "Send the grant report" who:@cleo due:"14 december"')
+    await ana.send('/meet "17 december 15:00" about:"Steering call"')
+    await ana.send("/meeting rsvp yes")
+    await world.advance_to(MONDAY)
+    await ana.send("/digest show")
+    for view, limit in ((format_view(world.last_response), 165), (format_view(await open_home(ana)), 120)):
+        assert view == snapshot
+        assert len(re.findall(r"\S*\w\S*", view)) <= limit

@@ -310,7 +310,7 @@ async def test_turns_missed_during_downtime_send_no_notifications(world: World) 
     people, _ = await start_rotation(world)
     world.simulation.clock.advance_to(FIRST_TURN_START + 3 * WEEK + timedelta(hours=1))
     response = await world.restart()
-    notices = [text for text in response.list_dms("zed") if "This digest is sent" not in text]
+    notices = [text for text in response.list_dms("zed") if "Audit log hash" not in text]
     assert not any("facilitat" in text.casefold() for text in notices)
     assert len(list_rotation_posts(response)) <= 1
     states = await world.read_db(lambda tx: [turn.state for turn in turns.list_for_rotation(tx, 1)])

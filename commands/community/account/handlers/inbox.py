@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupStatus
@@ -10,7 +12,8 @@ from bot.framework import hooks
 from bot.framework.buttons import make_cancel_button, make_command_menu
 from bot.framework.calls import button_for
 from bot.framework.drafts import find_last_change
-from bot.framework.permissions import list_create_buttons
+from bot.framework.inbox import InboxItem, Rank
+from bot.framework.permissions import list_allowed_actions, list_create_buttons
 from bot.framework.router import CommandRouter
 from bot.framework.signature import GROUP_PARAM, UNDO_FLAG
 from bot.framework.undo import execute_undo
@@ -23,6 +26,7 @@ from commands.community.members.commands import JoinGroup
 from storage.groups import groups
 from storage.members import people
 from storage.services import activity
+from storage.services.activity import GroupActivity
 
 router = CommandRouter()
 
@@ -45,16 +49,27 @@ def show_inbox(ctx: Context, command: ShowInbox) -> Reply:
     )
     items = ctx.registry.list_inbox_items(ctx)
     if ctx.request.platform_info.is_home_tab:
-        active_ids = [own_group.group_id for own_group in own_groups if own_group.is_active]
-        overviews = {
-            active_id: tuple(render(ctx, people.get_group(ctx.tx, active_id)))
-            for active_id in active_ids[:MAX_EXPANDED_GROUPS]
-            for render in ctx.registry.get_hooks(hooks.group_overview_hook)
-        }
-        return inbox.render_home(items, own_groups, overviews, join_button, footer_buttons)
+        return _render_home(ctx, items, own_groups, join_button)
     return inbox.render_inbox(
         items, command.page, own_groups, join_button, footer_buttons, ctx.now, is_page=capabilities.renders_web_pages
     )
+
+
+def _render_home(
+    ctx: Context, items: Sequence[InboxItem], own_groups: Sequence[GroupActivity], join_button: Button | None
+) -> Reply:
+    overviews = {}
+    create_buttons: dict[str, Button] = {}
+    items = [item for item in items if item.policy.rank is not Rank.RESULT]  # Each group lists its decisions.
+    for group_id in [group.group_id for group in own_groups if group.is_active][:MAX_EXPANDED_GROUPS]:
+        member = ctx.for_group(people.load_caller_info(ctx.tx, ctx.account, ctx.request.channel, group_id))
+        shown_ids = {item.short_id for item in items[: inbox.PAGE_SIZE] if item.group_id == group_id}
+        for render in ctx.registry.get_hooks(hooks.group_overview_hook):
+            overviews[group_id] = tuple(render(member, member.group, shown_ids))
+        create_buttons |= {
+            button.path: button for button in inbox.make_create_buttons(None) if list_allowed_actions(member, [button])
+        }
+    return inbox.render_home(items, own_groups, overviews, join_button, [*create_buttons.values()], ctx.now)
 
 
 def _find_join_button(ctx: Context, *, has_groups: bool) -> Button | None:

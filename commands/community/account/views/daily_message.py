@@ -3,19 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 from datetime import datetime
 
-from bot.blocks import Block, ButtonRow, Divider, Footnote, Heading, Paragraph, to_blocks
+from bot.blocks import Block, ButtonRow, Divider, Footnote, Heading, Paragraph, Part, StatusLine, Tone, to_blocks
 from bot.framework.calls import button_for
-from bot.framework.email_updates import link_title_to_entity_page
 from bot.framework.inbox import InboxItem, Rank
-from bot.i18n import Bold, Text, verbatim_text
+from bot.i18n import Text, verbatim_text
 from bot.rendering.phrases import format_inbox_title
 from commands.community.account.commands import UpdatePersonalSettings
-
-_NOTICES_TITLE = Text("For your information")
-_NOTICES_LABEL = Footnote(Text("{label}", label=Bold(_NOTICES_TITLE)))
 
 
 def is_vote(item: InboxItem) -> bool:
@@ -58,35 +53,29 @@ def render_first_message_footer(group_name: str | None) -> tuple[Block, ...]:
 
 
 def render_email_message(items: Sequence[InboxItem], now: datetime) -> tuple[Block, ...]:
-    """Render the daily message for an email. A single item is the email's title."""
+    """Render the daily message for an email: a single item in full, or a row for each."""
     if len(items) == 1:
-        if items[0].calendar_event and items[0].card:
-            return items[0].card
-        row = items[0].to_email_row(now)
-        if not row.buttons:
-            return (Paragraph(items[0].text),)
-        if is_vote(items[0]):  # The email stands in for the poll's card.
-            return Heading(row.title), Paragraph(row.text), ButtonRow(row.buttons)
-        return (row,)
-    tasks = [item.to_email_row(now) for item in items if not item.is_informational]
-    notices = [item for item in items if item.is_informational]
-    if not tasks:
-        return Heading(_NOTICES_TITLE), *(_render_email_notice(notice, now) for notice in notices)
-    hint = Footnote(Text("You confirm each answer on the next page."))
-    return Heading(format_inbox_title(len(tasks))), hint, *tasks, *render_email_notices(notices, now)
+        return _render_email_item(items[0], now)
+    rows = [item.to_list_item(now) for item in items if not item.is_informational]
+    notices = render_email_notices([item for item in items if item.is_informational], now)
+    return (Heading(format_inbox_title(len(rows))), *rows, *notices) if rows else notices
+
+
+def _render_email_item(item: InboxItem, now: datetime) -> tuple[Block, ...]:
+    """Render who asks, the title, the text and then the request. Mere news comes straight after its title."""
+    title = Heading(item.format_title(now))
+    if item.is_informational or item.lead is None:
+        summary = StatusLine(None, item.summary, item.tone) if item.summary else None
+        body: Part = title, summary, item.note, item.detail
+    else:
+        tone = Tone.WARNING if item.policy.rank in (Rank.AMENDMENT, Rank.LAST_CALL) else None
+        request = StatusLine(None, Text("{text}.", text=item.lead), tone)
+        body = Footnote(item.news) if item.news else None, title, item.note, item.detail, request
+    small_print = Footnote(item.small_print) if item.small_print else None
+    return to_blocks([body, ButtonRow(item.buttons or [item.open_button]), small_print])
 
 
 def render_email_notices(notices: Sequence[InboxItem], now: datetime) -> tuple[Block, ...]:
     """Render the section of the items that ask nothing, if there are any."""
-    return (_NOTICES_LABEL, *(_render_email_notice(notice, now) for notice in notices)) if notices else ()
-
-
-def _render_email_notice(notice: InboxItem, now: datetime) -> Block:
-    row = notice.to_email_row(now)
-    if row.buttons:
-        return replace(row, aside=row.buttons[0].label)
-    if row.short_id and notice.group_id is not None:
-        title = link_title_to_entity_page(row.title, notice.group_id, row.short_id)
-        link = link_title_to_entity_page(Text("View"), notice.group_id, row.short_id)
-        return replace(row, title=Text("{link}", link=title), aside=Text("{link}", link=link))
-    return row
+    rows = [notice.to_list_item(now) for notice in notices]
+    return (Heading(Text("For your information")), *rows) if rows else ()

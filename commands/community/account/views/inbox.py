@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Heading, Paragraph, Quote, to_blocks
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Heading, Paragraph, Quote
 from bot.contracts.interactions import Reply
 from bot.domain.delivery_log import Speed
 from bot.domain.notifications import NotificationFrequency
@@ -98,6 +98,7 @@ def render_home(
     overviews: Mapping[int, Sequence[Block]],
     join_button: Button | None,
     buttons: Sequence[Button],
+    now: datetime,
 ) -> Reply:
     """Render a Home tab: buttons, the first page of the inbox, and the person's groups.
 
@@ -105,11 +106,10 @@ def render_home(
     """
     if not items and not groups:
         return Reply.from_text(_INTRODUCTION, *filter(None, (join_button,)))
-    first, *rest = buttons
     blocks: list[Block] = [
-        ButtonRow((replace(first, style=ButtonStyle.PRIMARY), *rest)),
-        Heading(format_inbox_title(len(items))),
-        *(block for item in items[:PAGE_SIZE] for block in render_chat_item(item)),
+        ButtonRow([*(replace(first, style=ButtonStyle.PRIMARY) for first in buttons[:1]), *buttons[1:]]),
+        Heading(format_inbox_title(sum(not item.is_informational for item in items))),
+        *(block for item in items[:PAGE_SIZE] for block in item.render_row(now)),
         *_render_next_page(len(items), 1),
     ]
     for group in groups:
@@ -117,7 +117,9 @@ def render_home(
             blocks += Divider(), Heading(verbatim_text(group.group_name)), *overviews[group.group_id]
     if others := [group for group in groups if group.group_id not in overviews]:
         blocks += Divider(), Paragraph(join_lines(*map(_format_group_line, others))), _make_group_menu(others)
-    return Reply(tuple(blocks))
+    manage = button_for(Text("Manage group"), ShowManageMenu) if any(group.is_coordinator for group in groups) else None
+    footer = button_for(Text("Settings"), UpdatePersonalSettings), button_for(Text("Help"), ShowHelp), manage
+    return Reply.from_parts(blocks, ButtonRow(footer))
 
 
 def _render_next_page(item_count: int, page: int) -> Iterator[Block]:
@@ -139,14 +141,6 @@ def _format_group_line(group: GroupActivity) -> LazyText:
         return Text("Your request to join {group} is awaiting approval.", group=name)
     counts = format_open_item_counts(group.open_poll_count, group.open_action_item_count)
     return Text("{name} – {text}", name=name, text=counts)
-
-
-def render_chat_item(item: InboxItem) -> tuple[Block, ...]:
-    """Render a pending item. Each button carries the item's text as context for screen readers."""
-    buttons = tuple(
-        replace(button, screen_reader_context=button.screen_reader_context or item.text) for button in item.row_buttons
-    )
-    return to_blocks([Paragraph(item.text), ButtonRow(buttons)])
 
 
 def _render_group(group: GroupActivity) -> Iterator[Block]:

@@ -50,7 +50,7 @@ def show_group(ctx: Context, command: ShowGroup) -> Reply:
     else:
         lines = [method_line]
         sections += (
-            block for render in ctx.registry.get_hooks(hooks.group_overview_hook) for block in render(ctx, group)
+            block for render in ctx.registry.get_hooks(hooks.group_overview_hook) for block in render(ctx, group, ())
         )
     if periods := selectors.list_holidays(ctx):
         lines.append(configuration.format_holidays(periods))

@@ -19,6 +19,7 @@ from commands.community.members.commands import (
 )
 from commands.community.members.services import invitation_claims, invitations
 from commands.community.members.views import invitations as views
+from storage.groups import groups
 from storage.members import memberships
 
 router = CommandRouter()
@@ -29,9 +30,10 @@ def show_invitation_banner(ctx: Context, command: ShowInvitation) -> Reply:
     """Render the invitation banner for the page that the email links to. It is empty after acceptance."""
     member = selectors.get_member(ctx, None)
     inviter = memberships.find_inviter(ctx.tx, member.group_id, member)
-    return Reply(
-        views.render_invitation_banner(ctx.group, member, inviter.name) if member.invitation_status and inviter else ()
-    )
+    if not member.invitation_status or inviter is None:
+        return Reply(())
+    description = groups.get_group_row(ctx.tx, member.group_id).description
+    return Reply(views.render_invitation_banner(ctx.group, description, member, inviter.name))
 
 
 @router.command()

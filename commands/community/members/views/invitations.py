@@ -6,15 +6,16 @@ from collections.abc import Sequence
 from datetime import datetime
 from functools import partial
 
-from bot.blocks import Block, ButtonRow, ButtonStyle, Heading, Paragraph, StatusLine, Tone
+from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, StatusLine, Tone, to_blocks
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupProfile
 from bot.framework.buttons import make_cancel_button
 from bot.framework.calls import button_for
-from bot.i18n import Bold, LazyText, Plural, ShortDateTime, StakeholderName, Text
+from bot.i18n import Bold, LazyText, Plural, ShortDateTime, StakeholderName, Text, verbatim_text
 from bot.ids import ParticipantNumber
 from bot.ports.store import MAX_INVITATIONS_PER_DAY
 from bot.rendering.phrases import join_facts, join_sentences
+from bot.rendering.role_labels import capitalize_first
 from commands.community.members.commands import AcceptInvitation, ClaimInvitation, DeclineInvitation, JoinGroup
 from commands.community.members.views.labels import format_names
 from storage.members.memberships import Member
@@ -95,21 +96,20 @@ def render_invitation_claim_prompt(
     )
 
 
-def render_invitation_banner(group: GroupProfile, member: Member, inviter_name: str) -> tuple[Block, ...]:
-    """Render who invited a member and as whom, with buttons to accept, to correct that or to decline."""
-    identity: LazyText = Text("You are listed as {name}.", name=Bold(member.name))
-    if member.stakeholder:
-        identity = Text(
-            "You are listed as {name}. Your stakeholder group is {stakeholder}.",
-            name=Bold(member.name),
-            stakeholder=StakeholderName(member.stakeholder),
-        )
-    invitation = Text("{name} has invited you to join {group}.", name=inviter_name, group=group.name)
+def render_invitation_banner(
+    group: GroupProfile, description: str, member: Member, inviter_name: str
+) -> tuple[Block, ...]:
+    """Render who invited a member, the group's description, and the buttons to accept, decline or correct details."""
     accept = button_for(Text("Accept invitation"), AcceptInvitation, group.id, style=ButtonStyle.PRIMARY)
-    correct_button = button_for(Text("Correct my details"), JoinGroup, group.id, open_form=True)
-    decline = button_for(Text("Decline invitation"), DeclineInvitation, group.id)
-    return Paragraph(Text("{invitation} {name}", invitation=invitation, name=identity)), ButtonRow(
-        (accept, correct_button, decline)
+    decline = button_for(Text("Decline"), DeclineInvitation, group.id)
+    correct = button_for(Text("Correct my details"), JoinGroup, group.id, open_form=True)
+    return to_blocks(
+        [
+            Heading(Text("{name} invites you to {group}", name=inviter_name, group=group.name)),
+            Footnote(verbatim_text(description)),
+            Paragraph(StakeholderName(capitalize_first(member.stakeholder))) if member.stakeholder else None,
+            ButtonRow((accept, decline, correct)),
+        ]
     )
 
 

@@ -375,17 +375,6 @@ def render_objection_ended_notice_for_supporter(objection: Objection) -> InboxIt
     return replace(item, policy=policies.PRIVATE_OBJECTION)
 
 
-def format_authors_awaiting_response(question: str, names: Sequence[LazyText]) -> LazyText:
-    """Format a line that names the authors of a proposal's unanswered objections."""
-    return Plural(
-        "{names} is awaiting a response to their objection: {question}",
-        "{names} are awaiting responses to their objections: {question}",
-        n=len(names),
-        names=join_and(*names),
-        question=question,
-    )
-
-
 # Agendas and minutes
 
 

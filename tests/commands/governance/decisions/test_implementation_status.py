@@ -59,7 +59,7 @@ async def test_action_items_of_a_superseded_decision_are_suspended_until_a_facil
     posts = (await world.advance(days=21)).step.posts
     assert not [post for post in posts if post.channel_name == "dm:ben" and "Draft" in post.text]
     assert not [post for post in posts if "late" in post.text.lower().split()]
-    notices = [post for post in posts if not post.is_edited and "This digest is sent" not in post.text]
+    notices = [post for post in posts if not post.is_edited and "Audit log hash" not in post.text]
     assert len([post for post in notices if "Cancel action items" in post.text]) <= 1
     assert "Draft" not in await read_reply(ben, "/inbox")
     await read_refusal(ben, "/decision actions D-1 keep")
