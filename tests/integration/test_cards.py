@@ -38,16 +38,16 @@ async def test_card_with_an_objection_is_amber_and_shows_the_response(
     assert "Response from" not in " ".join(render_notation(world.get_message("P-1"))), "the objection has the last word"
 
 
-async def test_only_a_first_open_vote_warns_that_names_will_be_shown(world: World) -> None:
+async def test_only_a_first_typed_vote_warns_that_names_will_be_shown(world: World) -> None:
     ana, *_ = await create_group(world)
     for line in (
         '/poll open "Tea?"',
         "/poll open question:Text? items:'One | Two'",
         '/poll open "Secret?" votes:secret',
     ):
-        assert "after the poll closes" not in (await ana.send(line)).get_post()
+        assert "see your vote" in (await ana.send(line)).get_post()
     results = [await ana.send(f"/vote P-{n} {answer}") for n in (1, 2, 3) for answer in ("yes", "no")]
-    assert ["Voters’ names are shown after the poll closes." in result.text for result in results] == [
+    assert ["Members see your vote after the poll closes." in result.text for result in results] == [
         True,
         False,
     ] * 2 + [False] * 2
@@ -62,16 +62,13 @@ async def test_mixed_results_share_one_post_without_a_color(world: World) -> Non
         await actor.send("/vote P-2 Lima")
     await world.advance(days=4)
     assert render_notation(list_channel_messages(world)[-1]) == [
-        "Tea?",
-        "✓ **Passed**, 4 to 0.",
-        "Where?",
-        "**Lima**, 4 of 4 votes. The result is non-binding.",
+        "✓ **Tea?**",
+        "Passed, 4 to 0. All 3 stakeholder groups voted.",
+        "**Where?**",
+        "Lima preferred.",
     ]
     assert find_status_tone(list_channel_messages(world)[-1].blocks) is None
-    assert (
-        render_notation(world.get_message("P-2"))[1]
-        == "**Preferred option: Lima.** 4 votes. The result is non-binding."
-    )
+    assert render_notation(world.get_message("P-2"))[1] == "▰▰▰▰▰▰▰▰▰▰ **Lima: 4**"
 
 
 async def test_pinned_card_is_reposted_on_monday_after_three_messages(world: World) -> None:

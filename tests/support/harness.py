@@ -145,6 +145,11 @@ class InteractionResult:
         """The text of every message that was posted or edited during the step, oldest first."""
         return [post.text for post in self.step.posts]
 
+    @property
+    def channel_posts(self) -> list[str]:
+        """The texts that were posted or edited in the main channel."""
+        return [post.text for post in self.step.posts if post.channel_name == MAIN_CHANNEL]
+
     def check(self, expect: Expectation) -> InteractionResult:
         """Fail the test unless the step ended as expected, and return the result."""
         __tracebackhide__ = True

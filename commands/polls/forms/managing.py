@@ -76,7 +76,7 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
 def _make_review_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
     """Show what an edit changes, and ask for a note. The form's draft holds the new texts."""
     # A form's arguments lack the texts that are being cleared.
-    values = {name: ctx.request.arguments.get(name, "") for name in ("text", "link")} | dict(arguments)
+    values: dict[str, Any] = {name: ctx.request.arguments.get(name, "") for name in ("text", "link")} | dict(arguments)
     preview = preview_edit(
         ctx, EditPoll(**{field.name: values[field.name] for field in fields(EditPoll) if field.name in values})
     )

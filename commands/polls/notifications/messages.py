@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.blocks import Paragraph, Tone
+from bot.blocks import Paragraph, Quote, Tone
 from bot.contracts.interactions import MessageContent
 from bot.domain.members import GroupProfile
 from bot.framework.context import MessageContext
@@ -161,8 +161,9 @@ def render_call_to_vote(context: MessageContext[UnitOfWork]) -> MessageContent |
     item = make_vote_item(request)
     card_ref = outbox.find_posted_card(tx, POLL_CARD_KIND, poll.key, context.address)
     title = to_text(Link(poll.question, card_ref)) if card_ref else item.title
+    difference = item.note if isinstance(item.note, Quote) else None  # The editor's note is for the voters.
     return MessageContent(
-        replace(item, title=title).render_row(context.now),
+        replace(item, title=title, note=difference).render_row(context.now),
         request.group.locale,
         notification_text=format_subject([item], context.now),
         thread=card_ref.channel.thread if card_ref else "",

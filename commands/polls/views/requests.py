@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 
 from bot.blocks import Block, Button, ButtonRow, Footnote, Part, Quote, to_blocks
 from bot.framework.inbox import InboxItem, NotificationPolicy, make_version
@@ -64,13 +64,14 @@ def make_vote_item(request: CallToVote) -> InboxItem:
     quoted = " ".join(text for passage in passages for kind, text in passage if kind != "deleted")
     repeats_text = "".join(poll.text.split()) in "".join(quoted.split()) and not poll.link
     read = labels.make_read_button(poll)
+    remarks = _render_remarks(request)
     return InboxItem(
         verbatim_text(poll.question),
         versions.make_confirmation_buttons(poll, request.amendment) or _make_buttons(poll),
         lead=_format_lead(request),
         news=_format_news(request),
-        note=Quote(versions.format_passages(passages)) if passages else None,
-        detail=to_blocks([_render_remarks(request), None if repeats_text else render_text(poll)]),
+        note=Quote(versions.format_passages(passages)) if passages else remarks,
+        detail=to_blocks([remarks if passages else None, None if repeats_text else render_text(poll)]),
         small_print=summarize_ballot_privacy(poll, request.group),
         row_button=read,
         open_button=read,
@@ -154,17 +155,17 @@ def _format_edit(request: CallToVote) -> LazyText | None:
     return join_sentences(Text("{name} changed it on {day}.", name=name, day=ShortDay(change.created_at)), effect)
 
 
-def _render_remarks(request: CallToVote) -> Iterator[Footnote]:
+def _render_remarks(request: CallToVote) -> Footnote | None:
+    """Render the editor's note, the changes that a difference does not show, and whom the reader represents."""
+    remarks = []
     if edits := request.unseen_edits:
         vote_counts = request.voter is not None and request.voter.has_voted
-        yield from map(
-            Footnote,
-            format_edits_since(
-                request.poll, request.changes, edits[0].seq, vote_counts=vote_counts, has_difference=False
-            ),
+        remarks = format_edits_since(
+            request.poll, request.changes, edits[0].seq, vote_counts=vote_counts, has_difference=False
         )
     if request.represented_name:
-        yield Footnote(Text("You are voting as the alternate for {name}.", name=request.represented_name))
+        remarks.append(Text("You are voting as the alternate for {name}.", name=request.represented_name))
+    return Footnote(join_sentences(*remarks)) if remarks else None
 
 
 @cache_by_poll  # All pending voters get the same buttons.

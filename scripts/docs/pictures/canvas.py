@@ -147,12 +147,12 @@ class ChatCanvas:
             self._draw_text(self._left, self._y + 56, escape(hint), 'class="quiet" font-size="13"')
         self._y += 88 if hint else 68
 
-    def draw_checkboxes(self, label: str, options: Sequence[str]) -> None:
-        """Draw a labelled group of empty checkboxes."""
+    def draw_radio_buttons(self, label: str, options: Sequence[str]) -> None:
+        """Draw a labelled group of radio buttons."""
         self._draw_text(self._left, self._y, escape(label), TextStyle.BOLD)
         for option in options:
             self._y += LINE_HEIGHT + 4
-            box = f'x="{self._left}" y="{self._y - 13}" width="16" height="16" rx="3"'
+            box = f'x="{self._left}" y="{self._y - 13}" width="16" height="16" rx="8"'
             self._parts.append(f'<rect class="button" {box}/>')
             self._draw_text(self._left + 26, self._y, escape(option))
         self._y += LINE_HEIGHT

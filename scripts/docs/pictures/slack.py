@@ -80,6 +80,8 @@ def _render_svg(title: str, blocks: Sequence[Json]) -> str:
                 for line in element["text"].splitlines():
                     canvas.draw_footnote("".join(text for _, text in _parse_mrkdwn(line)))
                 canvas.add_gap()
+            case "divider":
+                canvas.add_gap()
             case "input":
                 _draw_input(block, canvas)
             case other:
@@ -97,8 +99,8 @@ def _draw_input(block: Json, canvas: ChatCanvas) -> None:
             canvas.draw_field(label, hint, chosen["text"]["text"], is_select=True)
         case {"type": "datetimepicker", "initial_date_time": timestamp}:
             canvas.draw_field(label, hint, f"{datetime.fromtimestamp(timestamp, UTC):%d %B %Y, %H:%M}", is_select=True)
-        case {"type": "checkboxes", "options": options}:
-            canvas.draw_checkboxes(label, [option["text"]["text"] for option in options])
+        case {"type": "radio_buttons", "options": options}:
+            canvas.draw_radio_buttons(label, [option["text"]["text"] for option in options])
         case other:
             raise ValueError(f"cannot draw {other}")
 

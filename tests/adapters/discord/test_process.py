@@ -100,7 +100,9 @@ async def test_poll_survives_kill(tmp_path: Path) -> None:
         await ana.run_command("setup", name="Tea")
         await ana.run_command("join", stakeholder="government")
         await ben.run_command("join", stakeholder="civil society")
-        preview = await ana.submit_modal(await ana.run_line("poll open"), question="Shall we meet on Tuesdays?")
+        preview = await ana.submit_modal(
+            await ana.run_line("poll open votes:after"), question="Shall we meet on Tuesdays?"
+        )
         assert bot_process.process is not None
         await discord.wait_until(
             lambda: any("Tea uses this channel" in get_text(message) for message in discord.messages.values())

@@ -43,12 +43,12 @@ def as_message(view: Json) -> FakeMessage:
 
 async def test_form_follows_the_method_and_keeps_hidden_values(rig: SlackRig, ana: SlackUser) -> None:
     view = await ana.open_modal("poll")
-    assert [*get_inputs(view)] == ["question", "method", "passes", "closes", "votes"]
+    assert [*get_inputs(view)] == ["method", "question", "text", "closes", "votes"]
     assert "Binding. Passes with" in as_message(view).block_text
     offered = [option["text"]["text"] for option in get_inputs(view)["method"]["options"]]
-    assert offered == ["Quick poll", "Proposal", "Find a time"]
+    assert offered == ["Proposal", "Quick poll", "Find a time"]
     quick = await ana.change_form(view, {"question": "Where?", "method": "choice"})
-    assert [*get_inputs(quick)] == ["question", "method", "options", "closes", "votes"]
+    assert [*get_inputs(quick)] == ["method", "question", "options", "closes", "votes"]
     assert rig.slack.list_calls("views.update")[-1]["hash"] == view["hash"]
     view = await ana.change_form(quick, {"options": "Accra\nLima"}, "More options")
     view = await ana.change_form(view, {"method": "ranked"})
@@ -65,7 +65,9 @@ async def test_form_follows_the_method_and_keeps_hidden_values(rig: SlackRig, an
 
 async def test_preview_shows_the_card_that_it_posts(rig: SlackRig, ana: SlackUser) -> None:
     view = await ana.change_form(
-        await ana.open_modal("poll"), {"question": "Green tea?", "passes": "two-thirds"}, "Preview"
+        await ana.change_form(await ana.open_modal("poll"), {}, "More options"),
+        {"question": "Green tea?", "passes": "two-thirds"},
+        "Preview",
     )
     preview = as_message(view)
     assert "Decision rule" in preview.block_text
@@ -180,3 +182,14 @@ async def test_longest_text_survives_an_edit_and_a_copy(rig: SlackRig, ana: Slac
     assert list_posts(rig.slack, "Black?")
     for number in (1, 2):
         assert (await read_settings(rig.app.store, number))["text"] == text
+
+
+async def test_visibility_follows_the_kind_until_it_is_chosen(ana: SlackUser) -> None:
+    view = await ana.open_modal("poll")
+    for inputs, shown in (
+        ({"method": "choice"}, "Live"),
+        ({"method": "vote"}, "After the poll closes"),
+        ({"votes": "never", "method": "choice"}, "Never (secret ballot)"),
+    ):
+        view = await ana.change_form(view, inputs)
+        assert get_inputs(view)["votes"]["initial_option"]["text"]["text"] == shown

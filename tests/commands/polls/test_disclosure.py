@@ -140,7 +140,7 @@ async def test_email_says_once_what_the_public_will_see(site: Site) -> None:
     await site.world.advance(days=1)
 
     email, *_ = site.mail_server.take_emails()
-    assert " ".join(get_email_text(email).split()).count(PUBLIC_VIEW_NOTICE) == 1
+    assert " ".join(get_email_text(email).split()).count("Others may infer it.") == 1
 
     # Those who never open the ballot are warned too.
     await ana.send('/vote P-1 yes for:"Kaja Petersen"')

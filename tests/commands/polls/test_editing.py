@@ -12,8 +12,8 @@ from tests.support.snapshot import cached_setup
 
 
 def has_only_routine_posts(response: InteractionResult) -> bool:
-    """Return whether nothing was posted except the digest and the pinned card."""
-    return all(post.startswith(("Tea\n", "Your week", "Adopt?\nNo result")) for post in response.posts)
+    """Return whether nothing was posted except the digest, the pinned card and the voters' copy of the result."""
+    return all(post.startswith(("Tea\n", "Your week", "✓ Adopt?\nPassed")) for post in response.posts)
 
 
 @cached_setup

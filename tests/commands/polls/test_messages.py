@@ -66,7 +66,7 @@ async def test_proposal_is_brief_from_posting_to_result(
         await member.click(label)
     assert count_words(get_reply(world)) <= 20
     assert count_words(world.get_message("Who has voted")) <= 75
-    seen += map(format_view, (get_reply(world), world.get_message("Who has voted")))
+    seen += [format_view(get_reply(world)), format_view(world.get_message("Who has voted"))]
 
     await world.advance(days=5)
     last_call = await world.advance(days=2)

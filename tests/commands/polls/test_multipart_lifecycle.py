@@ -43,11 +43,11 @@ async def test_edited_item_loses_only_its_own_votes(world: World) -> None:
     ana, ben, cleo, dan = people
     await ben.send("/vote P-1 agree")
     await cleo.send("/vote P-1 agree 1, 2")
-    await dan.send("/vote")
+    await dan.click("Read and vote")
     response = await ana.send('/poll P-1.3 edit "Salaries" confirmed:yes')
     assert "Item 3 was edited" in response.get_post()
     assert "on item 3 no longer count" in (await ben.send("/inbox")).text
-    assert "has changed" not in (await cleo.send("/inbox")).text
+    assert "changed it" not in (await cleo.send("/inbox")).text
     assert (await dan.click("Agree to all", expect="refusal")).error_code is ErrorCode.CONFLICT, (
         "he has not seen this part"
     )
@@ -131,7 +131,7 @@ async def test_canceled_item_blocks_nothing_and_keeps_its_votes(world: World) ->
     await ben.send('/object P-1.2 "Too much"')
     canceled = await ana.send("/poll P-1.2 cancel")
     assert "1 objection to this item remains on record but no longer needs a response." in canceled.text
-    assert "Objection" not in read_poll_card(world)
+    assert "with an objection" not in read_poll_card(world)
     await dan.send("/vote P-1 agree")
     await ana.click("Undo")
     assert "Item with an objection: 2." in read_poll_card(world)
@@ -179,7 +179,7 @@ async def test_recusal_from_an_item_survives_new_members_joining(world: World) -
     await cleo.send('/object P-1.3 "Too much"')
     await cleo.send("/poll recuse P-1 confirmed:yes")
     assert [await count_current_votes(ana, f"P-1.{item}") for item in (1, 3)] == [1, 1], "her votes are void"
-    assert "Objection" not in read_poll_card(world)
+    assert "with an objection" not in read_poll_card(world)
 
 
 async def test_comments_on_items_need_responses_after_closing(world: World) -> None:

@@ -71,7 +71,7 @@ async def test_starting_points_keep_their_meaning_under_published_rules(world: W
     assert "Binding poll posted" in (await ana.send(LUNCH)).text
     for label, options, confirmation in (
         ("Quick poll", "Lima\nAccra", "Poll posted"),
-        ("Find a time", "3 dec 10:00\n4 dec 10:00", "Convenor chooses"),
+        ("Find a time", "3 dec 10:00\n4 dec 10:00", "Poll posted"),
     ):
         await ana.send("/new")
         await ana.click(label, expect="prompt")

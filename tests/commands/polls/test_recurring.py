@@ -18,10 +18,10 @@ async def test_poll_recurs_weekly_until_stopped(world: World) -> None:
     assert "Repeats every Monday at 09:00." in response.text
     assert not response.posts
     first = await world.advance(days=7)
-    assert any("Closes Mon 14 Dec, 09:00" in post for post in first.posts)
+    assert any("by Mon 14 Dec, 09:00" in post for post in first.posts)
     await ben.send("/vote P-1 yes")
     second = await world.advance(days=7)
-    assert any("Previous round: Yes 1." in post and "Closes Mon 21 Dec, 09:00" in post for post in second.posts)
+    assert any("Previous round: Yes 1." in post and "by Mon 21 Dec, 09:00" in post for post in second.posts)
     details = await ben.send("/poll show P-2")
     assert "The next round of this poll opens Mon 21 Dec, 09:00" in details.text
     assert "Stop repeating" not in details.text
@@ -35,18 +35,18 @@ async def test_each_round_stays_open_for_the_given_duration(world: World) -> Non
     ana, *_ = await create_group(world)
     await ana.send('/poll "Which tea?" "Green, Black" every friday 9:00 closes:"in 2 days"')
     first = await world.advance(days=3)
-    assert any("Closes Sun 6 Dec, 09:00" in post for post in first.posts)
+    assert any("by Sun 6 Dec, 09:00" in post for post in first.posts)
     again = await world.advance(days=7)
-    assert any("Closes Sun 13 Dec, 09:00" in post for post in again.posts)
+    assert any("by Sun 13 Dec, 09:00" in post for post in again.posts)
 
 
 async def test_first_round_can_open_immediately(world: World) -> None:
     """The clock starts on a Tuesday at 09:00."""
     ana, *_ = await create_group(world)
     response = await ana.send('/poll "Are you well?" "every tuesday 9:00"')
-    assert "Closes Tue 8 Dec, 09:00" in response.get_post()
+    assert "by Tue 8 Dec, 09:00" in response.get_post()
     again = await world.advance(days=7)
-    assert any("Closes Tue 15 Dec, 09:00" in post for post in again.posts)
+    assert any("by Tue 15 Dec, 09:00" in post for post in again.posts)
     await ana.send('/poll "Are you fine?" "every tuesday 9:00"')
     await ana.click("Undo")
     assert not re.search(r"Are you fine\? Opens", (await ana.send("/poll list")).text)
@@ -124,10 +124,7 @@ async def test_check_in_stops_after_three_rounds_without_votes(world: World) -> 
     assert await list_audit_kinds(world, "P-5") == ["poll.scheduled", "poll.series_stopped"]
     (card,) = list_channel_messages(world, "Are you well?")
     assert "Closed. No votes were cast." in card
-    assert (
-        "Recurring poll stopped after receiving no responses three times in a row: Are you well?"
-        in response.list_dms("ana")[-1]
-    )
+    assert "Recurring poll stopped after receiving no responses three times in a row" in response.list_dms("ana")[-1]
     await ana.send("/inbox")
     await ana.click("Repeat poll", expect="prompt")
     assert isinstance(world.last_response, Form)

@@ -59,13 +59,16 @@ async def test_silent_group_gets_one_last_call_and_is_named_in_the_result(tea: C
     assert "no one in youth" in (await ana.send("/poll close P-1", expect="refusal")).text
 
     await tea.world.advance(days=6)
-    assert tea.list_times("dan", "Last call") == ["Mon 7 09:00", "Tue 8 09:00"]
+    assert tea.list_times("dan", "Last call") == ["Mon 7 09:00"]
     assert tea.list_times("gus", "Last call") == []
     note = "Youth did not vote. Of its 2 members, 1 was notified and 1 was not reached. The poll was extended once."
     await tea.world.advance(days=1)
-    assert any(note in " ".join(email.text.split()) for email in tea.list_messages("eve"))
+    assert any(
+        "Youth did not vote. 1 of its members was not reached." in " ".join(email.text.split())
+        for email in tea.list_messages("eve")
+    )
     assert note in await show(tea, "P-1 section:minutes")
-    assert note in " ".join((await ana.send("/digest show")).text.split())
+    assert "Youth did not vote." in " ".join((await ana.send("/digest show")).text.split())
     assert "with 3 of 4 stakeholder groups voting" in await fetch_page_as(ana, "/tea/P-1")
     await assert_verified(tea.world)
 

@@ -32,7 +32,7 @@ async def test_voter_is_told_what_changed_and_must_confirm_a_restored_version(wo
     await ana.send(f'/poll P-1 edit "{KEEP}" text:"It costs nothing." confirmed:yes')
     assert await count_current_votes(ana) == 0
     assert "The text has been changed back to the version that you responded to." in (await ben.send("/inbox")).text
-    await ben.click("Keep my vote")
+    await ben.click_on_ballot("Keep my vote")
     assert KEEP not in (await ben.send("/inbox")).text
     assert await count_current_votes(ana) == 1
 
@@ -225,7 +225,10 @@ async def test_signature_counts_only_for_the_letter_that_was_read(world: World) 
     await ben.send('/signature add P-1 organisation "The Harbour Co-operative of the Northern Islands"')
     await ana.send('/poll P-1 edit "Keep the net open" spelling:yes')
     assert "Signed by 1 organisation" in (await ana.send("/poll P-1")).text
-    assert "Your signature is still valid.\n“teh” changed to “the”." in (await ben.send("/inbox")).text
+    assert (
+        "Your signature is still valid.\nThe spelling was corrected: “teh” changed to “the”."
+        in (await ben.send("/inbox")).text
+    )
     zoe = world.get_actor("zoe")
     await zoe.click("Sign", on="P-1", expect="prompt")
     form = world.last_response

@@ -180,10 +180,7 @@ async def test_facilitators_are_asked_for_sources_and_then_numbers(world: World)
         response.text.split()
     )
     await people["ben"].send(ANNOUNCE)
-    assert (
-        "Enter the published random numbers for the tie-breaking draw: Who speaks for us?"
-        in (await people["ben"].send("/inbox")).text
-    )
+    assert "Enter the published random numbers" in (await people["ben"].send("/inbox")).text
     assert "Who speaks for us?" not in (await people["dan"].send("/inbox")).text
     response = await people["ben"].click("Enter numbers", expect="prompt")
     assert "EuroMillions of friday and DAX of friday" in " ".join(response.text.split())

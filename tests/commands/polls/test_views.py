@@ -237,9 +237,9 @@ async def test_polls_that_close_together_share_a_result_post(world: World, twelv
         await people[0].send(f'/poll "{question}" closes:friday')
         await click_vote_buttons(people, "Yes", "Yes", "Yes", on=f"P-{number}")
     await people[0].send('/poll "Cake?" closes:saturday')
-    posts = (await world.advance(days=4)).posts
-    result = "✓ Passed, 3 to 0. Private sector, civil society and youth did not vote. Their 9 members were notified."
-    assert [post for post in posts if post.startswith("Tea?")] == [f"Tea?\n{result}\nCoffee?\n{result}"]
+    posts = (await world.advance(days=4)).channel_posts
+    result = "Passed, 3 to 0. Private sector, civil society and youth did not vote."
+    assert [post for post in posts if post.startswith("✓ Tea?")] == [f"✓ Tea?\n{result}\n✓ Coffee?\n{result}"]
 
 
 async def test_undo_deletes_the_card(world: World, twelve_members: list[Actor]) -> None:

@@ -83,7 +83,7 @@ async def test_inbox_lists_polls_awaiting_a_vote_by_closing_time(world: World) -
     await ana.send('/poll open "Later?"')
     await ana.send('/poll open "Sooner?" closes:"in 2 days"')
     inbox = (await ben.send("/inbox")).text
-    assert inbox.index("Sooner? Closes") < inbox.index("Later? Closes")
+    assert inbox.index("Sooner?") < inbox.index("Later?")
     assert "Coffee: Beans? Closes" in inbox
     for number in (1, 2):
         await ben.send(f"/poll vote P-{number} yes")
@@ -141,6 +141,6 @@ async def test_poll_id_is_accepted_in_several_spellings(world: World, text: str)
 async def test_card_uses_the_group_language_and_a_reply_uses_the_readers(world: World) -> None:
     ana, ben, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE, "cleo": CIVIL})
     await ben.send("/settings language:fr")
-    assert "Closes Tue 8 Dec, 09:00" in (await ana.send('/poll open "Adopt?"')).get_post()
+    assert "by Tue 8 Dec, 09:00" in (await ana.send('/poll open "Adopt?"')).get_post()
     response = await ben.send("/poll vote P-1 oui")
     assert "déc." in response.text

@@ -13,6 +13,8 @@ from tests.support.scenarios.twelve_members import DRAFT, VENUES
 
 CLOSING_TIME = "Tue 8 Dec, 09:00"
 
+PRIVACY_NOTICE = "-# Members see your vote after the poll closes."
+
 
 async def test_vote_is_confirmed_and_can_be_changed(
     world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
@@ -39,7 +41,7 @@ async def test_reason_is_saved_with_the_vote_and_shown_after_closing(
     assert format_view(form) == snapshot
     assert (await ben.submit_form(form, reason="It is short.")).text == "Saved: “It is short.”"
     response = await ben.send('/vote P-1 no "It is long."')
-    assert response.text.splitlines()[:2] == ["Your vote has been changed to No.", "Saved: “It is long.”"]
+    assert response.text.splitlines()[0] == "Your vote has been changed to No. Saved: “It is long.”"
     assert "It is long" not in (await ana.send("/poll P-1")).text, "it appears when the vote does"
     await world.advance(days=7)
     assert "ben (no): It is long." in (await ana.send("/poll P-1")).text
@@ -65,9 +67,9 @@ async def test_approval_form_saves_and_prefills_several_options(
     assert format_view(form) == snapshot
     await ben.submit_form(form, choice="#1 | #3")
     assert render_notation(world.last_response) == [
-        "Your choices: **Monday and Thursday**",
-        f"You can change your vote until {CLOSING_TIME}. Voters’ names are shown after the poll closes.",
+        f"Your choices: **Monday and Thursday**. You can change it until {CLOSING_TIME}.",
         "[Change] [Add reason]",
+        PRIVACY_NOTICE,
     ]
     await ben.click("Change", expect="prompt")
     again = world.last_response
@@ -90,7 +92,7 @@ async def test_ranking_form_saves_the_order_and_drops_duplicates(
     assert format_view(world.last_response) == snapshot(name="voted-ranked")
     await ben.submit_form(form, **{**order, "choice 1": "#2", "choice 3": "#2"})
     assert (
-        render_notation(world.last_response)[2] == "You ranked Geneva twice. It has been counted once, in position 1."
+        "You ranked Geneva twice. It has been counted once, in position 1." in render_notation(world.last_response)[0]
     )
     assert (await ben.send("/vote P-1 2 1 3")).text.startswith("Your ranking: 1. Geneva 2. Nairobi 3. Lima")
 
@@ -117,7 +119,7 @@ async def test_score_form_saves_points(world: World, twelve_members: list[Actor]
     assert isinstance(form, Form)
     assert format_view(form) == snapshot
     await ben.submit_form(form, **{"choice 1": "#1=5", "choice 2": "", "choice 3": "#3=2"})
-    assert render_notation(world.last_response)[0] == "Your scores: **Rural access 5 and Spectrum 2**"
+    assert render_notation(world.last_response)[0].startswith("Your scores: **Rural access 5 and Spectrum 2**")
 
 
 async def test_score_form_with_many_options_is_paginated(
@@ -173,8 +175,10 @@ async def test_bare_vote_command_lists_pending_polls(world: World, twelve_member
     await ana.send(f'/poll "{DRAFT}"')
     await ben.send("/vote")
     assert render_notation(world.last_response) == [
-        f"**{DRAFT}** Closes {CLOSING_TIME}.",
-        "[Yes] [No] [Abstain]",
+        f"**{DRAFT}**",
+        f"Vote by {CLOSING_TIME}. Proposed by ana.",
+        "[Yes] [No] [Abstain] [Details]",
+        PRIVACY_NOTICE,
     ]
     await ben.click("Yes")
     assert (await ben.send("/vote")).text.startswith("There are no polls awaiting your vote.")
@@ -202,6 +206,7 @@ async def test_stale_button_shows_the_edited_question(world: World, twelve_membe
         "# Send the second draft?",
         "The question has just changed. Please vote on the new wording.",
         "[Yes] [No] [Abstain]",
+        PRIVACY_NOTICE,
     ]
     await ben.click("Yes")
     await ben.send("/poll P-1")

@@ -13,7 +13,8 @@ async def test_first_vote_takes_five_clicks(simulation: Simulation) -> None:
     ready = await ana.submit_modal(await ana.run_command("manage"), zone="Nairobi")
     assert "on Nairobi time" in ready.text
     checklist = await ana.click("Government", ready.data)
-    poll = await ana.click("New poll", checklist.data)
+    kinds = await ana.click("New poll", checklist.data)
+    poll = await ana.click("Proposal", kinds.data)
     preview = await ana.submit_modal(poll, question="Do we meet on Tuesdays?")
     assert "poll posted" in (await ana.click("Post poll", preview.data)).text
     card = simulation.get_message("Do we meet on Tuesdays?")

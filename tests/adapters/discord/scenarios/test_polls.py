@@ -26,7 +26,7 @@ async def test_group_can_be_created_joined_and_polled(simulation: Simulation) ->
         assert "Welcome to Tea." in joined.text
     choices = await ben.autocomplete("join", "stakeholder", "tech")
     assert [choice["value"] for choice in choices] == ["technical community"]
-    form = await ana.run_line("poll open")
+    form = await ana.run_line("poll open votes:after")
     assert form.callback_type == 9
     preview = await ana.submit_modal(form, question="Shall we meet on Tuesdays? *not* <@everyone>")
     opened = await ana.click("Post poll", preview.data)

@@ -59,7 +59,7 @@ async def test_preview_in_a_private_thread_names_the_channel(simulation: Simulat
     kind = discord.ChannelType.private_thread
     simulation.env.backend.create_thread(simulation.channel.id, "A thread", ana.actor.id, type=kind.value)
     ana.channel = simulation.channel.threads[-1]
-    form = await ana.run_line("poll open")
+    form = await ana.run_line("poll open votes:after")
     preview = await ana.submit_modal(form, question="Green tea?")
     assert "This goes to Tea in" in preview.text
     assert len(list_field_names(await ana.click("Rules", preview.data))) == 5
@@ -108,3 +108,10 @@ async def test_long_text_survives_an_edit_and_a_copy(simulation: Simulation, ana
     await ana.click("Post poll", preview.data)
     for number in (1, 2):
         assert (await read_settings(simulation.app.store, number))["text"] == text
+
+
+async def test_kind_is_chosen_before_the_form(ana: Member) -> None:
+    kinds = await ana.run_line("poll open")
+    assert list_field_names(await ana.click("Proposal", kinds.data)) == ["question", "text", "closes", "votes"]
+    form = await ana.click("Quick poll", kinds.data)
+    assert "Results are shown live." in (await ana.submit_modal(form, question="Where?", options="Accra\nLima")).text

@@ -33,7 +33,7 @@ async def test_guest_comment_reaches_the_chair_and_needs_a_response(world: World
     )
     response = await zoe.send(COMMENT_COMMAND)
     assert response.text.startswith(
-        "Comment posted: “Clocks drift”\nana has been asked to respond.\n"
+        "Comment posted: “Clocks drift” ana has been asked to respond. "
         "At least one comment needs a response before the outcome is determined."
     )
     assert "zoe ⟦guest⟧ has commented." in (await ana.send_dm("/inbox")).text
@@ -48,7 +48,7 @@ async def test_guest_comment_reaches_the_chair_and_needs_a_response(world: World
         "zoe ⟦guest⟧ commented: Clocks drift\nResponse from ana: Section 4 says how."
         in (await zoe.send("/object O-1 show")).text
     )
-    assert (await zoe.send("/object O-1 resolved")).text == "Marked as resolved. Thank you.\nClocks drift\n[1] Undo"
+    assert (await zoe.send("/object O-1 resolved")).text == "Marked as resolved. Thank you.\n[1] Undo"
     await ana.send(determine)
 
 

@@ -94,7 +94,7 @@ async def test_promised_change_stays_in_the_inbox_until_the_proposal_is_edited(w
     assert [notice in text for text in (await world.advance(days=1)).list_dms("ana")] == [True]
     (digest,) = (await world.advance(days=5)).list_dms("ana")
     assert digest.startswith("Your week in Tea")
-    assert "Adopt? Closes" in digest, "her vote is missing, too"
+    assert "Respond by" in digest, "her vote is missing, too"
     assert notice in digest
     await ana.send('/poll edit P-1 "Adopt section 2, with names?" confirmed:yes')
     assert notice not in (await ana.send_dm("/inbox")).text
@@ -104,13 +104,14 @@ async def test_object_vote_raises_an_objection_and_another_vote_withdraws_it(wor
     _, _, cleo, *_ = await open_poll_with_five_members(world)
     response = await cleo.send('/vote P-1 object reason:"Islands!"')
     assert response.text == (
-        "Objection posted: “Islands!”\nana has been asked to respond.\n"
-        "ana will be notified by Tue 1 Dec, 09:02.\n[1] Withdraw\nAdopt?"
+        "Objection posted: “Islands!” "
+        "ana will be notified by Tue 1 Dec, 09:02.\n[1] Withdraw\n"
+        "Members see your vote after the poll closes. Objections show at once.\nAdopt?"
     )
     assert "Your objection has been withdrawn." in (await cleo.send("/vote P-1 agree")).text
     assert "Blocked" not in read_poll_card(world)
     await cleo.send('/object P-1 "Nor does it name the lakes" confirmed:yes')
-    assert "cleo has objected. Nor does it name the lakes" in read_poll_card(world)
+    assert "cleo has objected. “Nor does it name the lakes" in read_poll_card(world)
     assert await list_audit_kinds(world, "O-1") == [
         "objection.raised",
         "objection.withdrawn",
@@ -140,7 +141,7 @@ async def test_objection_counts_as_no_in_a_majority_vote(world: World) -> None:
     assert (
         "Your objection counts as a No vote unless you cast a different vote." in (await cleo.send(OBJECT_COMMAND)).text
     )
-    assert "cleo has objected. It leaves out the islands" in read_poll_card(world)
+    assert "cleo has objected. “It leaves out the islands" in read_poll_card(world)
     for actor in (ana, ben):
         await actor.send("/vote P-1 yes")
     await world.advance(days=7)
@@ -228,7 +229,10 @@ async def test_responding_resolving_and_overruling_check_permissions(world: Worl
     response = await cleo.send('/object P-1 "But the islands"', expect="refusal")
     assert response.text == "ben has overruled your objection. You can still add a comment.\n[1] Add a comment"
     response = await cleo.send('/vote P-1 object "But the islands"')
-    assert response.text == "ben has overruled your objection, so it does not block the proposal.\n[1] Withdraw\nAdopt?"
+    assert response.text == "ben has overruled your objection, so it does not block the proposal.\n[1] Withdraw\n"
+
+
+"Members see your vote after the poll closes. Objections show at once.\nAdopt?"
 
 
 async def test_facilitator_responds_when_the_proposer_objects(world: World) -> None:
@@ -383,7 +387,7 @@ async def test_withdrawn_objection_no_longer_counts_as_a_vote(world: World) -> N
     await ana.send("/vote P-1 agree")
     await cleo.send(OBJECT_COMMAND)
     response = await cleo.send("/object O-1 withdraw")
-    assert response.text == "Withdrawn.\nIt leaves out the islands\n[1] Agree  [2] Stand aside  [3] Undo"
+    assert response.text == "Withdrawn. It leaves out the islands\n[1] Agree  [2] Stand aside  [3] Undo"
     assert read_turnout(response.get_post()) == (1, 5)
     await world.advance(days=7)
     assert "object" not in (await ana.send("/poll P-1 votes")).text

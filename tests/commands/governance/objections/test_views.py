@@ -47,8 +47,7 @@ async def test_objector_is_asked_whether_the_response_resolves_it(world: World, 
     assert format_view(answered) == snapshot(name="objection-answered")
     response = await chloe.send("/objection resolve O-1")
     assert (
-        response.text
-        == f"Marked as resolved. Do you now agree with the proposal?\n{REASON}\n[1] Agree  [2] Stand aside  [3] Undo"
+        response.text == "Marked as resolved. Do you now agree with the proposal?\n[1] Agree  [2] Stand aside  [3] Undo"
     )
     assert "Blocked" not in response.get_post()
 
@@ -58,20 +57,18 @@ async def test_each_objection_command_has_the_expected_reply(world: World) -> No
     await chloe.send(f'/object P-1 "{REASON}"')
     response = await dan.send("/object O-1 support")
     assert response.text == (
-        "Your support for this objection has been recorded.\n"
+        "Your support for this objection has been recorded. "
         "You are counted as objecting unless you cast a different vote."
     )
-    assert f"chloé and 1 other person have objected. {REASON}" in response.get_post()
+    assert f"chloé and 1 other person have objected. “{REASON}”" in response.get_post()
     await dan.send("/objection withdraw O-1")
     await ana.send('/objection respond O-1 "No." unchanged')
     response = await chloe.send("/object O-1 open")
     assert response.text == "Your objection remains open.\n[1] Request mediation"
-    assert f"chloé has maintained their objection. {REASON}" in response.get_post()
+    assert f"chloé has maintained their objection. “{REASON}”" in response.get_post()
     response = await ben.send('/object O-1 overrule "Page 4 has the prices."')
     assert response.text == (
-        "The objection has been overruled. chloé can read your ruling and reasons.\n"
-        "chloé will be notified by Tue 1 Dec, 09:02.\n"
-        f"Objection: {REASON}\nReason: Page 4 has the prices.\n[1] Undo"
+        "Objection overruled: “Page 4 has the prices.” chloé will be notified by Tue 1 Dec, 09:02.\n[1] Undo"
     )
     assert "Blocked" not in response.get_post()
     assert "Overruled by ben: Page 4 has the prices." in (await dan.send("/object O-1")).text
