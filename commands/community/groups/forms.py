@@ -116,7 +116,9 @@ def _customize_web_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     form_fields = (
         replace(fields["name"], label=Text("Group name")),  # The page may also ask for the founder's name.
         about_field,
-        fields["stakeholders"],
+        replace(
+            fields["stakeholders"], hint=Text("Each proposal shows which have voted. Clear the list if you have none.")
+        ),
         fields["rules"],
         question_field,
         people_field,

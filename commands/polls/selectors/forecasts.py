@@ -16,6 +16,7 @@ from commands.common.context import Context
 from commands.common.delivery import forecast, policies
 from commands.polls.domain.changes import AffectedVoters, NotEmailed
 from commands.polls.domain.periods import MIN_POLL_DURATION_FOR_REMINDER
+from commands.polls.views.lists import make_poll_list_item
 from storage.groups import groups
 from storage.members import people
 from storage.polls import participation, voter_rolls
@@ -89,7 +90,7 @@ def confirm_opening(ctx: Context, poll: Poll, sentence: LazyText, buttons: Itera
     """Confirm a vote that another feature has opened, with who will be notified and when."""
     planned = make_opening_forecast(ctx, poll, participation.list_roll_person_ids(ctx.tx, poll.id))
     blocks = forecast.address_to_group(ctx, planned).confirm(sentence, buttons)
-    return Reply(blocks, posted_title=verbatim_text(poll.question))
+    return Reply(blocks, list_item=make_poll_list_item(poll), posted_title=verbatim_text(poll.question))
 
 
 def list_chat_channels(ctx: Context) -> list[TextArg]:

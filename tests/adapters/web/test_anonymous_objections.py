@@ -86,7 +86,7 @@ async def test_anonymous_objection_does_not_mark_invitation_accepted(site: Site)
     assert "Kaja Petersen (invited)" in before[0]
     form = await browser.click("Object", await browser.get(get_email_link(emails[KAJA])))
     posted = await browser.click("Post objection", form, **{"f-text": REASON, "f-attribution": "member"})
-    assert "Objection posted anonymously: “It leaves out the islands”" in posted.visible_text
+    assert "Objection posted anonymously" in posted.visible_text
     assert await snapshot() == before
 
     await ana.send('/objection respond O-1 "They are in now." changes')

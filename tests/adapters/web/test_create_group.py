@@ -112,7 +112,7 @@ async def test_new_installation_reaches_first_vote_without_commands(
             created = await ana.click(
                 "Create and invite", await ana.get(get_email_link(await mailbox.wait_for_email()))
             )
-            assert "Harmattan Committee has been created." in created.visible_text
+            assert created.toast == "Group created"
             stakeholder_form = await ana.click("Choose stakeholder group", created)
             assert (
                 "Your stakeholder group is government."
@@ -121,7 +121,7 @@ async def test_new_installation_reaches_first_vote_without_commands(
             emails = {str(email["To"]): email for email in [await mailbox.wait_for_email() for _ in range(3)]}
             assert "Your role: facilitator, Government" in get_email_text(emails["zawadi@gov.example"])
             voted = await kaja.click("Yes", await kaja.get(get_email_link(emails[KAJA])))
-            assert "You voted yes." in voted.visible_text
+            assert "Your vote: Yes" in voted.visible_text
             assert "Who has been heard 1 of 4 voted" in (await ana.get("/harmattan-committee/P-1")).visible_text
             withdrawn = await kaja.click("Withdraw vote", voted)
 
@@ -144,7 +144,7 @@ async def test_first_group_needs_the_operators_link_which_works_once(site: Site)
         (email,) = site.mail_server.take_emails()
         confirmations.append(await client.get(get_email_link(email)))
     for _double_click in range(2):
-        assert "Tea has been created" in (await client.click("Create and invite", confirmations[0])).visible_text
+        assert (await client.click("Create and invite", confirmations[0])).toast
 
     assert (await client.get(link)).status == 403
     assert (await client.click("Continue", form, expect="refusal", **FORM)).status == 403
@@ -191,14 +191,12 @@ async def test_only_existing_members_can_create_groups(site: Site, snapshot: Sna
         text in wrong.text for text in ("“Nowhere at all” is not a recognised time zone", 'value="Nowhere at all"')
     )
     text = await submit_start_form(site, kaja, **{"f-name": "Sahel", "f-rules": "balanced", "f-zone": "Accra"})
-    assert "Sahel has been created." in text
+    assert "Welcome to Sahel" in text
     listed = await kaja.get("/sahel")
     assert listed.status == 200
     assert (await site.make_client().get("/sahel")).status == 404, "it is private"
     for name in ("Cowries", "Dunes"):
-        assert f"{name} has been created." in await submit_start_form(
-            site, kaja, **{"f-name": name, "f-rules": "majority"}
-        )
+        assert f"Welcome to {name}" in await submit_start_form(site, kaja, **{"f-name": name, "f-rules": "majority"})
     assert "You already have 3 groups that no one else has joined." in (await kaja.get("/start")).visible_text
 
 

@@ -33,7 +33,7 @@ async def test_member_discloses_in_the_browser_and_the_public_sees_less(site: Si
         ("State capacity", {"f-answer": "instructed"}),
     ):
         form = await amina.click(button, await amina.get("/harmattan/P-1"))
-        assert "Saved:" in (await amina.click("Save", form, **fields)).visible_text, button
+        assert "Answer saved" in (await amina.click("Save", form, **fields)).visible_text, button
     for line in ("/disclose capacity personal", "/vote P-1 yes"):
         await ana.send(line)
     await amina.click("Yes", await amina.get("/harmattan/P-1"))
@@ -54,7 +54,7 @@ async def test_member_discloses_in_the_browser_and_the_public_sees_less(site: Si
 async def test_form_at_its_own_address_remembers_the_question(site: Site) -> None:
     amina = await open_poll(site)
     form = await amina.get("/harmattan/ask/disclose?question=capacity")
-    assert "Saved: Personal capacity" in (await amina.click("Save", form, **{"f-answer": "personal"})).visible_text
+    assert "Answer saved" in (await amina.click("Save", form, **{"f-answer": "personal"})).visible_text
 
 
 async def test_refused_form_keeps_what_was_entered(site: Site) -> None:
@@ -66,7 +66,7 @@ async def test_refused_form_keeps_what_was_entered(site: Site) -> None:
     assert "Name the jurisdiction" in form.visible_text
     assert "Article 4" in form.text
     fields = {"f-jurisdiction": "Kenya", "f-answer": "conflicts"}
-    assert "Saved:" in (await amina.click("Save", form, **fields)).visible_text
+    assert "Answer saved" in (await amina.click("Save", form, **fields)).visible_text
 
 
 async def test_disclosures_are_made_and_read_through_the_api(site: Site) -> None:

@@ -30,5 +30,5 @@ async def test_signature_confirmed_after_an_edit_is_not_added(site: Site) -> Non
     await visitor.click("Sign", form, **filled)
     (email,) = site.mail_server.take_emails()
     await ana.send('/poll P-1 edit "Close it" confirmed:yes')
-    assert "The letter has just changed." in (await visitor.get(get_email_link(email))).visible_text
+    assert "The letter has just changed" in (await visitor.get(get_email_link(email))).visible_text
     assert "No one has signed yet." in (await ana.send("/poll P-1")).text

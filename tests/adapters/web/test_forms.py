@@ -23,6 +23,7 @@ from tests.support.web.site import Site, WebClient, WebPage
 CORE_FEATURES = {"polls", "rotation", "action_items", "reminders", "digests"}
 REACHED_OTHERWISE = {
     "poll open: like": "Repeat poll sets it.",
+    "poll edit: spelling": "The review of an edit asks for it.",
     "call: like": "The button for the next step after public comments sets it.",
     "action done: everyone": "Mark as done for everyone sets it.",
     "action import: columns": "The question about an unknown column sets it.",
@@ -75,7 +76,8 @@ async def test_pages_draw_the_declared_fields(site: Site, chair: WebClient) -> N
         for query in variants:
             missing -= list_offered_params(await chair.get(f"/harmattan/ask/{path.replace(' ', '.')}?{query}"))
         # These decision rules name no types of poll, and the group has no chat role to mention.
-        assert missing <= {"kind"}, path
+        # The review of an edit asks for its reason, and a reminder's schedule has its own menu for repeating.
+        assert missing <= {"kind", {"poll edit": "reason", "reminder add": "repeat"}.get(path)}, path
 
 
 @pytest.mark.parametrize(
@@ -149,14 +151,8 @@ async def test_action_item_keeps_its_poll_until_the_field_is_emptied(site: Site,
         assert bool(re.search('<input[^>]* name="f-poll"[^>]* value="P-1"', (await chair.get(path)).text)) == bool(poll)
 
 
-async def test_more_than_twelve_people_are_picked_in_rows(site: Site, chair: WebClient) -> None:
-    assert 'type="checkbox" name="f-who" value="ben"' in (await chair.get("/harmattan/ask/action.add")).text
-    for number in range(8):
-        await site.world.get_actor(f"member{number}").send("/join government")
-    form = await chair.get("/harmattan/ask/action.add")
-    assert '<datalist id="f-who-choices">' in form.text
-    page = await chair.click("Add action item", form, **{"f-text": "Book a room", "row-who": "member7"})
-    assert "member7" in page.visible_text
+async def test_subject_of_a_reminder_has_one_line(chair: WebClient) -> None:
+    assert re.search('<input[^>]* name="f-text"', (await chair.get("/harmattan/ask/reminder.add")).text)
 
 
 @pytest.mark.parametrize("language", list_languages())

@@ -105,7 +105,7 @@ async def test_times_from_two_weeks_lead_to_a_meeting(
         await page.goto(f"{site.url}/harmattan/P-1")
         await journey.check_page()
         await journey.press("Schedule this time")
-        await expect(journey.toast).to_contain_text("Thu 17 Dec, 16:00–17:30")
+        await expect(page.locator(".head")).to_contain_text("Thu 17 Dec, 16:00–17:30")
         assert "/M-1" in page.url
         await journey.check_page()
         await journey.press("Undo")
@@ -138,4 +138,4 @@ async def test_schedules_are_derived_from_the_date(chair: WebClient, browser: Br
         await journey.page.get_by_label("Repeats").select_option("weekday")
         await journey.check_page()
         await journey.press("Set reminder")
-        await expect(journey.toast).to_contain_text("last Friday")
+        await expect(journey.page.locator(".reminders")).to_contain_text("last Friday")

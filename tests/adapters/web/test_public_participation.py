@@ -89,7 +89,7 @@ async def test_guest_can_sign_a_letter_once_per_organization(site: Site) -> None
             capacity="organisation",
             organisation=name,
         )
-        assert "You have signed on behalf of" in response.visible_text
+        assert "You have signed this letter." in response.visible_text
     page = await site.make_client().get("/harmattan/P-1", **BYPASS_CACHE)
     assert "1 organisation · 0 people" in page.visible_text
     assert page.visible_text.count("unverified") == 1

@@ -49,8 +49,8 @@ async def test_empty_group_has_every_page(site: Site, amina: WebClient) -> None:
     expected = {
         "decisions": "No decisions yet",
         "meetings": "No meetings are scheduled.",
-        "reports": "No polls closed in this period",
-        "audit": "The audit log is intact",
+        "reports": "0 polls closed",
+        "audit": "entries are consistent",
         "requests": "There are no open liaison requests.",
     }
     for client in (amina, site.make_client()):
@@ -132,12 +132,14 @@ async def test_report_merges_small_groups_for_the_public(site: Site, amina: WebC
 
 async def test_only_members_see_the_whole_audit_log(site: Site, amina: WebClient) -> None:
     await adopt_proposal(site, "Publish maps?")
-    assert "A-1" in (await amina.get("/harmattan/audit?search=a-1")).visible_text
+    assert "/harmattan/A-1" in (await amina.get("/harmattan/audit?search=a-1")).text
+    assert re.search(r"Vote cast · Publish maps\? \d", (await amina.get("/harmattan/audit")).visible_text), "no name"
     visitor = site.make_client()
     for path in ("audit", "audit?search=A-1", "audit.json"):
         page = await visitor.get(f"/harmattan/{path}")
         assert "Decision recorded" in page.text
         assert "A-1" not in page.visible_text
+        assert "/harmattan/A-1" not in page.text
     saved = json.loads((await visitor.get("/harmattan/audit.json")).text)["verification"]["latest_hash"]
     assert "This hash matches entry" in (await visitor.get(f"/harmattan/record?hash={saved}")).visible_text
     assert "Enter all 64 characters" in (await visitor.get(f"/harmattan/audit?hash={saved[:20]}")).visible_text

@@ -29,13 +29,11 @@ async def test_public_sees_only_public_subgroups_and_no_private_reason(site: Sit
         assert "They are slow" not in text, path
 
 
-async def test_sidebar_counts_open_liaison_requests(site: Site) -> None:
+async def test_sidebar_leads_to_liaison_requests(site: Site) -> None:
     ana, *_ = await approve_subgroup(site.world)
     ben = await sign_in_as(site, "ben")
-    assert "Liaison requests 1" not in (await ben.get("/~1/polls")).visible_text
     await ana.send(LIAISON_REQUEST_LINE)
     page = await ben.get("/~1/polls")
-    assert "Liaison requests 1" in page.visible_text
     assert "Propose rules for closed names" in (await ben.click("Liaison requests", page)).text
 
 

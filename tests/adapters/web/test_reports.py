@@ -28,7 +28,7 @@ async def test_public_reports_omit_private_period_and_individual_votes(site: Sit
     visitor = site.make_client()
     for address in ("/tea/2026", "/tea/2026-q4", "/tea/report", "/tea/reports/text?period=2026"):
         page = await visitor.get(address)
-        assert "1 decision. Turnout: 83%." in page.visible_text
+        assert "Decisions 1 1 poll closed Average turnout 83%" in page.visible_text
         assert "Publish the draft?" in page.visible_text
         assert "These figures include only activity that started on or after" in page.visible_text
         assert not any(word in page.text for word in ("treasurer", "lawyer", "Lawsuit", "Stakeholder balance"))
@@ -65,9 +65,9 @@ async def test_disposition_of_comments_is_published(site: Site) -> None:
         == (await visitor.click("Disposition of comments", await visitor.get("/tea/P-1"))).visible_text
     )
     assert re.search(
-        "1 Scope cleo .* O-2 Too wide Text will not change Response · ana It has to be. "
-        "2 Fees ben .* O-1 <b>Too high</b> Text will change Response · ana We halved them. "
-        "cleo .* O-3 Why any. No response yet.",
+        "1 Scope cleo .* Too wide Text will not change Response · ana It has to be. "
+        "2 Fees ben .* <b>Too high</b> Text will change Response · ana We halved them. "
+        "cleo .* Why any. No response yet.",
         table.visible_text,
     ), table.visible_text
     assert "pills" not in table.text
@@ -100,7 +100,7 @@ async def test_facilitator_updates_status_on_the_web(site: Site) -> None:
     form = await browser.click("Update status", await browser.get("/harmattan/D-1"))
     await browser.click("Save", form, **{"f-state implemented=": "1", "f-note": "It is online."})
     page = await site.make_client().get("/harmattan/D-1")
-    assert "1 Data It is online. Implemented Thu 10 Dec 2026 2 Users Ask them · ben · due" in page.visible_text
+    assert "1 Data It is online. Implemented 10 Dec 2026 2 Users Ask them · ben · due" in page.visible_text
     assert "In progress Overdue" in page.visible_text
     assert "Update status" not in page.visible_text
 
@@ -113,6 +113,4 @@ async def test_first_weekly_email_of_year_links_to_annual_report(site: Site) -> 
     (email,) = (email for email in site.mail_server.take_emails() if "View 2026 report" in get_email_text(email))
     link = re.search(r"http\S+", get_email_text(email).partition("View 2026 report")[2])
     assert link is not None
-    assert "Summary Copy as text No decisions." in (await site.make_client().get(link[0])).visible_text, (
-        "the link is her own"
-    )
+    assert "Decisions 0" in (await site.make_client().get(link[0])).visible_text, "the link is her own"

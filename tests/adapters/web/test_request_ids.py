@@ -22,7 +22,7 @@ async def test_last_vote_from_one_page_counts_once_whichever_instances_receive_i
         async with open_site(postgres_url, start=first.world.now) as second:
             for site, label in ((first, "Yes"), (second, "No"), (first, "Yes"), (second, "Yes")):
                 path, fields = page.get_submission(label)
-                assert label.lower() in (await amina.post(site.url + path, fields)).visible_text
+                assert f"Your vote: {label}" in (await amina.post(site.url + path, fields)).visible_text
                 assert await site.world.read_db(lambda tx: tx.exec(select(Ballot.choice)).one()) == label.lower()
         assert (await list_audit_kinds(first.world, "P-1")).count("ballot.cast") == 3
 

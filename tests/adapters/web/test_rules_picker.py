@@ -80,8 +80,5 @@ async def test_charter_proposal_includes_selected_preset_and_overrides(email_gro
     overrides = "min_duration=10 days | quorum=1/3"
     question = await submit_web_form(hana, "Propose new decision rules", form, preset="balanced", overrides=overrides)
     assert "balanced majority (modified) Members will have 7 days to vote" in question.visible_text
-    assert (
-        "whether to adopt “Stakeholder-balanced majority (modified)”"
-        in (await hana.click("Put to a vote", question)).visible_text
-    )
+    assert "/P-7?" in (await hana.click("Put to a vote", question)).url
     assert overrides in (await hana.get(f"{GROUP_PATH}/P-7")).visible_text

@@ -37,7 +37,7 @@ async def test_sheet_shows_the_objection_and_ends_on_its_poll(
 ) -> None:
     async with open_journey(browser, ana, "/harmattan/P-1", scripts=scripts) as journey:
         await journey.press("Respond")
-        await expect(journey.sheet).to_contain_text("P-1 · Adopt the work plan?")
+        await expect(journey.sheet).to_contain_text("Adopt the work plan?")
         await expect(journey.sheet).to_contain_text("Three pilots are too many.")
         await journey.check_page()
         await journey.fill("response", "We will start with two.")
@@ -61,10 +61,10 @@ async def test_menu_explains_an_unavailable_action_and_cancelling_can_be_undone(
         await expect(unavailable.locator("small")).to_be_visible()
         await journey.check_page()
         await journey.press("Cancel poll")
-        await expect(journey.sheet.locator("footer .button:visible")).to_have_text(["Cancel poll", "Go back"])
+        await expect(journey.sheet.locator("footer .button:visible")).to_have_text(["Cancel poll", "Keep it"])
         await journey.fill("Reason", "The draft is not ready.")
         await journey.press("Cancel poll")
-        await expect(journey.toast).to_contain_text("Cancelled")
+        await expect(journey.toast).to_contain_text("cancelled", ignore_case=True)
         await journey.press("Undo")
         await expect(journey.toast).to_contain_text("Undone")
         await expect(journey.page.get_by_role("button", name="Agree")).to_be_visible()
@@ -90,13 +90,13 @@ async def test_lost_response_keeps_the_dialog_and_neither_retry_nor_back_repeats
         await expect(page.locator("h1")).to_have_text("Water the plants")
 
         await page.go_back()
-        await expect(page.get_by_role("row", name="Water the plants")).to_have_count(1)
+        await expect(page.get_by_role("link", name="Water the plants")).to_have_count(1)
 
 
 async def test_slow_double_click_does_not_press_the_button_that_moves_up(ana: WebClient, browser: Browser) -> None:
     async with open_journey(browser, ana, "/harmattan/actions") as journey:
         page = journey.page
-        buttons = page.locator("tbody").get_by_role("button", name="done")
+        buttons = page.locator(".list").get_by_role("button", name="done")
         await buttons.first.click()
         await expect(buttons).to_have_count(1)
         await buttons.hover()
@@ -108,7 +108,7 @@ async def test_slow_double_click_does_not_press_the_button_that_moves_up(ana: We
 
 async def test_action_during_a_slow_request_is_not_lost(ana: WebClient, browser: Browser) -> None:
     async with open_journey(browser, ana, "/harmattan/actions") as journey:
-        buttons = journey.page.locator("tbody").get_by_role("button", name="done")
+        buttons = journey.page.locator(".list").get_by_role("button", name="done")
         await buttons.evaluate_all("buttons => buttons.forEach(button => button.click())")
         await expect(buttons).to_have_count(0)
 
@@ -118,7 +118,7 @@ async def test_vote_changed_during_a_slow_request_counts(site: Site, ana: WebCli
     async with open_journey(browser, ana, "/harmattan/P-2") as journey:
         choices = journey.page.get_by_role("button", name=re.compile("Tea|Coffee"))
         await choices.evaluate_all("all => all.forEach(choice => choice.click())")
-        await expect(journey.toast).to_contain_text("Coffee")
+        await expect(journey.page.locator("#vote")).to_contain_text("Your vote: Coffee")
 
 
 async def test_button_counts_again_after_its_opposite(site: Site, ana: WebClient, browser: Browser) -> None:
@@ -156,7 +156,7 @@ async def test_unsent_reply_stays_in_its_thread(site: Site, ana: WebClient, brow
 
 async def test_sheet_names_a_reminder(site: Site, ana: WebClient) -> None:
     await site.world.get_actor("ana").send('/remind "in 3 days" "Send the agenda"')
-    assert "N-1 · Send the agenda" in (await ana.get("/harmattan/ask/reminder.edit?reminder=N-1")).visible_text
+    assert "Edit reminder Send the agenda" in (await ana.get("/harmattan/ask/reminder.edit?reminder=N-1")).visible_text
 
 
 async def test_secret_has_a_copy_button_and_escape_closes_its_dialog(ana: WebClient, browser: Browser) -> None:
@@ -223,7 +223,7 @@ async def test_second_tab_neither_repeats_an_action_nor_loses_its_text(ana: WebC
     first, second = [await ana.click("Cancel poll", await ana.get("/harmattan/P-1")) for _ in range(2)]
     await ana.click("Cancel poll", first, **{"f-reason": "We meet online."})
     page = await ana.click("Cancel poll", second, expect="refusal", **{"f-reason": "The room is closed."})
-    assert "P-1 · Adopt the work plan?" in page.visible_text
+    assert "Adopt the work plan?" in page.visible_text
     assert "The room is closed." in page.visible_text
 
 

@@ -221,7 +221,7 @@ async def test_coordinator_cannot_use_delegated_access_in_own_recall(site: Site)
     await ana.send(f'/member reinvite "Kofi" address:"{THIEF}"')
     mailbox = await sign_in(site, get_email_link((await collect_emails(site))[THIEF]))
     assert (
-        "You are not eligible to vote."
+        "You are not eligible to vote"
         in (await submit_command(mailbox, "poll vote", poll="P-2", choice="no", expect="refusal")).visible_text
     )
 

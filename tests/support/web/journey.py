@@ -5,7 +5,7 @@ Example:
     async def test_vote(site: Site, amina: WebClient, browser: Browser, *, scripts: bool) -> None:
         async with open_journey(browser, amina, "/harmattan/P-1", scripts=scripts) as journey:
             await journey.press("Yes")
-            await expect(journey.toast).to_contain_text("You voted yes")
+            await expect(journey.toast).to_contain_text("Vote cast")
             await journey.check_page()
 """
 

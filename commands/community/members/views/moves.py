@@ -40,7 +40,7 @@ def format_correction(member: Member, stakeholder: StakeholderGroup) -> LazyText
     if member.proposed_stakeholder_id is None:
         return format_representation(member)
     return Text(
-        "{name} has been asked to move to {stakeholder}. The move will take effect if they accept.",
+        "Move proposed. {name} has been asked to move to {stakeholder}. The move will take effect if they accept.",
         name=Bold(member.name),
         stakeholder=StakeholderName(stakeholder.name),
     )
