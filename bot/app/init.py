@@ -69,7 +69,10 @@ class _Setup:
     def ask_discord(self) -> str:
         print(_DISCORD_STEPS)
         self._add(_check_discord, DISCORD_TOKEN=lambda: prompt("Token: ", is_password=True).strip())
-        return "open the invitation link above, and select Create a group.\nOpen the first poll with /poll open."
+        return (
+            "open the invitation link above. Select Create a group on its greeting, or enter /manage.\n"
+            "Open the first poll with /poll open."
+        )
 
     def ask_email(self) -> str:
         print(_EMAIL_STEPS)
