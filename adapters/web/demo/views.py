@@ -9,7 +9,7 @@ from datetime import date
 from enum import StrEnum
 from typing import Any, Final
 
-from adapters.common.html.markup import HtmlMarkup
+from adapters.common.html.markup import PageMarkup
 from adapters.common.html.renderer import Html, HtmlRenderer, render_hidden_inputs, strip_links
 from adapters.common.templating import use_locale
 from adapters.common.text_charts import has_dots, list_cell_counts
@@ -65,7 +65,7 @@ def format_day(day: date, today: date, language: str) -> LazyText | str:
 
 
 @frozen
-class _ChatMarkup(HtmlMarkup):
+class _ChatMarkup(PageMarkup):
     """Inline markup in which a link to a card opens its subject's page, because the panel omits older messages."""
 
     messages: Mapping[MessageRef, ChatMessage] = field(default_factory=dict)
@@ -76,8 +76,8 @@ class _ChatMarkup(HtmlMarkup):
 
     def render_link(self, rendered: str, target: MessageRef | str) -> str:
         if isinstance(target, MessageRef) and (url := self.find_page_url(target)):
-            return HtmlMarkup.render_link(self, strip_links(rendered), url)
-        return HtmlMarkup.render_link(self, rendered, target)
+            return PageMarkup.render_link(self, strip_links(rendered), url)
+        return PageMarkup.render_link(self, rendered, target)
 
 
 def _prefix_ids(attribute: re.Match[str]) -> str:

@@ -94,8 +94,11 @@ async function loadUpdate(url, headers) {
 }
 
 async function updateMain() {
-  const fresh = (await loadUpdate(new URL(location.href)))?.page.getElementById("main");
-  if (fresh) patch(document.getElementById("main"), fresh);
+  const loaded = await loadUpdate(new URL(location.href));
+  for (const part of document.querySelectorAll("#main, [data-follows-main]")) {
+    const fresh = loaded?.page.getElementById(part.id);
+    if (fresh) patch(part, fresh);
+  }
 }
 
 // Commands end on a page with a toast, or in a sheet

@@ -87,6 +87,7 @@ def _to_schema(ctx: Context, item: InboxItem, addresses: Mapping[int | None, str
     return schemas.InboxItem(
         title=ctx.localize(with_group_name(item.group_name, item.title)),
         details=ctx.localize(entry.text).splitlines(),
+        lead=ctx.localize_optional(item.lead),
         subject_id=entry.short_id or None,
         group_address=addresses.get(item.group_id),
         due_at=item.due_at,

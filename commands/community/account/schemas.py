@@ -14,6 +14,8 @@ class InboxItem(Schema):
 
     title: str
     details: list[str]
+    lead: str | None = None
+    """The request with which the details begin, such as "Vote by Fri 15 Jan, 19:00"."""
     subject_id: str | None
     """The short id of what it concerns, such as "P-1"."""
     group_address: str | None

@@ -70,12 +70,12 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     tx = ctx.tx
     person_id = ctx.person_id
     for objection in objections.list_by_author(tx, person_id, ObjectionStatus.ANSWERED, ctx.inbox_limit):
-        item = cards.render_resolve_or_maintain_prompt(objection, is_edited=_is_edited_since(tx, objection))
+        item = cards.render_resolve_or_maintain_prompt(objection, versions.list_changes_since_objection(tx, objection))
         yield public_comments.adapt_response_notice(item, objection) if objection.is_public_comment else item
     for objection in objections.list_anonymous_answered(tx, person_id, ctx.inbox_limit):
         if _is_author(ctx, objection):
             item = (
-                cards.render_resolve_or_maintain_prompt(objection, is_edited=_is_edited_since(tx, objection))
+                cards.render_resolve_or_maintain_prompt(objection, versions.list_changes_since_objection(tx, objection))
                 if objection.state == ObjectionStatus.ANSWERED
                 else cards.render_overruled_notice(objection)
             )

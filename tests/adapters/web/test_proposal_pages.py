@@ -111,6 +111,16 @@ async def test_answer_holds_only_for_the_version_that_was_shown(site: Site, ana:
     await client.click("No, keep my objection", await client.get(PATH))
 
 
+async def test_objector_in_a_chat_reads_the_changes_before_resolving(ana: Actor, ben: Actor) -> None:
+    await ben.send(OBJECTION)
+    await ana.send(RESPONSE)
+    await ben.send("/objection show O-3")
+    await edit_text(ana, 14, "fortnight")
+    await ben.click("Mark as resolved", expect="refusal")
+    assert "fortnight" in (await ben.click("Read and answer")).text
+    await ben.click("Mark as resolved")
+
+
 async def test_anonymous_objector_cannot_resolve_and_vote_at_once(site: Site, ana: Actor, ben: Actor) -> None:
     await ben.send(f"{OBJECTION} attribution:member")
     await ana.send(RESPONSE)

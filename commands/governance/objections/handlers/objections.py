@@ -37,7 +37,6 @@ from commands.governance.objections.selectors import items
 from commands.governance.objections.services import amendments, anonymous, raising, responding, settling
 from commands.governance.objections.views import cards, confirmations, public_comments
 from commands.polls.commands.closing import CancelPoll
-from commands.polls.commands.viewing import ShowPoll
 from commands.polls.commands.voting import CastVote
 from commands.polls.selectors.forecasts import confirm_opening
 from commands.polls.services.voting import casting
@@ -121,8 +120,10 @@ def resolve_objection(ctx: Context, command: ResolveObjection) -> Reply:
     objection = command.objection
     poll = objection.poll
     if not poll.is_current_text(command.hash):
-        read = button_for(Text("Read the changes"), partial(ShowPoll, poll=poll), poll.group_id)
-        raise CommandError(Text("The proposal has changed again, so your objection is still open."), buttons=(read,))
+        read = cards.make_read_and_answer_button(objection)
+        raise CommandError(
+            Text("The proposal has changed since you read it, so your objection is still open."), buttons=(read,)
+        )
     if command.vote and not permissions.can_vote_while_resolving(ctx, objection):
         raise CommandError(Text("You cannot vote in the same step. Mark your objection as resolved first."))
     undo = _make_author_undo_buttons(ctx, command, settling.resolve_objection(ctx, objection))

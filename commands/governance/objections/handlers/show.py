@@ -20,6 +20,7 @@ from commands.governance.objections.views import cards, discussion, public_comme
 from commands.governance.objections.views.comment_impact import render_changes_since_comments
 from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
 from commands.polls.selectors.timeline import PollEvent, list_timeline
+from commands.polls.selectors.versions import list_changes_since_objection
 from commands.polls.views.details import render_reason
 from storage.objections import comments, objections
 from storage.objections.objections import Objection, ObjectionStatus, ObjectionSupporter
@@ -80,6 +81,8 @@ def show_objection(ctx: Context, command: ShowObjection) -> Reply:
     objection = command.objection
     supporters = objections.list_supporters(ctx.tx, objection.poll_id)
     blocks: list[Block] = []
+    if objection.is_open and not objection.is_comment and permissions.is_author(ctx, objection):
+        blocks += cards.render_changes_since_objection(list_changes_since_objection(ctx.tx, objection))
     for entry in list_thread(ctx.tx, objection):
         blocks += _render_objection(entry, supporters, available_buttons.list_buttons_with_edit(ctx, entry))
     return Reply.from_parts(blocks, list_item=cards.make_objection_list_item(objection))

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Quote, Select, to_blocks
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Footnote, ListItem, Paragraph, Quote, Select, to_blocks
 from bot.contracts.interactions import Reply
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import SELECTED, button_for, select_for
@@ -31,7 +31,7 @@ from commands.governance.objections.commands import (
 )
 from commands.polls.commands.editing import EditPoll
 from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
-from commands.polls.domain.versions import Amendment
+from commands.polls.domain.versions import Amendment, Passage
 from commands.polls.views import versions
 from commands.polls.views.edit_notices import LARGE_CHANGE_NOTICE
 from commands.polls.views.labels import format_objection_author
@@ -82,8 +82,9 @@ def make_add_comment_button(poll: Poll) -> Button:
 
 def make_resolve_or_maintain_buttons(objection: Objection) -> tuple[Button, ...]:
     """Return the buttons with which an author resolves or maintains an objection after a response."""
+    digest = "" if objection.is_comment else objection.poll.current_text_digest
     resolve_button = button_for(
-        Text("Mark as resolved"), partial(ResolveObjection, objection=objection), objection.group_id
+        Text("Mark as resolved"), partial(ResolveObjection, objection=objection, hash=digest), objection.group_id
     )
     return resolve_button, button_for(
         Text("Keep open"), partial(MaintainObjection, objection=objection), objection.group_id
@@ -294,17 +295,17 @@ def render_emailed_comment_response_request(comment: Objection, *, can_escalate:
     return replace(item, row_button=None)
 
 
-def render_resolve_or_maintain_prompt(objection: Objection, *, is_edited: bool) -> InboxItem:
+def render_resolve_or_maintain_prompt(objection: Objection, changes: Sequence[Passage]) -> InboxItem:
     """Render the inbox item that asks an author whether the response resolves their objection or comment.
 
-    `is_edited` says whether the poll has been edited since they raised it.
+    `changes` are those since they raised it. The item offers an answer only where it shows them all.
     """
     name = format_participant(objection.responder)
     lead = Text("{name} has responded to your objection", name=name)
     if objection.is_comment:
         lead = Text("{name} has responded to your comment", name=name)
     news: LazyText = Text("The text will not be changed. Does the response resolve your concern?")
-    if objection.resolution == ResponseDisposition.CHANGES and is_edited:
+    if changes:
         news = Text("The text has been changed. Does this resolve your concern?")
     elif objection.resolution == ResponseDisposition.CHANGES:
         news = Text("The text will be changed. Does this resolve your concern?")
@@ -314,7 +315,25 @@ def render_resolve_or_maintain_prompt(objection: Objection, *, is_edited: bool) 
     item = _make_inbox_item(
         objection, lead, news, *make_resolve_or_maintain_buttons(objection), quote=objection.response
     )
-    return replace(item, row_button=None, sender_number=objection.responder_number)
+    item = replace(item, row_button=None, sender_number=objection.responder_number)
+    if objection.is_comment or not changes:
+        return item
+    read = make_read_and_answer_button(objection)
+    if not versions.fits_in_notification(changes):
+        return replace(item, buttons=(read,))
+    return replace(item, row_button=read, detail=render_changes_since_objection(changes))
+
+
+def make_read_and_answer_button(objection: Objection) -> Button:
+    """Build the button that shows an author their objection, with what has changed since."""
+    return replace(_make_details_button(objection), label=Text("Read and answer"), style=ButtonStyle.PRIMARY)
+
+
+def render_changes_since_objection(changes: Sequence[Passage]) -> tuple[Block, ...]:
+    """Show an objector how the text has changed. The result is empty if it has not."""
+    if not changes:
+        return ()
+    return to_blocks([Footnote(Text("Changed since you objected")), versions.format_difference(changes)])
 
 
 def render_promised_edit_reminder(objection: Objection) -> InboxItem:
