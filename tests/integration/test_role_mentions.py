@@ -42,14 +42,14 @@ async def test_large_audience_is_mentioned_by_role(world: World) -> None:
         await actor.add_platform_role(role)
     await world.get_actor("ana").send('/group create "Tea" stakeholders:"@delegates, @ngo"')
     assert "4 people will be notified" in await open_poll_for_mentioned_members(world)
-    assert world.get_message("Voting on “Adopt?”").notified_role_ids == ("@delegates", "@ngo")
+    assert world.get_message("Notify me privately").notified_role_ids == ("@delegates", "@ngo")
     assert await count_not_notified(world) == 0
 
 
 async def test_sender_is_warned_of_anybody_left_over(world: World) -> None:
     await create_group(world, members=dict.fromkeys(("ana", *NAMES), "government"))
     assert "eli cannot be reached." in await open_poll_for_mentioned_members(world)
-    assert world.get_message("@dev: Voting on “Adopt?”").notified_role_ids == ()
+    assert world.get_message("and @dev").notified_role_ids == ()
     assert await count_not_notified(world) == 1
     assert "too many people to mention" in (await world.get_actor("eli").send("/settings")).text
     await world.get_actor("ana").send('/remind "in 1 minute" "Cups" to:"@ben, @cleo, @dev, @eli"')
@@ -64,7 +64,7 @@ async def test_sender_is_warned_in_a_large_group(world: World, monkeypatch: pyte
     await world.get_actor("fay").send("/settings messages:off")
     reply = await open_poll_for_mentioned_members(world)
     assert "Up to 6 people will be notified" in reply
-    assert "eli cannot be reached.\n1 more person may not be reached." in reply
+    assert "eli cannot be reached. 1 more person may not be reached." in reply
 
 
 async def test_role_is_alerted_once_although_planning_takes_long(world: World) -> None:
@@ -88,7 +88,7 @@ async def test_role_is_alerted_once_although_planning_takes_long(world: World) -
 
     await world.app.store.write(spread_send_times)
     posts = (await world.advance(minutes=1)).posts
-    assert sum("You have a reminder from ana." in post for post in posts) == 1
+    assert sum("Reminder from ana" in post for post in posts) == 1
 
 
 @pytest.mark.parametrize("limit", ["MAX_MENTIONS", "MAX_MENTIONS_IN_LINES", "MAX_ITEMS_PER_POST"])

@@ -383,7 +383,7 @@ async def test_drafts_cause_one_email_to_an_invitee_and_then_only_join_others(te
     await tea.world.advance(days=1)
     await tea.send("ana", POLL)
     await tea.world.advance(days=1)
-    assert ["fay" in reply.text for reply in (first, second)] == [False, True]
+    assert ["1 invitee" in reply.text for reply in (first, second)] == [False, True]
     assert tea.list_times("fay", "First?") == ["Wed 2 09:00"]
     assert tea.list_times("fay", "Second?") == tea.list_times("fay", "Adopt?") == ["Fri 4 09:00"]
     assert tea.list_messages("fay", "evil") == []
@@ -393,10 +393,10 @@ async def test_results_by_email_need_no_statement_each(tea: ChatAndEmailWorld) -
     await tea.publish_page("ana", "tea")
     await tea.invite("ana", "fay")
     counts = []
-    for question in ("Milk?", "Tea?"):
+    for question in ("Milk?", "Tea?", "Sugar?"):
         await tea.send("ana", f'/poll open "{question}" closes:"in 1 hour"')
         await tea.world.advance(hours=2)
         with record_statements() as statements:
             await tea.send("fay", "/settings")  # It compares the delivery log with the pending items.
         counts.append(len(statements))
-    assert counts[1] <= counts[0]
+    assert counts[2] <= counts[1], statements

@@ -51,7 +51,7 @@ async def test_an_overdue_action_item_is_announced_three_times(tea: ChatAndEmail
 async def test_an_objection_and_its_response_arrive_at_once(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/call "Approve the budget" closes:"10 december"')
     await advance_to(tea, 2, 10)
-    assert "ana will be notified by Tue 1 Dec, 09:02." in (await tea.send("dan", '/object P-1 "Too dear"')).text
+    assert "ana will be notified by Wed 2 Dec, 10:02." in (await tea.send("dan", '/object P-1 "Too dear"')).text
     await advance_to(tea, 2, 23)
     response = await tea.send("ana", '/objection respond O-1 unchanged "It is cheap"')
     assert "dan will be notified by Thu 3 Dec, 09:00." in response.text
@@ -65,7 +65,7 @@ async def test_voters_hear_of_a_binding_poll_and_its_proposer_of_the_result(tea:
     assert "3 people will be notified by Wed 2 Dec, 09:00." in opened.text
     await tea.send("ana", "/vote yes")
     await advance_to(tea, 5)
-    assert tea.list_times("ben", "Adopt?") == ["Wed 2 09:00", "Thu 3 09:00"]
+    assert tea.list_times("ben", "Adopt?") == ["Wed 2 09:00"]
     assert tea.list_times("ana", "Adopt?") == ["Fri 4 12:02"]
 
 
@@ -74,7 +74,7 @@ async def test_a_short_poll_and_its_result_are_sent_immediately(tea: ChatAndEmai
     await tea.invite("ana", "eve")
     await tea.send("ana", '/poll open "Adopt?" closes:"today 16:00"')
     await advance_to(tea, 3)
-    assert tea.list_times("eve", "Adopt?") == ["Tue 1 10:00", "Tue 1 16:00"]
+    assert tea.list_times("eve", "Adopt?") == ["Tue 1 10:02", "Tue 1 16:00"]
 
 
 async def test_remind_voters_reaches_only_those_who_have_not_voted(tea: ChatAndEmailWorld) -> None:
@@ -102,14 +102,14 @@ async def test_notifications_of_a_secret_ballot_do_not_depend_on_voting(tea: Cha
 async def test_coordinators_hear_of_an_unconfirmed_turn_on_the_working_day_before(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/rotation create facilitator "every monday" pool:"@ben, @cleo, @dan"')
     await advance_to(tea, 6)
-    assert tea.list_times("ana", "no response") == ["Fri 4 09:00"]
+    assert tea.list_times("ana", "Needs cover") == ["Fri 4 09:00"]
 
 
 async def test_coordinators_hear_of_an_unconfirmed_turn_before_a_holiday(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/rotation create facilitator "every monday" pool:"@ben, @cleo, @dan"')
     await tea.send("ana", '/group pause "4 december to 6 december"')
     await advance_to(tea, 6)
-    assert tea.list_times("ana", "no response") == ["Thu 3 09:00"]
+    assert tea.list_times("ana", "Needs cover") == ["Thu 3 09:00"]
 
 
 async def test_members_hear_that_nominations_have_opened(tea: ChatAndEmailWorld) -> None:

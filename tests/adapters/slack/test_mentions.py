@@ -24,7 +24,8 @@ async def test_refused_direct_message_becomes_a_mention_at_once(slack: FakeSlack
     await rig.run_pending()
     post = slack.messages[-1]
     assert (post.is_channel_post, post.in_channel, post.edits) == (True, True, 0)
-    assert "<@U0BEN>: “Tell" in post.block_text
+    assert post.block_text.startswith("*Tell")
+    assert post.block_text.endswith("<@U0BEN>")
     assert "<!channel>" not in f"{post.text} {post.blocks}"
     assert "Tell" in (await ben.click_button("My inbox", post)).block_text
     assert "once a day" in (await ben.click_button("Notify me privately", post)).block_text

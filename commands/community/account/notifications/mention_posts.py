@@ -97,9 +97,7 @@ def _make_row(tx: UnitOfWork, entry: Notification, item: InboxItem) -> _Row:
     if item.policy.privacy is not Privacy.PUBLIC:
         return _Row(to_text(Bold(item.policy.label)))
     button = (
-        replace(item.open_button, style=ButtonStyle.PLAIN, screen_reader_context=item.title)
-        if item.open_button
-        else None
+        replace(item.open_button, style=ButtonStyle.PLAIN, screen_reader_context=None) if item.open_button else None
     )
     return _Row(join_lines(Bold(item.title), item.summary), button, item.sort_key)
 

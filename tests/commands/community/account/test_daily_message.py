@@ -187,7 +187,7 @@ async def test_item_collapses_to_one_line_after_a_click(world: World) -> None:
     await open_poll_as_ana(world, closes="3 december 12:00")
     await world.advance(days=1)
     message = world.get_message("Send it?", "dm:ben")
-    assert "[Yes] [No] [Abstain]" in render_notation(message)
+    assert "[Yes] [No] [Abstain] [Details]" in render_notation(message)
     await world.get_actor("ben").click("Yes", on="Send it?")
     await world.advance(minutes=1)
     assert render_notation(world.get_message("Send it?", "dm:ben"))[0] == "You voted **Yes**: Send it?"

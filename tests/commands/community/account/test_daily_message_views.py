@@ -26,7 +26,7 @@ def test_message_with_three_items_matches_approved_view(snapshot: SnapshotAssert
 
 
 def test_subject_names_the_most_important_item_without_its_time() -> None:
-    vote = replace(POLL, policy=policies.make_vote_policy(is_binding=True, has_record_date=False))
+    vote = replace(POLL, policy=policies.POLL)
     subjects = [format_subject(items, START) for items in ([ACTION, vote, TURN], [ACTION], [TURN])]
     assert [format_plain_text(subject, UserLocale(now=START)) for subject in subjects] == [
         "Vote by Wed 2 Dec: Send the draft report to the board? (and 2 more)",

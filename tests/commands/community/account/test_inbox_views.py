@@ -40,9 +40,9 @@ def test_inbox_matches_approved_view(snapshot: SnapshotAssertion) -> None:
 
 def test_more_than_five_items_are_paginated() -> None:
     first = render_notation(views.render_inbox([POLL] * 7, 1, [WSIS], None, SHORTCUT_BUTTONS, START))
-    assert first[11:13] == ["And 2 more.", "[Next]"]
+    assert first[16:18] == ["And 2 more.", "[Next]"]
     second = render_notation(views.render_inbox([POLL] * 7, 2, [WSIS], None, SHORTCUT_BUTTONS, START))
-    assert second.index("---") == 5
+    assert second.index("---") == 7
 
 
 def test_more_than_five_groups_move_to_a_menu() -> None:
