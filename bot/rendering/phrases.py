@@ -20,7 +20,6 @@ from bot.i18n import (
     TimezoneCity,
     join_and,
     make_text_from_trusted_source,
-    replace_text_args,
     to_text,
     verbatim_text,
 )
@@ -165,17 +164,6 @@ def split_lines(text: LazyText) -> list[LazyText]:
     return [text, *last]
 
 
-def remove_group_name(text: LazyText) -> LazyText:
-    """Reverse `with_group_name` on a text, or on its first line."""
-    if not isinstance(text, Text):
-        return text
-    if text.args.keys() == {"group", "item"} and isinstance(inner := text.args["item"], Text | Plural):
-        return inner
-    if isinstance(above := text.args.get("lines"), Text):
-        return replace_text_args(text, {**text.args, "lines": remove_group_name(above)})
-    return text
-
-
 def format_timezone_label(timezone: str) -> Text:
     """Name the time zone of a page or a field: "Zurich time", or an offset from UTC if it has no city."""
     city = TimezoneCity(timezone)
@@ -186,7 +174,7 @@ def format_inbox_title(count: int) -> LazyText:
     """Return the title of an inbox with `count` pending items."""
     if not count:
         return Text("You have no pending items")
-    return Plural("{n} item needs your attention", "{n} items need your attention", n=count)
+    return Plural("{n} thing needs you", "{n} things need you", n=count)
 
 
 def with_label(label: LazyText, text: TextArg) -> Text:

@@ -29,7 +29,6 @@ from bot.dates.series import Series, list_remaining_breaks
 from bot.domain.members import GroupProfile
 from bot.domain.notifications import DAY
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
-from bot.framework.email_updates import link_title_to_entity_page
 from bot.framework.inbox import InboxItem
 from bot.framework.params import CLEARED
 from bot.framework.series import format_days_argument, format_removal_label
@@ -50,6 +49,7 @@ from bot.i18n import (
     verbatim_text,
 )
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
+from bot.rendering.page_links import link_title_to_entity_page
 from bot.rendering.phrases import join_lines, join_sentences, join_with_overflow_count, split_lines
 from commands.action_items.commands import ListActionItems
 from commands.community.account.commands import ShowInbox

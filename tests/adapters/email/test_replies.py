@@ -177,7 +177,7 @@ async def test_reply_counts_only_if_email_had_full_text_of_one_poll(
     assert (text.count("word"), "disband" in text, "You can also reply to" in text) == (300, False, False)
     assert subject == "Please vote on the web page"
     text, subject = await reply_agree('/poll "Publish it?" closes:"in 30 days"', '/meeting plan "in 2 days 14:00"')
-    assert "2 items need your attention" in text
+    assert "2 things need you" in text
     assert subject == "Please vote on the web page"
     assert "Turnout: 0 of 3" in await show_poll(ana, "P-3")
     assert "Turnout: 0 of 3" in await show_poll(ana, "P-4")

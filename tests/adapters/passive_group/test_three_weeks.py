@@ -211,8 +211,8 @@ async def play_three_weeks(platform: Platform) -> Story:
         confirmed="yes",
     )
     holder = "Femi" if "Femi serves" in reply else "Gita"
-    story.expect_daily([holder], "facilitator", day=10)
-    story.expect_daily(["Ana"], "this turn needs cover", day=16)
+    story.expect_daily([holder], "Can you facilitate", day=10)
+    story.expect_daily(["Ana"], "Needs cover", day=16)
     for day in (14, 21, 28):
         story.expect_daily(["Ana"], "digest", day=day)
         expect_without_chat(story, ACTIVE[1:], "digest", day=day)

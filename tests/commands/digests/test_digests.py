@@ -280,7 +280,7 @@ async def test_notices_do_not_need_the_reader(world: World) -> None:
     await ana.send("/member role @ben facilitator")
     await ana.send("/member add @zoe")
     for reader in (ben, world.get_actor("zoe")):
-        assert "1 item needs your attention" in (await reader.send("/inbox")).text
+        assert "1 thing needs you" in (await reader.send("/inbox")).text
         assert "Needs you" not in (await reader.send("/digest show")).text
 
 

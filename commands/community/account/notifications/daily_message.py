@@ -10,7 +10,6 @@ from dataclasses import replace
 
 from bot.blocks import Block, Paragraph
 from bot.contracts.interactions import MessageContent
-from bot.domain.delivery_log import NotificationKind
 from bot.framework.context import MessageContext
 from bot.framework.inbox import InboxItem, Rank, format_subject
 from bot.ids import PersonId
@@ -88,8 +87,7 @@ def _list_shown_items(items: Sequence[NotifiedItem], pending: Mapping[str, Inbox
         pending_item = pending.get(item.entity_key)
         # For the planner, a secret poll is still pending after the vote.
         if pending_item is not None and not (item.replacement_text and daily_message.is_vote(pending_item)):
-            reminder = None if item.kind == NotificationKind.NEW else pending_item.item_shown_in_reminder
-            shown.append(reminder or pending_item)
+            shown.append(pending_item)
         elif item.replacement_text:
             blocks = deserialize_reply(item.replacement_text).blocks
             shown += (block for block in blocks if isinstance(block, Paragraph))

@@ -92,8 +92,6 @@ def _make_row(tx: UnitOfWork, entry: Notification, item: InboxItem) -> _Row:
     is_singled_out = entry.reason is DeliveryReason.FALLBACK and item.policy.depends_on_vote
     if is_singled_out and not notified_voters.is_first_notice(tx, entry):
         return _Row(to_text(Bold(UNNAMED_ITEM_LINE)))
-    if item.web_link_target != "":
-        return _Row(item.format_public_line())
     if item.policy.privacy is not Privacy.PUBLIC:
         return _Row(to_text(Bold(item.policy.label)))
     button = (

@@ -46,7 +46,7 @@ async def test_notifications_are_combined_into_one_message_at_nine_on_a_working_
     await schedule_notification(world, "ben")
     assert (await world.advance(days=2)).list_dms("ben") == []  # The weekend is quiet.
     (message,) = (await world.advance(hours=18)).list_dms("ben")
-    assert "2 items need your attention" in message
+    assert "2 things need you" in message
     assert "Send it?" in message
     assert "Meet weekly?" in message
     # Nothing is new, so no further message is sent.

@@ -1,4 +1,4 @@
-"""Email updates: results and minutes for members who do not read the group's channel."""
+"""Links from messages to web pages."""
 
 from __future__ import annotations
 
