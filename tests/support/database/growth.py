@@ -258,7 +258,7 @@ async def _measure_operations(path: Path) -> StepCounts:
         await record_steps("first page", fetch_public_page(world, "/", "en"), fetch_public_page(world, "/", "en"))
         for name, due_at, expected in (
             ("Monday morning", MONDAY, "Your week"),
-            ("daily messages", WEDNESDAY, "need your attention"),
+            ("daily messages", WEDNESDAY, "things need you"),
         ):
             result = await record_steps(name, world.advance_to(due_at - ONE_MINUTE), world.advance(minutes=1))
             assert any(expected in text for text in result.posts), result.posts
