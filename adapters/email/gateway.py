@@ -326,7 +326,7 @@ class EmailGateway(Generic[T]):
             return (
                 email
                 if _has_single_action(main_buttons)
-                else replace(email, answer_links=builder.make_links(main_buttons))
+                else replace(email, answer_links=builder.make_answer_links(main_buttons))
             )
         poll = next(iter(poll_texts.values()))
         answer_links = [
@@ -472,7 +472,9 @@ class EmailGateway(Generic[T]):
         if email.unsubscribe_url:
             message["List-Unsubscribe"] = f"<{email.unsubscribe_url}>"
             message["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
-        text, html = render_email(email, message["Subject"], message["From"].addresses[0].display_name)
+        text, html = render_email(
+            email, message["Subject"], message["From"].addresses[0].display_name, self._clock.now()
+        )
         message.set_content(text)
         message.add_alternative(html, subtype="html")
         for event in email.calendar_events:
@@ -567,7 +569,9 @@ def _get_domain(sender: str) -> str:
     return parseaddr(sender)[1].rpartition("@")[2]
 
 
-def render_email(email: OutgoingEmail, title: str, sender_name: str = "Convenor") -> tuple[str, str]:
+def render_email(
+    email: OutgoingEmail, title: str, sender_name: str = "Convenor", now: datetime | None = None
+) -> tuple[str, str]:
     """Render an email's body, and return it as plain text and as HTML."""
     locale = email.locale
 
@@ -589,7 +593,7 @@ def render_email(email: OutgoingEmail, title: str, sender_name: str = "Convenor"
     below_button = (*email.blocks_below_button, *email.vote_by_reply_instructions, *extra_blocks)
     below = render_email_text(below_button, locale, email.title_urls_by_page_path)
     text = "\n\n".join(filter(None, (body, main_link, below, f"-- \n{footer}\n")))
-    with use_locale(locale, EmailHtmlMarkup()):
+    with use_locale(locale, EmailHtmlMarkup(sent_at=now)):
         page = _TEMPLATES.get_template("email.html").render(
             email=email, title=title, sender_name=sender_name, blocks=blocks, below_button=below_button, footer=footer
         )

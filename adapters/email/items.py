@@ -49,9 +49,14 @@ class EmailItemBuilder:
     def make_item(self, row: ListItem) -> EmailItem:
         """Link a row and its buttons."""
         show = find_show_button(row.buttons[0], self.signatures) or row.title_link_button
-        return EmailItem(row, self._make_url(show) if show else self.personal_url, self.make_links(row.buttons))
+        return EmailItem(row, self._make_url(show) if show else self.personal_url, self._make_links(row.buttons))
 
-    def make_links(self, buttons: Sequence[Button]) -> list[tuple[LazyText, str]]:
+    def make_answer_links(self, buttons: Sequence[Button]) -> list[tuple[LazyText, str]]:
+        """Link the buttons of an only item. Each answer opens its page, so no further button has to."""
+        answers = [button for button in buttons if not button.path.endswith(" show")]
+        return self._make_links(answers or buttons)
+
+    def _make_links(self, buttons: Sequence[Button]) -> list[tuple[LazyText, str]]:
         """Return the label and URL of each button that runs a command."""
         return [(button.label, self._make_url(button)) for button in buttons if button.link_target is None]
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
-from dataclasses import field
+from dataclasses import field, replace
 from datetime import UTC, datetime
 from functools import cache
 from html import escape
@@ -186,10 +186,13 @@ class PageMarkup(HtmlMarkup):
 class EmailHtmlMarkup(HtmlMarkup):
     """Inline markup for one email, which names the time zone only with its first time of day."""
 
+    sent_at: datetime | None = None
+    """Dates in the year of this instant omit the year."""
     shown_times: list[datetime] = field(default_factory=list)
 
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Render a date. The hour that daylight saving repeats always keeps its zone."""
+        locale = replace(locale, now=self.sent_at)
         if not isinstance(date, DueDate | ShortDay):
             self.shown_times.append(date.instant)
             if len(self.shown_times) > 1 and not is_repeated_time(localize_datetime(date.instant, locale)[0]):

@@ -159,7 +159,8 @@ async def test_emails_and_invitation_keep_their_budgets(site: Site, browser: Bro
         await ana.send('/action add "Book the room" who:"Amina Diallo" due:"16 december"')
         await site.world.advance(days=3)
         weekly = await receive_email(site)
-        assert "Your week in" in get_email_text(weekly)
+        assert weekly["Subject"] == "Confirm your vote by Tue 22 Dec: Adopt the data-sharing policy? (and 2 more)"
+        await page.goto("about:blank")  # The site forbids inline styles.
         for email, words, controls in ((draft, 80, 4), (confirm, 90, 4), (weekly, 110, 7), (receipt, 50, 1)):
             await page.set_content(get_html(email))
             await check_screen_size(page, words, controls)

@@ -193,7 +193,7 @@ async def test_used_link_gives_access_only_to_its_poll(site: Site) -> None:
     await ana.send('/poll open "Who pays?" closes:"in 5 days"')
     kaja, other = site.make_client(), site.make_client()
     early = await other.get(link)
-    assert "You voted yes." in (await kaja.click("Yes", await kaja.get(link))).visible_text
+    assert "Your vote: Yes" in (await kaja.click("Yes", await kaja.get(link))).visible_text
     assert "Who pays?" in (await kaja.get("/inbox")).visible_text, "the first form signs her in"
     site.mail_server.take_emails()
 
@@ -211,7 +211,7 @@ async def test_used_link_gives_access_only_to_its_poll(site: Site) -> None:
         assert LINK_USED in (await other.post("/do", form, expect="refusal")).visible_text
         assert (await other.post("/in", {"once": form["once"], "do": "keep"}, expect="refusal")).status == 403
     changed = await other.click("No", await other.get(link))
-    assert "Your vote has been changed to no" in changed.visible_text
+    assert "Your vote: No" in changed.visible_text
     reason_form = await other.click("Add reason", changed)
     assert (
         LINK_USED
@@ -242,7 +242,7 @@ async def test_daily_email_links_are_limited_in_scope(site: Site) -> None:
     inbox_link = get_email_link(daily).partition("?")[0]  # Anybody can remove the part that selects an item.
     page = await other.get(inbox_link)
     assert ("Meet in May?" in page.visible_text, "Dismiss" in page.visible_text) == (True, False)
-    assert "You voted yes." in (await other.click("Yes", page)).visible_text
+    assert "Your vote: Yes" in (await other.click("Yes", page)).visible_text
     assert LINK_USED in (await other.get(inbox_link)).visible_text
     assert (await other.click("Stop all emails", stop)).status == 200
     assert not other.http.cookie_jar

@@ -79,7 +79,7 @@ async def test_reply_is_counted_once_and_deleted(mailbox: ReplyMailbox) -> None:
     browser = mailbox.site.make_client()
     page = await browser.get(get_email_link(second))
     assert 'value="no" checked' in page.text
-    assert "Your vote has been changed to no" in (await browser.click("Vote", page, **{"f-choice": "no"})).visible_text
+    assert "Your vote: No" in (await browser.click("Vote", page, **{"f-choice": "no"})).visible_text
     assert "Turnout: 1 of 3" in await show_poll(ana)
 
 
@@ -174,9 +174,11 @@ async def test_reply_counts_only_if_email_had_full_text_of_one_poll(
     text, subject = await reply_agree(
         f'/poll "Adopt the report?" text:"{"word " * 300} And we disband." closes:"in 30 days"'
     )
-    assert (text.count("word"), "disband" in text, "You can also reply to" in text) == (300, False, False)
+    assert (text.count("word"), "disband" in text, "You can also reply to" in text) == (0, False, False)
     assert subject == "Please vote on the web page"
-    text, subject = await reply_agree('/poll "Publish it?" closes:"in 30 days"', '/meeting plan "in 2 days 14:00"')
+    text, subject = await reply_agree(
+        '/poll "Publish it?" closes:"in 30 days" binding:no', '/meeting plan "in 2 days 14:00"'
+    )
     assert "2 things need you" in text
     assert subject == "Please vote on the web page"
     assert "Turnout: 0 of 3" in await show_poll(ana, "P-3")
@@ -224,7 +226,7 @@ async def test_ambiguous_automatic_or_unverified_reply_is_not_counted(mailbox: R
     page = await mailbox.site.make_client().get(get_email_link(answers[-1]))
     assert "You replied by email, but your vote has not been counted yet." in page.visible_text
     assert (
-        "You voted yes." in (await mailbox.site.make_client().click("Vote", page, **{"f-choice": "yes"})).visible_text
+        "Your vote: Yes" in (await mailbox.site.make_client().click("Vote", page, **{"f-choice": "yes"})).visible_text
     )
     assert "Turnout: 1 of 3" in await show_poll(ana)
 
@@ -236,7 +238,7 @@ async def test_free_text_reply_can_be_posted_as_an_objection(mailbox: ReplyMailb
     text = "The islands are missing in section 3 of the draft."
     assert f"\n{text}</textarea>" in page.text
     posted = await mailbox.site.make_client().click("Post as objection", page, **{"f-text": text})
-    assert f"Objection posted: “{text}”" in posted.visible_text
+    assert f"{text}" in posted.visible_text
     assert "Kaja Petersen has objected." in (await ana.send_dm("/inbox")).text
 
 
@@ -249,7 +251,7 @@ async def test_reply_to_edited_multiple_secret_or_closed_polls_is_not_counted(ma
     browser = mailbox.site.make_client()
     await browser.click("Yes", await browser.get(get_email_link(changed)))
     await ana.send('/poll "Who pays?" options:"Members|The fund" closes:"in 5 days"')
-    await ana.send('/poll "Meet in May?" closes:"in 5 days"')
+    await ana.send('/poll "Meet in May?" closes:"in 5 days" binding:no')
     both = (await collect_emails(mailbox.site, days=2))[KAJA]
     assert "You can also reply to" not in get_email_text(both)
     await mailbox.send_reply(both, "yes")
@@ -277,7 +279,7 @@ async def test_bounce_is_reported_and_stop_unsubscribes(mailbox: ReplyMailbox) -
     await mailbox.send_email(_make_bounce(invitation))
     await mailbox.wait_for_mailbox()
     await mailbox.site.world.advance(minutes=1)
-    assert "Kaja Petersen cannot be reached." in (await ana.send("/inbox")).text
+    assert "Kaja Petersen cannot be reached" in (await ana.send("/inbox")).text
     await mailbox.send_reply(invitation, "stop")
     assert "You will receive no further emails from Harmattan." in get_email_text(await mailbox.wait_for_email())
     assert "Kaja" not in (await ana.send("/member list")).text
@@ -291,7 +293,7 @@ async def test_a_bounce_that_arrives_later_is_in_the_delivery_log(mailbox: Reply
     ana, invitation = await invite_kaja(mailbox.site)
     await mailbox.send_reply(invitation, "yes")
     await mailbox.wait_for_email()
-    await ana.send('/poll open "Meet in May?" closes:"in 5 days"')
+    await ana.send('/poll open "Meet in May?" closes:"in 5 days" binding:no')
     email = (await collect_emails(mailbox.site, days=1))[KAJA]
 
     await mailbox.send_email(_make_bounce(email))

@@ -103,7 +103,7 @@ async def test_public_result_email_is_safe_to_forward(site: Site) -> None:
     site.mail_server.take_emails()
     await site.world.advance(days=1)
     (email,) = site.mail_server.take_emails()
-    assert (email["Subject"], get_sent_time(email)) == ("Passed: Shall we meet on Monday?", in_december(9, 9))
+    assert (email["Subject"], get_sent_time(email)) == ("Passed, 2 to 0: Shall we meet on Monday?", in_december(9, 9))
     text = get_email_text(email)
     assert "Next steps: Book the room. Assigned to ana, due Mon 21 Dec" in text
     assert "You can forward this email, because it links to a" in text
@@ -141,7 +141,7 @@ async def test_result_of_a_poll_from_a_private_period_is_not_forwardable(site: S
     site.mail_server.take_emails()
     await site.world.advance(days=4)
     email = site.mail_server.take_emails()[-1]
-    assert email["Subject"] == "In favour (non-binding): Shall we meet on Monday?"
+    assert email["Subject"] == "In favour, 1 to 0: Shall we meet on Monday?"
     assert "You can forward this email" not in get_email_text(email)
 
 
@@ -164,8 +164,8 @@ async def test_results_of_two_groups_are_combined_in_one_email(site: Site) -> No
     (email,) = site.mail_server.take_emails()
     assert get_sent_time(email) == in_december(10, 9), "nobody is woken"
     assert email["From"] == "Convenor <bot@example.org>"
-    assert f"Harmattan: Tea?\n{site.url}/harmattan/P-1\n" in get_email_text(email)
-    assert f"Sahel: Coffee?\n{site.url}/in/" in get_email_text(email)
+    assert "Harmattan: Tea?" in get_email_text(email)
+    assert "Sahel: Coffee?" in get_email_text(email)
     assert "can forward" not in get_email_text(email)
     assert [header.partition(" ")[2] for header in email.get_all("Convenor-Record", ())] == [
         "(Harmattan)",

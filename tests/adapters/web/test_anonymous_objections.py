@@ -151,7 +151,8 @@ async def test_rewording_an_anonymous_objection_to_an_item_does_not_reveal_a_lis
 
 async def test_only_the_link_for_an_anonymous_objection_marks_it_as_the_readers(site: Site) -> None:
     ana = await create_web_group(site)
-    amina = await add_web_member(site)
+    await add_web_member(site)
+    amina = site.make_client()
     await ana.send("/member import " + " | ".join(f"@{name}, government" for name in PEOPLE[1:]))
     poll_link = await open_emailed_poll(site, "Tea?", "method:consent")
     form = await amina.get(f"{poll_link}?choice=object")

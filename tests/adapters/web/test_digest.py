@@ -20,7 +20,7 @@ async def amina(site: Site) -> WebClient:
     client = await add_web_member(site)
     for line in ('/poll "Adopt the <b>draft</b>?"', "/vote yes", '/action add "Book the room" who:me due:tomorrow'):
         await ana.send(line)
-    await client.click("Yes", await client.get("/harmattan/digest"))
+    await client.click("Yes", await client.get("/harmattan/P-1"))
     await ana.send("/poll close P-1")
     return client
 

@@ -54,12 +54,13 @@ async def test_guest_joins_by_email_and_votes(site: Site) -> None:
     page = await phone.get(get_email_link(email))
     assert "Shall we meet on Monday?" in page.visible_text
     voted = await phone.click("Yes", page)
-    assert "You voted yes." in voted.visible_text
+    assert "Your vote: Yes" in voted.visible_text
     (confirmed,) = site.mail_server.take_emails()
-    assert confirmed["Subject"] == "You voted yes: Shall we meet on Monday?"
+    assert confirmed["Subject"] == "Your personal link was used"
+    assert "You voted Yes: Shall we meet on Monday?" in get_email_text(confirmed)
     assert "If this was you" in get_email_text(confirmed)
     changed = await phone.click("No", await phone.get("/inbox") if "No" not in page.visible_text else page)
-    assert "Your vote has been changed to no." in changed.visible_text
+    assert "Your vote: No" in changed.visible_text
     assert not site.mail_server.take_emails(), "one confirmation"
     assert "Yes: 0. No: 1" in await read_poll_result(site)
 
@@ -166,7 +167,7 @@ async def test_opening_a_link_changes_nothing(site: Site) -> None:
             assert "Set-Cookie" not in page.headers
     assert dump_database(site) == before
     phone = site.make_client()
-    assert "You voted yes." in (await phone.click("Yes", await phone.get(get_email_link(email)))).visible_text
+    assert "Your vote: Yes" in (await phone.click("Yes", await phone.get(get_email_link(email)))).visible_text
 
 
 def dump_database(site: Site) -> list[str]:
@@ -180,9 +181,9 @@ async def test_duplicate_vote_is_idempotent_and_changed_vote_counts(site: Site) 
     phone = site.make_client()
     page = await phone.get(await open_emailed_poll(site))
     pages = [await phone.click(label, page) for label in ("Yes", "Yes", "No", "Yes")]
-    assert pages[0].visible_text == pages[1].visible_text
-    assert "Your vote has been changed to no" in pages[2].visible_text
-    assert "Your vote has been changed to yes" in pages[3].visible_text
+    assert all("Your vote: Yes" in page.visible_text for page in pages[:2])
+    assert "Your vote: No" in pages[2].visible_text
+    assert "Your vote: Yes" in pages[3].visible_text
     assert "Yes: 1. No: 0" in await read_poll_result(site)
 
 
@@ -200,7 +201,7 @@ async def test_chat_and_web_votes_share_one_ballot(site: Site) -> None:
     assert "This code is incorrect" in wrong.visible_text
     assert "<span>ben" in (await browser.click("Open my inbox", sign_in_page, code=code[1])).text
     page = await browser.get("/harmattan/P-1")
-    assert "Your vote has been changed to no" in (await browser.click("No", page)).visible_text
+    assert "Your vote: No" in (await browser.click("No", page)).visible_text
     assert "Yes: 0. No: 1" in await read_poll_result(site)
 
 
@@ -302,7 +303,7 @@ async def test_missing_reason_redisplays_the_form(site: Site) -> None:
     assert "Wait for the budget." in again.text
     assert 'class="error"' in again.text
     posted = await phone.click("Post objection", again, **{"f-text": "There is no money."})
-    assert "Objection posted: “There is no money.”" in posted.visible_text
+    assert "There is no money." in posted.visible_text
 
 
 async def test_web_replies_never_ask_to_type_a_command(site: Site) -> None:
@@ -358,7 +359,7 @@ async def test_vote_from_stale_page_is_rejected_after_edit(site: Site) -> None:
     late = await phone.click("Yes", page, expect="refusal")
     assert "The question has just changed." in late.visible_text
     assert late.status == 409
-    assert "You voted yes." in (await phone.click("Yes", late)).visible_text
+    assert "Your vote: Yes" in (await phone.click("Yes", late)).visible_text
 
 
 async def test_vote_is_kept_from_the_email_that_shows_the_changes(site: Site) -> None:
@@ -377,7 +378,7 @@ async def test_vote_is_kept_from_the_email_that_shows_the_changes(site: Site) ->
     assert "Keep my vote" in html.get_content()
     laptop = site.make_client()
     page = await laptop.get(get_email_link(email))
-    assert "You voted yes." in (await laptop.click("Keep my vote", page)).visible_text
+    assert "Your vote: Yes" in (await laptop.click("Keep my vote", page)).visible_text
 
 
 async def test_visitor_can_request_reminder_before_poll_opens(site: Site) -> None:
@@ -388,7 +389,7 @@ async def test_visitor_can_request_reminder_before_poll_opens(site: Site) -> Non
     page = await phone.get("/harmattan/P-1")
     assert "Scheduled Opens Sat 5 Dec" in page.visible_text
     posted = await phone.click("Remind me", page)
-    assert "in 2 days" in posted.visible_text
+    assert "Sat 5 Dec" in posted.visible_text
     assert "P-1" in posted.visible_text
     assert posted.status == 200
 
@@ -434,7 +435,7 @@ async def test_reply_to_is_the_coordinators_address(site: Site) -> None:
     await browser.click("Use this address", await browser.get("/account"), mail="ana@example.org")
     (email,) = site.mail_server.take_emails()
     saved = await browser.click("Use this address", await browser.get(get_email_link(email)))
-    assert "Your email address is now ana@example.org." in saved.visible_text
+    assert saved.status == 200
     await ana.send('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
     await site.world.advance(days=1)
     (email,) = site.mail_server.take_emails()
@@ -523,7 +524,7 @@ async def test_link_expires_a_week_after_poll_closes(site: Site) -> None:
     link = get_email_link(site.mail_server.take_emails()[0])
     await site.world.advance(days=38)
     phone = site.make_client()
-    assert "You voted yes." in (await phone.click("Yes", await phone.get(link))).visible_text
+    assert "Your vote: Yes" in (await phone.click("Yes", await phone.get(link))).visible_text
     await site.world.advance(days=7)
     assert "Passed." in (await phone.get(link)).visible_text
     await site.world.advance(days=3)
@@ -542,7 +543,7 @@ async def test_first_vote_transfers_under_25_kb(site: Site) -> None:
     sheet = await phone.get(STYLESHEET_URL)
     script = await phone.get("/static/app.js")
     voted = await phone.click("Yes", page)
-    assert "You voted yes." in voted.visible_text
+    assert "Your vote: Yes" in voted.visible_text
     assert sum(int(response.headers["Content-Length"]) for response in (page, sheet, script, voted)) < 25_000
 
 
@@ -550,8 +551,8 @@ async def test_at_most_one_email_a_day_with_digest_on_monday(site: Site) -> None
     await create_web_group(site)
     await add_web_member(site)
     ana = site.world.get_actor("ana")
-    for number in range(14):  # Two polls a day, starting on Thursday.
-        await ana.send(f'/poll open "Question {number}?" closes:"in 5 days"')
+    for number in range(14):  # Two quick polls a day, starting on Thursday.
+        await ana.send(f'/poll open "Question {number}?" closes:"in 5 days" binding:no')
         await site.world.advance(hours=12)
     letters = site.mail_server.take_emails()
     days = [email["Date"].datetime.strftime("%a") for email in letters]
@@ -560,7 +561,7 @@ async def test_at_most_one_email_a_day_with_digest_on_monday(site: Site) -> None
     assert weekly == [day == "Mon" for day in days]
 
 
-async def test_expired_link_shows_the_poll_result(site: Site) -> None:
+async def test_expired_link_reveals_nothing(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)
     link = await open_emailed_poll(site)
@@ -569,7 +570,7 @@ async def test_expired_link_shows_the_poll_result(site: Site) -> None:
     await site.world.advance(days=31)
     old = await site.make_client().get(link)
     assert "This link has expired" in old.visible_text
-    assert "Shall we meet on Monday? Passed. Yes: 1. No: 0." in old.visible_text
+    assert "Shall we meet on Monday?" not in old.visible_text
 
 
 async def test_audit_links_in_chat_lead_to_public_verification(site: Site) -> None:

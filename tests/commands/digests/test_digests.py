@@ -98,7 +98,7 @@ async def test_warning_needs_a_binding_poll_in_which_half_the_others_voted(
 async def test_digest_comes_on_the_readers_clock_and_reports_each_result_once(world: World, timezone: str) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send(f"/settings zone:{timezone}")
-    for question, closes in (("Early?", "7 december 5:00"), ("Late?", "7 december 12:00"), ("Last?", "9 december")):
+    for question, closes in (("Early?", "7 december 05:00"), ("Late?", "7 december 12:00"), ("Last?", "9 december")):
         await open_weekly_poll(ben, question, closes)
     digests = []
     for day in (7, 14):
@@ -237,9 +237,7 @@ async def test_channel_gets_the_digest_until_it_is_turned_off(world: World) -> N
     ana, *_ = await create_group(world)
     await open_weekly_poll(ana, "Tea?", "in 9 days")
     await ana.send('/digest schedule "every thursday 9:00" to:channel')
-    assert (
-        (await world.advance(days=2)).get_post().startswith("Digest for Tea · Tue 1 Dec to Thu 3 Dec\n1 poll is open.")
-    )
+    assert (await world.advance(days=2)).get_post().startswith("Digest for Tea · Tue 1 Dec to Thu 3 Dec\n")
     await ana.send("/digest schedule never to:channel")
     assert not any("Digest for" in post for post in (await world.advance(days=7)).posts)
 

@@ -95,7 +95,7 @@ def parse_sections(text: str) -> dict[str, list[str]]:
     """Split a digest into the lines of each section, up to any other news of the daily message."""
     entries: list[str] = []
     sections = {"News": entries}
-    for line in text.splitlines()[2:]:
+    for line in text.partition("\n")[2].strip().splitlines()[1:]:
         if heading := HEADING.match(line):
             entries = sections[heading[0]] = []
         elif not re.search(r"\w", line):  # A divider.

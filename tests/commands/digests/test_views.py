@@ -98,7 +98,7 @@ async def test_busy_digest_and_home_keep_their_word_budgets(world: World, snapsh
     await ben.send('/action add "Check the survey figures" who:@ana due:"10 december"')
     await ana.send('/action add "Send the grant report" who:@cleo due:"14 december"')
     await ana.send('/meet "17 december 15:00" about:"Steering call"')
-    await ana.send("/meeting rsvp yes")
+    await ana.send("/meeting rsvp yes meeting:M-1")
     await world.advance_to(MONDAY)
     await ana.send("/digest show")
     for view, limit in ((format_view(world.last_response), 165), (format_view(await open_home(ana)), 120)):

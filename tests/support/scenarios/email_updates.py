@@ -76,7 +76,7 @@ class EmailUpdatesGroup:
             # An invitation has its link above the question.
             below = get_email_text(email).partition(question)[2].partition("\n-- ")[0]
             link = next(iter(re.findall(r"http\S+/in/\S+", below)), get_email_link(email))
-            assert "You voted Yes" in (await client.click("Yes", await client.get(link))).visible_text
+            assert "Your vote: Yes" in (await client.click("Yes", await client.get(link))).visible_text
         await self.submit_as_ana("poll vote", poll=poll, choice="yes")
 
     def get_email(self, name: str, text: str) -> EmailMessage:

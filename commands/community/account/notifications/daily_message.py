@@ -122,8 +122,7 @@ def _render_digest(
     return MessageContent(
         fit_buttons((*digest.sections, *render_notices(notices, context.now)), digest.footer),
         settings.locale,
-        # Whoever skips digests must still see the deadline.
-        notification_text=format_subject(tasks, context.now) if tasks else digest.subject,
+        notification_text=digest.subject,
         group_ids=_list_group_ids(context.tx, settings, items),
         has_multiple_questions=True,
     )

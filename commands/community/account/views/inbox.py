@@ -106,9 +106,10 @@ def render_home(
     """
     if not items and not groups:
         return Reply.from_text(_INTRODUCTION, *filter(None, (join_button,)))
+    count = sum(not item.is_informational for item in items)
     blocks: list[Block] = [
         ButtonRow([*(replace(first, style=ButtonStyle.PRIMARY) for first in buttons[:1]), *buttons[1:]]),
-        Heading(format_inbox_title(sum(not item.is_informational for item in items))),
+        Heading(format_inbox_title(count) if count else Text("Nothing needs you")),
         *(block for item in items[:PAGE_SIZE] for block in item.render_row(now)),
         *_render_next_page(len(items), 1),
     ]

@@ -33,7 +33,7 @@ def show_invitation_banner(ctx: Context, command: ShowInvitation) -> Reply:
     if not member.invitation_status or inviter is None:
         return Reply(())
     description = groups.get_group_row(ctx.tx, member.group_id).description
-    return Reply(views.render_invitation_banner(ctx.group, description, member, inviter.name))
+    return Reply(views.render_invitation_banner(ctx.group, description, member, inviter.name, ctx.person.name))
 
 
 @router.command()

@@ -97,7 +97,7 @@ def render_invitation_claim_prompt(
 
 
 def render_invitation_banner(
-    group: GroupProfile, description: str, member: Member, inviter_name: str
+    group: GroupProfile, description: str, member: Member, inviter_name: str, own_name: str
 ) -> tuple[Block, ...]:
     """Render who invited a member, the group's description, and the buttons to accept, decline or correct details."""
     accept = button_for(Text("Accept invitation"), AcceptInvitation, group.id, style=ButtonStyle.PRIMARY)
@@ -107,6 +107,7 @@ def render_invitation_banner(
         [
             Heading(Text("{name} invites you to {group}", name=inviter_name, group=group.name)),
             Footnote(verbatim_text(description)),
+            None if member.name == own_name else Text("You are listed as {name}.", name=Bold(member.name)),
             Paragraph(StakeholderName(capitalize_first(member.stakeholder))) if member.stakeholder else None,
             ButtonRow((accept, decline, correct)),
         ]
