@@ -294,11 +294,6 @@ class Viewer(Schema):
     role_label: str | None
     modules: list[str]
     """The modules that are switched on in the group, or that have records in it."""
-    open_poll_count: int
-    """In the group. Like the next count, it is 0 unless they are a member."""
-    open_action_item_count: int
-    open_liaison_request_count: int | None
-    """Null unless they are a member of a group that has sent or received one."""
     language: str
     timezone: str
     now: AwareDatetime

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from datetime import datetime
 from enum import Enum
 from typing import Final, Protocol, TypeVar
@@ -247,12 +247,6 @@ class LookupOperations(Protocol):
 
     def has_groups(self) -> bool:
         """Return whether any group has been created on this server."""
-
-    def count_open_items(self, group_id: int, request_count: Hashable) -> tuple[int, int, int | None]:
-        """Count a group's open polls, action items and liaison requests.
-
-        `request_count` is the contribution to `open_request_count_hook`. Without one, the last count is None.
-        """
 
     def run_inbox_prechecks(
         self, queries: tuple[tuple[object, ...], ...], person_id: PersonId, now: datetime

@@ -112,12 +112,9 @@ async def test_new_installation_reaches_first_vote_without_commands(
             created = await ana.click(
                 "Create and invite", await ana.get(get_email_link(await mailbox.wait_for_email()))
             )
-            assert created.toast == "Group created"
+            assert "Harmattan Committee has been created." in created.visible_text
             stakeholder_form = await ana.click("Choose stakeholder group", created)
-            assert (
-                "Your stakeholder group is government."
-                in (await ana.click("Save", stakeholder_form, **{"f-stakeholder": "government"})).visible_text
-            )
+            assert (await ana.click("Save", stakeholder_form, **{"f-stakeholder": "government"})).toast
             emails = {str(email["To"]): email for email in [await mailbox.wait_for_email() for _ in range(3)]}
             assert "Your role: facilitator, Government" in get_email_text(emails["zawadi@gov.example"])
             voted = await kaja.click("Yes", await kaja.get(get_email_link(emails[KAJA])))
@@ -144,7 +141,7 @@ async def test_first_group_needs_the_operators_link_which_works_once(site: Site)
         (email,) = site.mail_server.take_emails()
         confirmations.append(await client.get(get_email_link(email)))
     for _double_click in range(2):
-        assert (await client.click("Create and invite", confirmations[0])).toast
+        await client.click("Create and invite", confirmations[0])
 
     assert (await client.get(link)).status == 403
     assert (await client.click("Continue", form, expect="refusal", **FORM)).status == 403

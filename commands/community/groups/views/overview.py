@@ -147,6 +147,7 @@ def render_first_steps(group: GroupProfile, outcome: Reply | None, *, offers_sta
         return Reply((ready,))  # The overview that follows has the checklist.
     blocks = [ready, *outcome.blocks]
     if offers_stakeholder_group:
+        blocks.append(Paragraph(Text("Whom do you represent?")))
         blocks.append(ButtonRow((button_for(Text("Choose stakeholder group"), JoinGroup, group.id, open_form=True),)))
     return replace(outcome, blocks=tuple(blocks))
 
