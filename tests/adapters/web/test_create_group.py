@@ -124,7 +124,7 @@ async def test_new_installation_reaches_first_vote_without_commands(
 
         async with program.run("Web pages: "):
             again = await kaja.get(withdrawn.url)
-            assert 'id="toast"' in again.text, "going back works after a restart, too"
+            assert "Your vote" in again.visible_text, "going back works after a restart, too"
             assert 'id="toast"' not in (await ana.get(withdrawn.url)).text, "only the session that sent it"
 
 

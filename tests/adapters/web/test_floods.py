@@ -155,7 +155,7 @@ async def test_members_are_limited_as_persons_and_visitors_by_address(
     assert [(await ana.get("/inbox")).status for _ in range(4)] == [200, 200, 200, 429]
     amina = site.make_client()
     assert (await amina.get("/static/app.css")).status == 200
-    assert "You voted yes" in (await amina.click("Yes", await amina.get(link))).visible_text
+    assert "Your vote: Yes" in (await amina.click("Yes", await amina.get(link))).visible_text
     assert (await amina.get("/inbox")).status == 200
 
 

@@ -195,5 +195,5 @@ async def test_new_group_takes_its_stakeholder_groups_from_an_explained_column(s
     preview = await hana.click("Continue", asked, **fields, **{"f-columns sector=": "stakeholder"})
     await hana.click("Send me the link", preview)
     (email,) = site.mail_server.take_emails()
-    created = await hana.click("Create and invite", await hana.get(get_email_link(email)))
-    assert "with 1 stakeholder group." in created.visible_text
+    await hana.click("Create and invite", await hana.get(get_email_link(email)))
+    assert "with 1 stakeholder group." in (await hana.get("/~1")).visible_text

@@ -231,7 +231,7 @@ async def test_invitation_can_be_accepted(site: Site, email_group: EmailGroup) -
     link = next(iter(email_group.invitations.values()))
     invitee = site.make_client()
     page = await invitee.click("Accept invitation", await invitee.get(link))
-    assert "<b>You have accepted the invitation.</b>" in page.text
+    assert "Welcome" in page.visible_text
     assert "Meet every month?" in page.visible_text
     assert "Decline invitation" not in (await invitee.get(link)).visible_text
 

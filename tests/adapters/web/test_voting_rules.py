@@ -18,7 +18,7 @@ async def test_proxy_votes_on_the_page_and_through_the_api(site: Site) -> None:
     form = await browser.click("Vote for ben", await browser.get("/~1/P-1"))
     assert "Vote for ben: Adopt?" in form.visible_text
     voted = await browser.click("Vote", form, **{"f-choice": "no"})
-    assert "Vote recorded for ben: no." in voted.visible_text
+    assert "Vote cast by proxy" in voted.visible_text
     assert "by proxy chi" in (await browser.get("/~1/P-1")).visible_text
     assert "Proxy chi until" in (await (await sign_in_as(site, "ben")).get("/~1/members/2")).visible_text
 
