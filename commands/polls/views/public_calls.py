@@ -23,7 +23,7 @@ from bot.domain.polls.methods import VotingMethod
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import button_for
 from bot.framework.feature import RelatedDetails
-from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, verbatim_text
+from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text, verbatim_text
 from bot.rendering.disclosure_labels import format_ai_notices
 from bot.rendering.phrases import (
     ensure_full_stop,
@@ -60,8 +60,8 @@ def render_consultation_card(details: PollDetails, page_url: str) -> tuple[Block
     )
     if poll.state != PollStatus.OPEN:
         return Heading(poll.question), _render_status(details), buttons, Footnote(small_print, poll.short_id)
-    footer = Footnote(join_sentences(_format_deadline(details), small_print), poll.short_id, Tone.OPEN)
-    return Heading(poll.question), Paragraph(_format_invitation(details)), buttons, footer
+    request = Paragraph(join_lines(_format_invitation(details), _format_deadline(details)))
+    return Heading(poll.question), request, buttons, Footnote(small_print, poll.short_id, Tone.OPEN)
 
 
 def format_consultation_notification(poll: Poll) -> LazyText:
@@ -69,7 +69,7 @@ def format_consultation_notification(poll: Poll) -> LazyText:
     if poll.method == VotingMethod.NOMINATIONS:
         return elections.format_nomination_notification(poll)
     question = ensure_full_stop(poll.question)
-    closes = RelativeTime(poll.closes_at)
+    closes = ShortDateTime(poll.closes_at)
     if _is_letter(poll):
         return Text("{question} Signing closes {closes}.", question=question, closes=closes)
     return Text("{question} The comment period closes {closes}.", question=question, closes=closes)
@@ -114,7 +114,7 @@ def _format_invitation(details: PollDetails) -> LazyText:
 
 def _format_deadline(details: PollDetails) -> LazyText:
     return join_sentences(
-        Text("Closes {closes}.", closes=RelativeTime(details.poll.closes_at)),
+        Text("Closes {closes}.", closes=ShortDateTime(details.poll.closes_at)),
         _format_response_count(details),
     )
 

@@ -80,7 +80,7 @@ async def test_recall_in_a_large_group_uses_the_normal_quorum(world: World, memb
     _, ben, *_ = await import_electorate(world, "ben", *(f"m{number}" for number in range(members - 2)))
     card = (await ben.send("/member recall @ana")).get_post()
     assert f"if at least {needed} members vote." in card
-    assert f"0 of {members} voted." in card
+    assert f"Turnout: 0 of {members}" in card
 
 
 async def test_coordinator_by_platform_role_keeps_office_when_the_mapping_is_removed(world: World) -> None:
