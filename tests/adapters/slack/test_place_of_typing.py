@@ -79,3 +79,8 @@ async def test_reason_for_a_secret_vote_is_refused_instead_of_drafted(rig: Slack
         await add_slack_user(rig.slack, rig.deliver, name).run_command("join government")
     await ana.run_command('poll open "Adopt?" votes:secret')
     assert "could identify you" in (await ana.run_command('vote P-1 no "Too dear"', COLLEAGUE)).block_text
+
+
+async def test_form_for_an_objections_reason_names_the_channel(ana: SlackUser) -> None:
+    await ana.run_command('poll open "Adopt?" method:consent')
+    assert DESTINATION in str(await ana.open_modal("vote P-1 object", COLLEAGUE))

@@ -193,3 +193,21 @@ async def test_visibility_follows_the_kind_until_it_is_chosen(ana: SlackUser) ->
     ):
         view = await ana.change_form(view, inputs)
         assert get_inputs(view)["votes"]["initial_option"]["text"]["text"] == shown
+
+
+async def test_long_ballot_is_never_cut_above_its_buttons(rig: SlackRig, ana: SlackUser) -> None:
+    view = await ana.open_modal("poll")
+    get_inputs(view)["text"]["max_length"] = 20_000  # As if it had been written in the browser.
+    await ana.submit_modal(view, {"question": "Long?", "text": "Some words.\n\n" * 1500 + "END"})
+    await rig.run_pending()
+    ballot = as_message(await ana.click_for_modal("Read and vote", get_card(rig, "Long?")))
+    assert "Some words." in ballot.block_text
+    assert ("END" in ballot.block_text) is ("Abstain" in str(ballot.buttons))
+
+
+async def test_pinned_card_links_to_the_newest_poll(rig: SlackRig, ana: SlackUser) -> None:
+    for number in range(4):
+        await ana.run_command(f'poll "Question {number}?"')
+        await rig.advance(minutes=1)
+    (pinned,) = list_posts(rig.slack, "Vote now")
+    assert "|Question 3?>" in pinned.block_text
