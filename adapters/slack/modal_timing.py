@@ -41,7 +41,9 @@ def choose_modal_timing(engine: Engine[Any], request: Request) -> ModalTiming:
         return ModalTiming.IF_SLOW
     signature = prepared.signature
     if prepared.needs_form:
-        may_list = may_show_overview(prepared) or find_lookup_for_omitted_id(engine.registry, prepared)
+        # A full form asks for everything itself.
+        has_overview = may_show_overview(prepared) and not signature.command.form.is_full_in_chat
+        may_list = has_overview or find_lookup_for_omitted_id(engine.registry, prepared)
         return ModalTiming.IF_SLOW if may_list or prepared.needs_confirmation else ModalTiming.AT_ONCE
     inputs = {param.name for param in signature.form_params if param is not signature.entity_param}
     return ModalTiming.IF_SLOW if inputs.isdisjoint(prepared.raw_arguments) else ModalTiming.NEVER

@@ -91,7 +91,7 @@ CASES = {
         console=LONG_HEADING,
     ),
     "bold words": RenderCase(
-        (Paragraph(Text("You voted {option}. {name} asked.", option=Bold("yes"), name="Ana")),),
+        (Paragraph(Text("You voted {option}. {name} asked.", option=Bold("Yes"), name="Ana")),),
         slack="section: You voted *Yes*. Ana asked.",
         discord="text: You voted **Yes**. Ana asked.",
         console="You voted Yes. Ana asked.",
@@ -158,7 +158,7 @@ CASES = {
     ),
     "dots": RenderCase(
         (Chart((ChartRow(verbatim_text("Youth: 3 of 8"), 3, 8),), Text("Turnout"), is_head_count=True),),
-        slack="context: Turnout\n●●●○○○○○ Youth: 3 of 8",
+        slack="section: Turnout\n●●●○○○○○ Youth: 3 of 8",
         discord="text: Turnout\n●●●○○○○○ Youth: 3 of 8",
         console="Turnout\nYouth: 3 of 8",
     ),
@@ -168,8 +168,8 @@ CASES = {
                 (ChartRow(verbatim_text("9 of 9"), 9, 9), ChartRow(verbatim_text("0 of 2"), 0, 2)), is_head_count=True
             ),
         ),
-        slack="context: ▰▰▰▰▰ 9 of 9\n▱▱▱▱▱ 0 of 2",
-        discord="text: -# `█████` 9 of 9\n-# `\xa0\xa0\xa0\xa0\xa0` 0 of 2",
+        slack="section: ▰▰▰▰▰ 9 of 9\n▱▱▱▱▱ 0 of 2",
+        discord="text: `█████` 9 of 9\n`\xa0\xa0\xa0\xa0\xa0` 0 of 2",
         console="9 of 9\n0 of 2",
     ),
     "table": RenderCase(

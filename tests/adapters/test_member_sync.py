@@ -60,7 +60,7 @@ async def test_daily_message_uses_profile_timezone_and_language(slack: FakeSlack
     await driver.run_command("ana", "member add <@U0BEN> <@U0CHO>")  # Neither has ever run a command.
     await driver.run_command("ana", 'poll "Question 1?" closes:"2026-12-03 11:15"')
     await driver.advance(minutes=1)
-    card = next(message for message in slack.messages if "0 of 3 voted" in message.block_text)
+    card = next(message for message in slack.messages if "Turnout: 0 of 3" in message.block_text)
     assert "11:15 in Paris" in card.text, "a notification is the same for all"
 
     first: dict[str, tuple[int, FakeMessage]] = {}
@@ -138,7 +138,7 @@ async def test_user_group_sync_counts_members_once_and_does_not_readd_leavers(sl
         driver.set_account(name, in_channel=True, has_role=True)
     set_user_group(slack, "youth", driver.people["ana"], driver.people["ben"])
     assert "3 people can vote." in await driver.run_command("ana", 'group create Tea stakeholders:"@ngo, @youth"')
-    assert "3 people can vote" in await driver.run_command("ana", 'poll "Question 1?" closes:"in 9 days"')
+    assert "2 people will be notified" in await driver.run_command("ana", 'poll "Question 1?" closes:"in 9 days"')
     await driver.run_command("ben", "member leave confirmed:yes")
     await driver.run_command("eve", "privacy erase confirmed:yes")
     await driver.advance(days=1)

@@ -49,7 +49,7 @@ async def test_poll_that_closed_after_the_backup_resumes_and_its_voters_are_told
         for actor in (ana, ben, cleo):
             await actor.send("/vote P-1 no")
         await world.advance(days=3, hours=1)
-        assert tea.list_messages("#main", "✗ Rejected")
+        assert tea.list_messages("#main", "Rejected")
 
         result = await restore_from_backup(world, backup)
 
@@ -61,12 +61,12 @@ async def test_poll_that_closed_after_the_backup_resumes_and_its_voters_are_told
         await world.advance(days=2)
         for recipient in ("ana", "ben", "cleo", "eve", "#main"):  # Dan is mentioned.
             assert len(tea.list_messages(recipient, loss)) == 1, recipient
-        assert tea.list_messages("ben", "You voted Yes.")
+        assert "You voted Yes." in (await ben.send("/poll show P-1 ballot")).text
         assert not tea.list_messages("eve", "You voted")
         await ben.send("/vote P-1 yes")
         assert "Green tea?" not in (await ben.send("/inbox")).text
         await world.advance(days=4)
-        assert tea.list_messages("#main", "✓ Passed (after a server failure). Yes: 4.")
+        assert tea.list_messages("#main", "Passed (after a server failure). Yes: 4.")
         await assert_verified(world)
 
 

@@ -159,7 +159,7 @@ async def test_invalid_command_data_gets_unrecognized_notice(
 async def test_lone_surrogates_and_null_characters_are_rejected(
     discord_bot: DiscordHarness, ana: DiscordUser, caplog: pytest.LogCaptureFixture
 ) -> None:
-    form = await ana.run_line("poll open votes:after")
+    form = await ana.run_line("poll open")
     for character in (LONE_SURROGATE, "\x00"):
         assert (
             CONTROL_CHARACTER_ERROR
@@ -213,7 +213,7 @@ async def test_malformed_modal_submission_gets_ephemeral_response(
     discord_bot: DiscordHarness, ana: DiscordUser, caplog: pytest.LogCaptureFixture
 ) -> None:
     for components in MALFORMED_COMPONENTS:
-        form = await ana.run_line("poll open votes:after")
+        form = await ana.run_line("poll open")
         data = {"custom_id": form.data["custom_id"], "components": components}
         response = await send_modified_interaction(discord_bot, ana, 5, data=data)
         assert response.data["flags"] & 64

@@ -18,6 +18,7 @@ from bot.system import SystemClock
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import TIMEOUT_SECONDS, FakeDiscord
 from tests.adapters.discord.users import DiscordUser, get_text
+from tests.support.chat.cards import read_turnout
 from tests.support.processes.child import ChildProcess
 from tests.support.processes.program import get_free_port, make_environment, start_program
 from tests.support.scenarios.rotations import list_names_in
@@ -100,9 +101,7 @@ async def test_poll_survives_kill(tmp_path: Path) -> None:
         await ana.run_command("setup", name="Tea")
         await ana.run_command("join", stakeholder="government")
         await ben.run_command("join", stakeholder="civil society")
-        preview = await ana.submit_modal(
-            await ana.run_line("poll open votes:after"), question="Shall we meet on Tuesdays?"
-        )
+        preview = await ana.submit_modal(await ana.run_line("poll open"), question="Shall we meet on Tuesdays?")
         assert bot_process.process is not None
         await discord.wait_until(
             lambda: any("Tea uses this channel" in get_text(message) for message in discord.messages.values())
@@ -121,7 +120,7 @@ async def test_poll_survives_kill(tmp_path: Path) -> None:
         await bot_process.kill()
         await bot_process.start_and_connect()
         assert all("You voted **Yes**." in vote.text for vote in votes)
-        await discord.wait_until(lambda: "Turnout: 2 of 2" in get_text(get_message(discord, "P-1")))
+        await discord.wait_until(lambda: read_turnout(get_text(get_message(discord, "P-1"))) == (2, 2))
         asked = await ben.run_line("object poll:P-1")
         assert "Objection posted:" in (await ben.submit_modal(asked, text="Tuesdays are for coffee.")).text
         assert sum("P-1" in get_text(message) for message in discord.messages.values()) == 1

@@ -74,7 +74,7 @@ async def test_slow_response_is_deferred(discord_bot: DiscordHarness) -> None:
     created = await ana.run_command("setup", name="Tea")
     assert "is ready" in created.text
     assert {"type": 5, "data": {"flags": 64}} in [request.body for request in discord_bot.server.requests]
-    deferred = await ana.run_line("poll open votes:after")
+    deferred = await ana.run_line("poll open")
     assert "Please complete the form to continue" in deferred.text, "a deferred response cannot be a modal"
     assert (await ana.click("Open form", deferred.data)).text, "the click is deferred too"
 
@@ -95,7 +95,7 @@ async def test_forged_custom_id_gets_ephemeral_response(discord_bot: DiscordHarn
 
 
 async def test_modal_can_be_submitted_after_restart(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
-    form = await ana.run_line("poll open votes:after")
+    form = await ana.run_line("poll open")
     await discord_bot.stop()
     await discord_bot.start()
     preview = await ana.submit_modal(form, question="Shall we meet?")

@@ -21,6 +21,7 @@ from tests.adapters.slack.users import (
     make_http_transport,
     make_socket_transport,
 )
+from tests.support.chat.cards import read_turnout
 
 
 @pytest.fixture(params=["socket", "http"])
@@ -95,7 +96,7 @@ async def test_group_lifecycle_survives_a_crash(slack: FakeSlack, bot: BotProces
     # Two users vote concurrently.
     replies = await asyncio.gather(ana.click_button("Yes", poll_card), ben.click_button("Yes", poll_card))
     assert all("You voted Yes." in message.text for message in replies)
-    await slack.wait_until(lambda: "Turnout: 2 of 2" in poll_card.block_text, "both votes on the card")
+    await slack.wait_until(lambda: read_turnout(poll_card.block_text) == (2, 2), "both votes on the card")
     assert len(list_posts(slack, "Green")) == 1
     details = await ben.run_command("poll show P-1")
     assert details.visible_to == ben.id

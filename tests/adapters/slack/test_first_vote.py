@@ -12,6 +12,7 @@ from tests.adapters.slack.fake_server import FakeMessage, FakeSlack, Json
 from tests.adapters.slack.test_end_to_end import wait_for_card, wait_for_http
 from tests.adapters.slack.test_oauth import OAUTH_ENV, finish_oauth, start_oauth
 from tests.adapters.slack.users import add_slack_user, make_http_transport
+from tests.support.chat.cards import read_turnout
 
 
 async def test_first_vote_takes_six_clicks(slack: FakeSlack, bot: BotProcess) -> None:
@@ -52,4 +53,4 @@ async def test_first_vote_takes_six_clicks(slack: FakeSlack, bot: BotProcess) ->
 
 async def wait_for_votes(slack: FakeSlack, question: FakeMessage, count: int) -> None:
     """Wait until the poll's card shows this number of votes."""
-    await slack.wait_until(lambda: f"{count} of " in question.block_text, f"{count} votes on the card")
+    await slack.wait_until(lambda: read_turnout(question.block_text)[0] == count, f"{count} votes on the card")

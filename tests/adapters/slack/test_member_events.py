@@ -46,7 +46,7 @@ async def wait_for_card_edits(rig: SlackRig) -> None:
 def get_poll_card(slack: FakeSlack, question: str) -> FakeMessage:
     """Return a poll's card, as opposed to the pinned card or a reminder that also names the poll."""
     messages = (message for message in slack.messages if question in message.block_text and not message.visible_to)
-    return next(message for message in messages if "voted" in message.block_text)
+    return next(message for message in messages if "Proposed by" in message.block_text)
 
 
 async def test_leaving_revokes_voting_only_in_private_channels(

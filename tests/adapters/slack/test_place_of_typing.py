@@ -83,4 +83,5 @@ async def test_reason_for_a_secret_vote_is_refused_instead_of_drafted(rig: Slack
 
 async def test_form_for_an_objections_reason_names_the_channel(ana: SlackUser) -> None:
     await ana.run_command('poll open "Adopt?" method:consent')
-    assert DESTINATION in str(await ana.open_modal("vote P-1 object", COLLEAGUE))
+    refusal = await ana.run_command("vote P-1 object", COLLEAGUE)
+    assert DESTINATION in str(await ana.click_for_modal("Edit", refusal))

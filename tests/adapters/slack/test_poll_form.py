@@ -209,5 +209,5 @@ async def test_pinned_card_links_to_the_newest_poll(rig: SlackRig, ana: SlackUse
     for number in range(4):
         await ana.run_command(f'poll "Question {number}?"')
         await rig.advance(minutes=1)
-    (pinned,) = list_posts(rig.slack, "Vote now")
+    (pinned,) = (message for message in rig.slack.messages if "Vote now" in message.block_text)
     assert "|Question 3?>" in pinned.block_text

@@ -72,7 +72,7 @@ def test_emoji_shortcodes_are_converted(text: str, expected: str) -> None:
 
 async def test_positional_arguments_are_assigned_and_ambiguous_date_offers_buttons(ana: SlackUser) -> None:
     posted = await ana.run_command("poll “Lunch?” “:pizza: Pizza”, Sushi, Soup")
-    assert "Options: 🍕 Pizza, Sushi and Soup." in posted.text
+    assert "🍕 Pizza\\nSushi\\nSoup" in str(await ana.click_for_modal("Edit", posted))
     prompt = await ana.run_command("action “Envoyer le rapport” 01/02")
     assert "Do you mean 1 February or 2 January?" in prompt.block_text
     done = await ana.click_button("2 January", prompt)
@@ -91,14 +91,14 @@ async def test_inexact_command_opens_a_modal_with_all_its_text(ana: SlackUser) -
 async def test_mentions_in_modal_input_become_names(ana: SlackUser) -> None:
     view = await ana.open_modal("poll open")
     reply = await ana.submit_modal(view, {"question": "Shall <@U0ANA> & <!here> meet in <#C1|tea>?"})
-    assert "Shall @Ana &amp; @here meet in #tea?" in reply.text
+    assert "Shall @Ana & @here meet in #tea?" in str(await ana.click_for_modal("Edit", reply))
 
 
 async def test_formatting_markers_are_stripped_from_mentions(ana: SlackUser) -> None:
     reply = await ana.mention_bot('poll "Which *one*, snake_case or 2*3*4?" *Red*, _Green_')
-    assert "Which one, snake" in reply.text
-    assert "Options: Red and Green." in reply.text
-    assert "2⁠*3⁠*4?" in reply.text
+    form = str(await ana.click_for_modal("Edit", reply))
+    assert "Which one, snake_case or 2*3*4?" in form
+    assert "Red\\nGreen" in form
 
 
 async def test_missing_user_group_handle_is_looked_up(slack: FakeSlack, ana: SlackUser) -> None:

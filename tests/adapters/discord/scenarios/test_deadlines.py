@@ -140,7 +140,7 @@ async def test_deferred_form_is_offered_as_button(database_url: str) -> None:
         channel, ana = await simulation.set_up_channel()
         await ana.slash(channel, "join", stakeholder="government")
         with simulation.lock_database():
-            asked = await ana.slash(channel, "convenor", command="poll open votes:after")
+            asked = await ana.slash(channel, "convenor", command="poll open")
             await simulation.env.advance_time(10)
             assert asked.deferred
         await simulation.wait_for_response()

@@ -7,7 +7,7 @@ from tests.adapters.discord.users import get_text
 from tests.support.chat.cards import read_turnout
 
 
-async def test_first_vote_takes_five_clicks(simulation: Simulation) -> None:
+async def test_first_vote_takes_six_clicks(simulation: Simulation) -> None:
     ana = simulation.add_user("ana", can_manage_channels=True)
     ben = simulation.add_user("ben")
     ready = await ana.submit_modal(await ana.run_command("manage"), zone="Nairobi")
@@ -27,4 +27,4 @@ async def test_first_vote_takes_five_clicks(simulation: Simulation) -> None:
     assert "You voted **No**" in (await ben.select_options("Civil society", on=asked.data)).text, (
         "the vote counts after one more click"
     )
-    assert simulation.has_message("Turnout: 2 of 2")
+    assert read_turnout(get_text(simulation.get_message("Proposed by"))) == (2, 2)

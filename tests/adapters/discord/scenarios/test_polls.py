@@ -10,6 +10,7 @@ import simcord
 
 from tests.adapters.discord.simulation import Member, SimulatedResponse, Simulation
 from tests.adapters.discord.users import get_select, get_text
+from tests.support.chat.cards import read_turnout
 
 
 async def test_group_can_be_created_joined_and_polled(simulation: Simulation) -> None:
@@ -26,7 +27,7 @@ async def test_group_can_be_created_joined_and_polled(simulation: Simulation) ->
         assert "Welcome to Tea." in joined.text
     choices = await ben.autocomplete("join", "stakeholder", "tech")
     assert [choice["value"] for choice in choices] == ["technical community"]
-    form = await ana.run_line("poll open votes:after")
+    form = await ana.run_line("poll open")
     assert form.callback_type == 9
     preview = await ana.submit_modal(form, question="Shall we meet on Tuesdays? *not* <@everyone>")
     opened = await ana.click("Post poll", preview.data)
@@ -40,7 +41,7 @@ async def test_group_can_be_created_joined_and_polled(simulation: Simulation) ->
     assert all(body["allowed_mentions"] == {"parse": [], "users": [], "roles": []} for body in posted)
     votes = [await member.click("Yes", card) for member in (ben, cleo)]
     assert all(vote.data["flags"] & 64 for vote in votes)
-    assert simulation.has_message("Turnout: 2 of 3")
+    assert read_turnout(get_text(simulation.get_message("Proposed by"))) == (2, 3)
     assert r"\*not\* \<\@everyone\>" in get_text(simulation.get_message("P-1")), "user input is escaped"
     objected = await ana.run_line("object poll:P-1")
     assert "Objection posted:" in (await ana.submit_modal(objected, text="Tuesdays are for coffee.")).text
@@ -53,7 +54,7 @@ async def test_score_poll_has_paginated_modal_with_select_per_item(simulation: S
 
     parts = " | ".join(f"Workshop {n}" for n in range(1, 28))
     await ana.run_line(f'poll open question:"Which workshops?" method:score items:"{parts}"')
-    card = simulation.get_message("27 items")
+    card = (await ana.click("Read and vote", simulation.get_message("27 items"))).data
     modal = await ana.click("Enter scores", card)
     assert list_labels(modal) == [f"{n} Workshop {n}" for n in range(1, 6)]
     assert "0 points" in str(modal.data["components"][0])

@@ -41,7 +41,7 @@ async def test_preview_is_edited_and_then_posted(simulation: Simulation, ana: Me
     preview = await edit_part(ana, preview, "Schedule", closes="in 10 days")
     preview = await edit_part(ana, preview, "Background", question="White tea?")
     assert "White tea?" not in (await ana.run_command("poll list")).text
-    assert "poll posted" in (await ana.click("Post poll", preview.data)).text
+    assert " posted in" in (await ana.click("Post poll", preview.data)).text
     posted = simulation.get_message("# White tea?")
     assert get_text(posted) in preview.text
 
@@ -51,7 +51,7 @@ async def test_form_leads_to_the_preview_with_its_secrecy(simulation: Simulation
         await simulation.add_user(name).run_command("join", stakeholder="government")
     form = await ana.run_line("poll open votes:secret")
     preview = await ana.submit_modal(form, question="Green tea?")
-    assert "poll posted" in (await ana.click("Post poll", preview.data)).text
+    assert " posted in" in (await ana.click("Post poll", preview.data)).text
     assert "secret" in get_text(simulation.get_message("# Green tea?")).lower()
 
 
@@ -59,7 +59,7 @@ async def test_preview_in_a_private_thread_names_the_channel(simulation: Simulat
     kind = discord.ChannelType.private_thread
     simulation.env.backend.create_thread(simulation.channel.id, "A thread", ana.actor.id, type=kind.value)
     ana.channel = simulation.channel.threads[-1]
-    form = await ana.run_line("poll open votes:after")
+    form = await ana.run_line("poll open")
     preview = await ana.submit_modal(form, question="Green tea?")
     assert "This goes to Tea in" in preview.text
     assert len(list_field_names(await ana.click("Rules", preview.data))) == 5
@@ -72,7 +72,7 @@ async def test_refused_preview_can_be_continued(ana: Member) -> None:
     refusal = await ana.click("Open consensus call", preview.data)
     preview = await edit_part(ana, await ana.click("Back", refusal.data), "Background", question="Adopt the prices?")
     assert "Decision rule" in preview.text
-    assert "poll posted" in (await ana.click("Open consensus call", preview.data)).text
+    assert " posted in" in (await ana.click("Open consensus call", preview.data)).text
 
 
 async def test_largest_poll_is_previewed_with_every_method(ana: Member) -> None:
@@ -94,7 +94,7 @@ async def test_repeated_poll_keeps_its_rules(simulation: Simulation, ana: Member
     async def repeat(poll: str) -> None:
         preview = await ana.submit_modal(await ana.run_line(f"poll open like:{poll}"), question=f"{poll} again?")
         preview = await edit_part(ana, preview, "Rules")
-        assert "poll posted" in (await ana.click("Post poll", preview.data)).text
+        assert " posted in" in (await ana.click("Post poll", preview.data)).text
 
     await assert_copies_are_faithful(simulation.app.store, batch, ana.run_line, repeat)
 
@@ -102,7 +102,7 @@ async def test_repeated_poll_keeps_its_rules(simulation: Simulation, ana: Member
 async def test_long_text_survives_an_edit_and_a_copy(simulation: Simulation, ana: Member) -> None:
     posted = await ana.run_line('poll open "Green?"')
     text = await store_longest_text(simulation.app.store)
-    assert "Updated:" in (await ana.submit_modal(await ana.click("Edit", posted.data), question="Black?")).text
+    assert "Poll updated." in (await ana.submit_modal(await ana.click("Edit", posted.data), question="Black?")).text
     preview = await ana.submit_modal(await ana.run_line("poll open like:P-1"), question="White?")
     preview = await edit_part(ana, preview, "Background")
     await ana.click("Post poll", preview.data)
@@ -111,7 +111,7 @@ async def test_long_text_survives_an_edit_and_a_copy(simulation: Simulation, ana
 
 
 async def test_kind_is_chosen_before_the_form(ana: Member) -> None:
-    kinds = await ana.run_line("poll open")
+    kinds = await ana.run_line("poll")
     assert list_field_names(await ana.click("Proposal", kinds.data)) == ["question", "text", "closes", "votes"]
     form = await ana.click("Quick poll", kinds.data)
     assert "Results are shown live." in (await ana.submit_modal(form, question="Where?", options="Accra\nLima")).text

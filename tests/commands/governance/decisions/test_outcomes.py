@@ -17,7 +17,7 @@ from tests.support.web.site import fetch_page_as
 
 PARTS = 'items:"1 Purpose | 2 Costs | 3 Review"'
 
-SILENCE = "Government did not vote. Its only member was notified."
+SILENCE = "Government did not vote."
 
 
 @cached_setup
@@ -132,7 +132,10 @@ async def test_items_of_a_superseded_decision_cannot_be_challenged(world: World)
     )
     await ana.send('/decision respond D-1.2 "It is right"')
     replaced = await ben.send("/decision supersede D-1 by:D-2")
-    assert replaced.get_poll_outcome() == f"Superseded by D-2. Previous outcome: 3 of 3 items passed. {SILENCE}"
+    assert (
+        replaced.get_poll_outcome()
+        == f"Superseded by D-2. Previous outcome: 3 of 3 items passed. {SILENCE} Its only member was notified."
+    )
     assert replaced.get_post() == f"Adopt the report\n{replaced.get_poll_outcome()}"
     for line in ('appeal D-1.2 "Ask others"', 'challenge D-1.1 "Wrong"', "accept D-1.2"):
         assert (

@@ -55,11 +55,11 @@ async def determine_rough_consensus(world: World, *rules: str) -> list[Actor]:
 
 async def test_outcome_card_and_announcement_match_approved_views(world: World, snapshot: SnapshotAssertion) -> None:
     await determine_rough_consensus(world)
-    silence = "**Private sector did not vote.** Its only member was notified."
+    silence = "Private sector did not vote."
     assert format_view(world.get_message("P-1")) == snapshot
     assert render_notation(world.get_message("Rough consensus.")) == [
-        PROPOSAL,
-        f"✓ **Rough consensus.** Determined by ana. This outcome can be challenged until Mon 15 Feb 2027. {silence}",
+        f"✓ **{PROPOSAL}**",
+        f"Rough consensus. Determined by ana. This outcome can be challenged until Mon 15 Feb 2027. {silence}",
     ]
     assert RATIONALE in (await world.get_actor("dan").click("Details", on="P-1")).text
 
