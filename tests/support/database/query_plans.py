@@ -38,6 +38,7 @@ FULL_SCAN_FUNCTIONS: Final = {
     "polls.secret_ballots.list_poll_keys_without_secret": "once, at the start, and after an outage of PostgreSQL",
     "services.verification.verify_all_groups": "an operator verifies every group",
     "engine.vault.delete_in_all_namespaces": "an account is erased",
+    "engine.vault.delete_undecryptable": "an operator has lost the secret key",
 }
 """Functions that may scan a table, each with the reason."""
 FULL_SCAN_MODULES: Final = (
