@@ -173,7 +173,7 @@ def format_timezone_label(timezone: str) -> Text:
 def format_inbox_title(count: int) -> LazyText:
     """Return the title of an inbox with `count` pending items."""
     if not count:
-        return Text("You have no pending items")
+        return Text("Nothing needs you")
     return Plural("{n} thing needs you", "{n} things need you", n=count)
 
 

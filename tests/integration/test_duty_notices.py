@@ -39,4 +39,4 @@ async def test_former_manager_hears_that_a_poll_was_reassigned(world: World) -> 
     await ana.send("/poll reassign P-1 @ben")
     await ana.send("/poll reassign P-1 @cleo")
     assert "Reassigned to you" not in (await ben.send("/inbox")).text
-    assert "Changed by ana" in await read_messages(world, "ben")
+    assert "By ana" in await read_messages(world, "ben")

@@ -44,6 +44,7 @@ from bot.domain.schemas import Viewer
 from bot.engine.dispatcher import Engine
 from bot.engine.queries import load_subject, load_viewer, run_queries
 from bot.errors import CommandError, ErrorCode
+from bot.framework.buttons import INBOX_PATH
 from bot.framework.context import CommandContext
 from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
@@ -234,7 +235,10 @@ class ResponseRenderer(Generic[T]):
             elif is_question:
                 question = renderer.render_blocks(response.blocks)
             rendered = await render_entity(response, page, question=question)
-        if rendered is None and invitation is not None:
+        if invitation is not None and request.path == INBOX_PATH and isinstance(response, Reply):
+            # An invitee can deal with their tasks without accepting first.
+            response = replace(response, blocks=(*invitation.blocks, *response.blocks))
+        elif rendered is None and invitation is not None:
             rendered = self._render_invitation(invitation, page, renderer)
         if rendered is None:
             form = response if isinstance(response, Form) else refused_form

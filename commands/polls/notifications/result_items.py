@@ -9,7 +9,6 @@ from typing import Final
 
 from bot.blocks import Block, Footnote, Part, to_blocks
 from bot.domain.delivery_log import NEWS_PERIOD
-from bot.domain.disclosures import DisclosureChoice
 from bot.framework import visibility
 from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import InboxItem
@@ -93,9 +92,11 @@ def _make_email_items(ctx: Context, group_id: int, rows: Sequence[EndedPoll]) ->
         poll = row.poll
         outcome = outcomes[poll.id]
         follow_ups = [item for item in open_items if item.poll_id == poll.id][:MAX_FOLLOW_UP_ACTION_ITEMS]
+        ai_notices = [*format_ai_notices(disclosed[poll.id].ai_use)]
         yield replace(
             _make_item(row, outcome),
-            detail=_render_result(poll, outcome, disclosed[poll.id].ai_use, follow_ups),
+            note=Footnote(join_lines(*ai_notices)) if ai_notices else None,
+            detail=_render_result(poll, outcome, follow_ups),
             public_page_path=f"/{group.slug}/{outcome.decision_short_id or poll.short_id}" if row in public else "",
         )
 
@@ -121,16 +122,13 @@ def _make_item(row: EndedPoll, outcome: PollOutcome) -> InboxItem:
     )
 
 
-def _render_result(
-    poll: Poll, outcome: PollOutcome, ai_use: DisclosureChoice | None, follow_ups: Sequence[ActionItem]
-) -> tuple[Block, ...]:
+def _render_result(poll: Poll, outcome: PollOutcome, follow_ups: Sequence[ActionItem]) -> tuple[Block, ...]:
     breakdown = make_stakeholder_breakdown(poll, outcome.result)
     parts: list[Part] = [outcome.rationale, breakdown]
     if breakdown and outcome.result and outcome.is_adopted is not None:  # Other outcomes explain the turnout.
         overall = outcome.result.overall_row
         turnout = Text("{voted} of {seats} members voted.", voted=overall.voted_count, seats=overall.eligible_count)
         parts.append(Footnote(turnout))
-    parts += format_ai_notices(ai_use)
     if outcome.is_adopted and follow_ups:
         parts.append(with_label(Text("Next steps:"), join_lines(*map(_format_action_item, follow_ups))))
     return to_blocks(parts)

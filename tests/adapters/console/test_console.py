@@ -98,7 +98,7 @@ async def test_user_can_be_switched_for_one_line_or_permanently(terminal: Consol
     assert "This channel is not linked to a group." in await terminal.enter("/group show")
     await terminal.enter("/as @ben", "/in dm")
     assert terminal.session.prompt == "ben dm> "
-    assert "You have no pending items" in await terminal.enter("/inbox")
+    assert "Nothing needs you" in await terminal.enter("/inbox")
 
 
 @pytest.mark.parametrize(
@@ -304,7 +304,7 @@ def test_piped_input_produces_plain_output(tmp_path: Path) -> None:
     assert "To get started:" in process.stdout
     assert "Direct message to ben:\nWelcome to Tea. Your stakeholder group is government." in process.stdout
     assert "Added: kim and Zoë" in process.stdout
-    assert "You have no pending items" in process.stdout
+    assert "Nothing needs you" in process.stdout
     assert "\x1b" not in process.stdout
     assert "#main>" not in process.stdout
     second_run = run_convenor("console", folder=tmp_path, input_text=b"/settings zone:\xff\xfe\n")

@@ -59,7 +59,7 @@ async def test_binding_polls_and_own_tasks_share_one_email_without_the_authors_l
     await ana.send('/remind text:"Bring the map" when:"in 1 hour" to:Kaja')
     assert "Kaja will be notified by Wed 2 Dec, 09:00" in poll.text
     assert "Kaja will be notified by Wed 2 Dec, 09:00" in task.text
-    assert "Kaja will not be notified until they accept their invitation." in lunch.text
+    assert "1 invitee will not be notified" in lunch.text
     assert not await receive(site, hours=23)
 
     (email,) = await receive(site, hours=1)
@@ -80,7 +80,7 @@ async def test_task_can_be_completed_from_its_email(site: Site) -> None:
     assert "Kaja will not be notified until" in (await ana.send("/action edit A-1 due:friday")).text
     browser = site.make_client()
     page = await browser.get(get_email_link(email))
-    assert "Decline invitation" in page.visible_text
+    assert "Accept invitation" in page.visible_text
     await browser.click("Mark as done", page)
     assert "Email: Kaja" in (await ana.send("/member list")).text
 
@@ -88,14 +88,14 @@ async def test_task_can_be_completed_from_its_email(site: Site) -> None:
 async def test_invitee_is_offered_a_turn(site: Site) -> None:
     ana, _ = await invite_kaja(site)
     await ana.send('/rotation create facilitator "every monday" confirmed:yes')
-    assert any("Your turn" in read(email) for email in await receive(site, days=14))
+    assert any("Can you facilitate" in read(email) for email in await receive(site, days=14))
 
 
 @pytest.mark.parametrize(
     ("pool", "emails_left", "expected"),
     [
         ("Kaja, @ben", 0, "Kaja cannot be reached."),
-        ("Kaja, @ben", 1, "There has been no response from Kaja."),
+        ("Kaja, @ben", 1, "Kaja has not confirmed."),
         ("@ben, Kaja", 0, "The backup, Kaja, cannot be reached."),
     ],
 )
@@ -107,14 +107,14 @@ async def test_coordinator_learns_whether_an_invitee_was_asked_to_serve(
     await resend_invitation(site, ana, times=MAX_EMAILS_WITHOUT_NEW_POLL - emails_left)
     await ana.send(f'/rotation create "scribe" "every thursday" pool:"{pool}" confirmed:yes')
     later = await site.world.advance(days=6)
-    assert any("needs cover" in post and expected in " ".join(post.split()) for post in later.posts)
+    assert any("Needs cover" in post and expected in " ".join(post.split()) for post in later.posts)
 
 
 async def test_invitee_whose_reminder_is_held_back_is_not_called_unreachable(site: Site) -> None:
     ana, _ = await invite_kaja(site)
     await resend_invitation(site, ana, times=MAX_EMAILS_WITHOUT_NEW_POLL)
-    await ana.send('/poll open "Adopt?" closes:"in 4 days"')
-    assert len(await receive(site, days=3, hours=1)) > MAX_EMAILS_WITHOUT_NEW_POLL
+    await ana.send('/poll open "Adopt?" closes:"in 5 days"')
+    assert len(await receive(site, days=4, hours=1)) > MAX_EMAILS_WITHOUT_NEW_POLL
     details = " ".join((await ana.send("/poll show P-1")).text.split())
     assert "1 not reminded because of the limit for invitees" in details
 
@@ -160,7 +160,7 @@ async def test_resending_and_tasks_leave_room_for_polls(site: Site, caplog: pyte
 async def test_overdue_task_is_described_as_overdue(site: Site) -> None:
     ana, _ = await invite_kaja(site)
     await ana.send('/action add "Book the room" who:Kaja due:tomorrow')
-    assert ["It was due" in read(email) for email in await receive(site, days=3)] == [False, True]
+    assert ["Overdue" in read(email) for email in await receive(site, days=3)] == [False, True]
 
 
 async def test_correcting_an_address_back_and_forth_sends_one_email_a_day(site: Site) -> None:
@@ -221,7 +221,7 @@ async def test_bounce_stops_emails_and_is_reported_to_the_coordinator(site: Site
     site.mail_server.rejected_addresses.add(KAJA)
     await ana.send('/action add "Book the room" who:Kaja')
     later = await site.world.advance(days=2)
-    assert any("Kaja cannot be reached." in post for post in later.posts)
+    assert any("Kaja cannot be reached" in post for post in later.posts)
     site.mail_server.rejected_addresses.clear()
     assert "Kaja cannot be reached." in (await ana.send('/poll open "Adopt the plan?"')).text
     assert "bounced" in (await ana.send("/member reinvite Kaja", expect="refusal")).text

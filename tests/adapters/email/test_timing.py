@@ -55,7 +55,7 @@ async def test_withdrawn_time_is_corrected_for_those_who_heard_of_it(site: Site,
     await ana.click("Undo")
     await site.world.advance(minutes=10)
     subjects = [email["Subject"] for email in site.mail_server.take_emails()]
-    assert any("Chosen time withdrawn" in subject for subject in subjects) == has_heard
+    assert any("Chosen time withdrawn" in subject for subject in subjects) == has_heard, subjects
 
     await ana.send("/poll choose P-1 1")
     await site.world.advance(days=1)
@@ -82,7 +82,7 @@ async def test_member_who_chose_no_emails_is_neither_counted_nor_emailed(site: S
 
 async def test_member_can_be_emailed_at_once_except_on_quiet_days(site: Site) -> None:
     ana = await prepare_group(site, day=4, frequency="immediately")
-    assert "Amina Diallo will be notified by Tue 1 Dec, 09:02." in (await ana.send(OPEN_POLL)).text
+    assert "Amina Diallo will be notified by Fri 4 Dec, 12:02." in (await ana.send(OPEN_POLL)).text
     assert await count_emails(site, minutes=2) == 1
     await ana.send('/poll open "Cake?" closes:"in 3 hours"')
     assert await count_emails(site, minutes=2) == 1
@@ -115,9 +115,9 @@ async def test_every_sender_reads_when_the_email_arrives(site: Site, lines: list
         await ana.send(line)
         await count_emails(site, minutes=5)
     confirmation = (await ana.send(lines[-1])).text
-    promise = re.search(r"will be \w+ (?:by \w+ (\d+) Dec, (\d+):(\d+)|within two minutes)", confirmation)
+    promise = re.search(r"will be \w+ by \w+ (\d+) Dec, (\d+):(\d+)", confirmation)
     assert promise, confirmation
-    arrival = in_december(*map(int, promise.groups())) if promise[1] else site.world.now + timedelta(minutes=2)
+    arrival = in_december(*map(int, promise.groups()))
     await site.world.advance_to(arrival - timedelta(minutes=1))
     assert not site.mail_server.take_emails()
     assert await count_emails(site) == 1
@@ -146,5 +146,5 @@ async def test_vote_on_a_charter_in_a_chat_group_says_nothing_about_email(world:
     await cast_ballots("P-1", "yes", *world.get_actors("ana", "ben", "cleo", "dan"))
     await world.advance(days=20)
     confirmation = (await ana.send("/charter propose consent")).text
-    assert "P-2" in confirmation
+    assert "Members will vote" in confirmation
     assert "emailed" not in confirmation

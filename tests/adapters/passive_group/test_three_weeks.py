@@ -210,7 +210,7 @@ async def play_three_weeks(platform: Platform) -> Story:
         pool=platform.mention("Femi", "Gita"),
         confirmed="yes",
     )
-    holder = "Femi" if "Femi serves" in reply else "Gita"
+    holder = min((name for name in ("Femi", "Gita") if name in reply), key=reply.index)
     story.expect_daily([holder], "Can you facilitate", day=10)
     story.expect_daily(["Ana"], "Needs cover", day=16)
     for day in (14, 21, 28):

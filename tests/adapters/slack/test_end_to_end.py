@@ -135,4 +135,4 @@ async def test_replies_are_ephemeral(slack: FakeSlack, bot: BotProcess, deliver:
     reply = await ben.mention_bot("help", thread="1796115600.000042")
     assert (reply.visible_to, reply.thread) == (ben.id, "1796115600.000042")
     assert "/wg" in reply.text
-    assert "You have no pending items" in str(await ana.open_home_tab())
+    assert "Nothing needs you" in str(await ana.open_home_tab())

@@ -182,7 +182,7 @@ async def test_coordinator_without_private_messages_is_mentioned(retention_site:
     await ana.send('/member remove "Noor Haddad" reason:"Never came"')
     result = await retention_site.world.advance(days=36)
     assert not result.list_dms("ana")
-    assert sum("@ana: You have a new item in your inbox." in post for post in result.posts) == 1
+    assert sum("You have a new item in your inbox\n@ana" in post for post in result.posts) == 1
     assert "Noor Haddad." in (await ana.send("/inbox")).text
 
 

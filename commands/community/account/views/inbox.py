@@ -67,7 +67,7 @@ def render_inbox(
         is_page: Whether it is for a web page.
     """
     offset = (page - 1) * PAGE_SIZE
-    blocks: list[Block] = [Heading(format_inbox_title(len(items)))]
+    blocks: list[Block] = [Heading(format_inbox_title(sum(not item.is_informational for item in items)))]
     if not items and not groups:  # Introduce the bot to a newcomer.
         blocks = [Heading(Text("Convenor")), Paragraph(_INTRODUCTION)]
     addresses: dict[int | None, str] = {group.group_id: group.address for group in groups}
@@ -212,13 +212,11 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, *, has_page
     kind = notice.entry.kind
     actor = format_name_or_placeholder(notice.actor_name)
     lines: list[LazyText] = []
-    if notice.headline:
+    if notice.headline and not notice.is_undone:
         (paragraph,) = deserialize_reply(notice.headline).blocks
         assert isinstance(paragraph, Paragraph)
         lines.append(paragraph.text)
-    if notice.is_undone:
-        lines.append(Text("{name} has undone this change.", name=actor))
-    elif notice.actor_name:
+    if notice.actor_name:
         lines.append(Text("By {name}.", name=actor))
     # The channel has seen these changes. Of those to a meeting, only a restored time has a headline.
     is_restored_meeting = kind.startswith("meeting.") and bool(notice.headline)

@@ -61,7 +61,7 @@ async def test_empty_inbox_counts_polls_opened_before_joining(world: World) -> N
     await cleo.send("/member join government")
     await cleo.send("/inbox")
     assert render_notation(world.last_response)[:6] == [
-        "# You have no pending items",
+        "# Nothing needs you",
         "---",
         "**Tea**",
         "The group has 1 poll open.",

@@ -103,7 +103,7 @@ async def test_members_are_reminded_the_day_before_and_get_the_link_in_time(worl
     assert not friday.list_dms("ana"), "she wants no messages"
     await ben.click("Send apologies")
     await dan.click("I will attend")
-    assert "You have no pending items" in (await dan.send("/inbox")).text
+    assert "Nothing needs you" in (await dan.send("/inbox")).text
 
     moved = await ana.send("/meeting edit M-1 tuesday 15:00")
     assert "3 people will be notified" in moved.text, "all were reminded, or will be today"
