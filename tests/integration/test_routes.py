@@ -399,4 +399,4 @@ async def test_results_by_email_need_no_statement_each(tea: ChatAndEmailWorld) -
         with record_statements() as statements:
             await tea.send("fay", "/settings")  # It compares the delivery log with the pending items.
         counts.append(len(statements))
-    assert counts[2] <= counts[1], statements
+    assert counts[2] <= counts[1]

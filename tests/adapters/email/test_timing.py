@@ -55,7 +55,7 @@ async def test_withdrawn_time_is_corrected_for_those_who_heard_of_it(site: Site,
     await ana.click("Undo")
     await site.world.advance(minutes=10)
     subjects = [email["Subject"] for email in site.mail_server.take_emails()]
-    assert any("Chosen time withdrawn" in subject for subject in subjects) == has_heard, subjects
+    assert any("Cancelled: Budget call" in subject for subject in subjects) == has_heard, subjects
 
     await ana.send("/poll choose P-1 1")
     await site.world.advance(days=1)

@@ -95,7 +95,7 @@ async def test_email_with_the_result_has_the_ai_label(site: Site) -> None:
     site.mail_server.take_emails()
     await site.world.advance(days=3)
     texts = [*map(get_email_text, site.mail_server.take_emails())]
-    assert any("Yes: 1. No: 0." in text and "AI-generated." in text for text in texts), texts
+    assert any("1 to 0" in text and "AI-generated." in text for text in texts), texts
 
 
 async def test_capacity_is_in_the_availability_grid_and_in_ballot_files(site: Site) -> None:
