@@ -52,12 +52,11 @@ def list_open_polls(ctx: Context, command: ListPolls) -> CursorPage[schemas.Open
 def list_drafts(ctx: Context, command: ListPolls) -> SinglePage[schemas.DraftSummary]:
     """List the newest drafts that are open for comments."""
     scheduled = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.SCHEDULED, PAGE_SIZE, since=ctx.visible_since)
-    groups = StakeholderGroupIndex(ctx)
     own_number = ctx.membership.participant_number if ctx.membership_or_none else None
     return SinglePage[schemas.DraftSummary](
         items=[
             schemas.DraftSummary(
-                **dict(make_summary(ctx, groups, poll, None, LiveTurnout(()))),
+                **dict(make_summary(ctx, StakeholderGroupIndex(ctx), poll, None, LiveTurnout(()))),
                 comment_count=comments.count_comments(ctx.tx, poll.id).comment_count,
                 viewer_is_proposer=poll.proposer_number == own_number,
             )

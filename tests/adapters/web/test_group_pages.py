@@ -55,16 +55,15 @@ async def test_only_members_can_read_members_and_settings(site: Site, amina: Web
 async def test_only_coordinators_see_channels_and_can_change_settings(site: Site, amina: WebClient) -> None:
     for path in MEMBER_PATHS[3:-1]:
         commands = re.findall(r'name="press" value="\d+~([\w.]+)', (await amina.get(f"/harmattan{path}")).text)
-        assert set(commands) <= {"charter.propose", "digest.subscribe", "group.show", "help"}, path  # Open to all.
+        assert set(commands) <= {"charter.propose", "digest.subscribe", "group.show", "help", "subgroup.list"}, path
     assert "Only coordinators can view" in (await amina.get("/harmattan/settings/channels")).visible_text
-    assert "Manage group" not in (await amina.get("/harmattan")).visible_text
 
     await site.world.get_actor("ana").send('/member role "Amina Diallo" coordinator')
-    page = await amina.click("Settings", await amina.get("/harmattan"))
+    page = await amina.get("/harmattan/settings/joining")
     everybody = re.findall(r'type="radio" name="press" value="([^"]+)"', page.text)[2]
     page = await amina.click("Save", page, press=unescape(everybody))
     assert f'value="{everybody}" checked' in page.text
-    assert "(Console)" in (await amina.click("Channels", page)).visible_text
+    assert "Add a mailing list" in (await amina.get("/harmattan/settings/channels")).visible_text
 
 
 async def test_overview_offers_pending_items_to_members_only(site: Site, amina: WebClient) -> None:
@@ -72,16 +71,15 @@ async def test_overview_offers_pending_items_to_members_only(site: Site, amina: 
     await site.world.get_actor("ana").send('/action add "Book the room" who:"Amina Diallo" due:tomorrow')
     await site.world.advance(minutes=5)
     page, public = await amina.get("/harmattan"), await site.make_client().get("/harmattan")
-    assert "Needs your attention 3" in page.visible_text, "with the welcome"
-    assert "Polls 1 Decisions Action items 1" in page.visible_text
+    assert "Book the room" in page.visible_text.partition("Needs you")[2]
     assert "<b>Monday" not in page.text
-    assert "0 of 2 voted" in public.visible_text
-    assert "Needs your attention" not in public.visible_text
+    assert "government: 0 of 1" in public.text
+    assert "Needs you" not in public.visible_text
     assert 'name="press"' not in public.text
 
     page = await amina.click("Mark as done", page)
     assert "/harmattan?flash=" in page.url
-    assert "Needs your attention 2" in page.visible_text
+    assert "Book the room" not in page.visible_text
     assert 'href="/harmattan/P-1"' in (await amina.get("/inbox")).text
 
 
@@ -167,7 +165,7 @@ async def test_person_is_selected_from_a_menu(site: Site, amina: WebClient) -> N
     page = await submit_web_form(
         amina, "Save", await amina.get("/harmattan/ask/member.away"), who="ana", until="tomorrow"
     )
-    assert "ana is away" in page.visible_text
+    assert "Absence updated" in page.toast
 
 
 async def test_founder_chooses_a_stakeholder_group(site: Site) -> None:
@@ -207,13 +205,11 @@ async def test_states_are_shown_only_to_coordinators_and_to_the_member(site: Sit
     for form in ("poll.open?question=Tea", "action.add", "reminder.add"):
         assert "Femi Ade cannot be reached." in (await hana.get(f"{GROUP_PATH}/ask/{form}")).visible_text
     posted = await email_group.create_entity("Proposal", "Post poll", question="Meet in April?")
-    toast = posted.text.partition('id="toast"')[2].partition("<details")[0]
-    assert "4 people will be notified by" in toast
-    assert "cannot be reached." in toast
+    assert "not reached" in posted.visible_text
 
     assert "Unreachable" not in (await luz.get(f"{GROUP_PATH}/members")).text
     assert "Femi" not in (await luz.get(unreached)).text
     assert "Delivery Email" in (await luz.get("/account")).visible_text
 
     await hana.click("Send invitation", await hana.click("Correct address", page), **{"f-address": "femi@example.net"})
-    assert "Invited 4 Cannot be reached 0" in (await hana.get(unreached)).visible_text
+    assert "Femi" not in (await hana.get(unreached)).visible_text

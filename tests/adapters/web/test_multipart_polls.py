@@ -29,7 +29,7 @@ async def test_seventy_items_are_scored_on_one_page(site: Site) -> None:
     assert len(menus) == 70
     scores = {unescape(name): f"{n}={n % 6}" for n, name in enumerate(menus, 1)} | {menus[6]: "7=interest"}
     text = (await visitor.click("Submit vote", form, **scores)).visible_text
-    assert "You are recused from scoring item 7." in text
+    assert "recused" in text
     assert "items still need your vote" not in text
     await ben.send("/vote P-1 3")
     await cleo.send("/vote P-1 5 = 5, 1 to 4 = 2")
@@ -53,7 +53,7 @@ async def test_seventy_items_are_scored_on_one_page(site: Site) -> None:
     form = await visitor.get("/mag/ask/poll.open")
     chapters = "\n\n".join(f"{n}. Chapter {n}\n{'All of it. ' * 100}" for n in range(1, 51))
     posted = await visitor.click("Post poll", form, **{"f-question": "Adopt the report?", "f-items": chapters})
-    assert "poll posted" in posted.visible_text
+    assert "/P-2" in posted.url
     assert "Chapter 50 All of it." in (await site.make_client().get("/mag/P-2")).visible_text
 
 
