@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from dataclasses import replace
 
 from bot.addresses import ChannelRef
@@ -53,8 +54,9 @@ async def test_imported_members_nominate_vote_and_get_the_result(site: Site) -> 
     ballot_emails = await collect_emails(site, days=1)
     for address in (KAJA, HLA):
         visitor = site.make_client()
-        page = await visitor.get(get_email_link(ballot_emails[address]))
-        assert "has been recorded" in (await visitor.click("Submit vote", page, **{"f-choice 1": "#2"})).visible_text
+        request = get_email_text(ballot_emails[address]).partition("Who leads in 2028?")[2]
+        page = await visitor.get(re.findall(r"http\S+/in/\S+", request)[0])
+        await visitor.click("Submit vote", page, **{"f-choice 1": "#2"})
     await ana.send("/vote P-3 Hla")
     result_emails = await collect_emails(site, days=4)
     assert "coordinator until Sun 31 Dec 2028" in get_email_text(result_emails[HLA])

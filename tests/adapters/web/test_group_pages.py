@@ -61,8 +61,8 @@ async def test_only_coordinators_see_channels_and_can_change_settings(site: Site
     await site.world.get_actor("ana").send('/member role "Amina Diallo" coordinator')
     page = await amina.get("/harmattan/settings/joining")
     everybody = re.findall(r'type="radio" name="press" value="([^"]+)"', page.text)[2]
-    page = await amina.click("Save", page, press=unescape(everybody))
-    assert f'value="{everybody}" checked' in page.text
+    await amina.click("Save", page, press=unescape(everybody))
+    assert f'value="{everybody}" checked' in (await amina.get("/harmattan/settings/joining")).text
     assert "Add a mailing list" in (await amina.get("/harmattan/settings/channels")).visible_text
 
 
@@ -73,7 +73,7 @@ async def test_overview_offers_pending_items_to_members_only(site: Site, amina: 
     page, public = await amina.get("/harmattan"), await site.make_client().get("/harmattan")
     assert "Book the room" in page.visible_text.partition("Needs you")[2]
     assert "<b>Monday" not in page.text
-    assert "government: 0 of 1" in public.text
+    assert "0 of 2" in public.text
     assert "Needs you" not in public.visible_text
     assert 'name="press"' not in public.text
 

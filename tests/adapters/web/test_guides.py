@@ -65,8 +65,8 @@ async def test_every_browser_path_in_task_guide_works(site: Site) -> None:
     instructions = re.findall(r"^- \*\*In the browser:\*\*(.*)", text, re.MULTILINE)
     assert len(instructions) >= 8
     # Public comment needs a public page, which opens after 48 hours.
-    page = await ana.get("/coastal-data-wg")
-    for label in ("Settings", "Public page", "Make group public", "Make group public"):
+    page = await ana.get("/coastal-data-wg/settings/public")
+    for label in ("Make group public", "Make group public"):
         page = await ana.click(label, page)
     await site.world.advance(hours=49)
     for instruction in instructions:

@@ -68,7 +68,7 @@ async def test_common_tasks_take_at_most_three_clicks(site: Site, email_group: E
 
     async with open_phone() as noor:
         await noor.start_at(email_group.invitations["noor"])
-        assert "You voted agree" in await noor.click("Agree")
+        assert "Your vote: Agree" in await noor.click("Agree")
         assert noor.clicks == 1, "a member votes from the invitation"
 
     await add_group_activity(email_group)

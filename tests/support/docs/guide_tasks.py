@@ -81,7 +81,10 @@ async def follow_step(page: Page, step: Step) -> None:
             await choices.first.press("Space")
         return
     controls = scope.get_by_role("button", name=name).or_(scope.get_by_role("link", name=name))
-    await controls.or_(scope.locator("summary", has_text=name)).first.click()
+    folds = scope.locator("main summary", has_text=name)  # The sidebar has a "More" too.
+    if not await folds.count():
+        folds = scope.locator("summary", has_text=name)
+    await controls.or_(folds).first.click()
     await expect(page.locator("[aria-busy]")).to_have_count(0)
     await page.wait_for_load_state()
 
