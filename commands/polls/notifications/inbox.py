@@ -200,7 +200,7 @@ def list_draft_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         read, comment = make_reader_buttons(poll)
         item = make_poll_item(
             poll,
-            Text("Draft for comments"),
+            Text("Comment on a draft"),
             read,
             news=format_proposer(get_participant_name(ctx.tx, poll, poll.proposer_number)),
             key=f"{poll.key} draft",

@@ -100,7 +100,7 @@ async def test_response_to_an_objection_has_its_own_title(site: Site) -> None:
     phone = site.make_client()
     page = await phone.get(next(iter(get_links(item).values())))
     assert "A grant covers it." in page.visible_text
-    await phone.click("Yes, and I agree", page)
+    await phone.click("Yes, I agree", page)
     assert "resolved" in (await ana.send("/objection show O-1")).text.lower()
 
 

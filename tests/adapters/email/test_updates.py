@@ -71,8 +71,9 @@ async def test_email_only_group_gets_timely_updates_for_two_weeks(site: Site) ->
         for pattern, expected_at in events.items():
             times = [get_sent_time(message) for message in mails if re.search(pattern, get_email_text(message))]
             assert times == [expected_at], (name, pattern)
-        assert max(Counter(get_sent_time(message).date() for message in mails).values()) == 1
-        assert max(Counter(get_sent_time(message).isocalendar().week for message in mails).values()) <= 3, name
+        # A binding poll goes at once, even on the day of another email.
+        assert max(Counter(get_sent_time(message).date() for message in mails).values()) <= 2
+        assert max(Counter(get_sent_time(message).isocalendar().week for message in mails).values()) <= 4, name
         for email in mails:
             assert email["From"] == f"{GROUP} <bot@example.org>"
             assert parse_checkpoint(email["Convenor-Record"])

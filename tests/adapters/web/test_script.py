@@ -233,7 +233,7 @@ async def test_invitation_can_be_accepted(site: Site, email_group: EmailGroup) -
     page = await invitee.click("Accept invitation", await invitee.get(link))
     assert "Welcome" in page.visible_text
     assert "Meet every month?" in page.visible_text
-    assert "Decline invitation" not in (await invitee.get(link)).visible_text
+    assert "Decline" not in (await invitee.get(link)).visible_text
 
 
 @with_and_without_scripts

@@ -10,7 +10,7 @@ from tests.support.scenarios.groups import create_group
 async def test_draft_takes_only_comments_until_voting_starts(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     assert "Draft. Voting has not started." in (await ana.send('/poll open "Fund travel?" draft:yes')).get_post()
-    assert "Draft for comments" in (await world.advance(days=1)).list_dms("ben")[0]
+    assert "Comment on a draft" in (await world.advance(days=1)).list_dms("ben")[0]
     await world.advance(days=8)
     for line in ("/vote P-1 yes", '/object P-1 "Too dear"'):
         assert "This is a draft" in (await ben.send(line, expect="refusal")).text
