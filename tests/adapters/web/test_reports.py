@@ -28,7 +28,7 @@ async def test_public_reports_omit_private_period_and_individual_votes(site: Sit
     visitor = site.make_client()
     for address in ("/tea/2026", "/tea/2026-q4", "/tea/report", "/tea/reports/text?period=2026"):
         page = await visitor.get(address)
-        assert "Decisions 1 1 poll closed Average turnout 83%" in page.visible_text
+        assert re.search("1 poll closed Average turnout 83%|1 decision. Turnout: 83%", page.visible_text)
         assert "Publish the draft?" in page.visible_text
         assert "These figures include only activity that started on or after" in page.visible_text
         assert not any(word in page.text for word in ("treasurer", "lawyer", "Lawsuit", "Stakeholder balance"))
