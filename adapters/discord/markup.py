@@ -108,7 +108,7 @@ class DiscordMarkup(EmojiMarkup):
             return PLAIN_MARKUP.render_short_date(date, locale)
         if isinstance(date, ShortDateTime) and date.ends_at:
             return f"<t:{int(date.instant.timestamp())}:f>–<t:{int(date.ends_at.timestamp())}:t>"
-        if self._is_compact:
+        if self._is_compact or isinstance(date, ShortDateTime):
             return f"<t:{int(date.instant.timestamp())}:{'f' if isinstance(date, ShortDateTime) else 'R'}>"
         absolute = (
             PLAIN_MARKUP.render_short_date(date, locale)

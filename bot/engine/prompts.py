@@ -138,11 +138,9 @@ def make_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Form:
     if prepared.request.line and prepared.is_unambiguous:
         validate_arguments(ctx, prepared.signature, prepared.converted_values)
     form = generate_form(ctx, prepared.signature, prepared.raw_arguments, prepared.errors)
-    # A personal command can become public through what its form requires, such as the reason for an objection.
-    required = {
-        field.name: "…" for field in form.fields if field.required and not prepared.raw_arguments.get(field.name)
-    }
-    completed = replace(prepared, raw_arguments={**prepared.raw_arguments, **required})
+    # A personal command can become public through a text in its form, such as the reason for an objection.
+    texts = {field.name: "…" for field in form.fields if field.field_type is FieldType.LONG_TEXT}
+    completed = replace(prepared, raw_arguments={**prepared.raw_arguments, **texts})
     return (
         replace(form, note=_format_destination(ctx), is_note_required=True) if completed.leaves_conversation else form
     )

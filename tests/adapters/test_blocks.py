@@ -229,7 +229,7 @@ CASES = {
         " until <!date^1796731200^{date_short_pretty}, {time}|Tue 8 Dec, 12:00 UTC>."
         " <!date^1796731200^{date_short_pretty}|Tue 8 Dec>,"
         " on <!date^1796731200^{date_short_pretty}|Tue 8 Dec>.",
-        discord="text: Closes <t:1796731200:f> (<t:1796731200:R>), until <t:1796731200:f> (<t:1796731200:R>)."
+        discord="text: Closes <t:1796731200:f> (<t:1796731200:R>), until <t:1796731200:f>."
         " Tue 8 Dec (<t:1796774340:R>), on Tue 8 Dec.",
         console="Closes Tue 8 Dec, 12:00 (in 7 days), until Tue 8 Dec, 12:00. Tue 8 Dec (in 7 days), on Tue 8 Dec.",
     ),

@@ -9,7 +9,7 @@ from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
-from bot.i18n import Code, Plural, RelativeTime, ShortDateTime, Text
+from bot.i18n import Code, Plural, ShortDateTime, Text
 from bot.rendering.phrases import ensure_full_stop, join_sentences
 from commands.polls.commands.closing import CancelPoll, ReopenPoll
 from commands.polls.domain.changes import (
@@ -97,7 +97,7 @@ def _render_poll_canceled(canceled: PollCanceled, reason: str) -> Reply:
     buttons = [*undo_buttons_for(partial(ReopenPoll, poll=poll), poll.group_id), repeat] if canceled.can_reopen else []
     if next_round := canceled.next_round:
         line = join_sentences(
-            line, Text("The next round of this poll opens {opens}.", opens=RelativeTime(next_round.opens_at))
+            line, Text("The next round of this poll opens {opens}.", opens=ShortDateTime(next_round.opens_at))
         )
         buttons.append(make_stop_series_button(next_round.group_id, next_round.key))
     return Reply.from_parts(StatusLine(Text("Cancelled:"), line), ButtonRow(buttons), undo_button=repeat)

@@ -6,7 +6,7 @@ from functools import partial
 
 from bot.blocks import Button, ButtonStyle
 from bot.framework.calls import button_for
-from bot.i18n import LazyText, RelativeTime, Text
+from bot.i18n import LazyText, ShortDateTime, Text
 from commands.governance.objections.commands import ObjectionKindChoice, RaiseObjection
 from commands.polls.commands.editing import StartPoll
 from commands.polls.commands.viewing import ShowPoll
@@ -17,7 +17,7 @@ DRAFT_NOTICE = Text("Draft. Voting has not started.")
 
 def format_opening(poll: Poll) -> LazyText:
     """Say when a scheduled poll opens, or that it is a draft."""
-    return DRAFT_NOTICE if poll.is_draft else Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at))
+    return DRAFT_NOTICE if poll.is_draft else Text("Voting opens {opens}.", opens=ShortDateTime(poll.opens_at))
 
 
 def make_reader_buttons(poll: Poll) -> tuple[Button, ...]:

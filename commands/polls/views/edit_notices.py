@@ -7,7 +7,7 @@ from typing import Final
 
 from bot.blocks import Block, Paragraph, StatusLine
 from bot.domain.polls.edits import PollEdit
-from bot.i18n import LazyText, RelativeTime, ShortDateTime, ShortDay, Text, join_and, to_text
+from bot.i18n import LazyText, ShortDateTime, ShortDay, Text, join_and, to_text
 from bot.rendering.phrases import format_hiding_notice, format_name_or_placeholder, join_lines, join_sentences
 from commands.polls.domain.versions import compare_since
 from commands.polls.views.labels import format_option
@@ -120,7 +120,7 @@ def render_edit_notices(changes: Sequence[PollChange]) -> Iterator[Block]:
     """Render a card's notices of the last edit that invalidated votes and of the last correction."""
     amended = [change for change in changes if change.kind == PollChangeKind.AMENDED]
     if amended and (edit := amended[-1].edit):
-        edited_at = RelativeTime(amended[-1].created_at)
+        edited_at = ShortDateTime(amended[-1].created_at)
         instruction = Text("If you have already voted, please vote again.")
         if edit.restores_earlier_text:
             instruction = Text("An earlier wording has been restored, and the votes cast on it count again.")

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from bot.blocks import Button, ButtonRow
 from bot.contracts.interactions import Reply
-from bot.i18n import LazyText, RelativeTime, ShortDateTime, Text
+from bot.i18n import LazyText, ShortDateTime, Text
 from bot.rendering.phrases import join_sentences
 from commands.common.delivery.forecast import Forecast
 from commands.polls.commands.editing import ExtendPoll
@@ -37,7 +37,7 @@ def render_poll_extended(extended: PollExtended, command: ExtendPoll, undo: Sequ
 
 def format_new_deadline(closes_at: datetime) -> LazyText:
     """Say when a poll closes after a change."""
-    return Text("This poll now closes {closes}.", closes=RelativeTime(closes_at))
+    return Text("This poll now closes {closes}.", closes=ShortDateTime(closes_at))
 
 
 def render_poll_rescheduled(moved: PollRescheduled, undo: Sequence[Button]) -> Reply:
@@ -72,7 +72,7 @@ def describe_schedule(schedule: SeriesSchedule, now: datetime) -> LazyText:
     today = series.get_day(now, schedule.recurrence.timezone)
     return join_sentences(
         Text("Repeats {recurrence}.", recurrence=series.describe(today, schedule.recurrence.timezone)),
-        Text("The next round of this poll opens {opens}.", opens=RelativeTime(schedule.next_opens_at)),
+        Text("The next round of this poll opens {opens}.", opens=ShortDateTime(schedule.next_opens_at)),
     )
 
 

@@ -71,8 +71,8 @@ async def test_withheld_result_has_no_chart_and_no_numbers(world: World) -> None
     actors = await create_group(world, members={f"m{number}": (GOVERNMENT, CIVIL)[number % 2] for number in range(10)})
     await actors[0].send('/poll "Adopt?" votes:secret group_threshold:1/2')
     await click_vote_buttons(actors, "No", *["Yes"] * 9)
-    assert (
-        "✓ Adopt?\nPassed. Vote totals are withheld to keep the ballot secret." in (await world.advance(days=7)).posts
+    assert "✓ Adopt?\nPassed. Vote totals are withheld to keep the ballot secret." in "".join(
+        (await world.advance(days=7)).channel_posts
     )
     assert read_card(world)[:-1] == ["✓ **Passed.** Vote totals are withheld to keep the ballot secret.", "[Details]"]
 

@@ -53,7 +53,7 @@ async def test_silent_group_gets_one_last_call_and_is_named_in_the_result(tea: C
     await vote(tea, "P-1")
     page = await fetch_page_as(ana, "/tea/P-1")
     for text in ("1 to be notified", "1 not reached", "extended once, until"):
-        assert text in page
+        assert text in page, text
     assert "Rui" not in await show(tea, "P-1", "ben")
     await tea.world.advance(days=2)
     assert "no one in youth" in (await ana.send("/poll close P-1", expect="refusal")).text

@@ -186,10 +186,7 @@ async def test_facilitators_are_asked_for_sources_and_then_numbers(world: World)
     assert "EuroMillions of friday and DAX of friday" in " ".join(response.text.split())
     await people["ben"].send(ENTER_NUMBERS)
     for name in ("ana", "ben"):
-        assert (
-            "Enter the published random numbers for the tie-breaking draw"
-            not in (await people[name].send("/inbox")).text
-        )
+        assert "Enter the published random numbers" not in (await people[name].send("/inbox")).text
 
 
 async def test_draw_needs_a_facilitator_and_a_closed_tied_poll(world: World) -> None:
