@@ -11,7 +11,7 @@ from adapters.discord.page_ids import PageIds
 from adapters.discord.terminology import PLAIN_MARKUP, apply_discord_terminology
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.contracts.interactions import UserLocale
-from bot.i18n import DueDate, LazyText, ShortDateArg, ShortDateTime, ShortDay
+from bot.i18n import LazyText, ShortDateArg, ShortDateTime, ShortDay
 from bot.rendering.formatter import EmojiMarkup, format_badge_label, format_block_quote, format_date_with_city
 
 PLATFORM: Final = "discord"
@@ -110,12 +110,7 @@ class DiscordMarkup(EmojiMarkup):
             return f"<t:{int(date.instant.timestamp())}:f>–<t:{int(date.ends_at.timestamp())}:t>"
         if self._is_compact or isinstance(date, ShortDateTime):
             return f"<t:{int(date.instant.timestamp())}:{'f' if isinstance(date, ShortDateTime) else 'R'}>"
-        absolute = (
-            PLAIN_MARKUP.render_short_date(date, locale)
-            if isinstance(date, DueDate)
-            else f"<t:{int(date.instant.timestamp())}:f>"
-        )
-        return f"{absolute} (<t:{int(date.instant.timestamp())}:R>)"
+        return f"<t:{int(date.instant.timestamp())}:f> (<t:{int(date.instant.timestamp())}:R>)"
 
 
 class NotificationMarkup(DiscordMarkup):

@@ -88,16 +88,6 @@ class ShortDateTime:
 
 
 @frozen
-class DueDate:
-    """A deadline in the recipient's time zone, shown as relative where the platform updates it.
-
-    It is shown as a day if it falls at the end of the recipient's day, and otherwise with its time.
-    """
-
-    instant: datetime
-
-
-@frozen
 class ShortDay:
     """A date in short form, for use after "until", "from" or "on": "Tue 8 Dec".
 
@@ -108,7 +98,7 @@ class ShortDay:
     timezone: str = ""
 
 
-ShortDateArg = RelativeTime | ShortDateTime | DueDate | ShortDay
+ShortDateArg = RelativeTime | ShortDateTime | ShortDay
 """Any of the short date arguments."""
 
 

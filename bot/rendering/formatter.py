@@ -26,7 +26,6 @@ from bot.i18n import (
     Changed,
     Code,
     Deadline,
-    DueDate,
     InTimezone,
     LazyText,
     Link,
@@ -70,7 +69,7 @@ _PRIVATE_CONVERSATION = Text("a direct message")
 _SENTENCE_ENDINGS = (".", "?", "!")
 _LANGUAGES_WITHOUT_SPACES = frozenset(("zh", "ja"))
 """Languages that put no space between sentences."""
-_SELF_PUNCTUATED_TYPES = (RelativeTime, ShortDateTime, DueDate, ShortDay, Text)
+_SELF_PUNCTUATED_TYPES = (RelativeTime, ShortDateTime, ShortDay, Text)
 """Argument types whose output may already end with a full stop."""
 
 
@@ -295,9 +294,7 @@ def _render_argument(arg: TextArg, locale: UserLocale, markup: Markup) -> str:
             return markup.render_datetime(arg, locale)
         case timedelta():
             return markup.render_trusted_text(_format_delta(arg, locale), locale)
-        case DueDate() if not _ends_recipients_day(arg.instant, locale):
-            return markup.render_short_date(RelativeTime(arg.instant), locale)
-        case RelativeTime() | ShortDateTime() | DueDate() | ShortDay():
+        case RelativeTime() | ShortDateTime() | ShortDay():
             return markup.render_short_date(arg, locale)
         case LongDate():
             return markup.render_long_date(arg.instant, locale)
@@ -390,12 +387,12 @@ def format_short_date(date: ShortDateArg, locale: UserLocale) -> str:
     """Format a date as "Tue 8 Dec, 12:00" or "Tue 8 Dec", adding the year unless it is the current one."""
     local = (
         localize_date_argument(date, locale)
-        if isinstance(date, DueDate | ShortDay)
+        if isinstance(date, ShortDay)
         else localize_datetime(date.instant, locale)[0]
     )
     this_year = locale.now is not None and localize_datetime(locale.now, locale)[0].year == local.year
     day = catalog.format_abbreviated_date(local, locale.language, with_year=not this_year)
-    if isinstance(date, DueDate | ShortDay):
+    if isinstance(date, ShortDay):
         return day
     time = f"{local.hour:02}:{local.minute:02}"
     if isinstance(date, ShortDateTime) and date.ends_at:
@@ -411,7 +408,7 @@ def format_date_with_city(date: ShortDateArg, locale: UserLocale) -> str:
     This form is used in notifications and outside chat platforms.
     """
     text = format_short_date(date, locale)
-    return text if isinstance(date, DueDate | ShortDay) else _append_timezone(text, date.instant, locale)
+    return text if isinstance(date, ShortDay) else _append_timezone(text, date.instant, locale)
 
 
 def format_timezone(timezone: str, locale: UserLocale) -> str:
@@ -422,19 +419,16 @@ def format_timezone(timezone: str, locale: UserLocale) -> str:
 
 
 def format_relative_date(date: ShortDateArg, locale: UserLocale) -> str:
-    """Format how far a date is from now: "in 7 days", "today".
+    """Format how far a date is from now: "in 7 days".
 
     Returns "" for date types that are never shown as relative, or if the locale has no current time.
     """
     if locale.now is None or isinstance(date, ShortDateTime | ShortDay):
         return ""
-    if isinstance(date, RelativeTime):
-        delta = date.instant - locale.now
-        if abs(delta) >= _CALENDAR_DAYS_THRESHOLD:
-            delta = localize_datetime(date.instant, locale)[0].date() - localize_datetime(locale.now, locale)[0].date()
-        return _format_delta(delta, locale)
-    days = localize_date_argument(date, locale).date() - localize_datetime(locale.now, locale)[0].date()
-    return _format_delta(days, locale) if days else format_text(_TODAY, locale, _PLAIN)
+    delta = date.instant - locale.now
+    if abs(delta) >= _CALENDAR_DAYS_THRESHOLD:
+        delta = localize_datetime(date.instant, locale)[0].date() - localize_datetime(locale.now, locale)[0].date()
+    return _format_delta(delta, locale)
 
 
 def append_relative_date(text: str, date: ShortDateArg, locale: UserLocale) -> str:
@@ -445,16 +439,11 @@ def append_relative_date(text: str, date: ShortDateArg, locale: UserLocale) -> s
     return f"{text}（{relative}）" if locale.language[:2] in _LANGUAGES_WITHOUT_SPACES else f"{text} ({relative})"
 
 
-def localize_date_argument(date: DueDate | ShortDay, locale: UserLocale) -> datetime:
+def localize_date_argument(date: ShortDay, locale: UserLocale) -> datetime:
     """Convert a date argument to its own time zone, or to the recipient's if it has none."""
-    if isinstance(date, ShortDay) and date.timezone:
+    if date.timezone:
         locale = replace(locale, timezone=date.timezone)
     return localize_datetime(date.instant, locale)[0]
-
-
-def _ends_recipients_day(instant: datetime, locale: UserLocale) -> bool:
-    local = localize_datetime(instant, locale)[0]
-    return (local.hour, local.minute) == (23, 59)
 
 
 def _render_deadline(instant: datetime, locale: UserLocale, markup: Markup) -> str:
@@ -491,7 +480,6 @@ def _format_delta(delta: timedelta, locale: UserLocale) -> str:
 _CALENDAR_DAYS_THRESHOLD = timedelta(days=3)
 """The distance from which calendar days are counted: Tuesday morning to the next Tuesday evening is 7 days, not 8."""
 _NOW = Text("now")
-_TODAY = Text("today")
 
 
 # User input

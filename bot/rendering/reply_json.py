@@ -58,8 +58,8 @@ _TYPES_BY_TAG: Final[Mapping[str, type]] = {
     "link": i18n.Link,
     "l": i18n.TextList,
     "when": i18n.RelativeTime,
+    "due": i18n.ShortDateTime,  # Only 0.1.0 wrote this tag. The last tag of a type is the one that is written.
     "at": i18n.ShortDateTime,
-    "due": i18n.DueDate,
     "day": i18n.ShortDay,
     "date": i18n.LongDate,
     "by": i18n.Deadline,

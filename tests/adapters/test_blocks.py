@@ -32,7 +32,7 @@ from bot.blocks import (
 )
 from bot.contracts.interactions import MessageContent, UserLocale
 from bot.frozen import frozen
-from bot.i18n import Bold, DueDate, Link, RelativeTime, ShortDateTime, ShortDay, Text, verbatim_text
+from bot.i18n import Bold, Link, RelativeTime, ShortDateTime, ShortDay, Text, verbatim_text
 from bot.rendering.plain_text import render_plain_text
 from tests.adapters.discord import contract
 from tests.adapters.discord.limit_checks import make_message_body
@@ -220,7 +220,7 @@ CASES = {
                     "Closes {closes}, until {time}. {due}, on {day}.",
                     closes=RelativeTime(CLOSES),
                     time=ShortDateTime(CLOSES),
-                    due=DueDate(CLOSES.replace(hour=23, minute=59)),
+                    due=ShortDay(CLOSES.replace(hour=23, minute=59), "UTC"),
                     day=ShortDay(CLOSES),
                 )
             ),

@@ -17,7 +17,7 @@ from jinja2 import Environment, PackageLoader, StrictUndefined
 from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.contracts.interactions import UserLocale
 from bot.frozen import frozen
-from bot.i18n import DueDate, LazyText, ShortDateArg, ShortDateTime, ShortDay
+from bot.i18n import LazyText, ShortDateArg, ShortDateTime, ShortDay
 from bot.i18n.catalog import format_medium_date
 from bot.rendering.formatter import (
     PlainMarkup,
@@ -154,7 +154,7 @@ class HtmlMarkup:
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Render a short date as a `<time>` element, such as "Tue 15 Dec, 18:00 in Accra"."""
         text = format_date_with_city(date, locale)
-        if isinstance(date, DueDate | ShortDay):
+        if isinstance(date, ShortDay):
             return _render_time(date.instant, text, localize_date_argument(date, locale))
         return _render_time(date.instant, text)
 
@@ -172,7 +172,7 @@ class PageMarkup(HtmlMarkup):
 
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Render a date such as "Fri 15 Jan, 19:00". The hour that daylight saving repeats keeps its offset."""
-        if isinstance(date, DueDate | ShortDay):
+        if isinstance(date, ShortDay):
             day = localize_date_argument(date, locale)
             is_this_year = locale.now is not None and localize_datetime(locale.now, locale)[0].year == day.year
             text = format_short_date(date, locale) if is_this_year else format_medium_date(day, locale.language)
@@ -193,7 +193,7 @@ class EmailHtmlMarkup(HtmlMarkup):
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Render a date. The hour that daylight saving repeats always keeps its zone."""
         locale = replace(locale, now=self.sent_at)
-        if not isinstance(date, DueDate | ShortDay):
+        if not isinstance(date, ShortDay):
             self.shown_times.append(date.instant)
             if len(self.shown_times) > 1 and not is_repeated_time(localize_datetime(date.instant, locale)[0]):
                 return _render_time(date.instant, format_short_date(date, locale))
@@ -217,7 +217,7 @@ class EmailSubjectMarkup(PlainMarkup):
 
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Format a date without its time of day."""
-        return format_short_date(date if isinstance(date, DueDate | ShortDay) else ShortDay(date.instant), locale)
+        return format_short_date(date if isinstance(date, ShortDay) else ShortDay(date.instant), locale)
 
 
 def _render_time(instant: datetime, text: str, day: datetime | None = None) -> str:

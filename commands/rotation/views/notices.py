@@ -41,7 +41,7 @@ def _make_item(
         title,
         buttons or (view,),
         news=news,
-        row_button=buttons[0] if buttons else view,
+        row_button=next(iter(buttons), view),
         open_button=view,
         short_id=turn.short_id,
         key=turn.key,

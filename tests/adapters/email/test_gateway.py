@@ -76,12 +76,29 @@ async def test_meeting_reminder_has_link_and_calendar_attachment(site: Site) -> 
     email, reminder = site.mail_server.take_emails()
     assert email["Date"].startswith("Fri, 04 Dec 2026 09:00")
     assert reminder["Date"].startswith("Mon, 07 Dec 2026 09:00")
-    assert email["Subject"] == "Budget call, Tue 8 Dec."
+    assert email["Subject"] == "Meeting on Tue 8 Dec: Budget call"
     file = next(part for part in email.walk() if part.get_content_type() == "text/calendar")
     calendar = Calendar.from_ical(file.get_content())
     (event,) = calendar.walk("VEVENT")
     assert event["LOCATION"] == "https://call.example.org/tea"
     assert event.decoded("DTSTART") == datetime(2026, 12, 8, 14, tzinfo=UTC)
+    assert (file.get_param("method"), calendar["METHOD"], file.get_content_charset()) == ("PUBLISH", "PUBLISH", "utf-8")
+    assert event["ORGANIZER"] == f"mailto:{email['From'].addresses[0].addr_spec}"
+    assert event["URL"].endswith("/harmattan/M-1")
+
+
+async def test_each_event_has_its_own_attachment(site: Site) -> None:
+    await create_web_group(site)
+    await add_web_member(site)
+    ana = site.world.get_actor("ana")
+    for line in ('/meet "monday 14:00"', '/meet "friday 14:00"'):
+        await ana.send(line)
+    await ana.send('/meeting edit M-1 "monday 15:00"')
+    await ana.send("/meeting cancel M-2 confirmed:yes")
+    await site.world.advance(minutes=5)
+    (email,) = site.mail_server.take_emails()
+    methods = {file.get_filename(): file.get_param("method") for file in email.iter_attachments()}
+    assert methods == {"M-1.ics": "PUBLISH", "M-2.ics": "CANCEL"}
 
 
 async def test_only_member_calendar_includes_meeting_link(site: Site) -> None:

@@ -5,9 +5,13 @@ from __future__ import annotations
 import re
 
 import pytest
+from playwright.async_api import expect
 
 from bot.domain.schemas import PAGE_SIZE
 from tests.support.scenarios.web_members import add_web_member, create_web_group
+from tests.support.web.browser import Browser
+from tests.support.web.journey import open_journey
+from tests.support.web.screen_size import check_screen_size
 from tests.support.web.site import Site, WebClient, WebPage
 from tests.support.web.site_snapshot import cached_site_setup
 
@@ -33,7 +37,7 @@ def list_ids(page: WebPage) -> list[str]:
 async def test_list_shows_overdue_items_first(amina: WebClient) -> None:
     page = await amina.get("/harmattan/actions")
     assert list_ids(page) == ["A-2", "A-1", "A-3"]
-    assert "Was due Wed 2 Dec" in page.visible_text
+    assert "Was due Fri 4 Dec" in page.visible_text
     assert "<b>budget" not in page.text
 
 
@@ -72,7 +76,7 @@ async def test_change_returns_to_the_list_and_can_be_undone(amina: WebClient) ->
     assert list_ids(page) == ["A-1", "A-3"]
     page = await amina.click("Undo", page)
     assert "/harmattan/actions?sort=id&flash=" in page.url
-    assert "Was due Wed 2 Dec" in page.visible_text
+    assert "Was due Fri 4 Dec" in page.visible_text
 
 
 async def test_flash_message_is_shown_only_to_its_session(site: Site, amina: WebClient) -> None:
@@ -133,3 +137,23 @@ async def test_progress_notes_are_escaped_and_hidden_from_visitors(site: Site, a
     public = await site.make_client().get("/harmattan/A-1")
     assert "Unassigned" in public.visible_text
     assert "twice" not in public.text
+
+
+async def test_dialogs_choose_assignees_and_preview_a_list(site: Site, amina: WebClient, browser: Browser) -> None:
+    async with open_journey(browser, amina, "/harmattan/actions") as journey:
+        await journey.press("New action item")
+        await check_screen_size(journey.page, 25, 7)
+        await journey.fill("What needs to be done?", "Send the policy")
+        await journey.sheet.get_by_text("Add a person").click()
+        await journey.sheet.get_by_label("Add a person").select_option("#1")
+        await expect(journey.sheet.get_by_label("Assignee: 2")).to_have_value("#1")
+        await journey.check_page()
+        await journey.press("Add action item")
+        assert "0 of 2 done" in (await amina.get("/harmattan/A-4")).visible_text
+        await journey.page.goto(f"{site.url}/harmattan/actions")
+        await journey.press("More actions")
+        await journey.press("Paste a list")
+        await journey.fill("Action items", "Amina to draft the licence text by Friday\nUpdate the website")
+        await journey.press("Preview")
+        await check_screen_size(journey.page, 75, 3)
+        await expect(journey.sheet.get_by_role("row")).to_have_count(3)

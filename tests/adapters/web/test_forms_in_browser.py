@@ -132,7 +132,7 @@ async def test_rotation_starts_as_previewed(chair: WebClient, browser: Browser, 
 async def test_schedules_are_derived_from_the_date(chair: WebClient, browser: Browser, *, scripts: bool) -> None:
     async with open_journey(browser, chair, "/harmattan/ask/reminder.add", scripts=scripts) as journey:
         await journey.fill("About", "Send the update")
-        await journey.fill("Date and time", "2027-01-29T15:00")
+        await journey.fill("When", "2027-01-29T15:00")
         await journey.page.get_by_label("Repeats").focus()
         await refresh_form(journey)
         await journey.page.get_by_label("Repeats").select_option("weekday")

@@ -32,11 +32,25 @@ async def test_chairing_a_meeting_takes_eight_clicks(site: Site) -> None:
         assert page.visible_text.count("Next speaker") == 1
     assert "Zoe ⟦guest⟧ has the floor." in (await amina.get("/harmattan/M-1")).visible_text, "also after a reload"
     await click("Open consensus call")
-    assert "poll posted" in (await click("Open consensus call", **{"f-text": "We plant trees"})).visible_text
-    await click("2. The garden")
+    assert "Poll opened" in (await click("Open consensus call", **{"f-text": "We plant trees"})).visible_text
     await click("Take up")
-    assert "The meeting has been adjourned." in (await click("Adjourn meeting")).visible_text
+    await click("Take up")
+    assert "has been adjourned" in (await click("Adjourn meeting")).visible_text
     assert pressed == 8
     minutes = await site.make_client().get("/harmattan/M-1")
     assert "Agreed: We plant trees." in minutes.visible_text
     assert "P-1 Open: We plant trees" in (await amina.click("We plant trees.", minutes)).text
+
+
+async def test_agenda_item_is_edited_from_its_row(site: Site) -> None:
+    await create_web_group(site)
+    ana = site.world.get_actor("ana")
+    amina = await add_web_member(site)
+    await ana.send('/member role "Amina Diallo" facilitator')
+    await ana.send('/meet "friday 15:00"')
+    for title in ("The budget", "The garden"):
+        await ana.send(f'/agenda add M-1 "{title}"')
+    form = await amina.click("Edit agenda item", await amina.get("/harmattan/M-1"))
+    assert 'value="The budget"' in form.text
+    page = await amina.click("Save", form, **{"f-item": "1", "f-text": "The accounts"})
+    assert "The accounts" in page.visible_text

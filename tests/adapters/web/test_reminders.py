@@ -57,14 +57,14 @@ async def test_list_is_filtered_and_due_reminders_leave_it_when_done(ana: WebCli
 async def test_reminder_is_set_edited_and_stopped(ana: WebClient, browser: Browser, *, scripts: bool) -> None:
     async with open_journey(browser, ana, PATH, scripts=scripts, width=375) as journey:
         row = journey.page.locator("#N-6")
-        await journey.fill("Subject", "Send the update")
-        await journey.fill("Date and time", "2027-01-29T15:00")
+        await journey.fill("About", "Send the update")
+        await journey.fill("When", "2027-01-29T15:00")
         await journey.press("Set reminder")
         await expect(row).to_contain_text("15:00")
         await journey.check_page()
         await journey.press("Options for Send the update")
         await journey.press("Edit")
-        await journey.fill("Subject", "Send the report")
+        await journey.fill("About", "Send the report")
         await journey.press("Save")
         await journey.press("Options for Send the report")
         await journey.press("Stop")

@@ -16,7 +16,6 @@ from bot.frozen import frozen
 from bot.i18n import (
     Bold,
     Code,
-    DueDate,
     LazyText,
     Link,
     LongDate,
@@ -138,8 +137,6 @@ NOW = INSTANT - timedelta(days=7, hours=2)
             "mer. 1er déc. 2027, 15:00 (dans 1 an)",
         ),
         (ShortDateTime(INSTANT), "Tue 1 Dec, 14:00", "mar. 1er déc., 15:00"),
-        (DueDate(INSTANT), "Tue 1 Dec, 14:00 (in 7 days)", "mar. 1er déc., 15:00 (dans 7 jours)"),
-        (DueDate(END_OF_DAY), "Tue 1 Dec (in 7 days)", "mer. 2 déc., 00:59 (dans 8 jours)"),
         (ShortDay(INSTANT), "Tue 1 Dec", "mar. 1er déc."),
     ],
 )
@@ -154,14 +151,6 @@ def test_short_date_shows_relative_time_only_if_enabled(date: ShortDateArg, engl
 def test_full_stop_is_not_doubled() -> None:
     due = Text("{what}.", what=Text("due {day}", day=ShortDay(INSTANT)))
     assert format_plain(due, UserLocale("fr", "Europe/Paris", NOW)).endswith("1er déc.")
-
-
-def test_due_date_is_a_day_only_where_it_ends_the_day() -> None:
-    due = Text("{due}", due=DueDate(END_OF_DAY))
-    console = PlainMarkup(shows_relative_time=True)
-    assert format_text(due, UserLocale("en", "UTC", INSTANT), console) == "Tue 1 Dec (today)"
-    assert format_plain(due, UserLocale("en", "America/Los_Angeles", INSTANT)) == "Tue 1 Dec, 15:59"
-    assert format_plain(due, UserLocale("en", "Pacific/Auckland", INSTANT)) == "Wed 2 Dec, 12:59"
 
 
 def test_short_date_includes_year_if_current_time_is_unknown() -> None:
@@ -332,11 +321,11 @@ def test_markup_renders_each_argument() -> None:
         "{at} & {day}, {due}",
         at=INSTANT,
         day=LongDate(INSTANT),
-        due=Bold(Link(DueDate(END_OF_DAY), MessageRef(ChannelRef("slack", "T1", "C7"), "9"))),
+        due=Bold(Link(ShortDay(END_OF_DAY), MessageRef(ChannelRef("slack", "T1", "C7"), "9"))),
     )
     account, channel = AccountRef("slack", "T1", "U7"), ChannelRef("slack", "T1", "C7")
     text = Text("A & B: {raw}, {many}", raw="a&b\x07", many=join_and(Code("P-1"), account, channel, inner, 3))
-    inside = "<m 14:00 UTC> &amp; <d 01 UTC>, <b><a 9><DueDate 01></a></b>"
+    inside = "<m 14:00 UTC> &amp; <d 01 UTC>, <b><a 9><ShortDay 01></a></b>"
     expected = f"A &amp; B: <t>a&b␇</t>, <c>P-1</c>, <@U7>, <#C7>, {inside} and 3"
     assert format_text(text, ENGLISH, TaggingMarkup()) == expected
 

@@ -67,7 +67,7 @@ async def test_progress_note_is_shown_in_the_details_and_the_digest(world: World
     await world.advance(hours=1)
     await ben.send('/action note A-1 "Half done"')
     assert "ben, Tue 1 Dec: “Half done”" in (await cleo.send("/action show A-1")).text
-    assert "Updates\nDraft. ben, Tue 1 Dec: “Half done”" in (await cleo.send("/digest show")).text
+    assert "Draft · ben, Tue 1 Dec: “Half done”" in (await cleo.send("/digest show")).text
 
 
 async def test_number_of_owners_is_limited(world: World) -> None:

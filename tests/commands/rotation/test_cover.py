@@ -59,6 +59,7 @@ async def test_running_turn_is_handed_over_with_its_permissions(world: World) ->
     _, (holder, _, colleague, _) = await start_first_turn(world)
     await holder.send(f"/rotation handover T-1 @{colleague.name}")
     assert f"{holder.name} would like to hand their turn over to you." in await read_inbox_text(colleague)
+    await colleague.click("Respond")
     accepted = await colleague.click("Accept")
     assert accepted.posts.count(f"{colleague.name} is now the facilitator, until Mon 14 Dec.") == 1
     await holder.send('/poll open "Still me?"', expect="refusal")

@@ -7,7 +7,7 @@ from typing import Any
 
 from bot.blocks import Button
 from bot.framework.inbox import ONLY_VERSION, InboxItem
-from bot.i18n import DueDate, ShortDateTime, ShortDay, Text, verbatim_text
+from bot.i18n import ShortDateTime, ShortDay, Text, verbatim_text
 from tests.support.harness import START
 
 GROUP = "WSIS Follow-up"
@@ -45,7 +45,7 @@ POLL = InboxItem(
 ACTION = InboxItem(
     verbatim_text(VALUES["text2"]),
     make_buttons("action done", "a", "Mark as done", "Extend due date"),
-    lead=Text("Due {due}", due=DueDate(OVERDUE_AT)),
+    lead=Text("Due {due}", due=ShortDay(OVERDUE_AT)),
     row_button=make_buttons("action done", "a", "Mark as done")[0],
     key="a",
     group_id=1,

@@ -26,8 +26,8 @@ _COUNT_SCRIPT = r"""(root, isUnscrolled) => {
 
 
 async def check_screen_size(page: Page, max_words: int, max_controls: int, *, is_unscrolled: bool = False) -> None:
-    """Assert that the main content, or with `is_unscrolled` the whole first screen, is within its budget."""
-    words, controls = await page.locator("body" if is_unscrolled else "main, [role=main]").evaluate(
+    """Assert that the dialog or main content, or with `is_unscrolled` the first screen, is within its budget."""
+    words, controls = await page.locator("body" if is_unscrolled else "dialog[open], main, [role=main]").first.evaluate(
         _COUNT_SCRIPT, is_unscrolled
     )
     assert len(words) <= max_words, " ".join(words)
