@@ -103,6 +103,7 @@ _DECODERS: Final[Mapping[type, Callable[..., Any]]] = {
         buttons, overflow, is_beside_text=is_beside
     ),
     blocks.Table: lambda header, rows, stacks=False: blocks.Table(header, rows, stacks_on_narrow_screens=stacks),
+    blocks.ListItem: lambda *fields: blocks.ListItem(*fields[:7]),  # 0.1.0 wrote two more, for emails.
     datetime: datetime.fromisoformat,
 }
 _ENCODERS_BY_TYPE: Final = {
