@@ -61,8 +61,9 @@ async def test_email_is_sent_after_smtp_outage(site: Site) -> None:
     assert not site.mail_server.take_emails()
     site.mail_server.is_down = False
     await site.world.advance(hours=1)
-    (email,) = site.mail_server.take_emails()
+    email, extension = site.mail_server.take_emails()
     assert "Shall we meet on Monday?" in email["Subject"]
+    assert "9 Dec" in extension["Subject"], "the poll gets back the day of the outage"
 
 
 async def test_meeting_reminder_has_link_and_calendar_attachment(site: Site) -> None:
