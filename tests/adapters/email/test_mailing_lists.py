@@ -36,7 +36,7 @@ async def test_vote_on_the_list_requires_confirmation(pooled_database_url: str) 
         assert "on the dnswg" not in (await ana.send("/inbox")).text
         page = await mailbox.site.make_client().get(get_email_link(confirmation))
         assert (
-            "You voted yes."
+            "Your vote: Yes"
             in (await mailbox.site.make_client().click("Vote", page, **{"f-choice": "yes"})).visible_text
         )
         await ana.send('/call "The plan" items:"Purpose\nAccess" closes:"in 5 days"')
@@ -89,7 +89,7 @@ async def test_ietf_last_call_runs_on_a_mailing_list(
         assert isinstance(world.last_response, Reply)
         blocks = world.last_response.blocks
         first = next(number for number, block in enumerate(blocks) if "Zoe Adler" in str(render_notation([block])))
-        assert format_view(blocks[first : first + 2]) == snapshot(name="list-comment")
+        assert format_view(blocks[first : first + 3]) == snapshot(name="list-comment")
         await world.advance(days=3)
         await mailing_list.send_post(ZOE, SECOND_COMMENT, call)
         await mailbox.wait_for_mailbox()
