@@ -27,7 +27,7 @@ def sign_out_everywhere(ctx: Context, command: SignOutEverywhere) -> Reply:
 def change_email(ctx: Context, command: ChangeEmail) -> Reply:
     """Set the email address that the caller has just confirmed."""
     had_address = services.change_email(ctx)
-    changed = Text("Your email address is now {address}.", address=ctx.request.platform_info.email)
+    changed = Text("Email address changed: {address}", address=ctx.request.platform_info.email)
     if not had_address:
         return Reply.from_text(changed)
     notified = Text(

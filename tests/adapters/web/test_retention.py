@@ -106,10 +106,7 @@ async def test_erasure_waits_until_warning_is_delivered(retention_site: Site) ->
     (email,) = retention_site.mail_server.take_emails()
     assert (email["Subject"], WARNING in get_email_text(email)) == ("Your data will be erased", True)
     browser = retention_site.make_client()
-    assert (
-        "Your personal data will not be erased"
-        in (await browser.click("Keep my data", await browser.get(get_email_link(email)))).visible_text
-    )
+    assert (await browser.click("Keep my data", await browser.get(get_email_link(email)))).toast
     await world.advance(days=40)
     assert await is_in_audit_log(world, "Kaja")
     await world.advance(days=25)

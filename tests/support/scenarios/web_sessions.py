@@ -35,7 +35,7 @@ async def change_address(site: Site, client: WebClient, address: str) -> Mapping
     await client.click("Use this address", await client.get("/account"), mail=address)
     (confirmation,) = site.mail_server.take_emails()
     changed = await client.click("Use this address", await client.get(get_email_link(confirmation)))
-    assert f"Your email address is now {address}." in changed.visible_text
+    assert changed.toast == "Email address changed"
     return {recipient: get_email_link(email) for recipient, email in (await collect_emails(site)).items()}
 
 
