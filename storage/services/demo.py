@@ -43,5 +43,7 @@ def require_not_demo(database: Database) -> None:
 def get_invitee_names(session: Session) -> dict[AccountRef, str]:
     """Return the name of everybody who was invited to a group by email, whether or not they have accepted."""
     invited = select(Membership.person_id).where(Membership.join_method == JoinMethod.INVITED)
-    query = select(Account.ref, Person.name).where(Account.person_id == Person.id, col(Person.id).in_(invited))
+    query = select(col(Account.ref), col(Person.name)).where(
+        Account.person_id == Person.id, col(Person.id).in_(invited)
+    )
     return {account: name for account, name in session.exec(query.order_by(Person.name)) if account.is_email_account}
