@@ -223,6 +223,8 @@ _IS_OFF = sa.exists().where(
 
 def list_person_ids_without_notifications(session: Session, group_id: int) -> list[PersonId]:
     """List the members who have no account, have stopped all messages or are only invited."""
-    is_left_out = ~HAS_ACCOUNT_CONDITION | _IS_OFF | col(Membership.invitation_status).is_not(None)
+    # For an EXISTS beside OR, PostgreSQL would read all accounts into a hash table.
+    account_count = sa.select(sa.func.count()).where(col(Account.person_id) == Membership.person_id).scalar_subquery()
+    is_left_out = (account_count == 0) | _IS_OFF | col(Membership.invitation_status).is_not(None)
     query = sa.select(col(Membership.person_id)).where(_IN_GROUP, MEMBERSHIP_NOT_ENDED_CONDITION, is_left_out)
     return list(session.scalars(query, {"group_id": group_id}))

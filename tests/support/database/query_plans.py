@@ -37,6 +37,7 @@ FULL_SCAN_FUNCTIONS: Final = {
     "polls.interruptions.resume_after_outage": "once, when an outage ends",
     "polls.secret_ballots.list_poll_keys_without_secret": "once, at the start, and after an outage of PostgreSQL",
     "services.verification.verify_all_groups": "an operator verifies every group",
+    "services.demo.get_invitee_names": "only the demo runs it, on its own small database",
     "engine.vault.delete_in_all_namespaces": "an account is erased",
     "engine.vault.delete_undecryptable": "an operator has lost the secret key",
 }
