@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Sequence
 from string import ascii_lowercase
 from typing import Final
@@ -27,7 +28,7 @@ def parse_list(text: str) -> tuple[str, ...]:
     separate items: see `list_possible_splits`.
     """
     text = text.strip().replace("\t", "\n")  # Spreadsheets separate pasted cells with tabs.
-    if re.fullmatch(r"(?::[a-z0-9_+-]+: *)+", text):  # Emoji need no separator: `:pizza: :sushi:`.
+    if all(map(_is_emoji, text.split(" "))):  # Emoji need no separator.
         return tuple(text.split())
     if "|" in text or "\n" in text or text.startswith(('"', "“", "«")):
         return _strip_markers(split_list(text))
@@ -47,6 +48,12 @@ def list_possible_splits(text: str) -> tuple[tuple[str, ...], ...]:
     if not (is_prose and conjunction.search(items[-1])):
         return (items,)
     return items, (*items[:-1], *filter(None, conjunction.split(items[-1])))
+
+
+def _is_emoji(word: str) -> bool:
+    """Return whether a word is a short code such as `:pizza:`, or consists of symbols, their modifiers and joiners."""
+    is_symbol = all(unicodedata.category(character) in ("So", "Sk", "Mn", "Cf") for character in word)
+    return is_symbol or re.fullmatch(r"(?::[a-z0-9_+-]+:)+", word) is not None
 
 
 def _strip_markers(items: Sequence[str]) -> tuple[str, ...]:
