@@ -11,7 +11,7 @@ from adapters.discord.page_ids import PageIds
 from adapters.discord.terminology import PLAIN_MARKUP, apply_discord_terminology
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.contracts.interactions import UserLocale
-from bot.i18n import LazyText, ShortDateArg, ShortDateTime, ShortDay
+from bot.i18n import LazyText, ShortDateArg, ShortDay
 from bot.rendering.formatter import EmojiMarkup, format_badge_label, format_block_quote, format_date_with_city
 
 PLATFORM: Final = "discord"
@@ -25,10 +25,9 @@ _LIST_NUMBER = re.compile(r"^(\s*[0-9]+)\.", re.MULTILINE)
 
 
 class DiscordMarkup(EmojiMarkup):
-    """The Markdown formatter for one message. With `is_compact`, each date is either absolute or relative."""
+    """The Markdown formatter for one message."""
 
-    def __init__(self, command_mentions: CommandMentions = NO_COMMAND_MENTIONS, *, is_compact: bool = False) -> None:
-        self._is_compact = is_compact
+    def __init__(self, command_mentions: CommandMentions = NO_COMMAND_MENTIONS) -> None:
         self.mentioned_user_ids: list[str] = []
         """The users mentioned so far. The message may notify only these."""
         self._command_mentions = command_mentions
@@ -100,17 +99,15 @@ class DiscordMarkup(EmojiMarkup):
         return PLAIN_MARKUP.render_long_date(instant, locale)
 
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
-        """Format a date absolutely and, unless it is a `ShortDay`, also relatively.
+        """Format a short date.
 
         A time is shown in each viewer's time zone. A day is plain text, because it is the same for everyone.
         """
         if isinstance(date, ShortDay):
             return PLAIN_MARKUP.render_short_date(date, locale)
-        if isinstance(date, ShortDateTime) and date.ends_at:
+        if date.ends_at:
             return f"<t:{int(date.instant.timestamp())}:f>–<t:{int(date.ends_at.timestamp())}:t>"
-        if self._is_compact or isinstance(date, ShortDateTime):
-            return f"<t:{int(date.instant.timestamp())}:{'f' if isinstance(date, ShortDateTime) else 'R'}>"
-        return f"<t:{int(date.instant.timestamp())}:f> (<t:{int(date.instant.timestamp())}:R>)"
+        return f"<t:{int(date.instant.timestamp())}:f>"
 
 
 class NotificationMarkup(DiscordMarkup):

@@ -41,7 +41,7 @@ from bot.errors import GatewayError
 from bot.framework.payloads import encode_payload
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.frozen import frozen
-from bot.i18n import LazyText, Plural, RelativeTime, ShortDateArg, ShortDateTime, ShortDay, Text, TextArg, map_text_args
+from bot.i18n import LazyText, Plural, ShortDateArg, ShortDateTime, ShortDay, Text, TextArg, map_text_args
 from bot.ports.clock import Clock
 from bot.ports.gateways import CheckResult, MessageSearchUnsupportedError
 from bot.ports.store import T, TrackedEmail, UnavailableError
@@ -208,7 +208,7 @@ class EmailGateway(Generic[T]):
             recipient_address=to,
             subject=_format_subject(content),
             blocks=blocks,
-            locale=replace(content.locale, now=None),  # Relative times would be wrong when the email is read.
+            locale=replace(content.locale, now=None),  # Emails are kept, so their dates have a year.
             button_label=Text("Open my inbox"),
             button_url="",
             related_group_ids=group_ids,
@@ -622,7 +622,7 @@ def _format_subject(content: MessageContent) -> str:
         return render_push_notification_text(content, EmailSubjectMarkup())
 
     def remove_time(argument: TextArg) -> TextArg:
-        return ShortDay(argument.instant) if isinstance(argument, ShortDateTime | RelativeTime) else argument
+        return ShortDay(argument.instant) if isinstance(argument, ShortDateTime) else argument
 
     return format_one_line(map_text_args(content.notification_text, remove_time), content.locale, MAX_SUBJECT_LENGTH)
 

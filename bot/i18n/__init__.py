@@ -72,13 +72,6 @@ class Link:
 
 
 @frozen
-class RelativeTime:
-    """A date and time after "closes", "opens" or "closed", shown as relative where the platform updates it."""
-
-    instant: datetime
-
-
-@frozen
 class ShortDateTime:
     """A date and time in short form, for use after "until": "Tue 8 Dec, 12:00"."""
 
@@ -98,7 +91,7 @@ class ShortDay:
     timezone: str = ""
 
 
-ShortDateArg = RelativeTime | ShortDateTime | ShortDay
+ShortDateArg = ShortDateTime | ShortDay
 """Any of the short date arguments."""
 
 

@@ -32,7 +32,6 @@ from bot.i18n import (
     LongDate,
     Plural,
     Quoted,
-    RelativeTime,
     ShortDateArg,
     ShortDateTime,
     ShortDay,
@@ -69,7 +68,7 @@ _PRIVATE_CONVERSATION = Text("a direct message")
 _SENTENCE_ENDINGS = (".", "?", "!")
 _LANGUAGES_WITHOUT_SPACES = frozenset(("zh", "ja"))
 """Languages that put no space between sentences."""
-_SELF_PUNCTUATED_TYPES = (RelativeTime, ShortDateTime, ShortDay, Text)
+_SELF_PUNCTUATED_TYPES = (ShortDateTime, ShortDay, Text)
 """Argument types whose output may already end with a full stop."""
 
 
@@ -144,9 +143,6 @@ class EmojiMarkup:
 class PlainMarkup:
     """The markup for unformatted text, used in terminals and notifications."""
 
-    shows_relative_time: bool = False
-    """Whether to add relative times. They suit text that is read at once, but would go stale on a button."""
-
     def render_trusted_text(self, text: str, locale: UserLocale) -> str:
         """Return the text unchanged."""
         return text
@@ -192,9 +188,8 @@ class PlainMarkup:
         return catalog.format_full_date(localize_datetime(instant, locale)[0], locale.language)
 
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
-        """Render a short date, followed by the relative time in brackets if `shows_relative_time` is set."""
-        text = format_short_date(date, locale)
-        return append_relative_date(text, date, locale) if self.shows_relative_time else text
+        """Render a short date without its time zone."""
+        return format_short_date(date, locale)
 
 
 _PLAIN = PlainMarkup()
@@ -294,7 +289,7 @@ def _render_argument(arg: TextArg, locale: UserLocale, markup: Markup) -> str:
             return markup.render_datetime(arg, locale)
         case timedelta():
             return markup.render_trusted_text(_format_delta(arg, locale), locale)
-        case RelativeTime() | ShortDateTime() | ShortDay():
+        case ShortDateTime() | ShortDay():
             return markup.render_short_date(arg, locale)
         case LongDate():
             return markup.render_long_date(arg.instant, locale)
@@ -395,7 +390,7 @@ def format_short_date(date: ShortDateArg, locale: UserLocale) -> str:
     if isinstance(date, ShortDay):
         return day
     time = f"{local.hour:02}:{local.minute:02}"
-    if isinstance(date, ShortDateTime) and date.ends_at:
+    if date.ends_at:
         time += f"–{localize_datetime(date.ends_at, locale)[0]:%H:%M}"
     if locale.language == catalog.SOURCE_LANGUAGE:
         return f"{day}, {time}"
@@ -416,27 +411,6 @@ def format_timezone(timezone: str, locale: UserLocale) -> str:
     if "/" not in timezone or catalog.negotiate_language(locale.language) == catalog.SOURCE_LANGUAGE:
         return get_city_name(timezone)
     return catalog.get_localized_city(timezone, locale.language)
-
-
-def format_relative_date(date: ShortDateArg, locale: UserLocale) -> str:
-    """Format how far a date is from now: "in 7 days".
-
-    Returns "" for date types that are never shown as relative, or if the locale has no current time.
-    """
-    if locale.now is None or isinstance(date, ShortDateTime | ShortDay):
-        return ""
-    delta = date.instant - locale.now
-    if abs(delta) >= _CALENDAR_DAYS_THRESHOLD:
-        delta = localize_datetime(date.instant, locale)[0].date() - localize_datetime(locale.now, locale)[0].date()
-    return _format_delta(delta, locale)
-
-
-def append_relative_date(text: str, date: ShortDateArg, locale: UserLocale) -> str:
-    """Append a date's distance from now in brackets, so that it fits anywhere in a sentence."""
-    relative = format_relative_date(date, locale)
-    if not relative:
-        return text
-    return f"{text}（{relative}）" if locale.language[:2] in _LANGUAGES_WITHOUT_SPACES else f"{text} ({relative})"
 
 
 def localize_date_argument(date: ShortDay, locale: UserLocale) -> datetime:
@@ -477,8 +451,6 @@ def _format_delta(delta: timedelta, locale: UserLocale) -> str:
     return catalog.format_relative_time(delta, locale.language)
 
 
-_CALENDAR_DAYS_THRESHOLD = timedelta(days=3)
-"""The distance from which calendar days are counted: Tuesday morning to the next Tuesday evening is 7 days, not 8."""
 _NOW = Text("now")
 
 

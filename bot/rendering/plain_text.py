@@ -56,7 +56,7 @@ from bot.rendering.text_width import (
 )
 
 _WHITESPACE = re.compile(r"[ \t\n]+")
-_PLAIN = PlainMarkup(shows_relative_time=True)
+_PLAIN = PlainMarkup()
 
 
 class _SingleLineMarkup:

@@ -57,8 +57,9 @@ _TYPES_BY_TAG: Final[Mapping[str, type]] = {
     "changed": i18n.Changed,
     "link": i18n.Link,
     "l": i18n.TextList,
-    "when": i18n.RelativeTime,
-    "due": i18n.ShortDateTime,  # Only 0.1.0 wrote this tag. The last tag of a type is the one that is written.
+    # Only 0.1.0 wrote "when" and "due". The last tag of a type is the one that is written.
+    "when": i18n.ShortDateTime,
+    "due": i18n.ShortDateTime,
     "at": i18n.ShortDateTime,
     "day": i18n.ShortDay,
     "date": i18n.LongDate,

@@ -32,7 +32,7 @@ from bot.blocks import (
 )
 from bot.contracts.interactions import MessageContent, UserLocale
 from bot.frozen import frozen
-from bot.i18n import Bold, Link, RelativeTime, ShortDateTime, ShortDay, Text, verbatim_text
+from bot.i18n import Bold, Link, ShortDateTime, ShortDay, Text, verbatim_text
 from bot.rendering.plain_text import render_plain_text
 from tests.adapters.discord import contract
 from tests.adapters.discord.limit_checks import make_message_body
@@ -218,7 +218,7 @@ CASES = {
             Paragraph(
                 Text(
                     "Closes {closes}, until {time}. {due}, on {day}.",
-                    closes=RelativeTime(CLOSES),
+                    closes=ShortDateTime(CLOSES),
                     time=ShortDateTime(CLOSES),
                     due=ShortDay(CLOSES.replace(hour=23, minute=59), "UTC"),
                     day=ShortDay(CLOSES),
@@ -229,9 +229,8 @@ CASES = {
         " until <!date^1796731200^{date_short_pretty}, {time}|Tue 8 Dec, 12:00 UTC>."
         " <!date^1796731200^{date_short_pretty}|Tue 8 Dec>,"
         " on <!date^1796731200^{date_short_pretty}|Tue 8 Dec>.",
-        discord="text: Closes <t:1796731200:f> (<t:1796731200:R>), until <t:1796731200:f>."
-        " Tue 8 Dec (<t:1796774340:R>), on Tue 8 Dec.",
-        console="Closes Tue 8 Dec, 12:00 (in 7 days), until Tue 8 Dec, 12:00. Tue 8 Dec (in 7 days), on Tue 8 Dec.",
+        discord="text: Closes <t:1796731200:f>, until <t:1796731200:f>. Tue 8 Dec, on Tue 8 Dec.",
+        console="Closes Tue 8 Dec, 12:00, until Tue 8 Dec, 12:00. Tue 8 Dec, on Tue 8 Dec.",
     ),
 }
 for_each_case = pytest.mark.parametrize("case", CASES.values(), ids=CASES)

@@ -16,7 +16,7 @@ from bot.framework.commands import Menu
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.permissions import can_use_command, require_auth_level
 from bot.framework.signature import get_signature
-from bot.i18n import Code, LazyText, RelativeTime, ShortDateTime, ShortDay, Text
+from bot.i18n import Code, LazyText, ShortDateTime, ShortDay, Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.community.groups.commands import UpdateGroupSettings
@@ -209,7 +209,7 @@ def make_poll_not_open_error(poll: Poll) -> CommandError:
     closed_at = min(poll.ended_at or poll.closes_at, poll.closes_at)
     show = button_for(Text("View result"), partial(ShowPoll, poll=poll), poll.group_id)
     return CommandError(
-        Text("This poll is no longer open. It closed {closed}.", closed=RelativeTime(closed_at)),
+        Text("This poll is no longer open. It closed {closed}.", closed=ShortDateTime(closed_at)),
         buttons=(show,),
     )
 

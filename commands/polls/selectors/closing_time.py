@@ -8,7 +8,7 @@ from functools import partial
 from bot.domain.polls.methods import OBJECT
 from bot.errors import CommandError
 from bot.framework.calls import button_for
-from bot.i18n import Plural, RelativeTime, ShortDateTime, Text
+from bot.i18n import Plural, ShortDateTime, Text
 from commands.common.context import Context
 from commands.polls.commands.closing import CancelPoll
 from commands.polls.domain.details import is_informal
@@ -53,7 +53,7 @@ def require_can_close_early(ctx: Context, poll: Poll) -> None:
     if poll.purpose:
         text = Text(
             "This poll cannot be closed early because its result is applied automatically. It closes {closes}.",
-            closes=RelativeTime(poll.closes_at),
+            closes=ShortDateTime(poll.closes_at),
         )
         raise CommandError(text)
     if poll.is_open_call:
@@ -71,7 +71,7 @@ def require_can_close_early(ctx: Context, poll: Poll) -> None:
         text = Text(
             "This poll cannot be closed early, because no one in {groups} has voted. It closes {closes}.",
             groups=format_groups(unheard),
-            closes=RelativeTime(poll.closes_at),
+            closes=ShortDateTime(poll.closes_at),
         )
         raise CommandError(text)
     _require_settled_result(ctx, poll)
@@ -99,7 +99,7 @@ def _require_settled_result(ctx: Context, poll: Poll) -> None:
                 "{n} person has not voted yet. This poll closes {closes}.",
                 "{n} people have not voted yet. This poll closes {closes}.",
                 n=pending_count,
-                closes=RelativeTime(poll.closes_at),
+                closes=ShortDateTime(poll.closes_at),
             )
         )
     if objection_summary.unanswered_short_ids or (
@@ -107,7 +107,7 @@ def _require_settled_result(ctx: Context, poll: Poll) -> None:
     ):
         text = Text(
             "This poll cannot be closed early while an objection is open. It closes {closes}.",
-            closes=RelativeTime(poll.closes_at),
+            closes=ShortDateTime(poll.closes_at),
         )
         raise CommandError(text, buttons=(make_details_button(poll),))
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.blocks import Block, Paragraph, Quote
 from bot.errors import CommandError, not_found_error, permission_denied_error
-from bot.i18n import RelativeTime, Text
+from bot.i18n import ShortDateTime, Text
 from commands.common.context import Context
 from commands.polls import permissions
 from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
@@ -29,7 +29,7 @@ def _render_voters(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
         raise CommandError(
             Text(
                 "The list of eligible voters is fixed when voting opens ({opens}).",
-                opens=RelativeTime(poll.opens_at),
+                opens=ShortDateTime(poll.opens_at),
             )
         )
     roll = voter_lists.get_roll_page(ctx.tx, poll, command.page)
@@ -49,7 +49,7 @@ def _render_votes(ctx: Context, command: ShowPoll) -> tuple[Block, ...]:
         raise CommandError(
             Text(
                 "Voters’ names will be shown when the poll closes ({closes}).",
-                closes=RelativeTime(poll.closes_at),
+                closes=ShortDateTime(poll.closes_at),
             )
         )
     votes, next_page = voter_lists.get_vote_page(ctx.tx, poll, command.page)

@@ -16,7 +16,7 @@ from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
 from bot.contracts.interactions import MessageContent, UserLocale
 from bot.delivery_failures import DeliveryFailure
 from bot.errors import DeliveryOutcome, GatewayError
-from bot.i18n import RelativeTime, Text
+from bot.i18n import ShortDateTime, Text
 from bot.ports.gateways import MessageSearchUnsupportedError, PartialDeliveryError
 from bot.system import VirtualClock
 from tests.adapters.discord import payloads
@@ -118,7 +118,7 @@ async def test_card_is_first_posted_as_notification_line(harness: GatewayHarness
     push = Text(
         "{question} Voting closes {closes}.",
         question="Send the [follow-up](https://a.example)?",
-        closes=RelativeTime(NOW),
+        closes=ShortDateTime(NOW),
     )
     await harness.gateway.post(CHANNEL, replace(content, notification_text=push, locale=UserLocale(now=NOW)))
     created, edited = (request.body for request in harness.server.requests[-2:])
@@ -408,9 +408,3 @@ async def test_new_card_mentions_roles(harness: GatewayHarness) -> None:
     first = next(request.body for request in harness.server.requests if request.path.endswith("/messages"))
     assert first["content"] == "<@&5> Tea at four."
     assert first["allowed_mentions"] == {"parse": [], "users": [], "roles": [5]}
-
-
-async def test_pinned_card_shows_only_relative_deadlines(harness: GatewayHarness) -> None:
-    content = make_content(Paragraph(Text("Closes {closes}.", closes=RelativeTime(NOW))))
-    await harness.gateway.post(CHANNEL, replace(content, is_pinned=True))
-    assert harness.message_texts == [f"Closes <t:{int(NOW.timestamp())}:R>."]

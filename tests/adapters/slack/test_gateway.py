@@ -16,7 +16,7 @@ from bot.blocks import Button, ButtonRow, Heading, Paragraph
 from bot.contracts.interactions import MessageContent, UserLocale
 from bot.delivery_failures import DeliveryFailure
 from bot.errors import DeliveryOutcome, GatewayError
-from bot.i18n import RelativeTime, Text, verbatim_text
+from bot.i18n import ShortDateTime, Text, verbatim_text
 from bot.ports.gateways import MessageSearchUnsupportedError
 from tests.adapters.slack import contract
 from tests.adapters.slack.conftest import get_free_port
@@ -142,7 +142,7 @@ async def test_not_in_channel_error_suggests_an_invitation(slack: FakeSlack, gat
 
 
 async def test_notification_text_is_used_as_fallback(slack: FakeSlack, gateway: SlackGateway) -> None:
-    push = Text("{question} Voting closes {closes}.", question="Tea & <cake>?", closes=RelativeTime(AT))
+    push = Text("{question} Voting closes {closes}.", question="Tea & <cake>?", closes=ShortDateTime(AT))
     await gateway.post(TEA, replace(make_content(), locale=UserLocale(now=AT), notification_text=push))
     assert slack.messages[0].text == "Tea &amp; &lt;cake&gt;? Voting closes Tue 1 Dec, 09:00 UTC."
 

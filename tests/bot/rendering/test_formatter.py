@@ -19,7 +19,6 @@ from bot.i18n import (
     LazyText,
     Link,
     LongDate,
-    RelativeTime,
     ShortDateArg,
     ShortDateTime,
     ShortDay,
@@ -29,7 +28,7 @@ from bot.i18n import (
     verbatim_text,
 )
 from bot.rendering import phrases
-from bot.rendering.formatter import PlainMarkup, format_relative_date, format_text
+from bot.rendering.formatter import PlainMarkup, format_text
 from tests.support.samples.strategies import CHARACTERS
 
 INSTANT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
@@ -101,14 +100,6 @@ def test_timedelta_is_formatted_as_relative_time(delta: timedelta, english: str,
     assert (format_argument(delta), format_argument(delta, FRENCH)) == (english, french)
 
 
-def test_long_relative_time_counts_calendar_days() -> None:
-    morning = datetime(2026, 12, 1, 5, tzinfo=UTC)
-    assert (
-        format_relative_date(RelativeTime(morning + timedelta(days=7, hours=13)), UserLocale(now=morning))
-        == "in 7 days"
-    )
-
-
 @given(st.timedeltas(min_value=timedelta(seconds=1), max_value=timedelta(days=4000)))
 def test_relative_time_has_bounded_rounding_error(delta: timedelta) -> None:
     _, number, unit = format_argument(delta).split(" ")
@@ -125,27 +116,16 @@ NOW = INSTANT - timedelta(days=7, hours=2)
 @pytest.mark.parametrize(
     ("date", "english", "french"),
     [
-        (RelativeTime(INSTANT), "Tue 1 Dec, 14:00 (in 7 days)", "mar. 1er déc., 15:00 (dans 7 jours)"),
-        (
-            RelativeTime(NOW - timedelta(hours=3)),
-            "Tue 24 Nov, 09:00 (3 hours ago)",
-            "mar. 24 nov., 10:00 (il y a 3 heures)",
-        ),
-        (
-            RelativeTime(INSTANT.replace(year=2027)),
-            "Wed 1 Dec 2027, 14:00 (in 1 year)",
-            "mer. 1er déc. 2027, 15:00 (dans 1 an)",
-        ),
+        (ShortDateTime(INSTANT.replace(year=2027)), "Wed 1 Dec 2027, 14:00", "mer. 1er déc. 2027, 15:00"),
         (ShortDateTime(INSTANT), "Tue 1 Dec, 14:00", "mar. 1er déc., 15:00"),
         (ShortDay(INSTANT), "Tue 1 Dec", "mar. 1er déc."),
     ],
 )
-def test_short_date_shows_relative_time_only_if_enabled(date: ShortDateArg, english: str, french: str) -> None:
-    console = PlainMarkup(shows_relative_time=True)
+def test_short_date_omits_the_current_year(date: ShortDateArg, english: str, french: str) -> None:
+    console = PlainMarkup()
     message = Text("{date}", date=date)
     assert format_text(message, UserLocale("en", "UTC", NOW), console) == english
     assert format_text(message, UserLocale("fr", "Europe/Paris", NOW), console) == french
-    assert format_text(message, UserLocale("en", "UTC", NOW), PlainMarkup()) == english.partition(" (")[0]
 
 
 def test_full_stop_is_not_doubled() -> None:
@@ -154,10 +134,7 @@ def test_full_stop_is_not_doubled() -> None:
 
 
 def test_short_date_includes_year_if_current_time_is_unknown() -> None:
-    assert (
-        format_text(Text("{date}", date=RelativeTime(INSTANT)), ENGLISH, PlainMarkup(shows_relative_time=True))
-        == "Tue 1 Dec 2026, 14:00"
-    )
+    assert format_text(Text("{date}", date=ShortDateTime(INSTANT)), ENGLISH, PlainMarkup()) == "Tue 1 Dec 2026, 14:00"
 
 
 @pytest.mark.parametrize(

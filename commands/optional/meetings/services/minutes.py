@@ -16,7 +16,7 @@ from bot.domain import audit_chain
 from bot.domain.members import GroupProfile
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
 from bot.framework import visibility
-from bot.i18n import LazyText, LongDate, RelativeTime, ShortDateTime, ShortDay, Text, TextArg, map_text_args
+from bot.i18n import LazyText, LongDate, ShortDateTime, ShortDay, Text, TextArg, map_text_args
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.reply_json import serialize_reply
 from commands.common.context import Context
@@ -140,7 +140,7 @@ def replace_short_dates_with_full_dates(parts: Sequence[LazyText]) -> tuple[Lazy
     def expand(arg: TextArg) -> TextArg:
         if isinstance(arg, ShortDay) and arg.timezone:  # A due day is the same in every zone.
             return to_local_date(arg.instant, arg.timezone).isoformat()
-        return LongDate(arg.instant) if isinstance(arg, RelativeTime | ShortDateTime | ShortDay) else arg
+        return LongDate(arg.instant) if isinstance(arg, ShortDateTime | ShortDay) else arg
 
     return tuple(map_text_args(part, expand) for part in parts)
 

@@ -9,7 +9,7 @@ from bot.domain.polls.poll_rules import PollRules
 from bot.errors import invalid_argument_error
 from bot.framework.buttons import undo_expired_error
 from bot.framework.undo import undo_conflict_error
-from bot.i18n import RelativeTime, Text
+from bot.i18n import ShortDateTime, Text
 from commands.common.context import Context
 from commands.polls.commands.editing import ExtendPoll
 from commands.polls.domain.changes import Extension, PollExtended
@@ -38,7 +38,7 @@ def extend_poll(ctx: Context, command: ExtendPoll) -> PollExtended:
     poll = command.poll
     until = command.until
     if until <= poll.closes_at:
-        deadline = RelativeTime(poll.closes_at)
+        deadline = ShortDateTime(poll.closes_at)
         raise invalid_argument_error(
             "until", Text("This poll currently closes {closes}. Choose a later time.", closes=deadline)
         )
