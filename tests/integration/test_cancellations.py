@@ -100,24 +100,24 @@ CASES = {
         "Who leads?",
         "/poll P-1",
     ),
-    "objection resolve": CancellationCase(OBJECTION, "ben: /objection resolve O-1", "resolved", "/poll P-1"),
+    "objection resolve": CancellationCase(OBJECTION, "ben: /objection resolve O-1", "It costs too much", "/poll P-1"),
     "objection withdraw": CancellationCase(OBJECTION, "ben: /objection withdraw O-1", "It costs too much", "/poll P-1"),
     "objection overrule": CancellationCase(
         ("ana: /member role @dan facilitator", *OBJECTION),
         f'dan: /objection overrule O-1 "{REASON}"',
-        "overruled",
+        "It costs too much",
         "/poll P-1",
         "ben",
     ),
     "comment hide": CancellationCase(
         (*POLL, 'ben: /object P-1 "Buy now" kind:comment'),
         f'ana: /comment hide O-1 "{REASON}"',
-        "1 comment",
+        "comment from ben",
         "/poll P-1",
         "ben",
     ),
     "comment delete": CancellationCase(
-        (*POLL, 'ben: /comment P-1 "Buy now"'), "ben: /comment delete O-1", "Comment deleted", "/poll P-1"
+        (*POLL, 'ben: /comment P-1 "Buy now"'), "ben: /comment delete O-1", "Buy now", "/poll P-1"
     ),
     "note delete": CancellationCase(
         (*ACTION_ITEM, 'ben: /action note A-1 "Half done"'),
@@ -143,7 +143,7 @@ CASES = {
         "Tea?",
         "/decision show D-1",
     ),
-    "poll extend": CancellationCase(POLL, f'ana: /poll extend P-1 "2 days" "{REASON}"', "8 Dec", "/poll P-1"),
+    "poll extend": CancellationCase(POLL, f'ana: /poll extend P-1 "2 days" "{REASON}"', "Adopt the plan?", "/poll P-1"),
     "signature add": CancellationCase(SIGN_ON_LETTER, "ben: /signature add P-1 myself", "Harbour Co-op", "/poll P-1"),
     "signature remove": CancellationCase(
         SIGN_ON_LETTER,

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from bot.blocks import Button, ButtonRow
 from bot.contracts.interactions import Reply
-from bot.i18n import LazyText, ShortDateTime, Text
+from bot.i18n import Bold, LazyText, ShortDateTime, Text
 from bot.rendering.phrases import join_sentences
 from commands.common.delivery.forecast import Forecast
 from commands.polls.commands.editing import ExtendPoll
@@ -28,16 +28,16 @@ from storage.polls.states import VoteVisibility
 def render_poll_extended(extended: PollExtended, command: ExtendPoll, undo: Sequence[Button]) -> Reply:
     """Confirm a poll's new deadline."""
     return Reply.from_parts(
-        join_sentences(format_new_deadline(command.until), format_saved_reason(command.reason)),
+        join_sentences(format_new_deadline(extended.poll), format_saved_reason(command.reason)),
         render_warning(format_slot_before_deadline_warning(extended.poll, command.until)),
         extended.forecast.render_warnings(),
         ButtonRow(undo),
     )
 
 
-def format_new_deadline(closes_at: datetime) -> LazyText:
+def format_new_deadline(poll: Poll) -> LazyText:
     """Say when a poll closes after a change."""
-    return Text("This poll now closes {closes}.", closes=ShortDateTime(closes_at))
+    return Text("{poll} now closes {closes}.", poll=Bold(poll.question), closes=ShortDateTime(poll.closes_at))
 
 
 def render_poll_rescheduled(moved: PollRescheduled, undo: Sequence[Button]) -> Reply:

@@ -108,6 +108,31 @@ async def test_digest_comes_on_the_readers_clock_and_reports_each_result_once(wo
     assert not list_digests(await world.advance(days=8))
 
 
+@pytest.mark.parametrize(
+    ("before", "after", "hour", "result_counts"),
+    [
+        ("Asia/Tokyo", "UTC", 3, [0, 3]),
+        ("Asia/Tokyo", "UTC", 20, [0, 3]),
+        ("Asia/Tokyo", "America/Lima", 3, [0, 3]),
+        ("UTC", "Pacific/Honolulu", 10, [1, 2]),
+        ("UTC", "Asia/Tokyo", 3, [0, 3]),
+        ("America/Lima", "UTC", 10, [1, 2]),
+        ("America/Lima", "Pacific/Honolulu", 10, [2, 1]),
+    ],
+)
+async def test_change_of_zone_on_the_digests_day_neither_repeats_nor_loses_it(
+    world: World, before: str, after: str, hour: int, result_counts: list[int]
+) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send(f"/settings zone:{before}", expect="any")
+    for question, closes in (("Early?", "7 december 05:00"), ("Late?", "7 december 12:00"), ("Last?", "9 december")):
+        await open_weekly_poll(ben, question, closes)
+    digests = list_digests(await world.advance_to(local_to_utc("UTC", 2026, 12, 7, hour, 0)))
+    digests += list_digests(await ana.send(f"/settings zone:{after}"))
+    digests += list_digests(await world.advance(days=9))
+    assert [text.count("No result") for text in digests] == result_counts
+
+
 async def test_tie_is_listed_as_not_decided(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     for options in ("Nairobi | Geneva", "Tea | Coffee"):

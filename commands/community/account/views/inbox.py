@@ -109,7 +109,7 @@ def render_home(
     count = sum(not item.is_informational for item in items)
     blocks: list[Block] = [
         ButtonRow([*(replace(first, style=ButtonStyle.PRIMARY) for first in buttons[:1]), *buttons[1:]]),
-        Heading(format_inbox_title(count) if count else Text("Nothing needs you")),
+        Heading(format_inbox_title(count)),
         *(block for item in items[:PAGE_SIZE] for block in item.render_row(now)),
         *_render_next_page(len(items), 1),
     ]

@@ -21,7 +21,7 @@ from commands.governance.objections.commands import (
 from commands.governance.objections.domain import DeletedComment, Hiding
 from commands.governance.objections.selectors import objections
 from commands.governance.objections.services import discussion, mailing_lists, moderating
-from commands.governance.objections.views import public_comments
+from commands.governance.objections.views import confirmations, public_comments
 from commands.governance.objections.views.discussion import render_comment_posted
 from storage.objections.objections import Objection
 
@@ -53,7 +53,7 @@ def delete_comment(ctx: Context, command: DeleteComment) -> Reply:
     comment = command.objection
     discussion.delete_comment(ctx, comment)
     undo = make_undo_buttons(ctx, DeleteComment, DeletedComment(comment.key))
-    return Reply.from_text(Text("Comment deleted."), *undo)
+    return confirmations.render_comment_deleted(comment, undo)
 
 
 @router.command(guards={"objection": permissions.require_can_confirm_emailed_comment})
@@ -77,7 +77,7 @@ def hide_comment(ctx: Context, command: HideComment) -> Reply:
     """Hide an abusive comment and all identical ones. Their number and the reason remain public."""
     hiding = moderating.hide_comment(ctx, command.objection, command.text)
     undo = make_undo_buttons(ctx, HideComment, hiding)
-    return public_comments.render_comments_hidden(len(hiding.old_statuses), undo)
+    return public_comments.render_comments_hidden(command.objection, len(hiding.old_statuses), undo)
 
 
 @router.command(guards={"objection": permissions.require_can_escalate_comment})

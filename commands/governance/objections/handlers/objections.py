@@ -128,7 +128,7 @@ def resolve_objection(ctx: Context, command: ResolveObjection) -> Reply:
         raise CommandError(Text("You cannot vote in the same step. Mark your objection as resolved first."))
     undo = _make_author_undo_buttons(ctx, command, settling.resolve_objection(ctx, objection))
     if command.vote is None:
-        return confirmations.render_resolved(settling.release_vote(ctx, objection), undo)
+        return confirmations.render_resolved(objection, settling.release_vote(ctx, objection), undo)
     choice = AGREE if command.vote is ConsentChoice.AGREE else STAND_ASIDE
     casting.submit_vote(ctx, CastVote(poll=poll, choice=choice, hash=command.hash))
     vote = Text("Your vote: {choice}.", choice=format_vote(poll, choice))
@@ -163,7 +163,7 @@ def overrule_objection(ctx: Context, command: OverruleObjection) -> Reply:
     objection = command.objection
     settlement = settling.overrule_objection(ctx, objection, command.text)
     undo = make_undo_buttons(ctx, OverruleObjection, settlement)
-    return confirmations.render_overruled(command.text, _forecast_for_author(ctx, objection), undo)
+    return confirmations.render_overruled(objection, command.text, _forecast_for_author(ctx, objection), undo)
 
 
 def _make_author_undo_buttons(

@@ -229,7 +229,7 @@ def _make_inbox_item(
         version=make_version(
             objection.kind, objection.state, objection.text_seq, objection.response_seq, objection.ruling_seq
         ),
-        due_at=objection.poll.closes_at,
+        due_at=objection.poll.closes_at if objection.raised_at < objection.poll.closes_at else None,
         policy=policies.OBJECTION if is_public else policies.PRIVATE_OBJECTION,
         sender_number=None if objection.is_anonymous else objection.author_number,
     )
@@ -315,7 +315,8 @@ def render_resolve_or_maintain_prompt(objection: Objection, changes: Sequence[Pa
     item = _make_inbox_item(
         objection, lead, news, *make_resolve_or_maintain_buttons(objection), quote=objection.response
     )
-    item = replace(item, row_button=None, sender_number=objection.responder_number)
+    due_at = None if objection.poll.ended_at else item.due_at  # The response itself may have come after the deadline.
+    item = replace(item, row_button=None, sender_number=objection.responder_number, due_at=due_at)
     if objection.is_comment or not changes:
         return item
     read = make_read_and_answer_button(objection)

@@ -11,7 +11,8 @@ from bot.errors import CommandError, invalid_argument_error
 from bot.framework.calls import undo_buttons_for
 from bot.framework.undo import render_undoable_change
 from bot.i18n import LazyText, Text, verbatim_text
-from bot.rendering.phrases import format_text_or_erased_placeholder, join_sentences
+from bot.rendering.phrases import format_saved_notice, format_text_or_erased_placeholder, join_sentences
+from bot.rendering.truncation import truncate_text
 from commands.common.delivery.forecast import Forecast
 from commands.common.delivery.mentions import OPT_IN_BUTTON
 from commands.governance.objections.commands import SupportObjection
@@ -28,6 +29,8 @@ from commands.governance.objections.views import cards, discussion
 from commands.polls.commands.voting import CastVote
 from commands.polls.views.confirmations import render_warning
 from storage.objections.objections import Objection, ResponseDisposition
+
+_MAX_QUOTE_LENGTH = 80
 
 
 def render_receipt(receipt: SubmissionReceipt, text: str, remedy: str) -> Reply:
@@ -114,12 +117,13 @@ def render_maintained(maintained: ObjectionMaintained) -> Reply:
     return Reply.from_text(Text("Your objection remains open."), mediate)
 
 
-def render_resolved(vote_buttons: Sequence[Button], undo: Sequence[Button]) -> Reply:
+def render_resolved(objection: Objection, vote_buttons: Sequence[Button], undo: Sequence[Button]) -> Reply:
     """Confirm that an objection is resolved, and invite its author to vote if they can."""
+    text = _quote_objection(objection)
     if any(button.path == CastVote.path for button in vote_buttons):
-        prompt = Text("Marked as resolved. Do you now agree with the proposal?")
+        prompt = Text("Marked as resolved: “{text}” Do you now agree with the proposal?", text=text)
     else:
-        prompt = Text("Marked as resolved. Thank you.")
+        prompt = Text("Marked as resolved: “{text}”", text=text)
     return Reply.from_parts(prompt, ButtonRow([*vote_buttons, *undo]))
 
 
@@ -137,9 +141,15 @@ def render_support_withdrawn(objection: Objection) -> Reply:
     return Reply.from_parts(render_undoable_change(status, _quote_objection(objection), buttons=undo))
 
 
-def render_overruled(reason: str, planned: Forecast, undo: tuple[Button, ...]) -> Reply:
+def render_overruled(objection: Objection, reason: str, planned: Forecast, undo: tuple[Button, ...]) -> Reply:
     """Confirm a ruling, and say when the author will hear of it."""
-    return Reply(planned.confirm(Text("Objection overruled: “{reason}”", reason=reason), undo))
+    overruled = Text("Objection overruled: “{reason}”", reason=_quote_objection(objection))
+    return Reply(planned.confirm(join_sentences(overruled, format_saved_notice(reason)), undo))
+
+
+def render_comment_deleted(comment: Objection, undo: Sequence[Button]) -> Reply:
+    """Confirm that the caller's comment has left the discussion."""
+    return Reply.from_text(Text("Comment deleted: “{text}”", text=_quote_objection(comment)), *undo)
 
 
 def render_reinstated(objection: Objection) -> Reply:
@@ -150,4 +160,4 @@ def render_reinstated(objection: Objection) -> Reply:
 
 
 def _quote_objection(objection: Objection) -> LazyText:
-    return format_text_or_erased_placeholder(objection.text)
+    return format_text_or_erased_placeholder(truncate_text(" ".join(objection.text.split()), _MAX_QUOTE_LENGTH))

@@ -161,7 +161,7 @@ def render_response_request(poll: PollWithUnansweredComments, first: Objection) 
         key=f"{poll.poll_key} comments",
         group_id=poll.group_id,
         version=make_version(poll.unanswered_count),
-        due_at=poll.closes_at,
+        due_at=poll.closes_at if first.raised_at < poll.closes_at else None,
         short_id=f"P-{poll.poll_number}",
     )
 
@@ -204,9 +204,11 @@ def render_response_sent(answered: CommentsAnswered) -> Reply:
     return Reply.from_text(join_sentences(*lines), button)
 
 
-def render_comments_hidden(count: int, undo: Iterable[Button]) -> Reply:
-    """Confirm that a comment and those identical to it were hidden, `count` in all."""
-    return Reply.from_text(Plural("{n} comment has been hidden.", "{n} comments have been hidden.", n=count), *undo)
+def render_comments_hidden(comment: Objection, count: int, undo: Iterable[Button]) -> Reply:
+    """Confirm that a comment and those identical to it were hidden, `count` in all. Its text is not repeated."""
+    hidden = Text("The comment from {name} has been hidden.", name=format_objection_author(comment))
+    copies = Plural("{n} identical comment was also hidden.", "{n} identical comments were also hidden.", n=count - 1)
+    return Reply.from_text(join_sentences(hidden, copies if count > 1 else None), *undo)
 
 
 def render_disposition(poll: Poll, counts: CommentCounts, accepted_count: int, shown: Sequence[Objection]) -> Reply:

@@ -63,7 +63,7 @@ def extend_poll(ctx: Context, command: ExtendPoll) -> PollExtended:
     return PollExtended(poll, notify_proposer(ctx, poll, seq), extension)
 
 
-def undo_extension(ctx: Context, saved: Extension) -> None:
+def undo_extension(ctx: Context, saved: Extension) -> Poll:
     """Undo an extension while the original deadline has not passed. The poll can then be extended again.
 
     Nothing that only the later deadline allowed may remain. A reduced quorum is raised again, and a later
@@ -87,6 +87,7 @@ def undo_extension(ctx: Context, saved: Extension) -> None:
     poll_changes.delete_change(tx, poll.id, saved.seq)
     log_poll_event(ctx, poll, PollAudit.DEADLINE_RESTORED, ctx.membership.participant_number, facts)
     change_notices.retract_change_notice(tx, poll.group_id, saved.seq, ctx.now)
+    return poll
 
 
 def _require_undoable(ctx: Context, poll: Poll, items: Sequence[Poll], saved: Extension) -> None:

@@ -44,11 +44,12 @@ async def test_guest_comment_reaches_the_chair_and_needs_a_response(world: World
         in (await ana.send(determine, expect="refusal")).text
     )
     await ana.send('/objection respond O-1 "Section 4 says how." unchanged')
+    assert "Overdue" not in (await zoe.send_dm("/inbox")).text
     assert (
         "zoe ⟦guest⟧ commented: Clocks drift\nResponse from ana: Section 4 says how."
         in (await zoe.send("/object O-1 show")).text
     )
-    assert (await zoe.send("/object O-1 resolved")).text == "Marked as resolved. Thank you.\n[1] Undo"
+    assert (await zoe.send("/object O-1 resolved")).text == "Marked as resolved: “Clocks drift”\n[1] Undo"
     await ana.send(determine)
 
 

@@ -46,8 +46,8 @@ async def test_objector_is_asked_whether_the_response_resolves_it(world: World, 
     answered = await get_pending_item(world, chloe, "has responded")
     assert format_view(answered) == snapshot(name="objection-answered")
     response = await chloe.send("/objection resolve O-1")
-    assert (
-        response.text == "Marked as resolved. Do you now agree with the proposal?\n[1] Agree  [2] Stand aside  [3] Undo"
+    assert response.text == (
+        f"Marked as resolved: “{REASON}” Do you now agree with the proposal?\n[1] Agree  [2] Stand aside  [3] Undo"
     )
     assert "Blocked" not in response.get_post()
 
@@ -68,7 +68,8 @@ async def test_each_objection_command_has_the_expected_reply(world: World) -> No
     assert f"chloé has maintained their objection. “{REASON}”" in response.get_post()
     response = await ben.send('/object O-1 overrule "Page 4 has the prices."')
     assert response.text == (
-        "Objection overruled: “Page 4 has the prices.” chloé will be notified by Tue 1 Dec, 09:02.\n[1] Undo"
+        f"Objection overruled: “{REASON}” Saved: “Page 4 has the prices.” "
+        "chloé will be notified by Tue 1 Dec, 09:02.\n[1] Undo"
     )
     assert "Blocked" not in response.get_post()
     assert "Overruled by ben: Page 4 has the prices." in (await dan.send("/object O-1")).text
