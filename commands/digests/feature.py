@@ -6,6 +6,7 @@ from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct
 from bot.framework.events import GroupCreated, GroupHolidayChanged, GroupTimezoneChanged
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
+from bot.framework.member_events import PersonTimezoneChanged
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.digests import handlers, jobs, listeners, resources, summaries
@@ -46,6 +47,7 @@ feature = Feature[UnitOfWork](
         listen_for(GroupHolidayChanged, listeners.reschedule_for_holiday),
         listen_for(GroupCreated, listeners.schedule_default_digests),
         listen_for(GroupTimezoneChanged, listeners.reschedule_digests_for_timezone),
+        listen_for(PersonTimezoneChanged, listeners.follow_person_timezone),
     ),
     hooks=(
         hooks.group_series_hook(listeners.list_group_series),

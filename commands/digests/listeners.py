@@ -1,4 +1,4 @@
-"""What happens to digests when a group is created or changes its time zone."""
+"""What happens to digests when a group is created, or a time zone or holiday changes."""
 
 from __future__ import annotations
 
@@ -9,13 +9,15 @@ from bot.dates.series import Series
 from bot.dates.timezones import to_local_date
 from bot.domain.members import GroupProfile
 from bot.framework.events import GroupCreated, GroupHolidayChanged, GroupTimezoneChanged
+from bot.framework.member_events import PersonTimezoneChanged
 from bot.framework.summaries import GroupSeries
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.digests import services
 from commands.digests.commands import DEFAULT_RECURRENCE
-from storage.digests import schedules
+from storage.digests import schedules, subscriptions
 from storage.digests.schedules import ScheduleAudience
+from storage.members import people
 from storage.session import UnitOfWork
 
 
@@ -33,6 +35,12 @@ def reschedule_digests_for_timezone(ctx: Context, event: GroupTimezoneChanged) -
         if schedule.series and schedule.due_at:
             due_at = schedule.series.move_occurrence(schedule.due_at, event.old_timezone, event.timezone, ctx.now)
             services.set_due_time(ctx, schedule, due_at)
+
+
+def follow_person_timezone(ctx: Context, event: PersonTimezoneChanged) -> None:
+    """Plan a reader's next digests on their new clock."""
+    for schedule in subscriptions.list_schedules_in_other_timezones(ctx.tx, event.person_id):
+        services.plan_local_digests(ctx, schedule, people.get_group(ctx.tx, schedule.group_id))
 
 
 def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:

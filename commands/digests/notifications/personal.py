@@ -7,7 +7,7 @@ clock. Other members without a chat get a shorter one each week, at the hour of 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from datetime import datetime
+from datetime import datetime, timedelta
 from functools import partial
 
 from bot.addresses import ChannelRef
@@ -34,6 +34,8 @@ from storage.session import UnitOfWork
 
 MAX_DIGEST_DELAY = 2 * DAY
 """How long after its time a digest without an issue is still sent."""
+MIN_DIGEST_INTERVAL = timedelta(hours=23)
+"""The shortest day. Two digests that are closer together are the same one on two clocks."""
 _POLICY = NotificationPolicy(rank=Rank.NOTICE, label=Text("Your digest is ready"), ignores_holiday=True)
 
 
@@ -47,6 +49,9 @@ def list_issue_items(ctx: Context) -> Iterator[InboxItem]:
         if settings is None or settings.is_reachable(ctx.now):
             return
     for schedule, issue in subscriptions.list_issues_for_person(ctx.tx, ctx.person_id, ctx.now - WEEK):
+        local_ends = _parse_ends(_list_sent_keys(ctx.tx, ctx.person_id), schedule.group_id)
+        if any(abs(issue.period_end - end) < MIN_DIGEST_INTERVAL for end in local_ends):
+            continue
         if ctx.is_planning_notifications or issue.period_end == schedule.period_end:
             render = partial(_render_issue, ctx, schedule, issue)
             digest = DueDigest(issued_at=issue.period_end, time=DigestTime.ISSUE, render=render)
@@ -104,10 +109,11 @@ def _find_local_period_start(
     ends = _parse_ends(sent_keys, schedule.group_id) - {end}
     ends.update(issue.period_end for issue in issues if issue.key in sent_keys)
     if ends:
-        return max(ends) if end - max(ends) > DAY / 2 else None
-    # Their first digest begins where the group's does.
+        return max(ends) if end - max(ends) >= MIN_DIGEST_INTERVAL else None
+    # Their first digest begins where the group's does, or at that hour on their clock if it is ahead.
+    lead = max(group_end - end, timedelta())
     boundaries = (schedule.period_end, *(issue.period_start for issue in issues))
-    return max((start for start in boundaries if start < min(end, group_end)), default=None)
+    return max((start - lead for start in boundaries if start < min(end, group_end)), default=None)
 
 
 def _list_item_with_news(
@@ -186,8 +192,14 @@ def _make_reader(ctx: Context, group_id: int, since: datetime, until: datetime) 
 def _render_issue(
     ctx: Context, schedule: DigestSchedule, issue: DigestIssue, daily_items: Sequence[InboxItem], channel: ChannelRef
 ) -> RenderedDigest:
-    reader = _make_reader(ctx, schedule.group_id, issue.period_start, schedule.due_at or ctx.now)
-    content = collect_digest(reader, issue.period_end, issue.result_poll_keys, daily_items)
+    """Render an issue. If the reader's last digest came on another clock, it begins where that one ended."""
+    sent_keys = set(_list_sent_keys(ctx.tx, ctx.person_id)) - {issue.key}
+    start = max(_parse_ends(sent_keys, schedule.group_id), default=None)
+    issues = schedules.list_issues_by_number(ctx.tx, schedule).values()
+    if start and any(other.key in sent_keys and other.period_end > start for other in issues):
+        start = None
+    reader = _make_reader(ctx, schedule.group_id, start or issue.period_start, schedule.due_at or ctx.now)
+    content = collect_digest(reader, issue.period_end, None if start else issue.result_poll_keys, daily_items)
     number = schedule.issue_count if issue.period_end == schedule.period_end else None
     is_email = channel.recipient_account.is_email_account
     return render_digest(reader, content, schedule, channel, is_email=is_email, issue_number=number)

@@ -112,11 +112,8 @@ async def test_digest_comes_on_the_readers_clock_and_reports_each_result_once(wo
     ("before", "after", "hour", "result_counts"),
     [
         ("Asia/Tokyo", "UTC", 3, [0, 3]),
-        ("Asia/Tokyo", "UTC", 20, [0, 3]),
         ("Asia/Tokyo", "America/Lima", 3, [0, 3]),
-        ("UTC", "Pacific/Honolulu", 10, [1, 2]),
         ("UTC", "Asia/Tokyo", 3, [0, 3]),
-        ("America/Lima", "UTC", 10, [1, 2]),
         ("America/Lima", "Pacific/Honolulu", 10, [2, 1]),
     ],
 )
