@@ -193,7 +193,7 @@ class BusyWeek:
 
 def is_mention(message: RecordedMessage) -> bool:
     """Return whether a post stands in for a direct message to Ines. Such posts have a limit of their own."""
-    return message.text.startswith("@ines: ")
+    return "@ines" in message.text
 
 
 def get_channel(name: str) -> ChannelRef:
@@ -207,9 +207,9 @@ def make_account(name: str, channel: ChannelRef) -> AccountRef:
 
 
 def list_notification_items(message: RecordedMessage) -> list[str]:
-    """List the paragraphs of a direct message, without relative times such as "(in 2 days)"."""
+    """List the paragraphs of a direct message."""
     blocks = [block for block in message.content.blocks if isinstance(block, Paragraph)]
-    return [re.sub(r" \([^)]*\)", "", render_plain_text((block,), message.content.locale)) for block in blocks]
+    return [render_plain_text((block,), message.content.locale) for block in blocks]
 
 
 @pytest.mark.parametrize(

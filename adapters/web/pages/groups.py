@@ -12,7 +12,6 @@ PAGES = (
         {
             "details": "",
             "overview": "overview",
-            "rules": "rules",
             "turns": "rotations/current",
             "polls": "polls/open",
             "drafts": "polls/drafts",

@@ -249,17 +249,16 @@ def address_to_group(ctx: Context, planned: Forecast) -> Forecast:
     """
     planned = replace(planned, is_for_group=True)
     missed = sorted({*planned.unreached, *planned.away, *planned.too_late})
-    if not missed:
-        return planned
-    key = f"unreached in {ctx.group.id}"
-    version = make_version(*missed)
-    known = {item.entity_key: item.version for item in notifications.list_notified_items(ctx.tx, ctx.person_id)}
-    if known.get(key) == version and planned.times and planned.format_promise():
-        return replace(planned, unreached=[], away={}, too_late=[])
-    warning = NotifiedItem(
-        person_id=ctx.person_id, entity_key=key, version=version, notified_at=ctx.now, is_delivered=True
-    )
-    notifications.save_notified_item(ctx.tx, warning)
+    if missed and planned.times and planned.format_promise():
+        key = f"unreached in {ctx.group.id}"
+        version = make_version(*missed)
+        known = {item.entity_key: item.version for item in notifications.list_notified_items(ctx.tx, ctx.person_id)}
+        if known.get(key) == version:
+            return replace(planned, unreached=[], away={}, too_late=[])
+        warning = NotifiedItem(
+            person_id=ctx.person_id, entity_key=key, version=version, notified_at=ctx.now, is_delivered=True
+        )
+        notifications.save_notified_item(ctx.tx, warning)
     for person_id in sorted(planned.unreached)[:MAX_LISTED_NAMES]:
         member = memberships.find_latest_for_person(ctx.tx, ctx.group.id, person_id) if ctx.is_coordinator else None
         if member and member.invitation_status:

@@ -13,9 +13,11 @@ from bot.framework.modules import Module
 from bot.framework.permissions import list_allowed_actions, list_allowed_create_menu_items, list_menu_buttons
 from bot.framework.resources import Mutation, Query, make_action
 from bot.i18n import Text, verbatim_text
+from bot.rendering.phrases import format_charter_title
 from commands.common.context import Context
 from commands.community.groups import commands, domain, schemas, selectors
 from commands.community.groups.views import configuration
+from storage.charters import charters
 from storage.groups import groups
 from storage.integrations.recipients import list_recipients
 from storage.members.references import get_stakeholder_group_refs
@@ -81,6 +83,7 @@ def get_overview(ctx: Context, command: commands.ShowGroup) -> schemas.GroupOver
         ],
         sections=[section for list_sections in sources for section in list_sections(ctx)],
         checklist=_describe_checklist(ctx),
+        rules_title=ctx.localize(format_charter_title(charters.get_current(ctx.tx, ctx.group.id).rules)),
     )
 
 

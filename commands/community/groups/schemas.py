@@ -66,6 +66,8 @@ class GroupOverview(Schema):
     """What features and plugins contribute."""
     checklist: SetupChecklist | None
     """Null if it is complete or hidden, or if the viewer is not a coordinator."""
+    rules_title: str
+    """The title of the decision rules in force."""
 
 
 class GroupSummary(Schema):
