@@ -110,6 +110,7 @@ class RandomHistory:
     reminders: list[PromisedReminder] = field(default_factory=list)
     tasks: list[PendingTask] = field(default_factory=list)
     digest_times: dict[str, list[datetime]] = field(default_factory=dict)
+    """When each channel's digest is due on the group's clock."""
     script: list[str] = field(default_factory=list)
     """A log of the steps, for failure reports."""
     start: datetime = STARTS[0]
@@ -164,7 +165,7 @@ class RandomHistory:
     def _read_restored_deadlines(self) -> None:
         """Adopt the deadlines that were announced for the polls that lost time in an outage."""
         for poll in (task for task in self.tasks if task.kind == "poll"):
-            announcement = f"“{poll.title}?” ({poll.short_id}) now closes"
+            announcement = f"“{poll.title}?” now closes"
             for post in self.world.list_messages(poll.channel, announcement):
                 deadline = _read_time(
                     post.text.partition(announcement)[2], self.timezones[poll.channel], poll.created_at
