@@ -794,12 +794,12 @@ async def test_settings_show_the_latest_ten_delivery_log_entries(tea: ChatAndEma
     await tea.send("ana", '/poll open "Adopt?" closes:"5 december 12:00" binding:no')
     text = (await tea.send("ben", "/settings")).text
     assert (
-        "Reminder about P-1: on hold until Fri 4 Dec, 09:00 (with the last scheduled message before"
+        "Reminder about “Adopt?”: on hold until Fri 4 Dec, 09:00 (with the last scheduled message before"
         " the day of the deadline)" in text
     )
-    assert text.count("Your reminder N-") == 9
+    assert text.count("Your reminder “Task ") == 9
     await tea.send("ben", "/poll vote P-1 yes")
-    assert "Reminder about P-1: not sent (no longer needed)" in (await tea.send("ben", "/settings")).text
+    assert "Reminder about “Adopt?”: not sent (no longer needed)" in (await tea.send("ben", "/settings")).text
 
 
 async def test_delivery_log_is_purged_after_thirty_days_except_held_entries(tea: ChatAndEmailWorld) -> None:

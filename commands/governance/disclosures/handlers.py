@@ -16,7 +16,7 @@ from bot.framework.feature import RelatedDetails
 from bot.framework.router import CommandRouter
 from bot.i18n import Bold, Code, LazyText, Text, verbatim_text
 from bot.parse.values import uses_entity_keys
-from bot.rendering.phrases import join_lines, with_label
+from bot.rendering.phrases import join_lines
 from commands.common.context import Context
 from commands.governance.disclosures import domain, forms, notifications, permissions, selectors, services, views
 from commands.governance.disclosures.commands import Disclose, make_disclose_button
@@ -57,11 +57,11 @@ def show_pending_questions(ctx: Context) -> Reply | None:
     ]
     pending += (
         (
-            with_label(Text("{poll}:", poll=row.poll_short_id), views.format_prompt(row)),
+            join_lines(Bold(row.poll_question), views.format_prompt(row)),
             (make_disclose_button(row.question, group_id, row.poll_key),),
         )
         for row in reversed(disclosures.list_for_participant(ctx.tx, group_id, ctx.membership.participant_number))
-        if row.poll_key and row.poll_short_id and row.is_poll_unfinished
+        if row.poll_key and row.poll_question and row.is_poll_unfinished
         if row.requested_at and (row.prompt or policy.asks(row.question))
     )
     return Reply(views.render_pending_questions(pending, general, group_id))
@@ -84,7 +84,7 @@ def submit_disclosure(ctx: Context, command: Disclose) -> Reply:
         raise invalid_argument_error("recuse", Text("To recuse yourself, declare an interest in the poll."))
     if poll is None and question in POLL_QUESTIONS:
         proposals = selectors.list_own_proposals(ctx, question)[:_MAX_SUGGESTED_POLLS]
-        suggestions = [(verbatim_text(proposal.short_id), proposal.short_id) for proposal in proposals]
+        suggestions = [(verbatim_text(proposal.question), proposal.short_id) for proposal in proposals]
         raise invalid_argument_error("poll", Text("Which poll do you mean?"), *suggestions)
     return Reply(views.render_saved(services.answer_question(ctx, question, poll, answer)))
 

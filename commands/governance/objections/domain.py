@@ -143,13 +143,6 @@ class ItemChange(NamedTuple):
     comments: Sequence[Objection]
 
 
-class ChangesSinceComments(NamedTuple):
-    """The items that have changed since a public comment period."""
-
-    poll_short_id: str
-    items: list[ItemChange]
-
-
 def collapse_whitespace(text: str) -> str:
     """Replace each run of whitespace with one space, and strip both ends."""
     return " ".join(text.split())

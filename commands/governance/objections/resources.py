@@ -162,7 +162,7 @@ def _list_text_changes(ctx: Context, groups: StakeholderGroupIndex, poll: Poll) 
                 for comment in change.comments
             ],
         )
-        for change in changes.items
+        for change in changes
     ]
 
 

@@ -2,26 +2,31 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+from dataclasses import replace
 from typing import Final
 
 from bot.domain.delivery_log import DeliveryReason, DeliveryState, NotificationKind
 from bot.domain.members import GroupProfile
 from bot.domain.notifications import MemberState, NotificationSchedule
-from bot.errors import not_found_error
+from bot.errors import CommandError, not_found_error
 from bot.i18n import LazyText, Text
 from bot.ids import PersonId
 from bot.rendering.delivery_log import REASON_LABELS
 from bot.rendering.phrases import with_group_name
+from bot.rendering.truncation import truncate_text
 from commands.common.context import Context
 from commands.common.delivery.labels import format_state
 from commands.common.delivery.pending import collect_pending_inbox_items
 from commands.community.account.views.settings import format_delivery
 from storage.account import delivery_log, notifications, reach
+from storage.account.delivery_log import Notification
 from storage.account.notifications import NotificationSettings
 from storage.groups import groups
-from storage.members import people
+from storage.members import memberships, people
 
 MAX_ENTRIES_SHOWN: Final = 10
+_MAX_TITLE_LENGTH: Final = 60
 _PENDING_ITEM_KINDS: Final = (NotificationKind.NEW, NotificationKind.REMINDER, NotificationKind.OVERDUE)
 
 
@@ -95,5 +100,20 @@ def describe_recent_deliveries(ctx: Context) -> list[LazyText]:
             has_expired = entry.deadline is not None and entry.deadline <= ctx.now
             entry = entry.as_dropped(entry.reason if has_expired else DeliveryReason.NOT_NEEDED)
         group_name = group_names.get(entry.group_id, "") if entry.group_id else ""
-        texts.append(with_group_name(group_name, format_delivery(entry)))
+        texts.append(with_group_name(group_name, format_delivery(entry, _get_title(ctx, entry))))
     return texts
+
+
+def _get_title(ctx: Context, entry: Notification) -> str | None:
+    """Return the title of what an entry is about, or only its short id if the caller can no longer see it."""
+    if entry.group_id and entry.short_id:
+        member = memberships.find_latest_for_person(ctx.tx, entry.group_id, entry.person_id)
+        entity_type = ctx.registry.entity_types_by_id_prefix.get(entry.short_id[0].casefold())
+        if entity_type and member and member.is_active:
+            lookup = ctx.registry.entities[entity_type[0]]
+            # `load_caller_info` would lock the group.
+            ctx = replace(ctx, group_or_none=people.get_group(ctx.tx, entry.group_id), membership_or_none=member)
+            with suppress(CommandError):
+                title = ctx.localize_optional(lookup.get_title(ctx, lookup.get(ctx, entry.short_id, is_key=False)))
+                return truncate_text(" ".join((title or entry.short_id).split()), _MAX_TITLE_LENGTH)
+    return entry.short_id

@@ -108,27 +108,27 @@ def format_quiet_days(schedule: NotificationSchedule) -> Text:
     return Text("{days}", days=join_and(*names))
 
 
-def format_delivery(entry: Notification) -> LazyText:
-    """Format an entry of the delivery log, with its state and reason."""
-    return Text("{title}: {state}", title=Bold(_format_title(entry)), state=_format_state(entry))
+def format_delivery(entry: Notification, title: str | None) -> LazyText:
+    """Format an entry of the delivery log, with the title of what it is about, its state and its reason."""
+    return Text("{title}: {state}", title=Bold(_format_title(entry, title)), state=_format_state(entry))
 
 
-def _format_title(entry: Notification) -> LazyText:
+def _format_title(entry: Notification, title: str | None) -> LazyText:
     match entry.kind:
         case NotificationKind.DIGEST:
             return Text("Digest")
-        case _ if not entry.short_id:
+        case _ if not title:
             return Text("Notification")
         case NotificationKind.NEW:
-            return Text("Notification about {id}", id=entry.short_id)
+            return Text("Notification about “{title}”", title=title)
         case NotificationKind.REMINDER:
-            return Text("Reminder about {id}", id=entry.short_id)
+            return Text("Reminder about “{title}”", title=title)
         case NotificationKind.OVERDUE:
-            return Text("Overdue notice for {id}", id=entry.short_id)
+            return Text("Overdue notice for “{title}”", title=title)
         case NotificationKind.RESULT:
-            return Text("Outcome of {id}", id=entry.short_id)
+            return Text("Outcome of “{title}”", title=title)
         case NotificationKind.REQUESTED:
-            return Text("Your reminder {id}", id=entry.short_id)
+            return Text("Your reminder “{title}”", title=title)
         case _:
             assert_never(entry.kind)
 

@@ -43,7 +43,7 @@ def render_objections_for_poll_details(ctx: Context, poll: Poll) -> RelatedDetai
     if poll.is_open_call:
         return _render_public_comment_details(ctx, poll)
     blocks: list[Block] = []
-    if changes := comment_impact.list_changes_since_comments(ctx, poll):
+    if (changes := comment_impact.list_changes_since_comments(ctx, poll)) is not None:
         blocks += render_changes_since_comments(changes)
     raised = list_objections_and_comments(ctx.tx, poll)
     raised.sort(key=lambda objection: (not objection.is_open, objection.is_discussion, -objection.number))

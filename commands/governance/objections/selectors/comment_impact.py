@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from bot.framework import visibility
 from commands.common.context import Context
-from commands.governance.objections.domain import ChangesSinceComments, ItemChange
+from commands.governance.objections.domain import ItemChange
 from commands.polls.domain.differences import BoundedMatcher
 from storage.objections import comments
 from storage.polls import polls
@@ -17,7 +17,7 @@ MAX_COMMENTS_CREDITED_PER_CHANGE = 100
 """Maximum number of comments that are credited for the change to one item."""
 
 
-def list_changes_since_comments(ctx: Context, poll: Poll) -> ChangesSinceComments | None:
+def list_changes_since_comments(ctx: Context, poll: Poll) -> list[ItemChange] | None:
     """Compare a poll with its public comment period, or return None if it has none that the caller can see."""
     earlier = polls.find_by_id(ctx.tx, poll.previous_poll_id) if poll.previous_poll_id else None
     if earlier is None or not visibility.is_entity_visible(ctx, "poll", earlier):
@@ -30,7 +30,7 @@ def list_changes_since_comments(ctx: Context, poll: Poll) -> ChangesSinceComment
         if passages := [*diff_lines(_get_full_text(old), _get_full_text(after.get(number)))]:
             accepted = comments.list_accepted(ctx.tx, old.id, MAX_COMMENTS_CREDITED_PER_CHANGE) if old else ()
             changes.append(ItemChange(number, passages, accepted))
-    return ChangesSinceComments(earlier.short_id, changes)
+    return changes
 
 
 def _get_items_by_number(tx: UnitOfWork, poll: Poll) -> dict[str, Poll]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.blocks import Block, Heading, Paragraph
 from bot.i18n import Bold, LazyText, Text, TextArg
 from bot.rendering.phrases import format_text_or_erased_placeholder, join_lines
-from commands.governance.objections.domain import ChangesSinceComments, ItemChange
+from commands.governance.objections.domain import ItemChange
 from commands.polls.views.labels import format_objection_author
 from storage.objections.objections import Objection
 
@@ -13,13 +13,13 @@ MAX_CHANGED_ITEMS_SHOWN_IN_CHAT = 3
 """Maximum number of changed items in a chat. A web page shows all of them."""
 
 
-def render_changes_since_comments(changes: ChangesSinceComments) -> list[Block]:
+def render_changes_since_comments(changes: list[ItemChange]) -> list[Block]:
     """Render the first few changed items."""
-    if not changes.items:
-        return [Paragraph(Text("The text has not changed since {poll}.", poll=changes.poll_short_id))]
-    blocks: list[Block] = [Heading(Text("Changes since {poll}", poll=changes.poll_short_id))]
-    blocks += [Paragraph(_format_item_change(change)) for change in changes.items[:MAX_CHANGED_ITEMS_SHOWN_IN_CHAT]]
-    if others := changes.items[MAX_CHANGED_ITEMS_SHOWN_IN_CHAT:]:
+    if not changes:
+        return [Paragraph(Text("The text has not changed since the public comment period."))]
+    blocks: list[Block] = [Heading(Text("Changes since the public comment period"))]
+    blocks += [Paragraph(_format_item_change(change)) for change in changes[:MAX_CHANGED_ITEMS_SHOWN_IN_CHAT]]
+    if others := changes[MAX_CHANGED_ITEMS_SHOWN_IN_CHAT:]:
         blocks.append(Paragraph(Text("And {count} more.", count=len(others))))
     return blocks
 

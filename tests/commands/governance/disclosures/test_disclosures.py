@@ -90,8 +90,8 @@ async def test_command_without_arguments_lists_the_pending_questions(world: Worl
     answers = {
         "Which interests do you have?": '/disclose interest "None"',
         "In which capacity do you vote?": "/disclose capacity personal",
-        "P-1: Who is affected and not represented?": '/disclose P-1 impact "Rural users"',
-        "P-1: Was AI used": "/disclose P-1 ai none",
+        "Adopt the model law?\nWho is affected and not represented?": '/disclose P-1 impact "Rural users"',
+        "Adopt the model law?\nWas AI used": "/disclose P-1 ai none",
     }
     for question, line in answers.items():
         assert question in (await ben.send("/disclose")).text
@@ -140,7 +140,7 @@ async def test_proposer_states_impact_and_use_of_ai(world: World) -> None:
     _, ben, cleo, *_ = await open_poll_with_all_questions(world)
     assert "Who is affected and not represented? Not stated" in (await cleo.send("/poll P-1")).text
     await ben.send('/disclose impact "Rural users"', expect="refusal")
-    await ben.click("P-1")
+    await ben.click("Adopt the model law?")
     assert "AI-assisted." in (await ben.send('/disclose P-1 ai assisted "Translation"')).get_post()
     details = (await cleo.send("/poll P-1")).text
     assert "Who is affected and not represented? Rural users" in details
@@ -165,7 +165,7 @@ async def test_new_text_withdraws_assurances_but_not_warnings(world: World) -> N
     details = (await cleo.send("/poll P-1")).text
     assert not any(text in details for text in ("No AI used", "Nobody at all", "Kenya"))
     assert "Chile" in details
-    assert "P-1: Was AI used" in (await ben.send("/disclose")).text
+    assert "Abolish all roaming charges?\nWas AI used" in (await ben.send("/disclose")).text
 
     await ben.send("/disclose P-1 ai generated")
     assert "AI-generated." in (await ben.send('/poll edit P-1 "Halve all roaming charges?" confirmed:yes')).get_post()

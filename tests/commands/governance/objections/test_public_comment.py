@@ -48,7 +48,8 @@ async def test_next_call_is_blocked_until_every_comment_has_a_response(world: Wo
     await ana.send('/call "How styles cascade" like:P-1 text:"Layers come first."')
     changed = (await ben.send("/poll P-3")).text
     assert (
-        "Changes since P-1\nPrevious text: Layers come last.\nNew text: Layers come first.\nIn response to"
+        "Changes since the public comment period\nPrevious text: Layers come last."
+        "\nNew text: Layers come first.\nIn response to"
         " O-1 from reader1 ⟦guest⟧: Point 1" in changed
     )
     assert changed.count("In response to") == len(ACCEPTED_COMMENTS)
