@@ -227,8 +227,7 @@ CASES = {
         ),
         slack="section: Closes <!date^1796731200^{date_short_pretty}, {time}|Tue 8 Dec, 12:00 UTC>,"
         " until <!date^1796731200^{date_short_pretty}, {time}|Tue 8 Dec, 12:00 UTC>."
-        " <!date^1796731200^{date_short_pretty}|Tue 8 Dec>,"
-        " on <!date^1796731200^{date_short_pretty}|Tue 8 Dec>.",
+        " Tue 8 Dec, on <!date^1796731200^{date_short_pretty}|Tue 8 Dec>.",
         discord="text: Closes <t:1796731200:f>, until <t:1796731200:f>. Tue 8 Dec, on Tue 8 Dec.",
         console="Closes Tue 8 Dec, 12:00, until Tue 8 Dec, 12:00. Tue 8 Dec, on Tue 8 Dec.",
     ),
