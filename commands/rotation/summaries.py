@@ -31,13 +31,16 @@ def list_current_and_next_turns(context: SummaryContext[UnitOfWork]) -> Iterable
     """Make a digest line for the next turn of each rotation, and for the current one if it is new or vacant."""
     remaining = turns.list_ending_after(context.tx, context.group.id, context.now)
     running = [
-        turn
-        for turn in remaining
-        if turn.state == TurnStatus.RUNNING and (turn.starts_at > context.since or not turn.holders)
+        turn for turn in remaining if _is_being_served(turn) and (turn.starts_at > context.since or not turn.holders)
     ]
     upcoming = sorted((turn for turn in remaining if turn.is_upcoming), key=lambda turn: turn.starts_at)
     next_by_rotation = {turn.rotation_id: turn for turn in reversed(upcoming)}
     return map(_make_digest_item, (*running, *next_by_rotation.values()))
+
+
+def _is_being_served(turn: Turn) -> bool:
+    """Return whether a turn is a current duty. One for a meeting runs until the next, with nothing left to do."""
+    return turn.state == TurnStatus.RUNNING and not turn.rotation.follows_meetings
 
 
 def _make_digest_item(turn: Turn) -> SummaryItem:
@@ -61,7 +64,8 @@ def list_unconfirmed_turns(context: SummaryContext[UnitOfWork]) -> Iterable[Summ
         return
     for turn in turns.list_unfinished(context.tx, context.group.id):
         states = {holder.state for holder in turn.holders}
-        if turn.state != TurnStatus.PLANNED and states == {AssigneeStatus.AWAITING_CONFIRMATION}:
+        is_offered = turn.state == TurnStatus.ASSIGNED or _is_being_served(turn)
+        if is_offered and states == {AssigneeStatus.AWAITING_CONFIRMATION}:
             item = _make_digest_item(turn)
             yield replace(item, text=Text("{turn} (not confirmed)", turn=item.text), opened_at=context.since)
 

@@ -117,6 +117,13 @@ async def test_neglected_series_gets_one_overdue_notice_and_then_only_its_remind
     assert "Fri 11 Dec" in tea.list_messages("ben")[-1].text
 
 
+async def test_overdue_notice_before_a_holiday_counts_the_earlier_dates(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/action "Send the newsletter" @ben due:"every friday"')
+    await tea.send("ana", '/group pause "17 december to 27 december"')
+    await tea.world.advance(days=14)
+    assert tea.list_times("ben", "1 earlier date") == ["Thu 10 09:00", "Mon 14 09:00"]
+
+
 async def test_task_for_somebody_who_has_not_joined_can_be_left_unassigned(world: World) -> None:
     ana, *_ = await create_group(world)
     assert "/member add @zoe" in (await ana.send('/action "Print" @zoe friday', expect="refusal")).text
@@ -148,6 +155,13 @@ async def test_turn_by_meeting_names_the_meeting_and_has_no_start_notice(tea: Ch
     await tea.world.advance(days=8)
     assert tea.list_times("ben", "note-taker") == ["Wed 2 09:00", "Fri 4 09:00"]
     assert tea.list_messages("ben", "note-taker at Steering call")
+
+
+async def test_digest_leaves_out_the_turn_of_a_past_meeting(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/meet "Steering call" "every thursday 15:00"')
+    await tea.send("ana", '/rotation create "note-taker" "every meeting" pool:"@ben, @cleo"')
+    await tea.world.advance(days=3)
+    assert re.findall(r"Note-taker: (\w+)", (await tea.send("ana", "/digest show")).text) == ["cleo"]
 
 
 @pytest.mark.parametrize(

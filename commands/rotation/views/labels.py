@@ -83,14 +83,6 @@ def describe_recurrence(rotation: Rotation) -> LazyText:
     return Text("with every meeting") if rotation.follows_meetings else rotation.series.recurrence.describe()
 
 
-def format_role_and_day(turn: Turn) -> LazyText:
-    """Format a turn's role with its first day, or with its last day once it has begun."""
-    role = format_role_label(turn.rotation.role)
-    if turn.is_upcoming:
-        return Text("{role} from {day}", role=role, day=ShortDay(turn.starts_at))
-    return Text("{role} until {day}", role=role, day=ShortDay(get_last_day(turn)))
-
-
 def format_holders_or_vacancy(turn: Turn) -> LazyText:
     """Format the names of a turn's holders, or say that it has none."""
     return Text("{name}", name=format_names(turn.holders)) if turn.holders else Text("Not yet assigned")
