@@ -112,6 +112,14 @@ async def test_coordinators_hear_of_an_unconfirmed_turn_before_a_holiday(tea: Ch
     assert tea.list_times("ana", "Needs cover") == ["Thu 3 09:00"]
 
 
+async def test_notice_of_a_holiday_says_so_first(tea: ChatAndEmailWorld) -> None:
+    await tea.publish_page("ana", "tea")
+    await tea.invite("ana", "eve")
+    await tea.send("ana", '/group pause "21 december to 27 december"')
+    await advance_to(tea, 3)
+    assert tea.list_times("eve", "Holidays changed") == ["Wed 2 09:00"]
+
+
 async def test_members_hear_that_nominations_have_opened(tea: ChatAndEmailWorld) -> None:
     opened = await tea.send("ana", '/election open "Who?" facilitator until:2028-12-31')
     assert "3 people will be notified by Wed 2 Dec, 09:00." in opened.text

@@ -37,7 +37,7 @@ from commands.polls.commands.opening import OpenPoll
 from commands.polls.commands.viewing import ListPolls
 from commands.reminders.commands import AddReminder
 from storage.account.change_notices import ChangeNotice
-from storage.audit_kinds import MemberAudit, PollAudit
+from storage.audit_kinds import GroupAudit, MemberAudit, PollAudit
 from storage.services.activity import GroupActivity
 
 _INTRODUCTION = Text("Convenor helps working groups run polls, reach consensus and keep a record of their decisions.")
@@ -211,13 +211,13 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, *, has_page
     """Return the inbox item for a change notice. `event_label` is the audit log's wording of the change."""
     kind = notice.entry.kind
     actor = format_name_or_placeholder(notice.actor_name)
-    lines: list[LazyText] = []
+    if kind == GroupAudit.SETTING_CHANGED:  # No other setting has a notice.
+        event_label = Text("Holidays changed")
+    lines: list[LazyText] = [Text("By {name}.", name=actor)] if notice.actor_name else []
     if notice.headline and not notice.is_undone:
         (paragraph,) = deserialize_reply(notice.headline).blocks
         assert isinstance(paragraph, Paragraph)
         lines.append(paragraph.text)
-    if notice.actor_name:
-        lines.append(Text("By {name}.", name=actor))
     # The channel has seen these changes. Of those to a meeting, only a restored time has a headline.
     is_restored_meeting = kind.startswith("meeting.") and bool(notice.headline)
     is_public = kind.startswith("action.") or kind == PollAudit.CANCELLED or is_restored_meeting
