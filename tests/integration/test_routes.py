@@ -348,6 +348,13 @@ async def test_result_joins_the_next_message_or_goes_alone_after_a_week(tea: Cha
     assert list_lines(tea, "Publish?") == []
 
 
+async def test_result_alone_does_not_interrupt_a_holiday(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/group pause "7 december to 13 december"')
+    await decide_poll(tea)
+    await tea.world.advance(days=13)
+    assert tea.list_times("eli", "Publish?") == ["Mon 14 09:00"]
+
+
 async def test_result_waits_for_the_end_of_an_absence(tea: ChatAndEmailWorld) -> None:
     await decide_poll(tea)
     await tea.send("eli", '/away until:"21 december"')

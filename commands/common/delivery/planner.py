@@ -288,7 +288,9 @@ class _Planner:
             kind = item.policy.announcement_kind
             # Nobody should turn up at a meeting's former time.
             former = previous.deadline if previous and item.calendar_event else None
-            time = self._get_announcement_time(item, recipient, speed, after, self._find_earliest(deadline, former))
+            time = timing.get_announcement_time(recipient, speed, after, self._find_earliest(deadline, former))
+            if item.voting_period and rules.is_too_short_to_wait(schedule, *item.voting_period):
+                time = timing.apply_delays(recipient, (self.now, DeliveryReason.DEADLINE_NEAR))
         elif is_mention and item.policy.rank is Rank.MOVED_MEETING:  # Only the move alerts the whole channel.
             return None
         elif deadline is not None and item.policy.needs_deadline_reminder:
@@ -354,19 +356,6 @@ class _Planner:
             return replace(plan, notification=replace(entry, send_at=min(entry.send_at, self.now)))
 
         return [advance(plan) for plan in plans]
-
-    def _get_announcement_time(
-        self,
-        item: InboxItem,
-        recipient: timing.Recipient,
-        speed: Speed,
-        after: datetime,
-        deadline: datetime | None,
-    ) -> SendTimeWithReason:
-        """Return when news is sent. That of a short poll does not wait for the daily message."""
-        if item.voting_period and rules.is_too_short_to_wait(recipient.schedule, *item.voting_period):
-            return timing.apply_delays(recipient, (self.now, DeliveryReason.DEADLINE_NEAR))
-        return timing.get_announcement_time(recipient, speed, after, deadline)
 
     def _get_speed(self, key: str, item: InboxItem) -> Speed:
         """Return how soon an item must be announced. `DIGEST` means that it need not be."""
@@ -520,7 +509,7 @@ def _queue_invitee_email(
             items[key].policy.invitee_topic is InviteeTopic.BINDING_POLL for key in own.keys() - announced
         )
         has_new_poll |= any(
-            items[key].policy.is_last_call and planner.notified[key].deadline != items[key].due_at
+            items[key].policy.rank is Rank.LAST_CALL and planner.notified[key].deadline != items[key].due_at
             for key in own.keys() & announced
         )
         try:

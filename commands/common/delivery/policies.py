@@ -24,8 +24,6 @@ REPORT = replace(NOTICE, ignores_holiday=True)
 """A result, minutes or a digest, which would no longer be news after a holiday."""
 RESULT = replace(REPORT, rank=Rank.RESULT, privacy=Privacy.PUBLIC)
 BINDING_RESULT = replace(RESULT, invitee_topic=InviteeTopic.RESULT)
-ROLL_RESULT = replace(RESULT, is_mentioned=False, joins_next_message=True)
-"""A binding result for a voter who also sees the channel's post."""
 OWN_RESULT = RESULT.with_speed(Speed.AT_ONCE)
 UNAPPLIED_RESULT = replace(OWN_RESULT, rank=Rank.PROBLEM, privacy=Privacy.PRIVATE)
 URGENT_CHANGE = replace(URGENT_NOTICE, ignores_holiday=True)

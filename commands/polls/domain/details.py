@@ -71,7 +71,12 @@ class CallToVote:
 
     @property
     def unseen_edits(self) -> list[PollChange]:
-        """The edits since the reader's vote or, if that is not looked at, since the latest amendment."""
+        """The edits since the reader's vote or, if that is not looked at, since the latest amendment.
+
+        A last call that names the silent groups is for people without a vote, to whom earlier edits are no news.
+        """
+        if self.voter is None and self.is_last_call and self.silent_names:
+            return []
         if self.voter is None:
             amended = (edit.seq for edit in self.edits if edit.kind is PollChangeKind.AMENDED)
             since: int | None = max(amended, default=0)

@@ -83,7 +83,7 @@ def list_voter_and_proposer_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     items = [item for poll, voter in awaiting for item in _list_vote_items(ctx, poll, voter)]
     yield from items
     incomplete_ids = {poll.id for poll, voter in awaiting if not voter.has_voted}
-    last_call_keys = {item.key for item in items if item.policy.is_last_call}
+    last_call_keys = {item.key for item in items if item.policy.rank is Rank.LAST_CALL}
     for poll in proposed:
         if ctx.now >= poll.closes_at:
             continue
@@ -160,7 +160,7 @@ def _choose_policy(ctx: Context, request: CallToVote, voter: Voter) -> Notificat
     if request.is_last_call:
         names = list_last_call_groups(ctx.tx, poll)
         if not names or voter_rolls.get_stakeholder(ctx.tx, poll.id, voter.membership_id) in names:
-            return replace(policy, rank=Rank.LAST_CALL, is_last_call=True)
+            return replace(policy, rank=Rank.LAST_CALL)
         return replace(policy, speed=Speed.DIGEST, needs_deadline_reminder=request.amendment is not None)
     reminded_at = poll.posting.reminded_at  # A reminder takes the item's speed, and must stay daily.
     if edit := request.voiding_edit:

@@ -12,7 +12,7 @@ from bot.domain.delivery_log import NEWS_PERIOD
 from bot.framework import visibility
 from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, LazyText, ShortDay, Text, verbatim_text
+from bot.i18n import Bold, LazyText, Text, verbatim_text
 from bot.rendering.disclosure_labels import format_ai_notices
 from bot.rendering.phrases import ensure_full_stop, join_lines, with_label
 from commands.common.context import Context
@@ -21,6 +21,7 @@ from commands.common.delivery.pending import get_channel_news_starts
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.outbox_kinds import RESULT_EMAIL_KEY_PREFIX
 from commands.polls.domain.outcome import PollOutcome
+from commands.polls.selectors.forecasts import get_roll_result_policy
 from commands.polls.selectors.outcome import get_result_sender_numbers, list_outcomes, make_outcome_version
 from commands.polls.views.brief_result import summarize_outcome
 from commands.polls.views.charts import make_stakeholder_breakdown
@@ -65,7 +66,7 @@ def list_result_items(ctx: Context) -> Iterator[InboxItem]:
             if poll.proposer_number == own.participant_number:
                 yield replace(item, policy=policies.OWN_RESULT, sender_number=senders.get(poll.id))
             else:
-                yield replace(item, policy=policies.ROLL_RESULT, voting_period=None) if has_chat else item
+                yield replace(item, policy=get_roll_result_policy(poll), voting_period=None) if has_chat else item
 
 
 def _is_announced(row: EndedPoll) -> bool:
@@ -135,16 +136,8 @@ def _render_result(poll: Poll, outcome: PollOutcome, follow_ups: Sequence[Action
 
 
 def _format_action_item(action_item: ActionItem) -> LazyText:
+    text = Bold(ensure_full_stop(action_item.text))
+    assignees = action_item.assignee_names or Text("no one")
     if action_item.due_at is None:
-        return Text(
-            "{text} Assigned to {assignees}.",
-            text=Bold(ensure_full_stop(action_item.text)),
-            assignees=action_item.assignee_names or Text("no one"),
-        )
-    day = ShortDay(action_item.due_at)
-    return Text(
-        "{text} Assigned to {assignees}, due {day}.",
-        text=Bold(ensure_full_stop(action_item.text)),
-        assignees=action_item.assignee_names or Text("no one"),
-        day=day,
-    )
+        return Text("{text} Assigned to {assignees}.", text=text, assignees=assignees)
+    return Text("{text} Assigned to {assignees}, due {day}.", text=text, assignees=assignees, day=action_item.due)

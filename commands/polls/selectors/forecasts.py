@@ -42,6 +42,11 @@ def get_opening_policy(poll: Poll) -> NotificationPolicy:
     return replace(get_vote_policy(poll), speed=Speed.DIGEST, email_speed=Speed.DAILY)
 
 
+def get_roll_result_policy(poll: Poll) -> NotificationPolicy:
+    """Return the policy of a binding result for a voter who also sees the channel's post."""
+    return replace(policies.RESULT, is_mentioned=False, joins_next_message=True, ignores_holiday=poll.has_record_date)
+
+
 def forecast_edit(ctx: Context, poll: Poll, *, invalidated_count: int, valid_count: int) -> AffectedVoters | None:
     """Work out when the voters hear of an edit, or return None if it affects nobody."""
     if not invalidated_count and not valid_count:

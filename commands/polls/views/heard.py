@@ -137,7 +137,7 @@ def _describe_reach(rows: Sequence[ResultRow], unreached: int) -> LazyText | Non
 def format_silent_groups(names: Sequence[str]) -> LazyText:
     """Give the reason for a last call. `names` is empty if no stakeholder group may be named, or all have voted."""
     if not names:
-        return Text("The poll was extended once.")
+        return Text("It was extended so that every stakeholder group can vote.")
     groups = format_groups((capitalize_first(names[0]), *names[1:]))
     return Plural("{groups} has not voted.", "{groups} have not voted.", n=len(names), groups=groups)
 
