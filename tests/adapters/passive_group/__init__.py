@@ -1,1 +1,1 @@
-"""Three weeks of a group in which most members do nothing."""
+"""Stories of groups in which most members do nothing."""

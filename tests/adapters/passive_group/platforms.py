@@ -7,6 +7,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from itertools import groupby
 
 import discord
 
@@ -23,11 +24,26 @@ from tests.support.harness import format_response
 from tests.support.web.site import Site, get_email_text
 
 GROUP = "Rural Access"
-ACTIVE = ("Ana", "Ben", "Cleo", "Dan")
-"""The members who act. Ana is the coordinator."""
-PASSIVE = ("Eve", "Femi", "Gita", "Hana", "Ivo", "Jun", "Kofi", "Luz", "Mira", "Noor", "Omar")
-"""The members who never accept, opt in, vote or answer."""
-EVERYONE = (*ACTIVE, *PASSIVE)
+
+
+@dataclass(frozen=True)
+class Roster:
+    """The people of a story. The first is Ana, who creates the group."""
+
+    stakeholders: Mapping[str, str]
+    """Each person's stakeholder group, or "" if there are none."""
+    accepting: Sequence[str]
+    """Those who accept an invitation by email."""
+    rules: str
+
+    @property
+    def names(self) -> list[str]:
+        return list(self.stakeholders)
+
+    @property
+    def group_arguments(self) -> dict[str, str]:
+        stakeholders = " | ".join(dict.fromkeys(self.stakeholders.values())) or "none"
+        return {"name": GROUP, "rules": self.rules, "stakeholders": stakeholders, "zone": "UTC"}
 
 
 @dataclass(frozen=True)
@@ -39,6 +55,12 @@ class Message:
     alerted: Sequence[str]
     """Its recipient, or whom it mentions. A silent message alerts nobody."""
     is_in_channel: bool = False
+
+    def __str__(self) -> str:
+        place = "channel" if self.is_in_channel else "private"
+        return (
+            f"=== {self.sent_at:%a %d %b %H:%M} {place}, alerting {', '.join(self.alerted) or 'nobody'}\n{self.text}\n"
+        )
 
     def notifies(self, name: str, words: str) -> bool:
         """Return whether it alerts a person to an item. In a channel, their name must follow the item."""
@@ -52,8 +74,9 @@ class Message:
 class Platform(ABC):
     """The group on one platform."""
 
-    def __init__(self, app: App) -> None:
+    def __init__(self, app: App, roster: Roster) -> None:
         assert isinstance(app.clock, VirtualClock)
+        self.roster = roster
         self.clock = app.clock
         self.scheduler = app.scheduler
         self.messages: list[Message] = []
@@ -67,9 +90,12 @@ class Platform(ABC):
                 return
             self.clock.advance_to(min(await self.scheduler.find_next_due_time() or time, time))
 
-    @abstractmethod
     async def create_group(self) -> None:
         """Have Ana create the group and add everyone."""
+        await self.run("Ana", "group create", **self.roster.group_arguments)
+        for stakeholder, names in groupby(self.roster.names[1:], self.roster.stakeholders.get):
+            arguments = {"stakeholder": stakeholder} if stakeholder else {}
+            await self.run("Ana", "member add", who=self.mention(*names), **arguments)
 
     @abstractmethod
     async def run(self, name: str, path: str, /, **arguments: str) -> str:
@@ -91,15 +117,11 @@ def _format_line(path: str, arguments: Mapping[str, str]) -> str:
 class SlackPlatform(Platform):
     """Slack, where everyone gets direct messages."""
 
-    def __init__(self, rig: SlackRig) -> None:
-        super().__init__(rig.app)
+    def __init__(self, rig: SlackRig, roster: Roster) -> None:
+        super().__init__(rig.app, roster)
         self._slack = rig.slack
-        self._users = {name: add_slack_user(rig.slack, rig.deliver, name.lower()) for name in EVERYONE}
+        self._users = {name: add_slack_user(rig.slack, rig.deliver, name.lower()) for name in roster.names}
         self._seen: set[str] = set()
-
-    async def create_group(self) -> None:
-        await self.run("Ana", "group create", name=GROUP, rules="majority", stakeholders="none", zone="UTC")
-        await self.run("Ana", "member add", who=self.mention(*EVERYONE[1:]))
 
     async def run(self, name: str, path: str, /, **arguments: str) -> str:
         return (await self._users[name].run_command(_format_line(path, arguments))).block_text
@@ -117,23 +139,24 @@ class SlackPlatform(Platform):
             is_in_channel = message.channel == CHANNEL
             alerted = [name for name, user in self._users.items() if message.channel == f"D{user.id}"]
             if is_in_channel:
-                alerted = [name for name in EVERYONE if self.mention(name) in text]
+                alerted = [name for name in self._users if self.mention(name) in text]
             yield Message(self.clock.now(), text, alerted, is_in_channel and message.in_channel)
 
 
 class DiscordPlatform(Platform):
     """Discord, where only Ben agrees to direct messages."""
 
-    def __init__(self, simulation: Simulation) -> None:
-        super().__init__(simulation.app)
+    def __init__(self, simulation: Simulation, roster: Roster) -> None:
+        super().__init__(simulation.app, roster)
         self._simulation = simulation
-        self._users = {name: simulation.add_user(name.lower(), can_manage_channels=name == "Ana") for name in EVERYONE}
+        self._users = {
+            name: simulation.add_user(name.lower(), can_manage_channels=name == "Ana") for name in roster.names
+        }
         self._seen_count = 0
         self._seen_ids: set[int] = set()
 
     async def create_group(self) -> None:
-        await self.run("Ana", "group create", name=GROUP, rules="majority", stakeholders="none", zone="UTC")
-        await self.run("Ana", "member add", who=self.mention(*EVERYONE[1:]))
+        await super().create_group()
         await self.run("Ben", "settings", messages="daily")
 
     async def run(self, name: str, path: str, /, **arguments: str) -> str:
@@ -171,19 +194,20 @@ class DiscordPlatform(Platform):
 
 
 class EmailPlatform(Platform):
-    """Email, where only the active members accept their invitations."""
+    """Email, where only some members accept their invitations."""
 
-    def __init__(self, site: Site) -> None:
+    def __init__(self, site: Site, roster: Roster) -> None:
         assert isinstance(site.world.app, App)
-        super().__init__(site.world.app)
+        super().__init__(site.world.app, roster)
         self._site = site
         self._accounts = {"Ana": AccountRef("web", "", "ana")}
 
     async def create_group(self) -> None:
-        people = "\n".join(f"{name}, {name.lower()}@example.org" for name in EVERYONE[1:])
-        await self.run("Ana", "group create", name=GROUP, stakeholders="none", zone="UTC", people=people, send="yes")
+        invitees = list(self.roster.stakeholders.items())[1:]
+        people = "\n".join(f"{name}, {name.lower()}@example.org, {group}".rstrip(", ") for name, group in invitees)
+        await self.run("Ana", "group create", people=people, send="yes", **self.roster.group_arguments)
         await self.advance_to(self.clock.now() + timedelta(hours=1))
-        for name in ACTIVE[1:]:
+        for name in self.roster.accepting:
             (invitation,) = (message for message in self.messages if name in message.alerted)
             client = self._site.make_client()
             page = await client.get(re.findall(r"http\S+/in/\S+", invitation.text)[0])
@@ -197,6 +221,8 @@ class EmailPlatform(Platform):
         channel = ChannelRef("web", "", "rural-access")
         if path == "group create":
             channel = ChannelRef.for_private_conversation(account)
+        elif path == "settings":  # A form without them would clear the quiet days.
+            arguments["quiet"] = "saturday, sunday"
         info = PlatformInfo(name, f"{name.lower()}@example.org")
         request = Request(
             generate_key(), account, channel, RequestSource.FORM, path=path, arguments=arguments, platform_info=info

@@ -14,17 +14,21 @@ from typing import NamedTuple
 
 from tests.adapters.discord.simulation import open_simulation
 from tests.adapters.passive_group.platforms import (
-    ACTIVE,
-    EVERYONE,
-    PASSIVE,
     DiscordPlatform,
     EmailPlatform,
     Platform,
+    Roster,
     SlackPlatform,
 )
 from tests.adapters.slack.harness import SlackRig
 from tests.support.web.site import Site
 
+ACTIVE = ("Ana", "Ben", "Cleo", "Dan")
+"""The members who act. Ana is the coordinator."""
+PASSIVE = ("Eve", "Femi", "Gita", "Hana", "Ivo", "Jun", "Kofi", "Luz", "Mira", "Noor", "Omar")
+"""The members who never accept, opt in, vote or answer."""
+EVERYONE = (*ACTIVE, *PASSIVE)
+ROSTER = Roster(dict.fromkeys(EVERYONE, ""), accepting=ACTIVE[1:], rules="majority")
 MONDAYS = (7, 14, 21)
 UNDO_PERIOD = timedelta(minutes=2)
 SENDING_TIME = timedelta(minutes=1)
@@ -220,10 +224,7 @@ async def play_three_weeks(platform: Platform) -> Story:
     await play_second_week(story)
     await play_third_week(story, holder)
     await story.wait_until(28, 12)
-    for message in platform.messages:
-        place = "channel" if message.is_in_channel else "private"
-        alerted = ", ".join(message.alerted) or "nobody"
-        print(f"=== {message.sent_at:%d %a %H:%M} {place}, alerting {alerted}\n{message.text}\n")
+    print(*platform.messages, sep="\n")
     return story
 
 
@@ -250,13 +251,13 @@ def check_story(story: Story, *, median_budget: int, channel_budget: int) -> Non
 
 
 async def test_nothing_is_missed_on_slack(rig: SlackRig) -> None:
-    check_story(await play_three_weeks(SlackPlatform(rig)), median_budget=4, channel_budget=9)
+    check_story(await play_three_weeks(SlackPlatform(rig, ROSTER)), median_budget=4, channel_budget=9)
 
 
 async def test_nothing_is_missed_on_discord(pooled_database_url: str) -> None:
     async with open_simulation(pooled_database_url) as simulation:
-        check_story(await play_three_weeks(DiscordPlatform(simulation)), median_budget=4, channel_budget=10)
+        check_story(await play_three_weeks(DiscordPlatform(simulation, ROSTER)), median_budget=4, channel_budget=10)
 
 
 async def test_nothing_is_missed_by_email(site: Site) -> None:
-    check_story(await play_three_weeks(EmailPlatform(site)), median_budget=5, channel_budget=0)
+    check_story(await play_three_weeks(EmailPlatform(site, ROSTER)), median_budget=5, channel_budget=0)
