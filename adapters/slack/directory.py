@@ -190,7 +190,7 @@ class UserDirectory:
         """Return a user's profile from the cache, or else from Slack.
 
         Concurrent lookups of one user share an API call. If Slack takes more than a second, the expired
-        cache entry or an empty profile is returned.
+        cache entry, without an administrator's rights, or an empty profile is returned.
         """
         key = (team, user)
         if self.has_current_profile(team, user):
@@ -203,7 +203,7 @@ class UserDirectory:
         done, _ = await asyncio.wait({task}, timeout=_LOOKUP_TIMEOUT_SECONDS)
         if done:
             return task.result()
-        return self.get_cached_profile(team, user)
+        return replace(self.get_cached_profile(team, user), is_admin=False)
 
     async def _load_profile(self, team: str, user: str, *, retry: bool = False) -> UserProfile:
         """Call `users.info` and cache its answer, if any. With `retry`, try once more after a rate limit."""

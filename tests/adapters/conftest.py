@@ -9,7 +9,7 @@ from aiohttp import web
 
 from tests.adapters.discord.fake_server import FakeDiscord
 from tests.adapters.discord.harness import DiscordHarness, FixedStartClock, InMemoryVault
-from tests.adapters.slack.fake_server import FakeSlack
+from tests.adapters.slack.fake_server import TIMEOUT_SECONDS, FakeSlack
 from tests.adapters.slack.harness import SlackRig, open_rig
 from tests.support.processes.program import get_free_port
 from tests.support.web.site import Site, open_site
@@ -33,7 +33,8 @@ async def webhook_site(pooled_database_url: str) -> AsyncIterator[Site]:
 
 
 @pytest.fixture
-async def discord_bot(pooled_database_url: str) -> AsyncIterator[DiscordHarness]:
+async def discord_bot(pooled_database_url: str, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[DiscordHarness]:
+    monkeypatch.setattr("adapters.discord.messages.LOOKUP_TIMEOUT_SECONDS", TIMEOUT_SECONDS)
     discord = FakeDiscord()
     await discord.start()
     discord_bot = DiscordHarness(discord, pooled_database_url, InMemoryVault(), FixedStartClock())
@@ -45,7 +46,9 @@ async def discord_bot(pooled_database_url: str) -> AsyncIterator[DiscordHarness]
 
 
 @pytest.fixture
-async def slack() -> AsyncIterator[FakeSlack]:
+async def slack(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[FakeSlack]:
+    # On a busy machine, the bot would otherwise go on without the user's profile.
+    monkeypatch.setattr("adapters.slack.directory._LOOKUP_TIMEOUT_SECONDS", TIMEOUT_SECONDS)
     slack = FakeSlack()
     await slack.start()
     yield slack

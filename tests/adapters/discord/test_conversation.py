@@ -63,8 +63,10 @@ async def test_mentioned_command_runs_once_and_only_for_its_author(
     await ana.server.wait_until(lambda: prompt["id"] not in ana.server.messages)
     reply = await ana.click("Continue", prompt)
     assert reply.data["flags"] & discord.MessageFlags.ephemeral.flag
-    assert f"/{ana.channel_id}/77>" in reply.text
     assert (await ana.run_command("reminder list")).text.count("Call Ben") == 1
+    discord_bot.clock.advance_to(discord_bot.clock.now() + timedelta(days=2))
+    await discord_bot.run_pending()
+    await ana.server.wait_until(lambda: f"/{ana.channel_id}/77>" in str(ana.server.messages))
 
 
 async def test_author_is_told_if_the_bot_may_not_answer(discord_bot: DiscordHarness, ana: DiscordUser) -> None:

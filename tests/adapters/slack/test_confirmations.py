@@ -38,9 +38,9 @@ async def test_confirmation_after_a_modal_has_buttons(ana: SlackUser) -> None:
 async def test_undo_works_as_button_and_as_command(ana: SlackUser) -> None:
     await ana.run_command('action "Buy tea"')
     done = await ana.run_command("A-1 done")
-    assert "Undone: “Buy tea”" in (await ana.click_button("Undo", done)).text
+    assert "Undone. Buy tea is open again." in (await ana.click_button("Undo", done)).text
     await ana.run_command("action A-1 done")
-    assert (await ana.run_command("undo confirmed:yes")).text.startswith("Undone: “Buy tea”")
+    assert (await ana.run_command("undo confirmed:yes")).text.startswith("Undone. Buy tea is open again.")
 
 
 async def test_aliases_work_after_the_wg_prefix(ana: SlackUser) -> None:
@@ -62,5 +62,5 @@ async def test_reply_to_a_nested_modal_goes_to_the_channel(ana: SlackUser) -> No
 async def test_reply_to_a_home_tab_modal_stays_in_the_modal(slack: FakeSlack, ana: SlackUser) -> None:
     view = await ana.click_for_modal("Add action item", await ana.open_home_as_message())
     ack = await ana.submit_for_ack(view, {"text": "Buy tea"})
-    assert "*Added:* “Buy tea”" in str(ack["view"])
+    assert "*Buy tea*" in str(ack["view"])
     await slack.wait_until(lambda: "1 open" in str(slack.home_tabs.get(ana.id)), "the refreshed Home tab")

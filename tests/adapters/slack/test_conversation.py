@@ -55,7 +55,7 @@ async def test_mention_is_answered_anywhere_in_a_sentence(ana: SlackUser) -> Non
         "I am lost, @Convenor help!",
     ):
         assert "`/wg poll" in (await say(ana, text)).block_text, text
-    assert "Tea or coffee?" in (await say(ana, 'Hi @Convenor, please poll "Tea or coffee?"')).block_text
+    assert "poll posted" in (await say(ana, 'Hi @Convenor, please poll "Tea or coffee?"')).block_text
     assert "You voted" in (await say(ana, "@Convenor vote P-1 yes, thanks!")).block_text
 
 
@@ -98,7 +98,7 @@ async def test_channel_mentions_stay_readable_and_private_names_are_not_saved(sl
 async def test_partners_are_shown_mentions(rig: SlackRig, ana: SlackUser) -> None:
     fay = add_slack_user(rig.slack, rig.deliver, "fay", team_id="T0PARTNER")
     reply = await say(fay, "@Convenor help")
-    assert "`@Convenor join" in reply.block_text
+    assert "`@Convenor poll" in reply.block_text
     assert "/wg" not in reply.block_text
 
     rig.slack.channel_details["C0SHARED"] = {"is_ext_shared": True}

@@ -51,8 +51,8 @@ async def test_user_has_one_vote(
         await ana.run_command('poll open "Green tea?"')
         await rig.run_pending()
         card = next(message for message in reversed(slack.messages) if message.is_channel_post)
-        assert "*yes*" in (await fay.click_button("Yes", card)).block_text
-        assert "*no*" in (await fay.run_command("vote P-1 no")).block_text
+        assert "*Yes*" in (await fay.click_button("Yes", card)).block_text
+        assert "*No*" in (await fay.run_command("vote P-1 no")).block_text
         assert "1 of 2" in (await ana.run_command("poll show P-1")).block_text
 
         left = fay.make_event_payload(

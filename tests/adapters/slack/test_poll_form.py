@@ -116,11 +116,10 @@ async def test_expired_form_keeps_what_was_typed(rig: SlackRig, ana: SlackUser) 
     [("poll", TIMEOUT_SECONDS * 2, "Voting method"), ("poll show P-1", 0, "Green")],
 )
 async def test_modal_opens_before_a_slow_response(
-    rig: SlackRig, ana: SlackUser, monkeypatch: pytest.MonkeyPatch, line: str, ack_timeout_seconds: float, content: str
+    rig: SlackRig, ana: SlackUser, line: str, ack_timeout_seconds: float, content: str
 ) -> None:
     await ana.run_command('poll "Green tea?"')
     rig.responder.ack_timeout_seconds = ack_timeout_seconds
-    monkeypatch.setattr("adapters.slack.directory._LOOKUP_TIMEOUT_SECONDS", TIMEOUT_SECONDS)
     rig.listeners._dispatcher._directory.invalidate_profile(TEAM, ana.id)
     lookup_done = asyncio.Event()
     rig.slack.faults["users.info"].append(InjectedFault(until=lookup_done))

@@ -12,7 +12,7 @@ from adapters.slack.interaction import normalize_user_input
 from adapters.slack.markup import WORD_JOINER
 from adapters.slack.responses import NOT_INSTALLED_TEXT
 from bot.ports.store import UnavailableError
-from tests.adapters.slack.fake_server import TIMEOUT_SECONDS, FakeSlack, InjectedFault, Json
+from tests.adapters.slack.fake_server import FakeSlack, InjectedFault, Json
 from tests.adapters.slack.harness import SlackRig
 from tests.adapters.slack.users import CHANNEL, SlackUser, add_slack_user, get_button, set_user_group
 
@@ -85,7 +85,7 @@ async def test_inexact_command_opens_a_modal_with_all_its_text(ana: SlackUser) -
     assert "'initial_value': 'is too far'" in str(view)
     view = await ana.open_modal("remind me to call not friday")
     assert "'initial_value': 'call not'" in str(view)
-    assert "“call”" in (await ana.submit_modal(view, {"text": "call", "when": "monday"})).text
+    assert "*call*" in (await ana.submit_modal(view, {"text": "call", "when": "monday"})).block_text
 
 
 async def test_mentions_in_modal_input_become_names(ana: SlackUser) -> None:
@@ -105,7 +105,7 @@ async def test_missing_user_group_handle_is_looked_up(slack: FakeSlack, ana: Sla
     set_user_group(slack, "civil", ana)
     (group_id,) = slack.user_groups
     reply = await ana.mention_bot(f'poll "Shall <!subteam^{group_id}> meet?"')
-    assert "Shall @civil meet?" in reply.text
+    assert "Shall @civil meet?" in str(await ana.click_for_modal("Edit", reply))
 
 
 async def test_control_characters_are_rejected(ana: SlackUser) -> None:
@@ -159,12 +159,9 @@ async def test_mentioned_user_is_kept_when_editing_in_a_modal(slack: FakeSlack, 
 # Failures
 
 
-async def test_slow_profile_lookup_shows_the_progress_view(
-    slack: FakeSlack, rig: SlackRig, ana: SlackUser, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_slow_profile_lookup_shows_the_progress_view(slack: FakeSlack, rig: SlackRig, ana: SlackUser) -> None:
     view = await ana.open_modal("poll open")
     rig.responder.ack_timeout_seconds = 0.05
-    monkeypatch.setattr("adapters.slack.directory._LOOKUP_TIMEOUT_SECONDS", TIMEOUT_SECONDS)
     rig.listeners._dispatcher._directory._cache.clear()
     lookup_done = asyncio.Event()
     slack.faults["users.info"].append(InjectedFault(until=lookup_done))

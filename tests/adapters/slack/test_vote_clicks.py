@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import AsyncIterator
 
 import pytest
 
-from tests.adapters.slack.fake_server import FakeMessage, InjectedFault
+from adapters.slack.directory import UserDirectory
+from tests.adapters.slack.fake_server import TEAM, TIMEOUT_SECONDS, FakeMessage, InjectedFault
 from tests.adapters.slack.harness import SlackRig, attach_rig
 from tests.adapters.slack.users import SlackUser, add_slack_user, get_button
 
@@ -41,7 +43,7 @@ async def test_newcomers_and_partners_are_looked_up(rig: SlackRig, ana: SlackUse
     for user, team in ((add_slack_user(rig.slack, ana.deliver, "cho"), {}), (ana, {"team_id": "T0PARTNER"})):
         click = user.make_click_payload(card, get_button(card.buttons, "Yes"))
         click["user"] |= team
-        await user.send_payload("interactive", click)
+        await user.send_for_reply("interactive", click)
     assert [call["user"] for call in rig.slack.list_calls("users.info")] == ["U0CHO", "U0ANA"]
 
 
@@ -50,6 +52,23 @@ async def test_refused_lookup_is_repeated(rig: SlackRig, ana: SlackUser) -> None
     for _ in range(3):
         await ana.run_command("inbox")
     assert len(rig.slack.list_calls("users.info")) == 2
+
+
+async def test_expired_profile_confers_no_rights(rig: SlackRig, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("adapters.slack.directory.PROFILE_CACHE_SECONDS", 0)
+    admin = add_slack_user(rig.slack, rig.deliver, "ana", is_admin=True)
+    directory = UserDirectory(rig.workspaces, rig.app.store)
+    await directory.fetch_profile(TEAM, admin.id)
+
+    lookup_done = asyncio.Event()
+    rig.slack.faults["users.info"].append(InjectedFault(until=lookup_done))
+    monkeypatch.setattr("adapters.slack.directory._LOOKUP_TIMEOUT_SECONDS", 0)
+    expired = await directory.fetch_profile(TEAM, admin.id)
+    assert (expired.name, expired.is_admin) == ("Ana", False)
+
+    lookup_done.set()
+    monkeypatch.setattr("adapters.slack.directory._LOOKUP_TIMEOUT_SECONDS", TIMEOUT_SECONDS)
+    assert (await directory.fetch_profile(TEAM, admin.id)).is_admin
 
 
 @pytest.mark.parametrize(

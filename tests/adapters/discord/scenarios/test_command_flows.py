@@ -23,16 +23,16 @@ async def test_menu_command_asks_for_confirmation(ana: Member) -> None:
 async def test_undo_works_as_button_and_command(ana: Member) -> None:
     await ana.run_command("action add", text="Buy tea")
     done = await ana.run_command("action done", action="A-1")
-    assert "**Undone:** “Buy tea”" in (await ana.click("Undo", done.data)).text
+    assert "**Undone.** **Buy tea** is open again." in (await ana.click("Undo", done.data)).text
     await ana.run_command("action done", action="A-1")
     asked = await ana.run_command("undo")
     assert "Buy tea" in asked.text
-    assert (await ana.click("Undo", asked.data)).text.startswith("**Undone:** “Buy tea”")
+    assert (await ana.click("Undo", asked.data)).text.startswith("**Undone.** **Buy tea** is open again.")
 
 
 async def test_list_is_split_and_ambiguous_date_offers_buttons(ana: Member) -> None:
-    posted = await ana.run_line('poll "Lunch?" Pizza, Sushi, Soupe')
-    assert "Pizza, Sushi and Soupe." in posted.text
+    await ana.run_line('poll "Lunch?" Pizza, Sushi, Soupe')
+    assert {"Pizza", "Sushi", "Soupe"} <= {*get_buttons(ana.simulation.get_message("# Lunch?"))}
     asked = await ana.run_line('action "Envoyer le rapport" 01/02')
     assert "Do you mean 1 February or 2 January?" in asked.text
     assert "Envoyer le rapport" in (await ana.click("2 January", asked.data)).text
@@ -42,7 +42,7 @@ async def test_context_menu_creates_action_item_with_message_link(simulation: Si
     form = await ana.run_context_menu("Create action item", "Somebody should draft the summary.")
     assert form.callback_type == 9
     added = await ana.submit_modal(form)
-    assert "Added:" in added.text
+    assert "Undo" in get_buttons(added.data)
     shown = await ana.run_command("action show", action="A-1")
     assert "Somebody should draft the summary" in shown.text
     assert "discord.com/channels" in shown.text

@@ -83,16 +83,23 @@ class Crawler:
         """Click every new kind of button, every entry of a menu of commands, and one option of any other menu."""
         enabled = [item for item in walk_components(message["components"]) if not item.get("disabled")]
         for label, custom_id in get_buttons(message).items():
-            if not any(item.get("custom_id") == custom_id for item in enabled):
+            if self.is_deleted(message) or not any(item.get("custom_id") == custom_id for item in enabled):
                 continue
             path, arguments = decode_payload(custom_id)
             if self.mark_seen("button", path, origin if path in DRAFT_BUTTON_PATHS else label, *arguments):
                 await self.follow(await self.member.click(label, self.restore(message)))
         for menu in enabled:
             for option in menu.get("options", ()):
+                if self.is_deleted(message):
+                    return
                 path = menu["custom_id"].split("~")[1]
                 if self.mark_seen("menu", path, option["label"] if path == COMMAND_MENU_PATH else origin):
                     await self.follow(await self.member.select_options(option["label"], on=self.restore(message)))
+
+    def is_deleted(self, message: Json) -> bool:
+        """Return whether an earlier click has removed the message. Its remaining controls stay unseen."""
+        handle = message["handle"]
+        return handle.id not in self.member.simulation.env.backend.messages[handle.channel_id]
 
     def restore(self, message: Json) -> Json:
         """Put back the controls that an earlier click has replaced, as on a client that has missed the edit."""

@@ -58,9 +58,9 @@ async def test_member_is_mentioned_until_they_consent(simulation: Simulation) ->
     ben, _ = await join_group(simulation)
     await assign_action_item(simulation, ben, "Invite @everyone")
     (alert,) = list_alerts(ben)
-    assert "(A-1) is assigned to you" in alert
+    assert "Assigned by Ana." in alert
     assert ben.actor.id not in simulation.env.backend.dm_channels
-    await ben.click("Notify me privately", simulation.get_message("(A-1) is assigned to you"))
+    await ben.click("Notify me privately", simulation.get_message("Assigned by Ana."))
     await assign_action_item(simulation, ben)
     assert simulation.has_message("Order the tea", ben.actor.user.dm_channel)
     assert list_alerts(ben) == [alert]
@@ -73,7 +73,7 @@ async def test_coordinator_without_consent_hears_of_the_digest(simulation: Simul
     for _day in range(7):
         await simulation.advance(days=1)
     assert list_alerts(ana)
-    assert "digest" in (await ana.click("My inbox", simulation.get_message("Your digest is ready."))).text
+    assert "digest" in (await ana.click("My inbox", simulation.get_message("Your digest is ready"))).text
 
 
 async def test_member_with_consent_gets_direct_message(simulation: Simulation) -> None:
@@ -124,5 +124,5 @@ async def test_reminder_for_closed_dms_is_announced_by_a_mention(simulation: Sim
     await simulation.advance(minutes=2)
     assert was_refusal_sent(simulation)
     assert "Call the doctor" in (await ana.run_command("inbox")).text
-    assert list_alerts(ana) == [f"A reminder that you set is due. {ana.actor.mention}"]
+    assert list_alerts(ana) == [f"A reminder that you set is due {ana.actor.mention}"]
     assert not simulation.has_message("Call the doctor")

@@ -22,7 +22,7 @@ async def test_meeting_is_chaired_from_one_ephemeral_message(simulation: Simulat
     assert spoke.callback_type == UPDATE_MESSAGE_CALLBACK
     assert simulation.has_message("**Ben has the floor.**")
     decided = await ana.submit_modal(await ana.click("Open consensus call", spoke.data), text="We plant *trees*")
-    assert r"We plant \*trees\*" in decided.text
+    assert simulation.has_message(r"We plant \*trees\*")
     assert simulation.has_message("Agreed in a meeting.")
     options = [option["label"] for option in get_select(decided.data)["options"]]
     assert options == ["2. Any other business", "Adjourn meeting"]
@@ -31,7 +31,8 @@ async def test_meeting_is_chaired_from_one_ephemeral_message(simulation: Simulat
     assert simulation.has_message("2 of 2 members attended. 1 proposal.")
 
 
-async def test_meeting_time_is_absolute_and_relative(simulation: Simulation, ana: Member) -> None:
+async def test_meeting_time_has_no_countdown(simulation: Simulation, ana: Member) -> None:
     confirmation = await ana.run_line('meet when:2026-12-04T14:00Z about:"Monthly call"')
     for text in (confirmation.text, get_text(simulation.get_message("M-1"))):
         assert "<t:1796392800:f>" in text
+        assert ":R>" not in text

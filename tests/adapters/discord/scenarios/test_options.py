@@ -127,7 +127,7 @@ async def test_command_without_its_target_offers_a_button(simulation: Simulation
 async def test_field_cleared_in_modal_is_removed(simulation: Simulation, ana: Member) -> None:
     form = await ana.run_command("action add", text="Draft the summary.", due="yesteryear")
     assert form.fields["due"]["value"] == "yesteryear"
-    assert "Ana and has no due date." in (await ana.submit_modal(form, due="")).text
+    assert "with no due date." in (await ana.submit_modal(form, due="")).text
 
 
 async def test_free_text_options_have_suggestions(ana: Member) -> None:

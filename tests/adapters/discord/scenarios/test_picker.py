@@ -124,7 +124,7 @@ async def test_facilitator_without_discord_permissions_completes_a_turn(
 
 async def test_arguments_can_be_typed_after_a_picked_suggestion(ana: Member) -> None:
     picked, *_ = await ana.autocomplete("convenor", "command", "action add")
-    assert "**Added:** “Buy tea”" in (await ana.run_line(f'{picked["name"]} "Buy tea"')).text
+    assert "**Buy tea**" in (await ana.run_line(f'{picked["name"]} "Buy tea"')).text
 
 
 async def test_help_says_how_to_run_unlisted_commands(ana: Member) -> None:
