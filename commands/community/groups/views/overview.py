@@ -72,10 +72,10 @@ def render_group(
     work_buttons = (
         button_for(Text("View polls"), ListPolls, group.id),
         button_for(Text("View action items"), ListActionItems, group.id),
-        button_for(Text("Decisions"), ListDecisions, group.id),
         button_for(Text("Facilitator rotation"), ShowRotation, group.id),
     )
     other_buttons = (
+        button_for(Text("Decisions"), ListDecisions, group.id),
         button_for(Text("Members"), ListMembers, group.id),
         button_for(Text("Decision rules"), ShowCharter, group.id),
         button_for(Text("All groups"), ListGroups),

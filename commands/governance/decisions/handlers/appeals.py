@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from bot.blocks import Paragraph
+from bot.blocks import StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.errors import permission_denied_error
 from bot.framework.router import CommandRouter
@@ -127,7 +127,8 @@ def request_mediation(ctx: Context, command: RequestMediation) -> Reply:
     permissions.require_neutral_mediators(ctx, decision, command.who)
     reply = add_mediation(ctx, command, decision_id=decision.id)
     is_suspended = appealing.suspend_appeal_period(ctx, decision)
-    return reply.followed_by(Paragraph(cards.format_appeal_period(decision, is_newly_suspended=is_suspended)))
+    period = cards.format_appeal_period(decision, is_newly_suspended=is_suspended)
+    return reply.followed_by(StatusLine(None, period, Tone.WARNING))
 
 
 def _make_forecast(ctx: Context, person_ids: list[PersonId], deadline: datetime | None) -> forecast.Forecast:

@@ -273,7 +273,7 @@ async def test_results_missed_during_an_outage_are_posted_and_listed(world: Worl
     await world.advance(days=7)
     gateway.is_repaired = True
     posts = [post.text for post in (await world.advance(hours=2)).step.posts if post.channel_name == "#annex"]
-    assert sum(post.count("✓ Passed, 2 to 0.") for post in posts) == 5
+    assert sum(post.count("Passed, 2 to 0.") for post in posts) == 5
     await ana.send("/group show", "#annex")
     listed = (await ana.click("Decisions")).text
     assert all(f"Adopt {number}?" in listed for number in range(1, 6))

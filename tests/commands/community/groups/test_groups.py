@@ -287,7 +287,7 @@ async def test_direct_message_asks_which_group_is_meant(world: World) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     await ana.send('/group create "Coffee"', "#coffee")
     assert (await ana.send_dm('/action "Sugar" tomorrow', expect="refusal")).text.startswith("Which group do you mean?")
-    assert "Sugar was added" in (await ana.click("Tea WG")).text
+    assert "Sugar is due" in (await ana.click("Tea WG")).text
     await ana.send_dm("/manage")
     assert (await ana.click("Coffee")).text.startswith("Manage Coffee")
 

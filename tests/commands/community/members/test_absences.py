@@ -153,7 +153,7 @@ async def test_absent_member_gets_no_notifications(world: World) -> None:
     await ana.send('/action "Draft the summary" @ben "10 december"')
     assert (await world.advance(days=5)).list_dms("ben") == []
     (message,) = (await world.advance(days=2)).list_dms("ben")  # Monday morning.
-    assert "A-1  Draft the summary" in message
+    assert "Draft the summary" in message
 
 
 async def test_absence_from_one_group_does_not_mute_other_groups(world: World) -> None:

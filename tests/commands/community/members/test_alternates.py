@@ -233,7 +233,7 @@ async def test_absent_member_can_replace_the_alternates_ballot_and_objection(wor
 
 async def test_absent_member_can_object(world: World) -> None:
     _, ben, *_ = await open_poll_while_ben_is_away(world, "method:consent")
-    assert "ben has objected. Not now" in (await ben.send('/object P-1 "Not now"')).get_post()
+    assert "ben has objected. “Not now”" in (await ben.send('/object P-1 "Not now"')).get_post()
 
 
 async def test_member_can_take_over_the_alternates_objection(world: World) -> None:
