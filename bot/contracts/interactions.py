@@ -386,8 +386,8 @@ class Reply:
     """The key of a draft whose form opens instead of this reply."""
     is_user_erased: bool = False
     """Whether the request erased its author, so that nothing more may be stored about them."""
-    audit_kind: str = ""
-    """The kind of the first audit entry that the command wrote, for its toast. The engine sets it."""
+    audit_kind: str = field(default="", compare=False)
+    """The kind of the first audit entry that the command wrote, for its toast. It is not stored."""
 
     @classmethod
     def from_text(cls, text: LazyText, *buttons: Button | None) -> Reply:

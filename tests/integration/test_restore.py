@@ -183,7 +183,7 @@ async def test_sqlite_backup_is_rejected_until_restore_is_run(world: World) -> N
     assert "Please check" not in (await world.advance(seconds=0)).get_post(), "no poll was open"
     await world.simulation.close()
     path.unlink()
-    with pytest.raises(RestoreError, match="Copy the backup to that path first"):
+    with pytest.raises(RestoreError, match="There is no database at"):
         await restore_backup(world.url, None, world.simulation.clock)
 
 
